@@ -10,6 +10,9 @@ use std::collections::BTreeMap;
 /// The failures that together cost users their service; the first instance stands for all of its service.
 pub type Cause = Vec<Thing>;
 
+/// Seconds without any service, by what cost them and by kind of users: many kinds share a cause.
+pub type Causes = BTreeMap<Cause, BTreeMap<Kind, f64>>;
+
 /// All for which planned work is one of the causes.
 pub const PLANNED: &str = "planned work";
 
@@ -53,7 +56,7 @@ struct Now {
     /// The share that goes without: any service, full service, and each feature.
     without: Vec<f64>,
     before: Option<f64>,
-    cause: Option<(Kind, Cause)>,
+    cause: Option<Cause>,
     /// Whether planned work has to do with it, for all that is counted.
     planned: Vec<bool>,
     /// Seconds that a user has gone without in this month, of all that is counted.
@@ -98,8 +101,7 @@ pub struct Year<'c> {
     /// How many months have ended, and when this one does.
     months: u32,
     until: f64,
-    /// Seconds without any service, by what cost them.
-    causes: BTreeMap<(Kind, Cause), f64>,
+    causes: Causes,
     /// Nothing is counted before.
     from: f64,
     pub instants: u64,
@@ -119,7 +121,7 @@ impl<'c> Year<'c> {
             lost: counted.iter().map(|own| vec![Lost::default(); own.len()]).collect(),
             months: 0,
             until: from + MONTH,
-            causes: BTreeMap::new(),
+            causes: Causes::new(),
             from,
             instants: 0,
         }
@@ -171,9 +173,10 @@ impl<'c> Year<'c> {
         }
         if let Some(cause) = &now.cause {
             let lost = (now.without[0] + now.before.unwrap_or(now.without[0])) / 2.0 * (time - since);
+            let kind = kind as Kind;
             match self.causes.get_mut(cause) {
-                Some(sum) => *sum += lost,
-                None => drop(self.causes.insert(cause.clone(), lost)),
+                Some(kinds) => *kinds.entry(kind).or_default() += lost,
+                None => drop(self.causes.insert(cause.clone(), BTreeMap::from([(kind, lost)]))),
             }
         }
     }
@@ -198,7 +201,7 @@ impl<'c> Year<'c> {
         self.now[number].cause = if without > 1e-9 { self.cause(kind, trial) } else { None };
         if !trial.system.maintenance.is_empty() {
             let now = &mut self.now[number];
-            let is_out_for_work = now.cause.as_ref().is_some_and(|(_, cause)| has_work(cause));
+            let is_out_for_work = now.cause.as_ref().is_some_and(|cause| has_work(cause));
             let planned = self.counted[number].iter().enumerate().map(|(at, own)| {
                 let lacks = match own.column {
                     _ if own.planned.is_none() || now.without[own.column] <= 1e-9 => return false,
@@ -214,7 +217,7 @@ impl<'c> Year<'c> {
         }
     }
 
-    fn cause(&mut self, kind: Kind, trial: &Trial) -> Option<(Kind, Cause)> {
+    fn cause(&mut self, kind: Kind, trial: &Trial) -> Option<Cause> {
         let system = trial.system;
         let part = |thing| match thing {
             Thing::Instance(one) => Thing::Instance(system.services[system.service_of(one) as usize].instances.start),
@@ -233,7 +236,7 @@ impl<'c> Year<'c> {
             kept = if next == last { kept + 1 } else { 0 };
             kept > 1
         });
-        Some((kind, cause))
+        Some(cause)
     }
 }
 
@@ -306,7 +309,7 @@ pub struct Years {
     pub whole: [u32; PERIODS.len()],
     /// Over all users, to see whether enough is known.
     pub all: Mean,
-    pub causes: BTreeMap<(Kind, Cause), f64>,
+    pub causes: Causes,
     pub histories: u32,
     /// Seconds of all histories together.
     pub length: f64,
@@ -328,8 +331,9 @@ impl Years {
             users += kind.count;
         }
         self.all.add(sum / users.max(1.0), 1.0);
-        for (cause, time) in causes {
-            *self.causes.entry(cause).or_default() += time;
+        for (cause, kinds) in causes {
+            let all = self.causes.entry(cause).or_default();
+            kinds.into_iter().for_each(|(kind, time)| *all.entry(kind).or_default() += time);
         }
         self.histories += 1;
         self.length += length;

@@ -107,10 +107,12 @@ fn tell(years: &Years, system: &System, rows: &mut Vec<Row>) {
             rows.push(row(kind, None, Some(PLANNED.into()), mean.mean, Some(between), Vec::new()));
         }
     }
-    let mut causes: Vec<_> = years.causes.iter().collect();
-    causes.sort_by(|a, b| b.1.total_cmp(a.1));
-    for ((kind, cause), time) in causes.into_iter().take(CAUSES) {
-        rows.push(row(*kind, None, Some(words(cause, system)), time / years.length, None, Vec::new()));
+    let causes =
+        years.causes.iter().flat_map(|(cause, kinds)| kinds.iter().map(move |(kind, time)| (time, kind, cause)));
+    let mut causes: Vec<_> = causes.collect();
+    causes.sort_by(|a, b| b.0.total_cmp(a.0).then_with(|| (a.1, a.2).cmp(&(b.1, b.2))));
+    for (time, &kind, cause) in causes.into_iter().take(CAUSES) {
+        rows.push(row(kind, None, Some(words(cause, system)), time / years.length, None, Vec::new()));
     }
     let whole = years.whole[1];
     for kind in kinds.filter(|_| whole > 0) {

@@ -605,21 +605,24 @@ impl Build<'_> {
                 None => feature_at.values().copied().collect(),
                 Some(names) => names.iter().filter_map(|name| feature_at.get(&**name).copied()).collect(),
             };
-            let mut near = |name: &str, place: Place| {
-                let options = self.find(name, Some(&self.system.places[place as usize].name));
-                (place, options.into_iter().map(|option| ways.crowd(kind, option, site)).collect())
-            };
-            let about =
-                features.iter().map(|&feature| &scenario.features[&self.system.features[feature as usize].name]);
-            let needs = about.map(|feature| {
-                feature.needs.keys().map(|name| served.iter().map(|&place| near(name, place)).collect()).collect()
-            });
-            let needs: Vec<Vec<FeatureNeed>> = needs.collect();
-            let is_choice = |need: &FeatureNeed| {
-                let mut options = need.iter().flat_map(|(_, options)| options);
-                options.next().is_some_and(|first| options.any(|other| other != first))
-            };
-            let chooses = needs.iter().flatten().any(is_choice);
+            let (mut needs, mut elsewhere, mut chooses) = (Vec::new(), Vec::new(), false);
+            for &feature in &features {
+                let first = self.system.edges.len() as u32;
+                for name in scenario.features[&self.system.features[feature as usize].name].needs.keys() {
+                    let mut near = |&place: &Place| -> Options {
+                        let options = self.find(name, Some(&self.system.places[place as usize].name));
+                        options.into_iter().map(|option| ways.crowd(kind, option, site)).collect()
+                    };
+                    let usual = served.first().map(&mut near).unwrap_or_default();
+                    let others = served.iter().skip(1).map(|place| (*place, near(place)));
+                    let others: Vec<_> = others.filter(|(_, options)| *options != usual).collect();
+                    chooses |= usual.len() > 1 || !others.is_empty();
+                    let edge = self.system.edges.len() as u32;
+                    elsewhere.extend(others.into_iter().map(|(place, options)| (edge, place, options)));
+                    self.system.edges.push(usual);
+                }
+                needs.push(first..self.system.edges.len() as u32);
+            }
             let (sent_by, moves_over) = match &users.via {
                 model::Via::Dns(dns) => {
                     let by = dns.decided_by.as_deref().and_then(|name| runbook::person(scenario, name));
@@ -649,6 +652,7 @@ impl Build<'_> {
                 moves_over,
                 features,
                 needs,
+                elsewhere,
                 chooses,
             });
         }

@@ -13,7 +13,7 @@ pub use group::{Detect, GroupIs, How, Node, NodeIs, Replication, Shared, Who};
 pub use runbook::{Command, Condition, PersonIs, RunbookIs, StepIs, When};
 use std::collections::BTreeMap;
 use std::ops::Range;
-pub use ways::{CrowdIs, DoorIs, FeatureIs, FeatureNeed, KindIs, SentBy, ViewIs};
+pub use ways::{CrowdIs, DoorIs, FeatureIs, KindIs, Options, SentBy, ViewIs};
 
 pub type Site = u32;
 pub type Place = u32;
@@ -64,8 +64,8 @@ pub struct System {
     pub is_plain: bool,
     pub views: Vec<ViewIs>,
     pub crowds: Vec<CrowdIs>,
-    /// From a crowd to the next service on its way: the options, best first.
-    pub edges: Vec<Vec<Crowd>>,
+    /// From a crowd to the next service on its way, or from a kind to what a feature of it needs.
+    pub edges: Vec<Options>,
     pub kinds: Vec<KindIs>,
     pub features: Vec<FeatureIs>,
     /// How long a client waits for an answer, and then until it tries another instance.
@@ -109,20 +109,22 @@ pub struct ServiceIs {
     pub partitions: Range<Group>,
     /// Whether it matters to others which instances work, and not only whether there are enough.
     pub each_counts: bool,
-    /// Groups that have it, or its instances, as members or voters.
-    pub groups: Vec<Group>,
-    pub start: Law,
-    /// None: each client finds out itself.
-    pub check: Option<CheckIs>,
-    pub overload: Overload,
     /// Whether its users need other things from where they are served, so that it matters where that is.
     pub splits: bool,
     /// Whether its users wait for each other, or come on several ways: then all of them are looked at together.
     pub together: bool,
-    /// How many users one instance lets in a second.
-    pub sign_in_rate: f64,
+    /// Whether a share of the work of its users may fail: after retries, or by gray failures.
+    pub fails_in_part: bool,
+    pub overload: Overload,
+    /// Groups that have it, or its instances, as members or voters.
+    pub groups: Vec<Group>,
     /// Or the services that it is made of, best first.
     pub members: Vec<Service>,
+    /// How many users one instance lets in a second.
+    pub sign_in_rate: f64,
+    pub start: Law,
+    /// None: each client finds out itself.
+    pub check: Option<CheckIs>,
     /// Whether callers find a new leader by that check, too.
     pub check_finds_leader: bool,
     pub copies: Range<Instance>,
@@ -132,8 +134,6 @@ pub struct ServiceIs {
     pub capacity: f64,
     /// Failed work is tried so often again, on other instances.
     pub retries: u32,
-    /// Whether a share of the work of its users may fail: after retries, or by gray failures.
-    pub fails_in_part: bool,
     /// How often it does not start when it is called in.
     pub fails_to_start: f64,
     /// How long until users who lack it report a hidden failure.

@@ -2,6 +2,7 @@
 //! among them.
 
 use super::{CheckIs, Crowd, Instance, Kind, Person, Place, Service, Site, System, View};
+use smallvec::SmallVec;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -52,8 +53,11 @@ pub struct KindIs {
     pub moves_over: f64,
     /// Indices into `System::features`.
     pub features: Vec<u32>,
-    /// What each of them needs, and whether there is a choice.
-    pub needs: Vec<Vec<FeatureNeed>>,
+    /// What each of them needs: edges.
+    pub needs: Vec<Range<u32>>,
+    /// The options of such an edge while the users are served at another place than usual.
+    pub elsewhere: Vec<(u32, Place, Options)>,
+    /// Whether there is a choice.
     pub chooses: bool,
 }
 
@@ -77,8 +81,8 @@ pub struct FeatureIs {
     pub works_limited: bool,
 }
 
-/// Where users of one kind find what a feature needs, by the place where they are served: the usual one first.
-pub type FeatureNeed = Vec<(Place, Vec<Crowd>)>;
+/// Where users go for something that they need, best first.
+pub type Options = SmallVec<[Crowd; 4]>;
 
 /// Finds all crowds, from the doors on.
 pub struct Ways {

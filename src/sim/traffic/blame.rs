@@ -41,8 +41,8 @@ impl Traffic {
             taken.for_each(|(_, &crowd)| self.blame_crowd(crowd, &mut all, system, rooms));
         }
         if let Lacks::Feature(feature) = lacks {
-            let needs = self.features[kind as usize][feature].iter().flatten();
-            needs.for_each(|&crowd| self.blame_crowd(crowd, &mut all, system, rooms));
+            let needs = is.needs[feature].clone().filter_map(|edge| self.flows[edge as usize].to);
+            needs.for_each(|crowd| self.blame_crowd(crowd, &mut all, system, rooms));
         }
         all.things.sort_unstable();
         all.things.dedup();

@@ -51,8 +51,6 @@ pub struct Traffic {
     crowds: Vec<Users>,
     flows: Vec<Flow>,
     doors: Vec<Vec<Door>>,
-    /// Where features find what they need: a crowd, by kind, feature and need.
-    features: Vec<Vec<Vec<Option<Crowd>>>>,
     /// Views to look at, callers before those they need: one crowd is larger or smaller now, or all may be served in
     /// another way.
     touched: BinaryHeap<(View, Option<Crowd>)>,
@@ -76,7 +74,6 @@ impl Traffic {
             crowds: vec![Users::default(); system.crowds.len()],
             flows: vec![Flow::default(); system.edges.len()],
             doors: system.kinds.iter().map(|kind| vec![Door::default(); kind.doors.len()]).collect(),
-            features: vec![Vec::new(); system.kinds.len()],
             touched: BinaryHeap::new(),
             news: News::default(),
             admitting: Vec::new(),
@@ -104,7 +101,6 @@ impl Traffic {
         });
         self.flows.fill(Flow::default());
         for (number, kind) in system.kinds.iter().enumerate() {
-            self.features[number] = kind.needs.iter().map(|needs| vec![None; needs.len()]).collect();
             for (place, (door, is)) in self.doors[number].iter_mut().zip(&kind.doors).enumerate() {
                 *door = Door { at: vec![0.0; is.options.len()], steps: vec![0.0; is.options.len()], left: 0, due: 0.0 };
                 let target = rooms.watch.entries.target(number as Kind, place);
@@ -586,16 +582,10 @@ impl Traffic {
     fn use_features(&mut self, kind: Kind, system: &System, rooms: &Rooms) {
         let is = &system.kinds[kind as usize];
         let place = self.served_at(kind, system, rooms);
-        for (feature, needs) in is.needs.iter().enumerate() {
-            for (number, need) in needs.iter().enumerate() {
-                let near = need.iter().find(|(at, _)| *at == place).or(need.first());
-                let target = near.and_then(|(_, options)| self.pick(options, system, rooms));
-                let before = std::mem::replace(&mut self.features[kind as usize][feature][number], target);
-                if before != target {
-                    before.into_iter().for_each(|crowd| self.come(crowd, -is.count, system));
-                    target.into_iter().for_each(|crowd| self.come(crowd, is.count, system));
-                }
-            }
+        for edge in is.needs.iter().cloned().flatten() {
+            let near = is.elsewhere.iter().find(|(own, at, _)| (*own, *at) == (edge, place));
+            let options = near.map_or(&system.edges[edge as usize], |(_, _, options)| options);
+            self.send(edge, self.pick(options, system, rooms), is.count, system);
         }
     }
 

@@ -281,10 +281,11 @@ impl Walk<'_> {
 
     /// Which share of a kind of users has one of its features, if so many are served.
     fn feature(&mut self, kind: Kind, number: usize, served: Served) -> f64 {
-        let feature = &self.system.features[self.system.kinds[kind as usize].features[number] as usize];
-        let needs = self.traffic.features[kind as usize][number].iter().flatten();
+        let is = &self.system.kinds[kind as usize];
+        let feature = &self.system.features[is.features[number] as usize];
+        let needs = is.needs[number].clone().filter_map(|edge| self.traffic.flows[edge as usize].to);
         let met = self.met.len();
-        let all = needs.fold(served, |all, &crowd| all.and(self.share(crowd, 0.0)));
+        let all = needs.fold(served, |all, crowd| all.and(self.share(crowd, 0.0)));
         self.met.truncate(met);
         if feature.works_limited { all.some } else { all.full }
     }
