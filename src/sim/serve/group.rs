@@ -61,14 +61,7 @@ impl Serve {
         let refuse = (0..many).filter(refuses).fold(0, |set, node| set | bit(node));
         let dies = |node: Node| before.leads(node) && is.restart_first > 0.0 && refuse & bit(node) != 0;
         let claims = each(gone).filter(|&node| dies(node)).fold(before.claims & !awake, |set, node| set | bit(node));
-        let mut reach = vec![0; is.nodes.len()];
-        for a in each(awake | claims) {
-            for b in each(awake | claims) {
-                if a == b || self.reached(is, a, b, system, health) {
-                    reach[usize::from(a)] |= bit(b);
-                }
-            }
-        }
+        let reach = self.reach(is, awake | claims, system, health);
         let led = &mut self.groups[group as usize];
         let before = (led.writers, led.limited);
         let same = led.awake == awake && led.reach == reach && led.claims == claims;
@@ -151,6 +144,18 @@ impl Serve {
                 health.up(instance) && (service == is.service || serves())
             }
         }
+    }
+
+    /// Which of some nodes each of them reaches.
+    fn reach(&self, is: &GroupIs, nodes: Nodes, system: &System, health: &Health) -> Vec<Nodes> {
+        // While all sites reach each other, so do all instances.
+        let is_near = |&node: &Node| !health.parted() && matches!(is.nodes[usize::from(node)].who, Who::Instance(_));
+        let near = each(nodes).filter(is_near).fold(0, |set, node| set | bit(node));
+        let of = |a: Node| {
+            let known = if near & bit(a) != 0 { near } else { bit(a) };
+            each(nodes & !known).filter(|&b| self.reached(is, a, b, system, health)).fold(known, |set, b| set | bit(b))
+        };
+        (0..is.nodes.len() as Node).map(|node| if nodes & bit(node) != 0 { of(node) } else { 0 }).collect()
     }
 
     fn reached(&self, is: &GroupIs, a: Node, b: Node, system: &System, health: &Health) -> bool {
