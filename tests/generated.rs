@@ -127,7 +127,11 @@ impl Observer for Audit<'_> {
         }
         let before = std::mem::take(&mut self.last);
         for kind in 0..system.kinds.len() as Kind {
-            let served = trial.traffic.served(kind, system, &trial.rooms());
+            let (served, features) = trial.traffic.audit(kind, system, &trial.rooms());
+            let (fast, has) = trial.traffic.features(kind, system, &trial.rooms());
+            let mut both = features.into_iter().zip(has).chain([(served.some, fast.some), (served.full, fast.full)]);
+            let differs = both.find(|(a, b)| (a - b).abs() > 1e-6);
+            assert_eq!(differs, None, "{}: a way that is left out matters at {now} s", self.what);
             let sound = -1e-9 <= served.full && served.full <= served.some + 1e-9 && served.some <= 1.0 + 1e-9;
             self.last.extend([served.some, served.full]);
             assert!(sound, "{}: {served:?} of `{}` at {now} s", self.what, system.kinds[kind as usize].name);

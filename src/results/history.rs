@@ -172,7 +172,7 @@ impl Observer for History {
         for kind in 0..self.kinds.len() as Kind {
             let went = &self.kinds[kind as usize];
             // Why somebody waits may change while nothing else does.
-            if !trial.traffic.changed().contains(&kind) && !went.is_out() {
+            if !trial.traffic.has_changed(kind) && !went.is_out() {
                 continue;
             }
             let system = trial.system;

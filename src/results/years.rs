@@ -5,6 +5,7 @@ use super::amount::YEAR;
 use crate::scenario::value::Hours;
 use crate::sim::system::{Kind, KindIs, ModeIs, PartIs, System, Thing};
 use crate::sim::{Lacks, Observer, Trial};
+use smallvec::{SmallVec, smallvec};
 use std::collections::BTreeMap;
 
 /// The failures that together cost users their service; the first instance stands for all of its service.
@@ -54,7 +55,7 @@ impl Counted {
 struct Now {
     since: f64,
     /// The share that goes without: any service, full service, and each feature.
-    without: Vec<f64>,
+    without: SmallVec<[f64; 4]>,
     before: Option<f64>,
     cause: Option<Cause>,
     /// Whether planned work has to do with it, for all that is counted.
@@ -111,7 +112,7 @@ impl<'c> Year<'c> {
     pub fn new(system: &System, from: f64, counted: &'c [Vec<Counted>]) -> Self {
         let now = |(kind, own): (&KindIs, &Vec<Counted>)| Now {
             since: from,
-            without: vec![0.0; 2 + kind.features.len()],
+            without: smallvec![0.0; 2 + kind.features.len()],
             lost: vec![0.0; own.len()],
             ..Now::default()
         };
@@ -143,9 +144,7 @@ impl<'c> Year<'c> {
         while self.months < whole(now - self.from, 1) {
             self.months += 1;
             for kind in 0..self.now.len() {
-                if self.now[kind].without.iter().any(|without| *without > 0.0) {
-                    self.count(kind, self.until);
-                }
+                self.count(kind, self.until);
                 let (ended, from) = (self.months, self.from);
                 let each = self.counted[kind].iter().zip(&mut self.lost[kind]).zip(&mut self.now[kind].lost);
                 each.for_each(|((own, lost), month)| lost.close(own, std::mem::take(month), ended, from));
@@ -160,7 +159,7 @@ impl<'c> Year<'c> {
         let now = &mut self.now[kind];
         let since = now.since.max(self.from);
         now.since = time;
-        if time <= since {
+        if time <= since || now.without.iter().all(|without| *without <= 0.0) {
             return;
         }
         for (at, (own, lost)) in self.counted[kind].iter().zip(&mut now.lost).enumerate() {

@@ -145,7 +145,7 @@ impl<'s> Trial<'s> {
             Event::Found(part) => self.health.found(part, at, system),
             Event::Wave(release) => self.health.roll_out(release, at, system),
             Event::Checked(belief) => self.watch.checks.turn(belief, at, system, &self.health),
-            Event::Admitted(service) => self.traffic.look_at(service, system),
+            Event::Admitted(service) => self.traffic.wake(service, system),
             Event::Script(number) => match script[number as usize].1 {
                 Deed::Lose(what, refuses) => {
                     at.say(|| format!("{} is lost", system.name_of(what)));

@@ -13,7 +13,7 @@ pub use group::{Detect, GroupIs, How, Node, NodeIs, Replication, Shared, Who};
 pub use runbook::{Command, Condition, PersonIs, RunbookIs, StepIs, When};
 use std::collections::BTreeMap;
 use std::ops::Range;
-pub use ways::{CrowdIs, DoorIs, FeatureIs, KindIs, Options, SentBy, ViewIs};
+pub use ways::{CrowdIs, Crowds, DoorIs, FURTHER, FeatureIs, KindIs, Options, SentBy, ViewIs};
 
 pub type Site = u32;
 pub type Place = u32;
@@ -64,6 +64,8 @@ pub struct System {
     pub is_plain: bool,
     pub views: Vec<ViewIs>,
     pub crowds: Vec<CrowdIs>,
+    /// Each crowd, with all that its users may come to from there.
+    pub ahead: Vec<Crowds>,
     /// From a crowd to the next service on its way, or from a kind to what a feature of it needs.
     pub edges: Vec<Options>,
     pub kinds: Vec<KindIs>,

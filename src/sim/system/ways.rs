@@ -30,9 +30,16 @@ pub struct CrowdIs {
     pub straight: Option<Crowd>,
     /// Whether several ways lead here from the same site.
     pub several: bool,
+    /// What stands for it among the `Crowds` of its kind.
+    pub bit: Crowds,
     /// All crowds of the same users at the same service, if some users may come there twice, from several sites.
     pub twice: Vec<Crowd>,
 }
+
+/// Some crowds of one kind of users, a bit for each of the first 63.
+pub type Crowds = u64;
+/// The bit that all further crowds share.
+pub const FURTHER: Crowds = 1 << 63;
 
 /// Users of one kind.
 pub struct KindIs {
@@ -72,7 +79,7 @@ pub enum SentBy {
 
 /// A choice that users make themselves.
 pub struct DoorIs {
-    pub options: Vec<Crowd>,
+    pub options: Options,
 }
 
 /// Something that users do.
@@ -154,6 +161,7 @@ impl Ways {
             first += many;
             first_spot += is.spots.len() as u32;
         }
+        let mut many = vec![0u32; system.kinds.len()];
         for (crowd, (&(kind, service, from), edges)) in self.list.iter().zip(edges).enumerate() {
             let is = &mut system.services[service as usize];
             let view = seen.binary_search(&(is.depth, from)).expect("every crowd has a view") as View;
@@ -167,10 +175,23 @@ impl Ways {
                 edges,
                 straight,
                 several: self.several[crowd],
+                bit: Crowds::checked_shl(1, many[kind as usize]).unwrap_or(FURTHER),
                 twice: Vec::new(),
             });
+            many[kind as usize] += 1;
         }
+        find_ahead(system);
         find_twice(system);
+    }
+}
+
+fn find_ahead(system: &mut System) {
+    system.ahead = vec![0; system.crowds.len()];
+    // Callers after those they need.
+    for &crowd in system.views.iter().flat_map(|view| &view.crowds) {
+        let is = &system.crowds[crowd as usize];
+        let next = is.edges.clone().flat_map(|edge| &system.edges[edge as usize]);
+        system.ahead[crowd as usize] = next.fold(is.bit, |all, &next| all | system.ahead[next as usize]);
     }
 }
 

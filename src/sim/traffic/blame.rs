@@ -51,6 +51,9 @@ impl Traffic {
 
     fn blame_crowd(&self, crowd: Crowd, all: &mut Blame, system: &System, rooms: &Rooms) {
         let is = &system.crowds[crowd as usize];
+        if system.ahead[crowd as usize] & self.impaired[is.kind as usize] == 0 {
+            return;
+        }
         let view = &system.views[is.view as usize];
         let service = &system.services[view.service as usize];
         let users = &self.crowds[crowd as usize];

@@ -11,12 +11,11 @@ use super::health::Health;
 use super::lead::Lead;
 use super::order::{Event, Moment, Order};
 use super::serve::Serve;
-use super::system::{Crowd, Kind, Level, Service, ServiceIs, System, View};
+use super::system::{Crowd, Crowds, FURTHER, Kind, Level, Service, ServiceIs, System, View};
 use super::watch::{InstanceNews, Watch};
 use crate::scenario::model::Overload;
 pub use blame::Lacks;
 pub use served::Why;
-use smallvec::SmallVec;
 use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;
 use std::ops::Range;
@@ -51,9 +50,13 @@ pub struct Traffic {
     crowds: Vec<Users>,
     flows: Vec<Flow>,
     doors: Vec<Vec<Door>>,
+    /// By kind, the crowds in which users may lack something. A way that leads to none of them need not be followed.
+    impaired: Vec<Crowds>,
     /// Views to look at, callers before those they need: one crowd is larger or smaller now, or all may be served in
     /// another way.
     touched: BinaryHeap<(View, Option<Crowd>)>,
+    /// The crowds that are being looked at, and what is new in their view.
+    looked: Vec<(View, Crowd)>,
     news: News,
     /// Crowds that are being let in, and since when that was counted.
     admitting: Vec<Crowd>,
@@ -74,7 +77,9 @@ impl Traffic {
             crowds: vec![Users::default(); system.crowds.len()],
             flows: vec![Flow::default(); system.edges.len()],
             doors: system.kinds.iter().map(|kind| vec![Door::default(); kind.doors.len()]).collect(),
+            impaired: vec![0; system.kinds.len()],
             touched: BinaryHeap::new(),
+            looked: Vec::new(),
             news: News::default(),
             admitting: Vec::new(),
             counted: 0.0,
@@ -119,6 +124,11 @@ impl Traffic {
         &self.changed
     }
 
+    /// Whether a kind is one of these.
+    pub fn has_changed(&self, kind: Kind) -> bool {
+        self.listed[kind as usize]
+    }
+
     /// Services whose instances may carry more now, or less, and the most that one carries or has crashed under.
     pub fn loads(&self, system: &System, rooms: &Rooms) -> impl Iterator<Item = (Service, f64)> {
         let loaded = self.loaded.iter().map(|&service| (service, self.heaviest(service, system, rooms)));
@@ -149,8 +159,15 @@ impl Traffic {
     }
 
     /// Callers may be served again, or better.
-    pub fn look_at(&mut self, service: Service, system: &System) {
+    fn look_at(&mut self, service: Service, system: &System) {
         system.services[service as usize].views.clone().for_each(|view| self.touched.push((view, None)));
+    }
+
+    /// Users who wait for a service may go on now.
+    pub fn wake(&mut self, service: Service, system: &System) {
+        let all = crowds_of(system.services[service as usize].views.clone(), system);
+        let waiting = all.filter(|&(_, crowd)| !self.crowds[crowd as usize].is_calm());
+        waiting.for_each(|(view, crowd)| self.touched.push((view, Some(crowd))));
     }
 
     /// Whether somebody is being let in right now.
@@ -228,6 +245,10 @@ impl Traffic {
         self.come(from, -amount, system);
         self.come(to, amount, system);
     }
+}
+
+fn crowds_of(views: Range<View>, system: &System) -> impl Iterator<Item = (View, Crowd)> {
+    views.flat_map(|view| system.views[view as usize].crowds.iter().map(move |&crowd| (view, crowd)))
 }
 
 /// The rooms before this one.
@@ -333,28 +354,45 @@ impl Traffic {
         let service = system.views[view as usize].service;
         let is = &system.services[service as usize];
         let turn = if is.together { is.views.clone() } else { view..view + 1 };
-        // Who comes or goes makes no difference to others, unless they wait for each other.
-        let mut all = is.together || self.views.next_news() == Some(view);
-        let mut some: SmallVec<[Crowd; 8]> = SmallVec::new();
-        while let Some(next) = self.touched.peek_mut().filter(|next| turn.contains(&next.0)) {
-            let (_, crowd) = PeekMut::pop(next);
-            all |= crowd.is_none();
-            some.extend(crowd.filter(|crowd| some.last() != Some(crowd)));
-        }
-        let crowds = |view: View| if all { &system.views[view as usize].crowds[..] } else { &some[..] };
+        let (mut crowds, mut news) = (std::mem::take(&mut self.looked), std::mem::take(&mut self.news));
+        self.find_concerned(turn.clone(), is, &mut crowds, system);
         let mut waits = false;
-        for view in turn.clone().rev() {
-            self.views.hear(view, is, &mut self.news, system, rooms);
-            waits |= self.place_all(crowds(view), at, system, rooms);
+        for same in crowds.chunk_by(|a, b| a.0 == b.0).rev() {
+            self.views.hear(same[0].0, is, &mut news, system, rooms);
+            same.iter().for_each(|&(_, crowd)| waits |= self.place(crowd, &news, at, system, rooms));
         }
         while waits {
             waits = self.admit(service, turn.clone(), at, system);
         }
-        for view in turn {
-            self.pass_all_on(crowds(view), system, rooms);
-            self.count(view, is, system);
+        for same in crowds.chunk_by(|a, b| a.0 == b.0) {
+            self.pass_all_on(same, is, system, rooms);
         }
+        turn.for_each(|view| self.count(view, is, system));
+        (self.looked, self.news) = (crowds, news);
         self.load_changed(service);
+    }
+
+    /// Lists the crowds of some views for which something is new, in order. News of the service concerns all of them.
+    /// Users who come or go concern their own crowd, and those that wait for the same room.
+    fn find_concerned(&mut self, turn: Range<View>, is: &ServiceIs, crowds: &mut Vec<(View, Crowd)>, system: &System) {
+        let mut all = self.views.next_news().is_some_and(|view| turn.contains(&view));
+        crowds.clear();
+        while let Some(next) = self.touched.peek_mut().filter(|next| turn.contains(&next.0)) {
+            match PeekMut::pop(next) {
+                (view, Some(crowd)) => crowds.push((view, crowd)),
+                (_, None) => all = true,
+            }
+        }
+        if all {
+            crowds.clear();
+            return crowds_of(turn, system).for_each(|one| crowds.push(one));
+        }
+        if is.together {
+            let waiting = crowds_of(turn, system).filter(|&(_, crowd)| self.crowds[crowd as usize].waits > 0.0);
+            waiting.for_each(|one| crowds.push(one));
+        }
+        crowds.sort_unstable();
+        crowds.dedup();
     }
 
     /// All views of a service come one after the other, and it is weighed once.
@@ -365,21 +403,17 @@ impl Traffic {
         }
     }
 
-    /// Finds out where the users of some crowds of a view are now. Tells whether somebody waits to be let in.
-    fn place_all(&mut self, crowds: &[Crowd], at: &mut Moment, system: &System, rooms: &Rooms) -> bool {
-        let news = std::mem::take(&mut self.news);
-        let mut waits = false;
-        for &crowd in crowds {
-            waits |= self.place(crowd, &news, at, system, rooms);
-        }
-        self.news = news;
-        waits
-    }
-
-    /// Sends them on to what they need.
-    fn pass_all_on(&mut self, crowds: &[Crowd], system: &System, rooms: &Rooms) {
-        for &crowd in crowds {
+    /// Sends some crowds of one view on to what they need, and notes which of them lack something.
+    fn pass_all_on(&mut self, crowds: &[(View, Crowd)], is: &ServiceIs, system: &System, rooms: &Rooms) {
+        let (view, target) = (&system.views[crowds[0].0 as usize], self.views.target(crowds[0].0));
+        let is_full = rooms.serve.level(view.service, view.from, system, rooms.health) == Level::Full
+            && !matches!(target, Target::Leader(_, Level::Limited))
+            && !is.fails_in_part;
+        for &(_, crowd) in crowds {
             let about = &system.crowds[crowd as usize];
+            let impaired = &mut self.impaired[about.kind as usize];
+            let is_whole = is_full && self.crowds[crowd as usize].is_calm() && about.bit != FURTHER;
+            *impaired = if is_whole { *impaired & !about.bit } else { *impaired | about.bit };
             if !about.edges.is_empty() {
                 self.pass_on(crowd, system, rooms);
             }
@@ -416,7 +450,7 @@ impl Traffic {
                 users.unhurt += each;
             } else if system.services[service as usize].check.is_some() {
                 users.out.push((Out::Stuck(instance), each));
-            } else {
+            } else if each > 0.0 {
                 let silent = !rooms.health.refuses(instance);
                 users.seek(each, silent, at, system, service);
             }
@@ -462,8 +496,7 @@ impl Traffic {
         if is.overload != Overload::Refuse {
             return f64::INFINITY;
         }
-        let crowds = is.views.clone().flat_map(|view| &system.views[view as usize].crowds);
-        let here = crowds.map(|&crowd| self.load(crowd, system)).fold(0.0, |all, load| all + load);
+        let here = crowds_of(is.views.clone(), system).fold(0.0, |all, (_, crowd)| all + self.load(crowd, system));
         (is.capacity * f64::from(open) - here).max(0.0)
     }
 
@@ -574,7 +607,11 @@ impl Traffic {
         if before == flow {
             return;
         }
-        before.to.into_iter().for_each(|crowd| self.come(crowd, -before.amount, system));
+        match before.to {
+            Some(crowd) if before.to == to => self.crowds[crowd as usize].want -= before.amount,
+            Some(crowd) => self.come(crowd, -before.amount, system),
+            None => {}
+        }
         to.into_iter().for_each(|crowd| self.come(crowd, amount, system));
     }
 
@@ -601,10 +638,9 @@ impl Traffic {
 
     /// How many users come to a service, served or not.
     pub fn coming(&self, service: Service, system: &System) -> f64 {
-        let crowds =
-            system.services[service as usize].views.clone().flat_map(|view| &system.views[view as usize].crowds);
-        let own = crowds.filter(|&&crowd| system.crowds[crowd as usize].straight.is_none());
-        own.map(|&crowd| self.crowds[crowd as usize].want).sum()
+        let crowds = crowds_of(system.services[service as usize].views.clone(), system);
+        let own = crowds.filter(|&(_, crowd)| system.crowds[crowd as usize].straight.is_none());
+        own.map(|(_, crowd)| self.crowds[crowd as usize].want).sum()
     }
 
     /// Users count once at a service, however many ways lead there.

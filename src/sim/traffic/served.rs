@@ -4,7 +4,7 @@ use super::{NOBODY, Rooms, Traffic};
 use crate::scenario::model::StandbyServes;
 use crate::sim::lead::Stage;
 use crate::sim::serve::DataStage;
-use crate::sim::system::{Crowd, Group, Kind, Level, Place, SentBy, Service, Site, System, Thing, Who};
+use crate::sim::system::{Crowd, Crowds, Group, Kind, Level, Place, SentBy, Service, Site, System, Thing, Who};
 use crate::sim::traffic::view::Target;
 use crate::sim::watch::Waits;
 use smallvec::SmallVec;
@@ -74,6 +74,8 @@ struct Walk<'a> {
     traffic: &'a Traffic,
     system: &'a System,
     rooms: &'a Rooms<'a>,
+    /// Only ways that lead to these are followed.
+    impaired: Crowds,
     /// Crowds that were met, of those that several ways lead to.
     met: SmallVec<[Crowd; 8]>,
     /// Who is out: how many, and why; if that is asked.
@@ -90,7 +92,11 @@ impl Walk<'_> {
             return Served::NONE;
         }
         let mut all = Served::ALL;
-        for (number, (door, about)) in self.traffic.doors[kind as usize].iter().zip(&is.doors).enumerate() {
+        for (number, about) in is.doors.iter().enumerate() {
+            if about.options.iter().all(|&crowd| self.is_whole(crowd)) {
+                continue;
+            }
+            let door = &self.traffic.doors[kind as usize][number];
             let taken = door.at.iter().enumerate().filter(|(_, at)| **at > 0.0);
             let served = self.one_of(taken.map(|(option, at)| (at / is.count, option)), |walk, part, option| {
                 let told = walk.told();
@@ -143,9 +149,9 @@ impl Walk<'_> {
     ) -> Served {
         let (start, mut served) = (self.met.len(), Served::NONE);
         for (number, (part, way)) in ways.enumerate() {
-            let mut others: SmallVec<[Crowd; 8]> = self.met.drain(start..).collect();
+            let others = (number > 0).then(|| self.met.drain(start..).collect::<SmallVec<[Crowd; 8]>>());
             served.add(part, walk(self, part, way));
-            if number > 0 {
+            if let Some(mut others) = others {
                 others.retain(|crowd| self.met[start..].contains(crowd));
                 self.met.truncate(start);
                 self.met.append(&mut others);
@@ -168,9 +174,19 @@ impl Walk<'_> {
         self.rooms.serve.level(view.service, view.from, self.system, self.rooms.health)
     }
 
+    /// Whether the users of a crowd lack nothing, there or further on.
+    #[inline]
+    fn is_whole(&self, crowd: Crowd) -> bool {
+        self.system.ahead[crowd as usize] & self.impaired == 0
+    }
+
     /// What so many users get who come to a service.
     #[inline]
     fn share(&mut self, crowd: Crowd, many: f64) -> Served {
+        if self.is_whole(crowd) { Served::ALL } else { self.follow(crowd, many) }
+    }
+
+    fn follow(&mut self, crowd: Crowd, many: f64) -> Served {
         let (traffic, system) = (self.traffic, self.system);
         let is = &system.crowds[crowd as usize];
         if is.several {
@@ -279,15 +295,17 @@ impl Walk<'_> {
         all
     }
 
-    /// Which share of a kind of users has one of its features, if so many are served.
-    fn feature(&mut self, kind: Kind, number: usize, served: Served) -> f64 {
-        let is = &self.system.kinds[kind as usize];
-        let feature = &self.system.features[is.features[number] as usize];
-        let needs = is.needs[number].clone().filter_map(|edge| self.traffic.flows[edge as usize].to);
-        let met = self.met.len();
-        let all = needs.fold(served, |all, crowd| all.and(self.share(crowd, 0.0)));
-        self.met.truncate(met);
-        if feature.works_limited { all.some } else { all.full }
+    /// Which share of a kind of users is served, and which has each of its features.
+    fn features(&mut self, kind: Kind) -> (Served, SmallVec<[f64; 4]>) {
+        let (is, served) = (&self.system.kinds[kind as usize], self.doors(kind));
+        let (met, mut shares) = (self.met.len(), SmallVec::new());
+        for (&feature, needs) in is.features.iter().zip(&is.needs) {
+            let needs = needs.clone().filter_map(|edge| self.traffic.flows[edge as usize].to);
+            let all = needs.fold(served, |all, crowd| all.and(self.share(crowd, 0.0)));
+            self.met.truncate(met);
+            shares.push(if self.system.features[feature as usize].works_limited { all.some } else { all.full });
+        }
+        (served, shares)
     }
 
     /// Without a leader, whoever has a copy may still serve reads.
@@ -305,25 +323,31 @@ impl Walk<'_> {
 }
 
 impl Traffic {
+    fn walk<'a>(&'a self, kind: Kind, system: &'a System, rooms: &'a Rooms) -> Walk<'a> {
+        Walk { traffic: self, system, rooms, impaired: self.impaired[kind as usize], met: SmallVec::new(), waits: None }
+    }
+
     /// Which share of a kind of users is served.
     #[inline]
     pub fn served(&self, kind: Kind, system: &System, rooms: &Rooms) -> Served {
-        Walk { traffic: self, system, rooms, met: SmallVec::new(), waits: None }.doors(kind)
+        self.walk(kind, system, rooms).doors(kind)
     }
 
     /// Why some users of a kind wait: how many for what.
     pub fn why(&self, kind: Kind, system: &System, rooms: &Rooms) -> Vec<(Why, f64)> {
-        let mut walk = Walk { traffic: self, system, rooms, met: SmallVec::new(), waits: Some(Vec::new()) };
+        let mut walk = Walk { waits: Some(Vec::new()), ..self.walk(kind, system, rooms) };
         walk.doors(kind);
         walk.waits.unwrap_or_default()
     }
 
-    /// The same, and which share has each of its features.
+    /// Which share of a kind of users is served, and which has each of its features.
     pub fn features(&self, kind: Kind, system: &System, rooms: &Rooms) -> (Served, SmallVec<[f64; 4]>) {
-        let mut walk = Walk { traffic: self, system, rooms, met: SmallVec::new(), waits: None };
-        let served = walk.doors(kind);
-        let features = 0..system.kinds[kind as usize].features.len();
-        (served, features.map(|number| walk.feature(kind, number, served)).collect())
+        self.walk(kind, system, rooms).features(kind)
+    }
+
+    /// The same the slow way, along all ways: to check that those which are left out make no difference.
+    pub fn audit(&self, kind: Kind, system: &System, rooms: &Rooms) -> (Served, SmallVec<[f64; 4]>) {
+        Walk { impaired: Crowds::MAX, ..self.walk(kind, system, rooms) }.features(kind)
     }
 
     /// The place where users are served now: from there their features need what they need.
