@@ -135,6 +135,7 @@ impl How {
             if number > 1 {
                 // Only the verdicts of the others rest on chance in losses.
                 asked.trials.get_or_insert(FEWER);
+                asked.verdicts_only = true;
             }
             let report = simulate(&what, design, &asked);
             let interrupted = report.interrupted;

@@ -31,6 +31,8 @@ pub struct Asked {
     pub trial: Option<u32>,
     /// Only the loss of this name.
     pub only: Option<String>,
+    /// Draw only the losses that an objective speaks of: enough for a design that is only compared.
+    pub verdicts_only: bool,
 }
 
 /// Histories of each loss that hits somebody, beside the worst one.
@@ -152,7 +154,10 @@ impl Study<'_> {
         let pain: Vec<f64> = outcomes.iter().map(|outcome| outcome.history.pain()).collect();
         let own = self.cases.iter().any(|case| case.loss.kind == Kind::Incident);
         let worst = (0..pain.len()).reduce(|worst, next| if pain[next] > pain[worst] { next } else { worst });
+        let is_judged = |outcome: &Outcome| outcome.expected.keys().any(|key| matches!(key.of, Of::Objective(_)));
+        let judged: Vec<bool> = outcomes.iter().map(is_judged).collect();
         let many = |number: usize| match () {
+            () if asked.verdicts_only && !judged[number] => 0,
             () if asked.trial.is_some() || pain[number] == 0.0 => 0,
             () if self.cases[number].loss.kind == Kind::Incident || !own && Some(number) == worst => {
                 asked.trials.unwrap_or(trials)
