@@ -1,5 +1,7 @@
 //! What the members of a group hold of the writes that were acknowledged. Time stands for writes.
 
+use smallvec::SmallVec;
+
 /// What one leader wrote in one term, from when until when.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Piece {
@@ -35,9 +37,10 @@ impl Copies {
     /// A standby has what the leader had written until `then`, and keeps what it has.
     pub fn follow(&mut self, standby: usize, leader: usize, then: f64) {
         let mut history = std::mem::take(&mut self.members[standby]);
-        let old = history.clone();
-        history.clear();
-        for &piece in &self.members[leader] {
+        // Most pieces are old, and both have them.
+        let same = history.iter().zip(&self.members[leader]).take_while(|(own, other)| own == other).count();
+        let old: SmallVec<[Piece; 4]> = history.drain(same..).collect();
+        for &piece in &self.members[leader][same..] {
             let known = old.iter().find(|known| known.term == piece.term && known.from == piece.from);
             let to = piece.to.min(known.map_or(then, |known| known.to.max(then)));
             if to > piece.from {

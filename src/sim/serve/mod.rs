@@ -149,8 +149,9 @@ impl Serve {
         let is = &system.services[service as usize];
         if !is.partitions.is_empty() {
             // It serves somebody if one of its partitions is led.
-            let levels = is.partitions.clone().map(|group| self.level_of_leader(group, from, system, health));
-            return levels.max().unwrap_or_default();
+            let mut levels = is.partitions.clone().map(|group| self.level_of_leader(group, from, system, health));
+            let less = levels.try_fold(Level::Nothing, |best, level| (level < Level::Full).then(|| best.max(level)));
+            return less.unwrap_or(Level::Full);
         }
         let levels = self.serving(service, system).map(|member| self.level(member, from, system, health));
         let (mut many, mut best) = (0, Level::Nothing);

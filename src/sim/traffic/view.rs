@@ -229,7 +229,8 @@ impl Views {
     /// What the member with the most partitions carries, beside the mean of all.
     fn unevenness(&self, view: View) -> f64 {
         let Some(partitions) = self.partitions.get(&view) else { return 1.0 };
-        let most = leaders(partitions).map(|node| leaders(partitions).filter(|&one| one == node).count()).max();
+        let nodes = each(leaders(partitions).fold(0, |all, node| all | bit(node)));
+        let most = nodes.map(|node| leaders(partitions).filter(|&one| one == node).count()).max();
         let mean = leaders(partitions).count() as f64 / f64::from(self.all[view as usize].lets_in.max(1));
         most.map_or(1.0, |most| most as f64 / mean)
     }

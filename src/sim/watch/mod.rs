@@ -74,6 +74,8 @@ impl Watch {
         }
         if !serve.changed().is_empty() {
             self.due.extend(serve.changed_groups(at.now, system));
+            self.due.sort_unstable();
+            self.due.dedup();
         }
         while let Some(group) = self.due.pop() {
             if self.leaders.settle(group, at, system, serve) {
