@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 /// The failures that together cost users their service; the first instance stands for all of its service.
 pub type Cause = Vec<Thing>;
 
-/// Seconds without any service, by what cost them and by kind of users: many kinds share a cause.
-pub type Causes = BTreeMap<Cause, BTreeMap<Kind, f64>>;
+/// Seconds without any service, by kind of users and by what cost them.
+type Causes = BTreeMap<(Kind, Cause), f64>;
 
 /// All for which planned work is one of the causes.
 pub const PLANNED: &str = "planned work";
@@ -57,11 +57,13 @@ struct Now {
     /// The share that goes without: any service, full service, and each feature.
     without: SmallVec<[f64; 4]>,
     before: Option<f64>,
-    cause: Option<Cause>,
+    /// Why they are out, or were the last time, and the seconds that are not yet counted for that.
+    cause: Cause,
+    cost: f64,
     /// Whether planned work has to do with it, for all that is counted.
     planned: Vec<bool>,
     /// Seconds that a user has gone without in this month, of all that is counted.
-    lost: Vec<f64>,
+    lost: SmallVec<[f64; 4]>,
 }
 
 /// What a user went without in the months of one history that have ended.
@@ -79,6 +81,9 @@ struct Lost {
 impl Lost {
     /// So many months have ended: the last one with this.
     fn close(&mut self, own: &Counted, month: f64, ended: u32, from: f64) {
+        if month == 0.0 && !ended.is_multiple_of(12) {
+            return;
+        }
         (self.year, self.all) = (self.year + month, self.all + month);
         let moment = |month: u32| from + f64::from(month) * MONTH;
         for ((broken, (months, _)), lost) in self.broken.iter_mut().zip(PERIODS).zip([month, self.year]) {
@@ -113,7 +118,7 @@ impl<'c> Year<'c> {
         let now = |(kind, own): (&KindIs, &Vec<Counted>)| Now {
             since: from,
             without: smallvec![0.0; 2 + kind.features.len()],
-            lost: vec![0.0; own.len()],
+            lost: smallvec![0.0; own.len()],
             ..Now::default()
         };
         Self {
@@ -133,6 +138,7 @@ impl<'c> Year<'c> {
         self.close(end);
         for kind in 0..self.now.len() {
             self.count(kind, end);
+            self.blame(kind, Cause::new());
             self.lost[kind].iter_mut().zip(&self.now[kind].lost).for_each(|(lost, rest)| lost.all += rest);
         }
         self
@@ -162,20 +168,30 @@ impl<'c> Year<'c> {
         if time <= since || now.without.iter().all(|without| *without <= 0.0) {
             return;
         }
-        for (at, (own, lost)) in self.counted[kind].iter().zip(&mut now.lost).enumerate() {
-            let without = now.without[own.column];
-            // Of users who are being let in, the mean goes without.
-            let share = (without + now.before.filter(|_| own.column == 0).unwrap_or(without)) / 2.0;
-            if share > 0.0 && own.planned.is_none_or(|planned| now.planned.get(at) == Some(&planned)) {
-                *lost += share * own.lasts(since, time);
+        // Of users who are being let in, the mean goes without.
+        let out = (now.without[0] + now.before.unwrap_or(now.without[0])) / 2.0;
+        let without = &now.without[..];
+        let share = |column: usize| if column == 0 { out } else { without[column].max(0.0) };
+        now.cost += out * (time - since);
+        for (at, lost) in now.lost.iter_mut().enumerate() {
+            if at < without.len() {
+                *lost += share(at) * (time - since);
+                continue;
+            }
+            let own = &self.counted[kind][at];
+            if share(own.column) > 0.0 && own.planned.is_none_or(|planned| now.planned.get(at) == Some(&planned)) {
+                *lost += share(own.column) * own.lasts(since, time);
             }
         }
-        if let Some(cause) = &now.cause {
-            let lost = (now.without[0] + now.before.unwrap_or(now.without[0])) / 2.0 * (time - since);
-            let kind = kind as Kind;
-            match self.causes.get_mut(cause) {
-                Some(kinds) => *kinds.entry(kind).or_default() += lost,
-                None => drop(self.causes.insert(cause.clone(), BTreeMap::from([(kind, lost)]))),
+    }
+
+    /// From now on users of a kind are out for this cause.
+    fn blame(&mut self, kind: usize, cause: Cause) {
+        let now = &mut self.now[kind];
+        if now.cause != cause {
+            let (last, cost) = (std::mem::replace(&mut now.cause, cause), std::mem::take(&mut now.cost));
+            if cost > 0.0 && !last.is_empty() {
+                *self.causes.entry((kind as Kind, last)).or_default() += cost;
             }
         }
     }
@@ -192,15 +208,22 @@ impl<'c> Year<'c> {
         if same && now.before.is_none() && now.without.len() == 2 && trial.system.maintenance.is_empty() {
             return;
         }
+        let was_out = now.without[0] > 1e-9;
         self.count(number, trial.at.now);
         self.now[number].before = None;
         let columns = &mut self.now[number].without;
         (columns[0], columns[1]) = (without, 1.0 - served.full);
         columns[2..].iter_mut().zip(features).for_each(|(without, has)| *without = 1.0 - has);
-        self.now[number].cause = if without > 1e-9 { self.cause(kind, trial) } else { None };
+        if without > 1e-9 {
+            let cause = cause(kind, trial);
+            // Where nothing is lost any more, users still come back from what was.
+            if !(cause.is_empty() && was_out) {
+                self.blame(number, cause);
+            }
+        }
         if !trial.system.maintenance.is_empty() {
             let now = &mut self.now[number];
-            let is_out_for_work = now.cause.as_ref().is_some_and(|cause| has_work(cause));
+            let is_out_for_work = has_work(&now.cause);
             let planned = self.counted[number].iter().enumerate().map(|(at, own)| {
                 let lacks = match own.column {
                     _ if own.planned.is_none() || now.without[own.column] <= 1e-9 => return false,
@@ -215,28 +238,25 @@ impl<'c> Year<'c> {
             now.planned = planned.collect();
         }
     }
+}
 
-    fn cause(&mut self, kind: Kind, trial: &Trial) -> Option<Cause> {
-        let system = trial.system;
-        let part = |thing| match thing {
-            Thing::Instance(one) => Thing::Instance(system.services[system.service_of(one) as usize].instances.start),
-            Thing::Work(one) => Thing::Work(system.services[system.service_of(one) as usize].instances.start),
-            _ => thing,
-        };
-        let things = trial.traffic.blame(kind, Lacks::Service, system, &trial.rooms());
-        if things.is_empty() {
-            // Nothing is lost any more: users still come back.
-            return self.now[kind as usize].cause.take();
-        }
-        let mut cause: Cause = things.into_iter().map(part).collect();
-        // They are still in order. Of many instances of one service it is enough to say that they were several.
-        let mut kept = 0;
-        cause.dedup_by(|next, last| {
-            kept = if next == last { kept + 1 } else { 0 };
-            kept > 1
-        });
-        Some(cause)
-    }
+/// The failures for which users of a kind are out now.
+fn cause(kind: Kind, trial: &Trial) -> Cause {
+    let system = trial.system;
+    let part = |thing| match thing {
+        Thing::Instance(one) => Thing::Instance(system.services[system.service_of(one) as usize].instances.start),
+        Thing::Work(one) => Thing::Work(system.services[system.service_of(one) as usize].instances.start),
+        _ => thing,
+    };
+    let things = trial.traffic.blame(kind, Lacks::Service, system, &trial.rooms());
+    let mut cause: Cause = things.into_iter().map(part).collect();
+    // They are still in order. Of many instances of one service it is enough to say that they were several.
+    let mut kept = 0;
+    cause.dedup_by(|next, last| {
+        kept = if next == last { kept + 1 } else { 0 };
+        kept > 1
+    });
+    cause
 }
 
 /// Whether planned work is one of the causes.
@@ -330,9 +350,8 @@ impl Years {
             users += kind.count;
         }
         self.all.add(sum / users.max(1.0), 1.0);
-        for (cause, kinds) in causes {
-            let all = self.causes.entry(cause).or_default();
-            kinds.into_iter().for_each(|(kind, time)| *all.entry(kind).or_default() += time);
+        for (cause, time) in causes {
+            *self.causes.entry(cause).or_default() += time;
         }
         self.histories += 1;
         self.length += length;

@@ -6,13 +6,14 @@ use crate::scenario::model::{self, Start};
 use crate::sim::engine::{Chance, Law};
 use crate::sim::system::{Kind, System, Thing};
 use crate::sim::{Begin, Trial};
+use std::collections::BTreeSet;
 use std::sync::atomic::Ordering::Relaxed;
 
 /// Histories that are played before anybody looks whether enough is known.
 const ROUND: u32 = 32;
 /// So many instants are enough for all designs of a file, known well or not.
 const ENOUGH: u64 = 500_000;
-/// The most causes that are told of.
+/// The most causes that are told of, beside the first one of each kind of users.
 const CAUSES: usize = 60;
 
 /// Plays years until their mean is known as well as was asked.
@@ -107,11 +108,12 @@ fn tell(years: &Years, system: &System, rows: &mut Vec<Row>) {
             rows.push(row(kind, None, Some(PLANNED.into()), mean.mean, Some(between), Vec::new()));
         }
     }
-    let causes =
-        years.causes.iter().flat_map(|(cause, kinds)| kinds.iter().map(move |(kind, time)| (time, kind, cause)));
-    let mut causes: Vec<_> = causes.collect();
-    causes.sort_by(|a, b| b.0.total_cmp(a.0).then_with(|| (a.1, a.2).cmp(&(b.1, b.2))));
-    for (time, &kind, cause) in causes.into_iter().take(CAUSES) {
+    let mut causes: Vec<_> = years.causes.iter().collect();
+    causes.sort_by(|a, b| b.1.total_cmp(a.1));
+    let mut told = BTreeSet::new();
+    for (_, (&(kind, ref cause), time)) in
+        (0..).zip(causes).filter(|(rank, (of, _))| told.insert(of.0) || *rank < CAUSES)
+    {
         rows.push(row(kind, None, Some(words(cause, system)), time / years.length, None, Vec::new()));
     }
     let whole = years.whole[1];

@@ -650,8 +650,8 @@ impl Build<'_> {
                 doors,
                 sent_by,
                 moves_over,
-                features,
-                needs,
+                features: features.into(),
+                needs: needs.into(),
                 elsewhere,
                 chooses,
             });

@@ -54,14 +54,14 @@ pub struct KindIs {
     /// Where they sit; none: they stand nowhere.
     pub place: Option<Place>,
     /// What they choose themselves: their entry first.
-    pub doors: Vec<DoorIs>,
+    pub doors: SmallVec<[DoorIs; 1]>,
     /// Who sends them to another entry, and over how long they move.
     pub sent_by: SentBy,
     pub moves_over: f64,
     /// Indices into `System::features`.
-    pub features: Vec<u32>,
+    pub features: SmallVec<[u32; 4]>,
     /// What each of them needs: edges.
-    pub needs: Vec<Range<u32>>,
+    pub needs: SmallVec<[Range<u32>; 2]>,
     /// The options of such an edge while the users are served at another place than usual.
     pub elsewhere: Vec<(u32, Place, Options)>,
     /// Whether there is a choice.
