@@ -257,7 +257,12 @@ impl Health {
         self.reach.moved(site)
     }
 
-    /// Why an instance cannot be used: it is lost itself, or its zone or site, or a link is cut.
+    /// The links and sites for want of which two sites do not reach each other.
+    pub fn between(&self, system: &System, a: Site, b: Site) -> Vec<Thing> {
+        self.reach.between(system, a, b)
+    }
+
+    /// Why an instance is down: it is lost itself, or its host, zone or site.
     pub fn cause(&self, instance: Instance, system: &System) -> Thing {
         let one = &self.all[instance as usize];
         let spot = &system.spots[self.spot_of(instance, system) as usize];
@@ -268,14 +273,8 @@ impl Health {
             let site = system.sites[spot.site as usize];
             return Thing::Place(if self.stands(site) { spot.place } else { site });
         }
-        if !one.up {
-            let planned = one.lost == 1 && self.planned.iter().any(|(own, _, down)| *own == instance && *down);
-            return if planned { Thing::Work(instance) } else { Thing::Instance(instance) };
-        }
-        // It is only out of reach.
-        let cut = (0..system.links.len() as u32).find(|&link| self.reach.is_cut(link)).map(Thing::Link);
-        let lost = system.sites.iter().find(|&&site| !self.stands(site)).map(|&site| Thing::Place(site));
-        cut.or(lost).unwrap_or(Thing::Instance(instance))
+        let planned = one.lost == 1 && self.planned.iter().any(|(own, _, down)| *own == instance && *down);
+        if planned { Thing::Work(instance) } else { Thing::Instance(instance) }
     }
 
     #[inline]

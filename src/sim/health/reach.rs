@@ -1,6 +1,6 @@
 //! Which sites reach each other. A cut that leaves another way costs a short search, and changes nothing.
 
-use crate::sim::system::{Link, Place, Site, System};
+use crate::sim::system::{Link, Place, Site, System, Thing};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -12,8 +12,8 @@ pub struct Reach {
     standing: Vec<bool>,
     /// Sites of one number reach each other over links that carry for others.
     island: Vec<Site>,
-    /// The links of each site.
-    of: Vec<Vec<Link>>,
+    /// The links of each site, in the order of the sites that they lead to.
+    of: Vec<Vec<(Site, Link)>>,
     parted: bool,
     /// Sites that have reached more or fewer others since the last instant closed. Of two that found or lost each other,
     /// it is one at least.
@@ -25,8 +25,11 @@ impl Reach {
         let sites = system.sites.len();
         let mut of = vec![Vec::new(); sites];
         for (link, number) in system.links.iter().zip(0..) {
-            link.ends.iter().for_each(|&end| of[end as usize].push(number));
+            let [a, b] = link.ends;
+            of[a as usize].push((b, number));
+            of[b as usize].push((a, number));
         }
+        of.iter_mut().for_each(|links| links.sort_unstable());
         Self {
             places: vec![0; system.places.len()],
             links: vec![0; system.links.len()],
@@ -82,7 +85,41 @@ impl Reach {
     }
 
     fn own_link(&self, a: Site, b: Site) -> bool {
-        self.of[a as usize].iter().any(|&link| self.links[link as usize] == 0 && self.of[b as usize].contains(&link))
+        let own = &self.of[a as usize];
+        let from = own.partition_point(|&(other, _)| other < b);
+        own[from..].iter().take_while(|&&(other, _)| other == b).any(|&(_, link)| !self.is_cut(link))
+    }
+
+    /// What parts two sites: each link and site whose repair alone would join them, or else all that is lost on their
+    /// usual way.
+    pub fn between(&self, system: &System, a: Site, b: Site) -> Vec<Thing> {
+        let beside = |site: Site, end: Site| self.island.get(end as usize) == Some(&self.island[site as usize]);
+        let is_lost = |site: &Site| !self.standing[*site as usize];
+        let place = |site: Site| Thing::Place(system.sites[site as usize]);
+        let sites = 0..self.standing.len() as Site;
+        let mut all: Vec<Thing> =
+            [a, b].into_iter().filter(|end| sites.contains(end) && is_lost(end)).map(place).collect();
+        if !all.is_empty() {
+            return all;
+        }
+        for site in sites {
+            if beside(site, a) {
+                let carries = |other, link: Link| system.links[link as usize].transit || (site, other) == (a, b);
+                let over =
+                    self.of[site as usize].iter().filter(|&&(other, link)| beside(other, b) && carries(other, link));
+                all.extend(over.map(|&(_, link)| Thing::Link(link)));
+            } else if is_lost(&site) && [a, b].iter().all(|&end| self.next(site, system).any(|next| beside(next, end)))
+            {
+                all.push(place(site));
+            }
+        }
+        if all.is_empty() {
+            for link in self.way_over(system, a, b, |_| true) {
+                all.extend(self.is_cut(link).then_some(Thing::Link(link)));
+                all.extend(system.links[link as usize].ends.into_iter().filter(is_lost).map(place));
+            }
+        }
+        all
     }
 
     /// A link is cut once more (1) or once less (-1). Tells whether somebody reaches more or fewer sites.
@@ -105,7 +142,7 @@ impl Reach {
         let same = if cut { self.finds(a, b, system) } else { together };
         if !same {
             self.moved[a as usize] = true;
-            self.look(system);
+            if is.transit { self.look(system) } else { self.note_parting() }
         }
         !same
     }
@@ -128,11 +165,10 @@ impl Reach {
     }
 
     fn next<'s>(&'s self, site: Site, system: &'s System) -> impl Iterator<Item = Site> + 's {
-        let links = self.of[site as usize].iter().filter(|&&link| self.links[link as usize] == 0);
-        links.map(|&link| &system.links[link as usize]).filter(|link| link.transit).filter_map(move |link| {
-            let other = if link.ends[0] == site { link.ends[1] } else { link.ends[0] };
-            self.standing[other as usize].then_some(other)
-        })
+        let carries = |link: Link| !self.is_cut(link) && system.links[link as usize].transit;
+        let links =
+            self.of[site as usize].iter().filter(move |&&(other, link)| carries(link) && self.standing[other as usize]);
+        links.map(|&(other, _)| other)
     }
 
     /// The same of a place.
@@ -169,6 +205,10 @@ impl Reach {
         }
         let both = self.island.iter().zip(before);
         self.moved.iter_mut().zip(both).for_each(|(moved, (now, before))| *moved |= *now != before);
+        self.note_parting();
+    }
+
+    fn note_parting(&mut self) {
         let lost = self.standing.contains(&false);
         let one = self.island.iter().all(|&island| island == self.island[0]);
         let sites = 0..self.standing.len() as Site;
@@ -183,7 +223,11 @@ impl Reach {
     /// The fastest links that are not cut, and end at no lost site.
     pub fn way(&self, system: &System, a: Site, b: Site) -> Vec<Link> {
         let stands = |link: Link| system.links[link as usize].ends.iter().all(|&end| self.standing[end as usize]);
-        let (_, came) = self.fastest(system, a, b, |link| !self.is_cut(link) && stands(link));
+        self.way_over(system, a, b, |link| !self.is_cut(link) && stands(link))
+    }
+
+    fn way_over(&self, system: &System, a: Site, b: Site, takes: impl Fn(Link) -> bool) -> Vec<Link> {
+        let (_, came) = self.fastest(system, a, b, takes);
         let (mut links, mut site) = (Vec::new(), b);
         while let Some(&Some(link)) = came.get(site as usize).filter(|_| site != a) {
             links.push(link);
@@ -209,9 +253,8 @@ impl Reach {
             if site == b {
                 return (far as f64 / 1e6, came);
             }
-            for &link in self.of[site as usize].iter().filter(|&&link| takes(link)) {
+            for &(next, link) in self.of[site as usize].iter().filter(|&&(_, link)| takes(link)) {
                 let is = &system.links[link as usize];
-                let next = if is.ends[0] == site { is.ends[1] } else { is.ends[0] };
                 if is.transit || site == a && next == b {
                     open.push((Reverse((far + (is.latency * 1e6) as u64, links + 1)), next, Some(link)));
                 }

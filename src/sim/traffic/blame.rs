@@ -1,8 +1,8 @@
 //! Whose failure costs users their service: through every layer of needs.
 
 use super::{NOBODY, Out, Rooms, Traffic};
-use crate::sim::serve::bit;
-use crate::sim::system::{Crowd, Group, Instance, Kind, Level, Service, Site, System, Thing, Who};
+use crate::sim::system::{Crowd, Crowds, Group, Instance, Kind, Level, Service, Site, System, Thing, Who};
+use std::ops::Range;
 
 /// What some users go without.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -19,6 +19,8 @@ struct Blame {
     asked: Vec<(Service, Site)>,
     /// How well users want to be served.
     wanted: Level,
+    /// Only ways that lead to these are followed.
+    impaired: Crowds,
 }
 
 impl Traffic {
@@ -32,7 +34,8 @@ impl Traffic {
             Lacks::Feature(feature) => system.features[is.features[feature] as usize].works_limited,
         };
         let wanted = if works_limited { Level::Limited } else { Level::Full };
-        let mut all = Blame { things: Vec::with_capacity(4), asked: Vec::new(), wanted };
+        let impaired = self.impaired[kind as usize];
+        let mut all = Blame { things: Vec::with_capacity(4), asked: Vec::new(), wanted, impaired };
         if let Some(place) = is.place.filter(|&place| !rooms.health.stands(place)) {
             return vec![Thing::Place(place)];
         }
@@ -49,11 +52,15 @@ impl Traffic {
         all.things
     }
 
+    #[inline]
     fn blame_crowd(&self, crowd: Crowd, all: &mut Blame, system: &System, rooms: &Rooms) {
-        let is = &system.crowds[crowd as usize];
-        if system.ahead[crowd as usize] & self.impaired[is.kind as usize] == 0 {
-            return;
+        if system.ahead[crowd as usize] & all.impaired != 0 {
+            self.blame_impaired(crowd, all, system, rooms);
         }
+    }
+
+    fn blame_impaired(&self, crowd: Crowd, all: &mut Blame, system: &System, rooms: &Rooms) {
+        let is = &system.crowds[crowd as usize];
         let view = &system.views[is.view as usize];
         let service = &system.services[view.service as usize];
         let users = &self.crowds[crowd as usize];
@@ -69,12 +76,11 @@ impl Traffic {
             if partitions.len() > 1 {
                 blame_group(partitions.start + stuck, view.from, all, system, rooms);
             } else {
-                all.things.push(rooms.health.cause(stuck, system));
+                blame_instances(stuck..stuck + 1, view.from, all, system, rooms);
             }
         }
         if users.out.iter().any(|(how, _)| matches!(how, Out::Seeks(_))) {
-            let own = service.instances.clone().filter(|&instance| lost(instance, view.from, system, rooms));
-            all.things.extend(own.map(|instance| rooms.health.cause(instance, system)));
+            blame_instances(service.instances.clone(), view.from, all, system, rooms);
         }
         if users.want <= NOBODY {
             return;
@@ -124,8 +130,7 @@ fn blame_service(service: Service, from: Site, all: &mut Blame, system: &System,
     }
     // What works in limited mode has enough instances.
     if is.members.is_empty() && level(service, from) != Level::Limited {
-        let own = is.instances.clone().filter(|&instance| lost(instance, from, system, rooms));
-        all.things.extend(own.map(|instance| rooms.health.cause(instance, system)));
+        blame_instances(is.instances.clone(), from, all, system, rooms);
     }
     let wanted = all.wanted;
     for spot in is.spots.clone().filter(|&spot| rooms.serve.fine(spot) < wanted) {
@@ -139,22 +144,29 @@ fn blame_service(service: Service, from: Site, all: &mut Blame, system: &System,
     }
 }
 
-fn lost(instance: Instance, from: Site, system: &System, rooms: &Rooms) -> bool {
-    !rooms.health.serves(instance, from, system)
+/// Those of some instances that are down, and what lies between a site and those that are out of its reach.
+fn blame_instances(some: Range<Instance>, from: Site, all: &mut Blame, system: &System, rooms: &Rooms) {
+    let (health, mut last) = (rooms.health, None);
+    for instance in some.filter(|&instance| !health.serves(instance, from, system)) {
+        let site = health.site_of(instance, system);
+        if !health.up(instance) {
+            all.things.push(health.cause(instance, system));
+        } else if last.replace(site) != Some(site) {
+            all.things.extend(health.between(system, from, site));
+        }
+    }
 }
 
 /// Members and voters that are away, or out of reach.
 fn blame_group(group: Group, from: Site, all: &mut Blame, system: &System, rooms: &Rooms) {
-    let (is, led) = (&system.groups[group as usize], &rooms.serve.groups[group as usize]);
-    let away = |&node: &u8| match is.nodes[usize::from(node)].who {
-        Who::Instance(instance) => lost(instance, from, system, rooms),
-        _ => led.awake & bit(node) == 0,
-    };
-    for node in (0..is.nodes.len() as u8).filter(away) {
-        match is.nodes[usize::from(node)].who {
-            Who::Instance(instance) => all.things.push(rooms.health.cause(instance, system)),
-            Who::Service(service) => ask(service, from, all, system, rooms),
-            Who::Managed => {}
+    let is = &system.groups[group as usize];
+    for (node, about) in (0..).zip(&is.nodes) {
+        match about.who {
+            Who::Instance(one) => blame_instances(one..one + 1, from, all, system, rooms),
+            Who::Service(service) if !rooms.serve.reaches(group, node, from, system, rooms.health) => {
+                ask(service, from, all, system, rooms);
+            }
+            Who::Service(_) | Who::Managed => {}
         }
     }
     if let Some((node, _)) = rooms.serve.leader(group, from, system, rooms.health) {
