@@ -2,6 +2,7 @@
 //! among them.
 
 use super::{CheckIs, Crowd, Instance, Kind, Person, Place, Service, Site, System, View};
+use crate::sim::engine::{mix, owner};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -11,6 +12,8 @@ use std::ops::Range;
 pub struct ViewIs {
     pub service: Service,
     pub from: Site,
+    /// Callers at each site have draws of their own, by its name.
+    pub key: u64,
     /// Its instances, and where the beliefs about them begin.
     pub instances: Range<Instance>,
     pub first: u32,
@@ -157,7 +160,16 @@ impl Ways {
             is.views.end = view + 1;
             let instances = is.instances.start..is.copies.end;
             let many = instances.len() as u32;
-            system.views.push(ViewIs { service, from, instances, first, first_spot, crowds: Vec::new() });
+            let site = system.sites.get(from as usize).map_or("", |&place| &system.places[place as usize].name);
+            system.views.push(ViewIs {
+                service,
+                from,
+                key: mix(owner(site)),
+                instances,
+                first,
+                first_spot,
+                crowds: Vec::new(),
+            });
             first += many;
             first_spot += is.spots.len() as u32;
         }

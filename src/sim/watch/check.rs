@@ -4,7 +4,7 @@ use crate::sim::engine::{Law, on_grid};
 use crate::sim::health::Health;
 use crate::sim::order::{Event, Moment};
 use crate::sim::serve::Serve;
-use crate::sim::system::{Instance, Level, Node, Service, Site, System, View};
+use crate::sim::system::{Instance, Level, Node, Service, Spot, System, View, ViewIs};
 
 const NEVER: f64 = f64::INFINITY;
 
@@ -79,6 +79,8 @@ pub struct Checks {
     callers: Vec<Callers>,
     /// How many instances let users in, by spot of each view.
     open: Vec<u32>,
+    /// Whose each of these counts is.
+    views: Vec<View>,
     sends: Vec<Sends>,
     /// What the callers have not heard yet, in the order in which it happened.
     pub news: Vec<InstanceNews>,
@@ -88,11 +90,13 @@ pub struct Checks {
 
 impl Checks {
     pub fn new(system: &System) -> Self {
-        let spots = system.views.iter().map(|view| system.services[view.service as usize].spots.len()).sum();
+        let spots = |(view, is): (View, &ViewIs)| system.services[is.service as usize].spots.clone().map(move |_| view);
+        let views: Vec<View> = (0..).zip(&system.views).flat_map(spots).collect();
         Self {
             beliefs: Vec::new(),
             callers: vec![Callers::default(); system.views.len()],
-            open: vec![0; spots],
+            open: vec![0; views.len()],
+            views,
             sends: vec![Sends { to: 0, next: 0, due: NEVER }; system.views.len()],
             news: Vec::new(),
             finds: Vec::new(),
@@ -158,7 +162,7 @@ impl Checks {
         if one.due != at.now {
             return;
         }
-        let view = system.views.partition_point(|view| view.first <= belief) as View - 1;
+        let view = self.views[one.spot as usize];
         if one.flip(&mut self.callers[view as usize]) {
             self.tell_all(view, system, health);
         }
@@ -194,13 +198,17 @@ impl Checks {
             self.hear_of(service, at, system, health, serve);
         }
         if health.reach_changed() {
-            for (view, is) in (0..).zip(&system.views) {
-                let all = health.moved(is.from);
-                let moved = |&one: &Instance| all || health.moved(health.site_of(one, system));
-                is.instances
-                    .clone()
-                    .filter(moved)
-                    .for_each(|one| self.follow_from(view, one, at, system, health, serve));
+            self.hear_of_reach(at, system, health, serve);
+        }
+    }
+
+    /// Callers look again if their site reaches more or fewer others, or one where their service stands.
+    #[cold]
+    fn hear_of_reach(&mut self, at: &mut Moment, system: &System, health: &Health, serve: &Serve) {
+        let moved = |spot: Spot| health.moved(system.spots[spot as usize].site);
+        for (view, is) in (0..).zip(&system.views) {
+            if health.moved(is.from) || system.services[is.service as usize].spots.clone().any(moved) {
+                is.instances.clone().for_each(|one| self.follow_from(view, one, at, system, health, serve));
             }
         }
     }
@@ -257,7 +265,7 @@ impl Checks {
                 let wait = if let Some(Law::Fixed(always)) = check.after {
                     always
                 } else {
-                    let key = system.key_of(instance) ^ from_key(is.from);
+                    let key = system.key_of(instance) ^ is.key;
                     check.until(fine, at.chance, key, at.now, !health.refuses(instance))
                 };
                 if wait > 0.0 {
@@ -299,13 +307,13 @@ impl Checks {
             return;
         };
         for view in is.views.clone() {
-            let from = system.views[view as usize].from;
+            let ViewIs { from, key, .. } = system.views[view as usize];
             let Some((leader, _)) = serve.leader(group, from, system, health) else { continue };
             let sends = &mut self.sends[view as usize];
             if sends.to == leader {
                 sends.due = NEVER;
             } else if sends.due == NEVER || sends.next != leader {
-                let wait = check.until(true, at.chance, is.key ^ from_key(from), at.now, false);
+                let wait = check.until(true, at.chance, is.key ^ key, at.now, false);
                 (sends.next, sends.due) = (leader, at.after(wait, Event::Finds(service)));
             }
             if sends.due <= at.now {
@@ -314,11 +322,6 @@ impl Checks {
             }
         }
     }
-}
-
-/// Callers at each site have luck of their own.
-fn from_key(from: Site) -> u64 {
-    u64::from(from).wrapping_mul(0x9FB2_1C65_1E98_DF25)
 }
 
 /// Whether a spot lacks something that instances elsewhere have: what all lack takes none of them out.

@@ -80,7 +80,7 @@ impl Entries {
     fn hear(&mut self, at: &mut Moment, system: &System, health: &Health, serve: &Serve) {
         let mut look = std::mem::take(&mut self.due);
         if health.reach_changed() {
-            look.extend(0..system.kinds.len() as Kind);
+            look.extend(self.kinds.iter().flatten());
         } else {
             serve.changed().iter().for_each(|&service| look.extend(&self.kinds[service as usize]));
         }
