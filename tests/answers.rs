@@ -232,6 +232,7 @@ fn find(report: &Report, when: &str, of: &str, figure: &str) -> Found {
     let lasts = |time: Option<&(f64, f64)>| Found::Number(time.map_or(0.0, |(from, to)| to - from));
     match word {
         "out" => value(row(Metric::Out)),
+        "degraded" => value(row(Metric::Degraded)),
         "limited" => value(row(Metric::TimeLimited)),
         "lacking" => value(row(Metric::TimeLacking)),
         "peak" => value(row(Metric::PeakLoad)),

@@ -51,6 +51,32 @@ fn played(text: &str) -> Report {
 }
 
 #[test]
+fn a_loss_is_told_once_for_all_users_and_each_of_them_has_a_cause() {
+    let users: String = (0..70).map(|number| format!("  team-{number}: {{count: 10, enter: web}}\n")).collect();
+    let report = played(&format!("hadr: 1\nservices: {{web: {{}}}}\nusers:\n{users}"));
+    let told: Vec<&str> = report.findings.iter().map(|finding| &*finding.text).collect();
+    assert_eq!(told, ["instance web/1: 700 users of team-0 and 69 other groups are out until the repair"]);
+    assert_eq!(report.rows.iter().filter(|row| row.because.as_deref() == Some("web")).count(), 70);
+}
+
+#[test]
+fn each_of_many_needs_can_be_lacking() {
+    let needs: Vec<String> = (0..70).map(|number| format!("part-{number}")).collect();
+    let parts: String = needs.iter().map(|name| format!("  {name}: {{instances: 2}}\n")).collect();
+    let start = "hadr: 1\nstudy: {year: {trials: 2}}\nusers: {staff: {count: 10, enter: web}}";
+    let report = played(&format!("{start}\nservices:\n  web: {{needs: {needs:?}}}\n{parts}"));
+    assert_eq!(report.rows.iter().filter(|row| row.metric == Metric::Out && row.value == 5.0).count(), 70);
+}
+
+#[test]
+fn a_long_name_leaves_room_for_the_incidents_that_are_like_it() {
+    let long = "the power is lost in the night, and it takes hours until the first server is back again";
+    let start = "hadr: 1\nservices: {web: {}}\nusers: {staff: {count: 10, enter: web}}";
+    let report = played(&format!("{start}\nincidents: {{'{long}': {{crash: web}}, water: {{crash: web}}}}"));
+    assert!(line(&view::answer(&report, false), "! the power").contains("… or 1 other"));
+}
+
+#[test]
 fn the_readme_shows_what_the_program_says() {
     let readme = fs::read_to_string("README.md").expect("it is there");
     let block = |kind: &str, number: usize| {

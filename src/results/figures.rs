@@ -121,7 +121,8 @@ impl Key {
             Of::Act(runbook, act) => (act.told(&system.runbooks[runbook as usize], system), String::new()),
             Of::Objective(_) => (String::new(), String::new()),
         };
-        let amount = matches!(self.metric, Metric::Count | Metric::Out | Metric::PeakLoad | Metric::Capacity);
+        let amount =
+            matches!(self.metric, Metric::Count | Metric::Out | Metric::Degraded | Metric::PeakLoad | Metric::Capacity);
         Row {
             feature: self.feature.map(|feature| system.features[feature as usize].name.clone()),
             because: self.because.map(|why| why.word().to_owned()),
@@ -166,6 +167,7 @@ pub fn figures(history: &History, system: &System) -> Vec<(Key, f64)> {
     for (number, went) in (0..).zip(&history.kinds) {
         let of = Of::Users(number);
         add(Key::new(of, Metric::Out), went.most_lacking(0.0, f64::INFINITY, false));
+        add(Key::new(of, Metric::Degraded), went.degraded);
         let longest = went.interruptions(0.0, false).iter().map(|(from, to)| to - from).fold(0.0, f64::max);
         add(Key::new(of, Metric::TimeToRecover), longest);
         add(Key::new(of, Metric::TimeLimited), went.limited());

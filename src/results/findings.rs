@@ -9,7 +9,7 @@ use crate::scenario::value::Span;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What users notice of a loss.
-const FELT: [Metric; 3] = [Metric::Out, Metric::TimeLimited, Metric::TimeLacking];
+const FELT: [Metric; 2] = [Metric::Out, Metric::Degraded];
 
 /// How much something matters, the word that changes it, and what there is to see.
 type Candidate = (f64, String, String);
@@ -26,20 +26,25 @@ pub fn find(report: &mut Report, design: &Design) {
     report.findings = all.into_iter().map(finding).collect();
 }
 
-/// Losses that leave users out until they are repaired: one finding for each kind of users.
+/// Losses that leave users out until they are repaired: one finding for all kinds of users whose worst loss is the same.
 fn left_out(report: &Report) -> Vec<Candidate> {
-    let mut losses: BTreeMap<&str, Vec<(f64, &Row)>> = BTreeMap::new();
-    for (waited, out) in until_repaired(report) {
-        losses.entry(&out.of).or_default().push((waited, out));
+    let mut all: Vec<(f64, &Row)> = until_repaired(report).collect();
+    all.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let mut worst: BTreeMap<&str, &str> = BTreeMap::new();
+    let mut alike: BTreeMap<_, Vec<(f64, &Row)>> = BTreeMap::new();
+    for (waited, out) in all {
+        alike.entry((*worst.entry(&out.of).or_insert(&out.when), &out.unit)).or_default().push((waited, out));
     }
-    let candidate = |(users, mut losses): (&str, Vec<(f64, &Row)>)| {
-        losses.sort_by(|a, b| b.0.total_cmp(&a.0));
-        let (weight, Row { when, value, unit, .. }) = losses[0];
-        let more = if losses.len() > 1 { format!(" and {}", plural(losses.len() - 1, "other")) } else { String::new() };
-        let text = format!("{when}{more}: {} {unit} of {users} are out until the repair", count(*value));
-        (weight, format!("users.{users}"), text)
+    let more = |many: usize, what| if many > 1 { format!(" and {}", plural(many - 1, what)) } else { String::new() };
+    let candidate = |mut all: Vec<(f64, &Row)>| {
+        let Row { when, of, unit, .. } = all[0].1;
+        let losses = more(all.iter().map(|(_, out)| &out.when).collect::<BTreeSet<_>>().len(), "other");
+        all.retain(|(_, out)| out.when == *when);
+        let (many, kinds) = (count(all.iter().map(|(_, out)| out.value).sum()), more(all.len(), "other group"));
+        let text = format!("{when}{losses}: {many} {unit} of {of}{kinds} are out until the repair");
+        (all.iter().map(|(waited, _)| waited).sum(), format!("users.{of}"), text)
     };
-    losses.into_iter().map(candidate).collect()
+    alike.into_values().map(candidate).collect()
 }
 
 /// Who is out until a repair, after which loss, and how long they wait for it all together.

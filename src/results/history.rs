@@ -25,6 +25,9 @@ pub struct Went {
     pub waits: BTreeMap<Why, f64>,
     why: Vec<(Why, f64)>,
     pub features: Vec<Lack>,
+    /// The most who were served in limited mode or without a feature, and how many are now.
+    pub degraded: f64,
+    degraded_now: f64,
 }
 
 /// A feature of users in one history.
@@ -124,6 +127,7 @@ impl History {
         let passed = time - since;
         let end = went.before.take().unwrap_or([out, limited]);
         if passed > 0.0 {
+            went.degraded = went.degraded.max(went.degraded_now).max(end[1]);
             // Of those who are being let in, the mean waits.
             let mean = if out > 0.0 { (out + end[0]) / 2.0 / out } else { 0.0 };
             for &(why, many) in went.why.iter().filter(|(_, many)| *many > 0.0) {
@@ -181,6 +185,8 @@ impl Observer for History {
             self.count(kind, trial.at.now, Some(lacking(count, served.some, served.full)));
             let went = &mut self.kinds[kind as usize];
             went.why = if went.is_out() { trial.traffic.why(kind, system, &rooms) } else { Vec::new() };
+            let least = features.iter().copied().fold(served.full, f64::min);
+            went.degraded_now = lacking(count, served.some, least)[1];
             for (lack, share) in went.features.iter_mut().zip(features) {
                 lack.now = share <= 1.0 - NOBODY;
                 lack.now_served = share <= served.some - NOBODY;

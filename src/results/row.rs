@@ -90,6 +90,8 @@ pub enum Metric {
     Count,
     /// The most users who were out at once.
     Out,
+    /// The most users at once who were served, but in limited mode or without a feature.
+    Degraded,
     /// From the first user who is out until all are back; of a feature, until all have it again.
     TimeToRecover,
     /// How long somebody had limited service.

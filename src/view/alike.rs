@@ -1,7 +1,7 @@
 //! Losses that mean the same to a reader become one line: `any of 8 director, edge instances`.
 
 use super::cost::Cost;
-use crate::phrase::{length, plural};
+use crate::phrase::{cut, length, plural};
 use crate::results::Kind;
 use std::collections::BTreeMap;
 
@@ -65,16 +65,18 @@ impl Alike<'_> {
         let names = self.names();
         let rest = names.len() - 1;
         let more = plural(rest, "other");
+        // A long name gives way, so that the others are not dropped in silence.
+        let one = cut(names[0], room.saturating_sub(length(&more) + 4));
         let (full, short) = match kind {
-            Kind::Instance | Kind::Leader if parts > 0 => (
-                format!("any of {parts} {} {kind}s", names.join(", ")),
-                format!("any {kind} of {} or {more}", names[0]),
-            ),
-            Kind::Instance | Kind::Incident => (names.join(" or "), format!("{} or {more}", names[0])),
-            _ => (format!("{kind} {}", names.join(" or ")), format!("{kind} {} or {more}", names[0])),
+            Kind::Instance | Kind::Leader if parts > 0 => {
+                (format!("any of {parts} {} {kind}s", names.join(", ")), format!("any {kind} of {one} or {more}"))
+            }
+            Kind::Instance | Kind::Incident => (names.join(" or "), format!("{one} or {more}")),
+            _ => (format!("{kind} {}", names.join(" or ")), format!("{kind} {one} or {more}")),
         };
         if rest == 0 || length(&full) <= room { full } else { short }
     }
+
     /// The names of what is lost, each once: `pool@lisbon` and `pool@porto` are both a `pool`.
     fn names(&self) -> Vec<&str> {
         let mut places: BTreeMap<&str, usize> = BTreeMap::new();

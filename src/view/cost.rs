@@ -81,7 +81,8 @@ impl<'a> Cost<'a> {
 
         // Who has less than full service is hit as well.
         let lesser = of(Metric::TimeLimited).chain(of(Metric::TimeLacking)).filter(|row| row.value > NOTHING);
-        let all = lesser.filter_map(|row| sizes.get(&(Metric::Count, &*row.of)));
+        let lesser: BTreeSet<&str> = lesser.map(|row| &*row.of).collect();
+        let all = of(Metric::Degraded).filter(|row| lesser.contains(&*row.of));
         let mut users: BTreeMap<&str, (&str, f64)> = all.map(|row| (&*row.of, (&*row.unit, row.value))).collect();
         for row in of(Metric::Out).filter(|row| worst(row) > 0.0) {
             let many = if row.value > 0.0 { row.value } else { worst(row) };
@@ -145,7 +146,7 @@ fn reasons<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<String> {
     reasons.into_iter().map(|(why, _)| why).collect()
 }
 
-/// How many users there are, what an instance carries every day, and what it can carry.
+/// What an instance carries every day, and what it can carry.
 type Sizes<'a> = BTreeMap<(Metric, &'a str), &'a Row>;
 
 /// What each loss costs, the worst first.
