@@ -62,7 +62,7 @@ struct Now {
     cost: f64,
     /// Whether planned work has to do with it, for all that is counted.
     planned: Vec<bool>,
-    /// Seconds that a user has gone without in this month, of all that is counted.
+    /// Seconds that a user has gone without since months were last closed, of all that is counted.
     lost: SmallVec<[f64; 4]>,
 }
 
@@ -81,9 +81,6 @@ struct Lost {
 impl Lost {
     /// So many months have ended: the last one with this.
     fn close(&mut self, own: &Counted, month: f64, ended: u32, from: f64) {
-        if month == 0.0 && !ended.is_multiple_of(12) {
-            return;
-        }
         (self.year, self.all) = (self.year + month, self.all + month);
         let moment = |month: u32| from + f64::from(month) * MONTH;
         for ((broken, (months, _)), lost) in self.broken.iter_mut().zip(PERIODS).zip([month, self.year]) {
@@ -104,9 +101,11 @@ pub struct Year<'c> {
     /// By kind; first what users lack, in the order of the columns.
     counted: &'c [Vec<Counted>],
     lost: Vec<Vec<Lost>>,
-    /// How many months have ended, and when this one does.
+    /// How many months have ended, and when the next ones are closed.
     months: u32,
     until: f64,
+    /// So many are closed at a time: single months matter only to an objective.
+    step: u32,
     causes: Causes,
     /// Nothing is counted before.
     from: f64,
@@ -121,12 +120,14 @@ impl<'c> Year<'c> {
             lost: smallvec![0.0; own.len()],
             ..Now::default()
         };
+        let step = if counted.iter().flatten().any(|own| own.allowed.is_some()) { 1 } else { 12 };
         Self {
             now: system.kinds.iter().zip(counted).map(now).collect(),
             counted,
             lost: counted.iter().map(|own| vec![Lost::default(); own.len()]).collect(),
             months: 0,
-            until: from + MONTH,
+            until: from + f64::from(step) * MONTH,
+            step,
             causes: Causes::new(),
             from,
             instants: 0,
@@ -147,15 +148,15 @@ impl<'c> Year<'c> {
     /// Closes the months that have ended by now.
     #[cold]
     fn close(&mut self, now: f64) {
-        while self.months < whole(now - self.from, 1) {
-            self.months += 1;
+        while self.months + self.step <= whole(now - self.from, 1) {
+            self.months += self.step;
             for kind in 0..self.now.len() {
                 self.count(kind, self.until);
                 let (ended, from) = (self.months, self.from);
                 let each = self.counted[kind].iter().zip(&mut self.lost[kind]).zip(&mut self.now[kind].lost);
                 each.for_each(|((own, lost), month)| lost.close(own, std::mem::take(month), ended, from));
             }
-            self.until = self.from + f64::from(self.months + 1) * MONTH;
+            self.until = self.from + f64::from(self.months + self.step) * MONTH;
         }
     }
 

@@ -66,6 +66,8 @@ pub struct System {
     pub crowds: Vec<CrowdIs>,
     /// Each crowd, with all that its users may come to from there.
     pub ahead: Vec<Crowds>,
+    /// Crowds of the same users at the same service, of whom some may come there twice, from several sites.
+    pub twice: Vec<Vec<Crowd>>,
     /// From a crowd to the next service on its way, or from a kind to what a feature of it needs.
     pub edges: Vec<Options>,
     pub kinds: Vec<KindIs>,

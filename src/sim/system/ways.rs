@@ -22,8 +22,8 @@ pub struct ViewIs {
     pub crowds: Vec<Crowd>,
 }
 
-/// Users of one kind at one service, come from one site: one line of the cache.
-#[repr(align(64))]
+/// Users of one kind at one service, come from one site: half a line of the cache.
+#[repr(align(32))]
 pub struct CrowdIs {
     pub kind: Kind,
     pub view: View,
@@ -33,10 +33,16 @@ pub struct CrowdIs {
     pub straight: Option<Crowd>,
     /// Whether several ways lead here from the same site.
     pub several: bool,
-    /// What stands for it among the `Crowds` of its kind.
-    pub bit: Crowds,
-    /// All crowds of the same users at the same service, if some users may come there twice, from several sites.
-    pub twice: Vec<Crowd>,
+    /// Its number among the crowds of its kind, at most 63.
+    number: u8,
+    /// Its place in `System::twice`; beyond the end if it has none.
+    pub twice: u32,
+}
+
+impl CrowdIs {
+    pub fn bit(&self) -> Crowds {
+        1 << self.number
+    }
 }
 
 /// Some crowds of one kind of users, a bit for each of the first 63.
@@ -44,31 +50,32 @@ pub type Crowds = u64;
 /// The bit that all further crowds share.
 pub const FURTHER: Crowds = 1 << 63;
 
-/// Users of one kind.
+/// Users of one kind. What each failure asks for comes first, in two lines of the cache.
+#[repr(C, align(64))]
 pub struct KindIs {
+    pub count: f64,
+    /// Where they sit; none: they stand nowhere.
+    pub place: Option<Place>,
+    /// What they choose themselves: their entry first.
+    pub doors: SmallVec<[DoorIs; 1]>,
+    /// Indices into `System::features`.
+    pub features: SmallVec<[u32; 4]>,
+    /// What each of them needs: edges.
+    pub needs: SmallVec<[Range<u32>; 2]>,
+    /// Whether there is a choice.
+    pub chooses: bool,
+    /// The options of such an edge while the users are served at another place than usual.
+    pub elsewhere: Vec<(u32, Place, Options)>,
     pub name: String,
     pub key: u64,
-    pub count: f64,
     /// `users`, or what they ask, `requests/s`.
     pub unit: String,
     /// The share of their requests that writes.
     pub writes: f64,
     pub site: Site,
-    /// Where they sit; none: they stand nowhere.
-    pub place: Option<Place>,
-    /// What they choose themselves: their entry first.
-    pub doors: SmallVec<[DoorIs; 1]>,
     /// Who sends them to another entry, and over how long they move.
     pub sent_by: SentBy,
     pub moves_over: f64,
-    /// Indices into `System::features`.
-    pub features: SmallVec<[u32; 4]>,
-    /// What each of them needs: edges.
-    pub needs: SmallVec<[Range<u32>; 2]>,
-    /// The options of such an edge while the users are served at another place than usual.
-    pub elsewhere: Vec<(u32, Place, Options)>,
-    /// Whether there is a choice.
-    pub chooses: bool,
 }
 
 /// Who notices that an entry is lost, and sends users to the next one.
@@ -187,8 +194,8 @@ impl Ways {
                 edges,
                 straight,
                 several: self.several[crowd],
-                bit: Crowds::checked_shl(1, many[kind as usize]).unwrap_or(FURTHER),
-                twice: Vec::new(),
+                number: many[kind as usize].min(63) as u8,
+                twice: u32::MAX,
             });
             many[kind as usize] += 1;
         }
@@ -203,7 +210,7 @@ fn find_ahead(system: &mut System) {
     for &crowd in system.views.iter().flat_map(|view| &view.crowds) {
         let is = &system.crowds[crowd as usize];
         let next = is.edges.clone().flat_map(|edge| &system.edges[edge as usize]);
-        system.ahead[crowd as usize] = next.fold(is.bit, |all, &next| all | system.ahead[next as usize]);
+        system.ahead[crowd as usize] = next.fold(is.bit(), |all, &next| all | system.ahead[next as usize]);
     }
 }
 
@@ -241,7 +248,8 @@ fn find_twice(system: &mut System) {
     for ((_, service), crowds) in all {
         if crowds.iter().map(|&crowd| come[crowd as usize]).sum::<f64>() > 1.0 + 1e-6 {
             system.services[service as usize].together = true;
-            crowds.iter().for_each(|&crowd| system.crowds[crowd as usize].twice.clone_from(&crowds));
+            crowds.iter().for_each(|&crowd| system.crowds[crowd as usize].twice = system.twice.len() as u32);
+            system.twice.push(crowds);
         }
     }
 }

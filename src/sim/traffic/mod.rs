@@ -16,6 +16,7 @@ use super::watch::{InstanceNews, Watch};
 use crate::scenario::model::Overload;
 pub use blame::Lacks;
 pub use served::Why;
+use smallvec::{SmallVec, smallvec};
 use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;
 use std::ops::Range;
@@ -39,7 +40,7 @@ struct Flow {
 /// A choice that users make themselves: how many take each option, and how many still move.
 #[derive(Clone, Default)]
 struct Door {
-    at: Vec<f64>,
+    at: SmallVec<[f64; 2]>,
     steps: Vec<f64>,
     left: u32,
     due: f64,
@@ -48,8 +49,10 @@ struct Door {
 pub struct Traffic {
     views: Views,
     crowds: Vec<Users>,
+    /// How many of each crowd are let in at once: they come from where they were served.
+    unhurt: Vec<f64>,
     flows: Vec<Flow>,
-    doors: Vec<Vec<Door>>,
+    doors: Vec<SmallVec<[Door; 1]>>,
     /// By kind, the crowds in which users may lack something. A way that leads to none of them need not be followed.
     impaired: Vec<Crowds>,
     /// Views to look at, callers before those they need: one crowd is larger or smaller now, or all may be served in
@@ -75,8 +78,9 @@ impl Traffic {
         Self {
             views: Views::new(),
             crowds: vec![Users::default(); system.crowds.len()],
+            unhurt: vec![0.0; system.crowds.len()],
             flows: vec![Flow::default(); system.edges.len()],
-            doors: system.kinds.iter().map(|kind| vec![Door::default(); kind.doors.len()]).collect(),
+            doors: system.kinds.iter().map(|kind| smallvec![Door::default(); kind.doors.len()]).collect(),
             impaired: vec![0; system.kinds.len()],
             touched: BinaryHeap::new(),
             looked: Vec::new(),
@@ -99,15 +103,12 @@ impl Traffic {
         self.counted = at.now;
         self.glances.fill(f64::NEG_INFINITY);
         self.views.start(system);
-        self.crowds.iter_mut().for_each(|users| {
-            let mut out = std::mem::take(&mut users.out);
-            out.clear();
-            *users = Users { out, unhurt: f64::INFINITY, ..Users::default() };
-        });
+        self.crowds.fill_with(Users::default);
+        self.unhurt.fill(f64::INFINITY);
         self.flows.fill(Flow::default());
         for (number, kind) in system.kinds.iter().enumerate() {
             for (place, (door, is)) in self.doors[number].iter_mut().zip(&kind.doors).enumerate() {
-                *door = Door { at: vec![0.0; is.options.len()], steps: vec![0.0; is.options.len()], left: 0, due: 0.0 };
+                *door = Door { at: smallvec![0.0; is.options.len()], ..Door::default() };
                 let target = rooms.watch.entries.target(number as Kind, place);
                 door.at[target] = kind.count;
                 self.crowds[is.options[target] as usize].want += kind.count;
@@ -116,7 +117,7 @@ impl Traffic {
         (0..system.kinds.len() as Kind).for_each(|kind| self.use_features(kind, system, rooms));
         self.touched.extend((0..system.views.len() as View).map(|view| (view, None)));
         self.settle(at, system, rooms);
-        self.crowds.iter_mut().for_each(|users| users.unhurt = 0.0);
+        self.unhurt.fill(0.0);
     }
 
     /// Kinds of users for whom something may be different now.
@@ -240,7 +241,7 @@ impl Traffic {
         }
         let old = &system.views[system.crowds[from as usize].view as usize];
         if rooms.serve.level(old.service, old.from, system, rooms.health) > Level::Nothing {
-            self.crowds[to as usize].unhurt += amount;
+            self.unhurt[to as usize] += amount;
         }
         self.come(from, -amount, system);
         self.come(to, amount, system);
@@ -412,8 +413,8 @@ impl Traffic {
         for &(_, crowd) in crowds {
             let about = &system.crowds[crowd as usize];
             let impaired = &mut self.impaired[about.kind as usize];
-            let is_whole = is_full && self.crowds[crowd as usize].is_calm() && about.bit != FURTHER;
-            *impaired = if is_whole { *impaired & !about.bit } else { *impaired | about.bit };
+            let is_whole = is_full && self.crowds[crowd as usize].is_calm() && about.bit() != FURTHER;
+            *impaired = if is_whole { *impaired & !about.bit() } else { *impaired | about.bit() };
             if !about.edges.is_empty() {
                 self.pass_on(crowd, system, rooms);
             }
@@ -447,7 +448,7 @@ impl Traffic {
             if parted {
                 users.out.push((Out::Stuck(instance), each));
             } else if rooms.health.drains(instance) && rooms.health.up(instance) {
-                users.unhurt += each;
+                self.unhurt[crowd as usize] += each;
             } else if system.services[service as usize].check.is_some() {
                 users.out.push((Out::Stuck(instance), each));
             } else if each > 0.0 {
@@ -456,7 +457,7 @@ impl Traffic {
             }
         }
         let waits = &mut users.waits;
-        users.out.retain(|&(how, amount)| {
+        users.out.retain(|&mut (how, amount)| {
             let still = match how {
                 Out::Stuck(instance) => self.views.is_stuck(is.view, instance, system, rooms),
                 Out::Seeks(due) => due > at.now,
@@ -473,7 +474,7 @@ impl Traffic {
         if more > NOBODY {
             // Who is there already, by a shorter way, does not sign in again.
             let known = is.straight.is_some_and(|crowd| self.crowds[crowd as usize].want > NOBODY);
-            let unhurt = if known { more } else { more.min(self.crowds[crowd as usize].unhurt) };
+            let unhurt = if known { more } else { more.min(self.unhurt[crowd as usize]) };
             let unhurt = if news.open > 0 { unhurt } else { 0.0 };
             let unhurt = unhurt.min(self.room(service, news.open, system));
             let users = &mut self.crowds[crowd as usize];
@@ -482,11 +483,10 @@ impl Traffic {
         } else if more < -NOBODY {
             users.leave(-more);
         }
-        let users = &mut self.crowds[crowd as usize];
-        if users.unhurt < f64::INFINITY {
-            users.unhurt = 0.0;
+        if self.unhurt[crowd as usize] < f64::INFINITY {
+            self.unhurt[crowd as usize] = 0.0;
         }
-        users.waits > 0.0
+        self.crowds[crowd as usize].waits > 0.0
     }
 
     /// How many more users so many open instances let in.
@@ -650,10 +650,8 @@ impl Traffic {
         if is.straight.is_some_and(|crowd| self.crowds[crowd as usize].want > NOBODY) {
             return 0.0;
         }
-        if is.twice.is_empty() {
-            return served;
-        }
-        let all: f64 = is.twice.iter().map(|&crowd| self.crowds[crowd as usize].served).sum();
+        let Some(twice) = system.twice.get(is.twice as usize) else { return served };
+        let all: f64 = twice.iter().map(|&crowd| self.crowds[crowd as usize].served).sum();
         served * (system.kinds[is.kind as usize].count / all.max(NOBODY)).min(1.0)
     }
 }

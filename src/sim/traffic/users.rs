@@ -2,6 +2,7 @@
 
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::{Instance, Service, System};
+use smallvec::SmallVec;
 
 /// In how many steps clients find another instance whose pauses differ.
 const SEEKS: u32 = 12;
@@ -12,14 +13,12 @@ const SEEKS: u32 = 12;
 pub struct Users {
     /// How many come here.
     pub want: f64,
-    /// How many of them are let in at once: they come from where they were served.
-    pub unhurt: f64,
     pub served: f64,
     /// Who waits to be let in, and how many are a second.
     pub waits: f64,
     pub admitted: f64,
     /// How many have no instance, and what they wait for.
-    pub out: Vec<(Out, f64)>,
+    pub out: SmallVec<[(Out, f64); 1]>,
 }
 
 #[derive(Clone, Copy)]
