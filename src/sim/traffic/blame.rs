@@ -79,7 +79,7 @@ impl Traffic {
                 blame_instances(stuck..stuck + 1, view.from, all, system, rooms);
             }
         }
-        if users.out.iter().any(|(how, _)| matches!(how, Out::Seeks(_))) {
+        if users.out.iter().any(|(how, _)| matches!(how, Out::Seeks { .. })) {
             blame_instances(service.instances.clone(), view.from, all, system, rooms);
         }
         if users.want <= NOBODY {

@@ -456,15 +456,9 @@ impl Traffic {
                 users.seek(each, silent, at, system, service);
             }
         }
-        let waits = &mut users.waits;
-        users.out.retain(|&mut (how, amount)| {
-            let still = match how {
-                Out::Stuck(instance) => self.views.is_stuck(is.view, instance, system, rooms),
-                Out::Seeks(due) => due > at.now,
-            };
-            *waits += if still { 0.0 } else { amount };
-            still
-        });
+        if !users.out.is_empty() {
+            users.come_back(|instance| self.views.is_stuck(is.view, instance, system, rooms), at, system, service);
+        }
         if news.all {
             users.waits += std::mem::take(&mut users.served);
         }

@@ -1,5 +1,6 @@
 //! How the users of one kind at one service are: served, waiting, or without an instance.
 
+use crate::sim::engine::on_grid;
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::{Instance, Service, System};
 use smallvec::SmallVec;
@@ -25,8 +26,8 @@ pub struct Users {
 pub enum Out {
     /// They were at this one, which is lost, and do not know it yet; or nobody leads this partition.
     Stuck(Instance),
-    /// Clients who look for another one themselves, and when they find it.
-    Seeks(f64),
+    /// Clients who look for another one themselves, in equal steps: when the next ones find it, and how many are left.
+    Seeks { due: f64, steps: u32 },
 }
 
 impl Users {
@@ -44,7 +45,7 @@ impl Users {
     pub fn stuck(&self) -> impl Iterator<Item = (Instance, f64)> {
         self.out.iter().filter_map(|&(how, amount)| match how {
             Out::Stuck(instance) => Some((instance, amount)),
-            Out::Seeks(_) => None,
+            Out::Seeks { .. } => None,
         })
     }
 
@@ -52,11 +53,34 @@ impl Users {
     pub fn seek(&mut self, amount: f64, silent: bool, at: &mut Moment, system: &System, service: Service) {
         let (least, most) = system.seeking(silent);
         let steps = if most > least { SEEKS } else { 1 };
-        for step in 0..steps {
-            let wait = least + (most - least) * f64::from(step) / f64::from(steps.max(2) - 1);
-            let due = at.after(wait, Event::Admitted(service));
-            self.out.push((Out::Seeks(due), amount / f64::from(steps)));
-        }
+        self.out.push((Out::Seeks { due: at.after(least, Event::Admitted(service)), steps }, amount));
+    }
+
+    /// Those who are no longer stuck, or have found another instance, wait to be let in.
+    pub fn come_back(
+        &mut self,
+        is_stuck: impl Fn(Instance) -> bool,
+        at: &mut Moment,
+        system: &System,
+        service: Service,
+    ) {
+        self.out.retain(|(how, amount)| {
+            let (part, stays) = match how {
+                Out::Stuck(instance) if is_stuck(*instance) => return true,
+                Out::Seeks { due, .. } if *due > at.now => return true,
+                Out::Stuck(_) | Out::Seeks { steps: 1, .. } => (*amount, false),
+                Out::Seeks { due, steps } => {
+                    let (least, most) = system.seeking(false);
+                    // Each step is rounded from the last one, so that together they take just as long as was said.
+                    let ahead = |steps: u32| on_grid((most - least) * f64::from(steps) / f64::from(SEEKS - 1));
+                    *steps -= 1;
+                    *due = at.after(ahead(*steps) - ahead(*steps - 1), Event::Admitted(service));
+                    (*amount / f64::from(*steps + 1), true)
+                }
+            };
+            (*amount, self.waits) = (*amount - part, self.waits + part);
+            stays
+        });
     }
 
     /// Fewer come here: first those go who wait, then those whose instance is lost.
