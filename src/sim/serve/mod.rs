@@ -210,11 +210,13 @@ impl Serve {
         groups.iter().for_each(|&group| self.touch(system.groups[group as usize].service, system));
     }
 
-    /// Services that stand at sites which reach more or fewer others, or may find other backups.
+    /// Services that stand at sites which reach more or fewer others, or may find other backups; and groups, to which it
+    /// matters which callers reach them.
     #[cold]
     fn hear_of_reach(&mut self, system: &System, health: &Health) {
         let moved = |spot: Spot| health.moved(system.spots[spot as usize].site);
-        let is_concerned = |is: &ServiceIs| is.data.is_some() || is.spots.clone().any(moved);
+        let is_concerned =
+            |is: &ServiceIs| is.data.is_some() || !is.partitions.is_empty() || is.spots.clone().any(moved);
         let concerned = system.services.iter().zip(0..).filter(|(is, _)| is_concerned(is));
         concerned.for_each(|(_, service)| self.hear_of(service, system));
     }

@@ -21,7 +21,7 @@ use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;
 use std::ops::Range;
 use users::{Out, Users};
-use view::{News, Target, Views};
+use view::{News, Target, Views, find_target};
 
 /// In how many steps users move who move evenly over a time; the first at its beginning, the last at its end.
 const STEPS: u32 = 60;
@@ -418,8 +418,8 @@ impl Traffic {
             if !about.edges.is_empty() {
                 self.pass_on(crowd, system, rooms);
             }
-            // An option that nobody takes makes no difference to anybody.
-            if self.crowds[crowd as usize].want > 0.0 {
+            // An option that nobody takes makes no difference, unless a feature would rather take it.
+            if self.crowds[crowd as usize].want > 0.0 || system.kinds[about.kind as usize].chooses {
                 self.list(about.kind);
             }
         }
@@ -466,9 +466,7 @@ impl Traffic {
         let want = users.want.min(system.kinds[is.kind as usize].count).max(0.0);
         let more = want - here;
         if more > NOBODY {
-            // Who is there already, by a shorter way, does not sign in again.
-            let known = is.straight.is_some_and(|crowd| self.crowds[crowd as usize].want > NOBODY);
-            let unhurt = if known { more } else { more.min(self.unhurt[crowd as usize]) };
+            let unhurt = if self.is_known(crowd, system) { more } else { more.min(self.unhurt[crowd as usize]) };
             let unhurt = if news.open > 0 { unhurt } else { 0.0 };
             let unhurt = unhurt.min(self.room(service, news.open, system));
             let users = &mut self.crowds[crowd as usize];
@@ -517,15 +515,15 @@ impl Traffic {
             let here: f64 = crowds(view).map(|crowd| self.crowds[crowd].waits).sum();
             let rate = is.sign_in_rate * open * here / waiting;
             for &crowd in &system.views[view as usize].crowds {
-                let straight = system.crowds[crowd as usize].straight;
-                let known = straight.is_some_and(|crowd| self.crowds[crowd as usize].want > NOBODY);
-                let users = &mut self.crowds[crowd as usize];
-                if users.waits <= 0.0 {
+                if self.crowds[crowd as usize].waits <= 0.0 {
                     continue;
                 }
+                let (known, free) = (self.is_known(crowd, system), self.free(crowd, room, system));
+                let users = &mut self.crowds[crowd as usize];
                 if is.sign_in_rate.is_infinite() || known || !is.members.is_empty() {
-                    let came = users.waits.min(room);
-                    (users.waits, users.served, room) = (users.waits - came, users.served + came, room - came);
+                    let came = users.waits.min(free.unwrap_or(room));
+                    room -= if free.is_some() { 0.0 } else { came };
+                    (users.waits, users.served) = (users.waits - came, users.served + came);
                     all += came;
                 } else if room > NOBODY.max(rate * TICK) {
                     users.admitted = is.sign_in_rate * open * users.waits / waiting;
@@ -543,6 +541,16 @@ impl Traffic {
             }
         }
         all > NOBODY && waiting - all > NOBODY && last == 0.0
+    }
+
+    /// How many more of a crowd may come without taking room, if they count on another way: all who have a place there,
+    /// or will find one.
+    fn free(&self, crowd: Crowd, room: f64, system: &System) -> Option<f64> {
+        let served = |crowd: Crowd| self.crowds[crowd as usize].served;
+        match system.crowds[crowd as usize].straight.filter(|_| self.is_known(crowd, system)) {
+            Some(straight) => Some((served(straight) + room - served(crowd)).max(0.0)),
+            None => (self.twice(crowd, system) >= 1.0 - 1e-9).then_some(f64::INFINITY),
+        }
     }
 
     /// Sends those who are served on to what the service needs, from where its instances stand.
@@ -591,6 +599,7 @@ impl Traffic {
             let plain = service.check.is_some() && service.partitions.is_empty() && !service.instances.is_empty();
             rooms.serve.level(is.service, is.from, system, rooms.health) > Level::Nothing
                 && (!plain || rooms.watch.checks.any_healthy(view))
+                && (service.partitions.len() != 1 || find_target(view, system, rooms) != Target::Nobody)
         };
         options.iter().find(|crowd| ready(crowd)).or(options.first()).copied()
     }
@@ -640,12 +649,24 @@ impl Traffic {
     /// Users count once at a service, however many ways lead there.
     #[inline]
     fn load(&self, crowd: Crowd, system: &System) -> f64 {
-        let (is, served) = (&system.crowds[crowd as usize], self.crowds[crowd as usize].served);
-        if is.straight.is_some_and(|crowd| self.crowds[crowd as usize].want > NOBODY) {
+        if self.is_known(crowd, system) {
             return 0.0;
         }
-        let Some(twice) = system.twice.get(is.twice as usize) else { return served };
-        let all: f64 = twice.iter().map(|&crowd| self.crowds[crowd as usize].served).sum();
-        served * (system.kinds[is.kind as usize].count / all.max(NOBODY)).min(1.0)
+        let (served, twice) = (self.crowds[crowd as usize].served, self.twice(crowd, system));
+        if twice > 1.0 { served / twice } else { served }
+    }
+
+    /// Whether the users of a crowd are at its service already, by a shorter way: they do not sign in again.
+    #[inline]
+    fn is_known(&self, crowd: Crowd, system: &System) -> bool {
+        system.crowds[crowd as usize].straight.is_some_and(|crowd| self.crowds[crowd as usize].want > NOBODY)
+    }
+
+    /// How many times the users of a crowd are served at its service, if their ways there cross; else 0.
+    #[inline]
+    fn twice(&self, crowd: Crowd, system: &System) -> f64 {
+        let is = &system.crowds[crowd as usize];
+        let Some(all) = system.twice.get(is.twice as usize) else { return 0.0 };
+        all.iter().map(|&crowd| self.crowds[crowd as usize].served).sum::<f64>() / system.kinds[is.kind as usize].count
     }
 }

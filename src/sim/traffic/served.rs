@@ -200,8 +200,7 @@ impl Walk<'_> {
         let users = &traffic.crowds[crowd as usize];
         let level = self.level(crowd);
         // Who is there already, by a shorter way, has no second way to be lost.
-        let known = is.straight.is_some_and(|crowd| traffic.crowds[crowd as usize].want > NOBODY);
-        let known = known || users.want <= NOBODY;
+        let known = traffic.is_known(crowd, system) || users.want <= NOBODY;
         if level == Level::Nothing {
             let reads = if known { Served::NONE } else { self.reads(crowd) };
             self.wait(many * (1.0 - reads.some), |walk| {
@@ -256,7 +255,8 @@ impl Walk<'_> {
         if self.traffic.views.open(is.view) == 0 {
             return self.wait(many, |walk| walk.traffic.stage(view.service, view.from, walk.system, walk.rooms));
         }
-        let waits = waits.min(many);
+        // What rounding leaves over has no reason of its own.
+        let waits = if many - waits > NOBODY { waits } else { many };
         self.wait(waits, |_| if users.admitted > 0.0 { Why::SigningIn } else { Why::NoRoom });
         let partitions = self.system.led(view.service);
         if partitions.len() < 2 || users.stuck().next().is_none() {

@@ -254,7 +254,7 @@ fn leaders(partitions: &[Target]) -> impl Iterator<Item = Node> + Clone {
 
 /// Who serves the callers of a group, or of a service made of others.
 #[inline(never)]
-fn find_target(view: View, system: &System, rooms: &Rooms) -> Target {
+pub fn find_target(view: View, system: &System, rooms: &Rooms) -> Target {
     let (is, serve, health) = (&system.views[view as usize], rooms.serve, rooms.health);
     let service = &system.services[is.service as usize];
     if let Some(group) = service.group() {

@@ -84,7 +84,7 @@ pub struct Checks {
     sends: Vec<Sends>,
     /// What the callers have not heard yet, in the order in which it happened.
     pub news: Vec<InstanceNews>,
-    /// Services whose callers may have found their leader, or have.
+    /// Services whose callers may have found their leader, or the first healthy instance, or have lost the last one.
     pub finds: Vec<Service>,
 }
 
@@ -173,6 +173,7 @@ impl Checks {
     #[cold]
     fn tell_all(&mut self, view: View, system: &System, health: &Health) {
         let is = &system.views[view as usize];
+        self.finds.push(is.service);
         let beliefs = is.first..is.first + is.instances.len() as u32;
         beliefs.for_each(|belief| self.look_again(view, belief, system, health));
     }
