@@ -611,7 +611,7 @@ impl Build<'_> {
                 for name in scenario.features[&self.system.features[feature as usize].name].needs.keys() {
                     let mut near = |&place: &Place| -> Options {
                         let options = self.find(name, Some(&self.system.places[place as usize].name));
-                        options.into_iter().map(|option| ways.crowd(kind, option, site)).collect()
+                        ways.options(kind, options, site)
                     };
                     let usual = served.first().map(&mut near).unwrap_or_default();
                     let others = served.iter().skip(1).map(|place| (*place, near(place)));

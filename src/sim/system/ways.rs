@@ -4,7 +4,7 @@
 use super::{CheckIs, Crowd, Instance, Kind, Person, Place, Service, Site, System, View};
 use crate::sim::engine::{mix, owner};
 use smallvec::SmallVec;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// A service as those see it who call it from one site: they share their beliefs. Callers have higher numbers than
@@ -20,6 +20,8 @@ pub struct ViewIs {
     /// Where the counts of its spots begin.
     pub first_spot: u32,
     pub crowds: Vec<Crowd>,
+    /// Whether some callers choose between it and other services.
+    pub is_option: bool,
 }
 
 /// Users of one kind at one service, come from one site: half a line of the cache.
@@ -106,11 +108,12 @@ pub struct Ways {
     crowds: BTreeMap<(Kind, Service, Site), Crowd>,
     list: Vec<(Kind, Service, Site)>,
     several: Vec<bool>,
+    options: BTreeSet<(Service, Site)>,
 }
 
 impl Ways {
     pub fn new() -> Self {
-        Self { crowds: BTreeMap::new(), list: Vec::new(), several: Vec::new() }
+        Self { crowds: BTreeMap::new(), list: Vec::new(), several: Vec::new(), options: BTreeSet::new() }
     }
 
     /// The crowd of a kind at a service, come from a site.
@@ -126,6 +129,14 @@ impl Ways {
         crowd
     }
 
+    /// The same at each service that will do for a need.
+    pub fn options(&mut self, kind: Kind, services: Vec<Service>, from: Site) -> Options {
+        if services.len() > 1 {
+            self.options.extend(services.iter().map(|&service| (service, from)));
+        }
+        services.into_iter().map(|service| self.crowd(kind, service, from)).collect()
+    }
+
     /// Follows all ways to their ends, and numbers views, crowds and edges.
     pub fn follow(mut self, system: &mut System) {
         let mut edges: Vec<Range<u32>> = Vec::new();
@@ -138,8 +149,7 @@ impl Ways {
             if is.members.is_empty() {
                 for spot in &system.spots[is.spots.start as usize..is.spots.end as usize] {
                     for need in &spot.needs {
-                        let options = need.all().map(|option| self.crowd(kind, option, spot.site));
-                        system.edges.push(options.collect());
+                        system.edges.push(self.options(kind, need.all().collect(), spot.site));
                     }
                 }
             } else {
@@ -176,6 +186,7 @@ impl Ways {
                 first,
                 first_spot,
                 crowds: Vec::new(),
+                is_option: self.options.contains(&(service, from)),
             });
             first += many;
             first_spot += is.spots.len() as u32;

@@ -173,7 +173,9 @@ impl Checks {
     #[cold]
     fn tell_all(&mut self, view: View, system: &System, health: &Health) {
         let is = &system.views[view as usize];
-        self.finds.push(is.service);
+        if is.is_option && !self.finds.contains(&is.service) {
+            self.finds.push(is.service);
+        }
         let beliefs = is.first..is.first + is.instances.len() as u32;
         beliefs.for_each(|belief| self.look_again(view, belief, system, health));
     }
