@@ -44,6 +44,11 @@ fn small_systems_keep_their_books_and_recover() {
     assert!(broken.is_empty(), "{} of {next:?} systems: {:?}", broken.len(), &broken[..broken.len().min(30)]);
 }
 
+#[test]
+fn users_follow_an_instance_to_another_host_and_a_need_to_another_service() {
+    [8359, 35664].into_iter().for_each(|seed| play(seed, &system(seed)));
+}
+
 /// Plays each loss and incident, as expected and by chance, and some months of failures.
 fn play(seed: u64, text: &str) {
     let read = scenario::read("generated.yaml", text.as_bytes());

@@ -331,6 +331,8 @@ impl Serve {
     pub fn repoint(&mut self, from: Service, to: Service, system: &System) {
         self.repointed.retain(|(known, _)| *known != from);
         self.repointed.extend((from != to).then_some((from, to)));
+        // Their users take another way, even if all work as well as before.
+        self.changed.push(from);
         system.services[from as usize]
             .callers
             .iter()

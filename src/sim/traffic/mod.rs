@@ -319,6 +319,9 @@ impl Traffic {
         }
         if !system.is_plain {
             rooms.health.gray_changed().iter().for_each(|&service| self.look_at(service, system));
+            // What moves to another host takes its users along, and needs what is near there.
+            let guests = rooms.health.changed().iter().filter(|&&one| rooms.health.host_of(one).is_some());
+            guests.for_each(|&guest| self.look_at(system.service_of(guest), system));
         }
         if rooms.health.reach_changed() {
             let moved = (0..).zip(&system.views).filter(|(_, view)| rooms.health.moved(view.from));
