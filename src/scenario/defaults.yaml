@@ -98,4 +98,4 @@ rpo: {confidence: 95 %}
 availability: {level: limited, planned: counts}
 study: {seed: 1}
 horizon: {trials: 1000}
-year: {horizon: 10 years, start: new, precision: 10 %}
+year: {horizon: 10 years, start: new, precision: 10 %, sampling: auto}

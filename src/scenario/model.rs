@@ -1068,8 +1068,22 @@ pub struct Year {
     pub trials: Option<u32>,
     /// Whether all parts are new at the beginning, or of all ages.
     pub start: Start,
-    /// Half the interval over the figure.
+    /// Target half-width of the 95 % confidence interval, relative to the estimate.
     pub precision: Share,
+    /// How failures are sampled.
+    #[serde(default)]
+    pub sampling: Sampling,
+}
+
+/// `importance` forces rare failures and weights the result; `plain` is plain Monte Carlo; `auto` takes the faster one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, serde::Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Sampling {
+    #[default]
+    Auto,
+    Importance,
+    Plain,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]

@@ -2,6 +2,9 @@
 
 mod calendar;
 mod chance;
+mod distribution;
 
 pub use calendar::{Calendar, TICK, on_grid};
+pub(crate) use chance::Draw;
 pub use chance::{Chance, Law, mix, owner};
+pub(crate) use distribution::Distribution;

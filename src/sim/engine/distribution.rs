@@ -1,0 +1,176 @@
+//! Hazard rates, moments and length-biased samples of the distributions in `Law`.
+
+use super::TICK;
+use super::chance::{Draw, Law};
+use rand::{RngExt, TryRng};
+use rand_distr::{Distribution as _, Gamma, StandardNormal};
+use statrs::function::{erf::erfc, gamma::gamma};
+use std::convert::Infallible;
+use std::f64::consts::{LN_2, PI, SQRT_2};
+
+/// A distribution of times, in seconds, with its parameters exposed.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Distribution {
+    Fixed(f64),
+    Exponential { mean: f64 },
+    Uniform { min: f64, max: f64 },
+    Triangular { min: f64, mode: f64, max: f64 },
+    Lognormal { median: f64, sigma: f64 },
+    Weibull { scale: f64, shape: f64 },
+}
+
+/// `rand_distr` keeps its parameters private, and the variants of `Law` are public API. Its triangular and Weibull
+/// samplers invert one uniform number, so two quantiles give the parameters back.
+impl From<&Law> for Distribution {
+    fn from(law: &Law) -> Self {
+        let mean = law.mean();
+        match *law {
+            _ if mean <= 0.0 || mean.is_infinite() => Self::Fixed(mean),
+            Law::Exponential(mean) => Self::Exponential { mean },
+            Law::Uniform(min, max) if min < max => Self::Uniform { min, max },
+            Law::Triangular(law, _) => {
+                let [min, max] = [0, u64::MAX].map(|bits| law.sample(&mut Constant(bits)));
+                let mode = (3.0 * mean - min - max).max(min).min(max);
+                if min < max { Self::Triangular { min, mode, max } } else { Self::Fixed(mean) }
+            }
+            Law::Lognormal(law, _) if law.from_zscore(1.0) > law.from_zscore(0.0) => {
+                let median = law.from_zscore(0.0);
+                Self::Lognormal { median, sigma: (law.from_zscore(1.0) / median).ln() }
+            }
+            Law::Weibull(law, _) => {
+                let [median, upper_quartile] = [1 << 63, 1 << 62].map(|bits| law.sample(&mut Constant(bits)));
+                let shape = LN_2 / (upper_quartile / median).ln();
+                if shape.is_normal() {
+                    Self::Weibull { scale: median / LN_2.powf(shape.recip()), shape }
+                } else {
+                    Self::Fixed(mean)
+                }
+            }
+            Law::Fixed(_) | Law::Uniform(..) | Law::Lognormal(..) => Self::Fixed(mean),
+        }
+    }
+}
+
+impl Distribution {
+    /// Failures per second at this age. A fixed lifetime has no density, and gives 0.
+    pub fn hazard(&self, age: f64) -> f64 {
+        let age = age.max(TICK);
+        match *self {
+            Self::Fixed(_) => 0.0,
+            Self::Exponential { mean } => mean.recip(),
+            Self::Uniform { min, .. } | Self::Triangular { min, .. } if age < min => 0.0,
+            Self::Uniform { max, .. } => (max - age).max(TICK).recip(),
+            Self::Triangular { min, mode, max } if age < mode => {
+                2.0 * (age - min) / ((max - min) * (mode - min) - (age - min) * (age - min))
+            }
+            Self::Triangular { max, .. } => 2.0 / (max - age).max(TICK),
+            Self::Lognormal { median, sigma } => {
+                let z = (age / median).ln() / sigma;
+                (2.0 / PI).sqrt() * (-z * z / 2.0).exp() / (sigma * age * erfc(z / SQRT_2))
+            }
+            Self::Weibull { scale, shape } => shape / scale * (age / scale).powf(shape - 1.0),
+        }
+    }
+
+    /// The mean of the square.
+    pub fn second_moment(&self) -> f64 {
+        match *self {
+            Self::Fixed(time) => time * time,
+            Self::Exponential { mean } => 2.0 * mean * mean,
+            Self::Uniform { min, max } => (min * min + min * max + max * max) / 3.0,
+            Self::Triangular { min, mode, max } => (min * (min + mode) + mode * (mode + max) + max * (max + min)) / 6.0,
+            Self::Lognormal { median, sigma } => median * median * (2.0 * sigma * sigma).exp(),
+            Self::Weibull { scale, shape } => scale * scale * gamma(1.0 + 2.0 / shape),
+        }
+    }
+
+    /// Samples from the density `f(t) t^power`, normalized. Power 0 is the distribution itself.
+    pub fn length_biased(&self, power: u8, random: &mut Draw) -> f64 {
+        let power = f64::from(power);
+        let mut gamma = |shape: f64| Gamma::new(shape, 1.0).expect("the shape is at least 1").sample(random);
+        match *self {
+            Self::Fixed(time) => time,
+            Self::Exponential { mean } => mean * gamma(1.0 + power),
+            Self::Weibull { scale, shape } => scale * gamma(1.0 + power / shape).powf(shape.recip()),
+            Self::Lognormal { median, sigma } => {
+                median * (sigma * (random.sample::<f64, _>(StandardNormal) + power * sigma)).exp()
+            }
+            // Rejection sampling: both factors are at most 1.
+            Self::Uniform { min, max } | Self::Triangular { min, max, .. } => loop {
+                let time = min + (max - min) * random.random::<f64>();
+                let height = match *self {
+                    Self::Triangular { mode, .. } if time < mode => (time - min) / (mode - min),
+                    Self::Triangular { mode, .. } => (max - time) / (max - mode),
+                    _ => 1.0,
+                };
+                if random.random::<f64>() < height * (time / max).powf(power) {
+                    break time;
+                }
+            },
+        }
+    }
+}
+
+/// A generator that always returns the same bits.
+struct Constant(u64);
+
+impl TryRng for Constant {
+    type Error = Infallible;
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+        Ok((self.0 >> 32) as u32)
+    }
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+        Ok(self.0)
+    }
+    fn try_fill_bytes(&mut self, to: &mut [u8]) -> Result<(), Infallible> {
+        to.iter_mut().zip(self.0.to_le_bytes().iter().cycle()).for_each(|(to, byte)| *to = *byte);
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::value::{self, Span};
+
+    fn laws() -> [Law; 6] {
+        [
+            value::Law::Exponential(Span(10.0)),
+            value::Law::Uniform([Span(5.0), Span(60.0)]),
+            value::Law::Triangular([Span(1.0), Span(3.0), Span(20.0)]),
+            value::Law::Triangular([Span(2.0), Span(2.0), Span(20.0)]),
+            value::Law::Lognormal(value::Lognormal { median: Span(10.0), mean: Some(Span(12.0)), p95: None }),
+            value::Law::Weibull(value::Weibull { mean: Span(50.0), shape: 1.7 }),
+        ]
+        .map(|law| Law::new(&law))
+    }
+
+    /// With the survival function S = exp(-∫ hazard), the moments are ∫ S dt and ∫ 2 t S dt.
+    #[test]
+    fn hazard_rates_integrate_to_the_moments() {
+        for law in laws() {
+            let (distribution, step) = (Distribution::from(&law), 0.002);
+            let (mut survival, mut mean, mut square) = (1.0, 0.0, 0.0);
+            for age in (0..200_000).map(|n| (f64::from(n) + 0.5) * step) {
+                survival *= (-distribution.hazard(age) * step).exp();
+                (mean, square) = (mean + survival * step, square + 2.0 * age * survival * step);
+            }
+            assert!((mean / law.mean() - 1.0).abs() < 1e-3, "{law:?}: {mean}");
+            assert!((square / distribution.second_moment() - 1.0).abs() < 1e-3, "{law:?}: {square}");
+        }
+    }
+
+    /// No coefficient of variation here exceeds 1, so 2 % is over six standard errors.
+    #[test]
+    fn length_biased_samples_have_shifted_moments() {
+        for law in laws() {
+            let (distribution, mut random) = (Distribution::from(&law), Draw(1));
+            let ratio = distribution.second_moment() / law.mean();
+            for (power, exponent, exact) in [(0, 1, law.mean()), (1, 1, ratio), (2, -1, 1.0 / ratio)] {
+                let sum: f64 =
+                    (0..100_000).map(|_| distribution.length_biased(power, &mut random).powi(exponent)).sum();
+                assert!((sum / 1e5 / exact - 1.0).abs() < 0.02, "{law:?}, power {power}");
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! Forced failures, and the log of random failures that importance sampling needs to weight them.
+
+use super::{Aging, Health};
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::{Part, System};
+
+/// A random failure process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Source {
+    Part(Part),
+    /// An index into `System::commons`.
+    CommonCause(u32),
+}
+
+/// One failure of a source. Times are in seconds.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Failure {
+    pub source: Source,
+    pub at: f64,
+    /// The repair time without any wait. Unused for a common cause, whose parts draw their own.
+    pub repair: f64,
+}
+
+/// A failure that occurred, with what determined its hazard rate.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Occurrence {
+    pub failure: Failure,
+    /// Operating seconds since the part was new.
+    pub age: f64,
+    /// Operating seconds per second: below 1 for a standby.
+    pub speed: f64,
+}
+
+/// Empty unless forcing is enabled.
+#[derive(Clone, Default)]
+pub(super) struct Forcing {
+    /// The next one is last.
+    pending: Vec<Failure>,
+    /// Failures of the current instant. Forced and natural ones are indistinguishable here.
+    pub log: Vec<Occurrence>,
+    /// By part. Drawn at the failure rather than when the crew hears of it, because the weight depends on it.
+    pub repairs: Vec<f64>,
+}
+
+impl Health {
+    /// Takes effect at the next start.
+    pub(crate) fn enable_forcing(&mut self, system: &System) {
+        self.aging.resize(system.parts.len(), Aging::USUAL);
+        self.forcing.repairs.resize(system.parts.len(), 0.0);
+    }
+
+    /// Schedules failures, given in order of time, in addition to the natural ones.
+    pub(crate) fn force(&mut self, failures: &[Failure], at: &mut Moment) {
+        self.forcing.pending = failures.iter().rev().copied().collect();
+        for failure in failures {
+            at.at(failure.at, Event::Forced);
+        }
+    }
+
+    /// The failures of the current instant, if forcing is enabled.
+    pub(crate) fn occurrences(&self) -> &[Occurrence] {
+        &self.forcing.log
+    }
+
+    pub(crate) fn has_failed(&self, source: Source, system: &System) -> bool {
+        match source {
+            Source::Part(part) => self.failed[part as usize],
+            Source::CommonCause(cause) => {
+                system.commons[cause as usize].parts.iter().any(|&part| self.failed[part as usize])
+            }
+        }
+    }
+
+    /// The repair time of a failed part, if it was drawn at the failure.
+    pub(in crate::sim) fn repair_time(&self, part: Part) -> Option<f64> {
+        self.forcing.repairs.get(part as usize).copied()
+    }
+
+    /// Handles the scheduled failure or repair of a part.
+    #[inline]
+    pub(in crate::sim) fn transition(&mut self, part: Part, at: &mut Moment, system: &System) {
+        if self.forcing.repairs.is_empty() || self.failed[part as usize] {
+            self.flip(part, at, system);
+        } else if self.aging[part as usize].due == at.now {
+            let repair = at.takes(&system.mode_of(part).repair, system.parts[part as usize].key);
+            self.occur(Failure { source: Source::Part(part), at: at.now, repair }, at, system);
+        }
+    }
+
+    pub(in crate::sim) fn next_forced(&mut self, at: &mut Moment, system: &System) {
+        let failure = self.forcing.pending.pop().expect("each forced failure has one event");
+        self.occur(failure, at, system);
+    }
+
+    /// A part that is already down does not fail again.
+    pub(super) fn occur(&mut self, failure: Failure, at: &mut Moment, system: &System) {
+        match failure.source {
+            Source::CommonCause(cause) => {
+                self.forcing.log.push(Occurrence { failure, age: 0.0, speed: 1.0 });
+                system.commons[cause as usize].parts.iter().for_each(|&part| self.fail(part, at, system));
+            }
+            Source::Part(part) if self.failed[part as usize] => {}
+            Source::Part(part) => {
+                let aging = &mut self.aging[part as usize];
+                let left = if aging.speed > 0.0 { (aging.due - at.now) * aging.speed } else { aging.left };
+                self.forcing.log.push(Occurrence { failure, age: aging.life - left, speed: aging.speed });
+                (aging.due, self.forcing.repairs[part as usize]) = (at.now, failure.repair);
+                self.flip(part, at, system);
+            }
+        }
+    }
+}
