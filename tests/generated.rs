@@ -1,11 +1,14 @@
 //! Random small systems with failures that overlap, looked at after every instant. `HADR_SYSTEMS=100000` plays so many;
 //! `HADR_SYSTEM=7` plays one, and prints its scenario; `HADR_SYSTEM=FILE` plays that.
 
+#[path = "generated/load.rs"]
+mod load;
+
 use hadr::results::History;
 use hadr::scenario::{self, Scenario};
 use hadr::sim::engine::{Chance, mix};
 use hadr::sim::system::{Kind, System, Thing};
-use hadr::sim::{Begin, Observer, Trial};
+use hadr::sim::{Begin, Observer, Trial, Why};
 use hadr::study::losses;
 use std::fmt::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -17,12 +20,21 @@ static NEVER: AtomicBool = AtomicBool::new(false);
 
 #[test]
 fn small_systems_keep_their_books_and_recover() {
+    play_all(USUAL, system);
+}
+
+#[test]
+fn load_features_keep_the_invariants_in_combination() {
+    play_all(USUAL / 8, |seed| load::scenario(&mut Dice(mix(seed))));
+}
+
+fn play_all(usual: u64, system: fn(u64) -> String) {
     if let Ok(one) = std::env::var("HADR_SYSTEM") {
         let text = std::fs::read_to_string(&one).unwrap_or_else(|_| system(one.parse().expect("a number or a file")));
         println!("{text}");
         return play(one.parse().unwrap_or(0), &text);
     }
-    let many = std::env::var("HADR_SYSTEMS").map_or(USUAL, |many| many.parse().expect("a number"));
+    let many = std::env::var("HADR_SYSTEMS").map_or(usual, |many| many.parse().expect("a number"));
     let next = AtomicU64::new(0);
     let work = || {
         let mut broken = Vec::new();
@@ -66,8 +78,8 @@ fn play(seed: u64, text: &str) {
             let (one, back) = follow(&mut trial, &begin, last + 14.0 * 86_400.0, &what);
             let (again, _) = follow(&mut trial, &begin, last + 14.0 * 86_400.0, &what);
             assert_eq!(format!("{one:?}"), format!("{again:?}"), "{what}: the same again");
-            // An order stays, and whom a full service refuses depends on who came first.
-            let lasts = text.contains("refuse") || text.contains("remove_witness");
+            // An order stays, demand may have changed, and a pool that crashes under load may do so again.
+            let lasts = ["remove_witness", "demand:", "overload: crash"].iter().any(|key| text.contains(key));
             assert!(back || lasts, "{what}: some users do not come back");
         }
     }
@@ -79,11 +91,14 @@ fn play(seed: u64, text: &str) {
 /// Plays a history; tells whether users get at its end what they got at its beginning.
 fn follow(trial: &mut Trial, begin: &Begin, until: f64, what: &str) -> (History, bool) {
     let history = History::new(trial.system, &[]);
-    let mut audit = Audit { history, first: Vec::new(), last: Vec::new(), what, instants: 0, minute: 0.0 };
+    let mut audit =
+        Audit { history, first: Vec::new(), last: Vec::new(), what, instants: 0, minute: 0.0, starts_full: false };
     let caught = catch_unwind(AssertUnwindSafe(|| trial.run(begin, until, &mut audit)));
     let settled = caught.unwrap_or_else(|_| panic!("{what}, at {} s", trial.at.now));
     assert!(settled.is_ok(), "{what}: {settled:?} go on without an end at {} s", trial.at.now);
-    let back = audit.first.iter().zip(&audit.last).all(|(first, last)| (first - last).abs() < 1e-6);
+    // Whom a pool refuses that is full even without a failure depends on who came first.
+    let back =
+        audit.starts_full || audit.first.iter().zip(&audit.last).all(|(first, last)| (first - last).abs() < 1e-6);
     let history = audit.history.finish(trial);
     for (kind, went) in history.kinds.iter().enumerate() {
         let lines = went.lacking(false).filter(|[(_, first), (_, last)]| first + last > 0.0);
@@ -109,6 +124,7 @@ struct Audit<'a> {
     /// Instants since a minute began.
     instants: u32,
     minute: f64,
+    starts_full: bool,
 }
 
 impl Observer for Audit<'_> {
@@ -130,6 +146,7 @@ impl Observer for Audit<'_> {
         if !system.guests.is_empty() {
             self.look_at_hosts(trial);
         }
+        trial.traffic.assert_invariants(&trial.at, system, &trial.rooms());
         let before = std::mem::take(&mut self.last);
         for kind in 0..system.kinds.len() as Kind {
             let (served, features) = trial.traffic.audit(kind, system, &trial.rooms());
@@ -145,8 +162,15 @@ impl Observer for Audit<'_> {
             let is_told = trial.traffic.changed().contains(&(place as Kind / 2));
             assert!(is_told || (before - now).abs() < 1e-6, "{}: nobody is told of {before} to {now}", self.what);
         }
+        if system.kinds[0].name == "a" {
+            let (a, z) = (&self.last[..2], &self.last[self.last.len() - 2..]);
+            assert!(a.iter().zip(z).all(|(a, z)| (a - z).abs() < 1e-9), "equal groups get {a:?} and {z:?}");
+        }
         if self.first.is_empty() {
             self.first.clone_from(&self.last);
+            let mut reasons =
+                (0..system.kinds.len() as Kind).flat_map(|kind| trial.traffic.why(kind, system, &trial.rooms()));
+            self.starts_full = reasons.any(|(why, _)| why == Why::NoRoom);
         }
         self.history.after(trial);
     }
@@ -490,7 +514,7 @@ impl Dice {
                     4 if service.witness => format!("remove_witness: {}{site}", service.name),
                     7 if service.name == "s0" => "maintain: patches".into(),
                     5 | 6 if !service.made_of_others => format!("kill: {instance}"),
-                    7 if service.name == "s0" => format!("corrupt: s0{site}"),
+                    8 if service.name == "s0" => format!("corrupt: s0{site}"),
                     7 if number == 2 => "corrupt: referee".into(),
                     _ if !service.made_of_others => format!("crash: {instance}"),
                     _ => "crash: referee/1".into(),

@@ -153,7 +153,7 @@ impl Observer for History {
         let rooms = trial.rooms();
         for &kind in trial.traffic.changed() {
             let served = trial.traffic.served(kind, trial.system, &rooms);
-            let count = trial.system.kinds[kind as usize].count;
+            let count = trial.traffic.active_users(kind, trial.system);
             self.kinds[kind as usize].before = Some(lacking(count, served.some, served.full));
         }
     }
@@ -181,7 +181,7 @@ impl Observer for History {
             }
             let system = trial.system;
             let (served, features) = trial.traffic.features(kind, system, &rooms);
-            let count = system.kinds[kind as usize].count;
+            let count = trial.traffic.active_users(kind, system);
             self.count(kind, trial.at.now, Some(lacking(count, served.some, served.full)));
             let went = &mut self.kinds[kind as usize];
             went.why = if went.is_out() { trial.traffic.why(kind, system, &rooms) } else { Vec::new() };

@@ -32,6 +32,7 @@ scenario: {people: {on-call: {}}}
 link: {latency: 0 s, transit: true}
 service: {min_available: 1, overload: serve, retries: 0, fails_to_start: 0 %, health_check: kubernetes}
 need: {tolerate: 0 s}
+autoscale: {target: 70 %, delay: 5 min, scale_in_after: 15 min, assumed: [target, delay, scale_in_after]}
 health_check: {like: kubernetes, interval_from: start}
 reschedule: {like: kubernetes}
 copy: {lag: 1 s, delay: 0 s, promoted_by: on-call, assumed: [lag]}
@@ -83,6 +84,7 @@ synchronous: {wait_for: 1, at_least: 1}
 asynchronous: {lag: 1 s, assumed: [lag]}
 
 users: {writes: 100 %, via: dns}
+period: {level: 100 %}
 dns: {ttl: 60 s, health_check: route-53, source: "Amazon Route 53, health checks and DNS failover"}
 feature: {works_in_limited_mode: false}
 person: {notice: 5 min, decide: 10 min, act: 0 s, assumed: [notice, decide]}

@@ -133,9 +133,10 @@ impl Service {
         }
     }
 
-    /// How many a service has that is on no hosts: if it does not say so, one in each of its places.
+    /// How many a service has that is on no hosts: if it does not say so, one in each of its places. With
+    /// autoscaling, the maximum.
     pub fn stated(&self) -> usize {
-        if let Some(Instances::Count(count)) = self.instances { count as usize } else { self.places.len().max(1) }
+        self.initial_count().max(self.autoscale.as_ref().map_or(0, |autoscale| autoscale.max as usize))
     }
 }
 

@@ -88,7 +88,7 @@ impl<'s> Hosting<'s> {
             let is = &self.hosts[host];
             if is.carries > known {
                 queue.push(Reverse((is.carries, host)));
-            } else if is.carries < room(&scenario.services[is.service]) {
+            } else if is.carries < scenario.services[is.service].slots_of(is.number) {
                 aside.push(host);
                 return Some(host);
             }
@@ -117,7 +117,7 @@ impl<'s> Hosting<'s> {
     }
 }
 
-/// How many instances one has room for.
+/// How many instances the largest one has room for.
 pub fn room(host: &Service) -> usize {
-    host.capacity_each.as_ref().map_or(usize::MAX, |capacity| capacity.value as usize)
+    (1..host.capacities.len()).map(|number| host.slots_of(number)).fold(host.slots_of(0), usize::max)
 }

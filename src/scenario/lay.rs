@@ -98,6 +98,7 @@ pub fn imply(design: &mut Node<'_>) {
         let places = Node::new(Place::IMPLIED, Kind::Map(vec![site]));
         design.put(Entry::new("places", Place::IMPLIED, places));
     }
+    imply_replaced_keys(design);
     let usual = design.get("assume").and_then(|assume| assume.get("health_check")).cloned();
     let services = design.get_mut("services").map_or(&mut [][..], |services| services.value.entries_mut());
     for Entry { value: service, .. } in services {
@@ -106,6 +107,31 @@ pub fn imply(design: &mut Node<'_>) {
         }
         if service.get("restore").is_none() && service.get("backups").is_some_and(|all| !all.entries().is_empty()) {
             service.put(Entry::new("restore", Place::IMPLIED, Node::empty(Place::IMPLIED)));
+        }
+    }
+}
+
+/// Derives `enter` and `members` from `split`, and `capacity_each` from `capacities`.
+fn imply_replaced_keys(design: &mut Node<'_>) {
+    let implied = |kind| Node::new(Place::IMPLIED, kind);
+    for (section, key, replaced) in
+        [("users", "split", "enter"), ("services", "split", "members"), ("services", "capacities", "capacity_each")]
+    {
+        let owners = design.get_mut(section).map_or(&mut [][..], |section| section.value.entries_mut());
+        for Entry { value: owner, .. } in owners.iter_mut().filter(|owner| owner.value.get(replaced).is_none()) {
+            let items: Vec<Node<'_>> = match owner.get(key).map(|value| &value.kind) {
+                Some(Kind::Map(weights)) => {
+                    let weights = weights.iter().filter(|weight| weight.value.kind != Kind::Null);
+                    weights.map(|weight| implied(Kind::Text(weight.name.clone()))).collect()
+                }
+                Some(Kind::List(items)) => items.iter().map(|item| implied(item.kind.clone())).collect(),
+                Some(Kind::Broken) => vec![implied(Kind::Broken)],
+                _ => continue,
+            };
+            let value = if replaced == "members" { Some(implied(Kind::List(items))) } else { items.into_iter().next() };
+            if let Some(value) = value {
+                owner.put(Entry::new(replaced, Place::IMPLIED, value));
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ mod guess;
 pub mod hosts;
 mod json;
 mod lay;
+mod load;
 pub mod model;
 mod problem;
 mod read;

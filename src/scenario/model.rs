@@ -225,6 +225,11 @@ pub struct Service {
     pub reschedule: Option<Reschedule>,
     /// Made of other services, best first.
     pub members: Vec<ServiceName>,
+    /// Instead of `members`: services that share the traffic by weight.
+    #[serde(default)]
+    pub split: Map<f64>,
+    /// When a member passes part of its traffic to the next one.
+    pub spill_over: Option<SpillOver>,
     /// How many.
     pub instances: Option<Instances>,
     /// With fewer instances, or members, nobody is served.
@@ -232,6 +237,14 @@ pub struct Service {
     pub min_available: u32,
     /// What one instance carries.
     pub capacity_each: Option<Amount>,
+    /// Instead of `capacity_each`: the capacity of each instance in turn. Load is balanced by capacity.
+    #[serde(default)]
+    pub capacities: Vec<Amount>,
+    /// Adds instances under load, and removes them again.
+    pub autoscale: Option<Autoscale>,
+    /// Sessions stay on their instance, and are not rebalanced when another one returns.
+    #[serde(default)]
+    pub sticky: bool,
     /// How fast one instance lets users back in, in users a second.
     pub sign_in_rate_each: Option<Amount>,
     /// What happens above the capacity.
@@ -266,6 +279,33 @@ pub struct Service {
     pub sla: Option<Share>,
     /// How long an instance takes to start.
     pub start: Option<Law>,
+}
+
+/// When a member passes part of its traffic to the next one.
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum SpillOver {
+    /// A member takes its healthy fraction times this factor, such as 1.4.
+    Overprovisioning(f64),
+    /// A member takes traffic up to this utilization of its healthy instances.
+    Above(Share),
+}
+
+/// Target-tracking autoscaling. `instances` is the minimum.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[schemars(extend("x-positive" = ["target", "scale_in_after"]))]
+#[non_exhaustive]
+pub struct Autoscale {
+    /// The most instances, including failed ones.
+    #[schemars(range(min = 1))]
+    pub max: u32,
+    /// Instances are added above this utilization.
+    pub target: Share,
+    /// The time to provision an instance.
+    pub delay: Law,
+    /// Surplus instances are removed after this time.
+    pub scale_in_after: Span,
 }
 
 /// How many instances: a number, or one on each host.
@@ -375,6 +415,9 @@ pub struct Failover {
     pub replication: Option<Replication>,
     /// Who serves users and takes their writes.
     pub writers: Writers,
+    /// Which instances serve reads.
+    #[serde(default)]
+    pub read_from: ReadFrom,
     /// So many parts of the data, each with a leader of its own.
     pub partitions: Partitions,
     /// What a standby serves while nobody leads.
@@ -478,6 +521,20 @@ pub enum Diverged {
     Merged,
     /// It follows, and they are lost, when a person has decided so.
     Manual,
+}
+
+/// Which instances of a failover group serve reads.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum ReadFrom {
+    /// The primary alone.
+    #[default]
+    Primary,
+    /// The replicas, or the primary if none is healthy.
+    Replicas,
+    /// The primary and the replicas.
+    All,
 }
 
 /// How members switch each other off.
@@ -700,6 +757,11 @@ pub struct Users {
     pub writes: Share,
     /// The service they enter.
     pub enter: ServiceName,
+    /// Instead of `enter`: services that share these users by weight.
+    #[serde(default)]
+    pub split: Map<f64>,
+    /// How demand varies over the day and week; constant by default.
+    pub demand: Option<Demand>,
     /// Where they go when it fails, in order.
     pub fallback: Vec<ServiceName>,
     /// How they get to the other one.
@@ -711,6 +773,27 @@ pub struct Users {
     pub needs: Map<Need>,
     /// What they use; none: all features.
     pub features: Option<Vec<FeatureName>>,
+}
+
+/// Demand by time of day and week, relative to the peak that `count` or `rate` states.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Demand {
+    /// The level outside all periods.
+    pub base: Share,
+    /// Where periods overlap, the later one applies.
+    pub periods: Vec<Period>,
+}
+
+/// Recurring hours with their own level of demand.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[schemars(extend("x-bare" = "hours"))]
+#[non_exhaustive]
+pub struct Period {
+    /// When it applies.
+    pub hours: Hours,
+    /// Demand relative to the peak.
+    pub level: Share,
 }
 
 /// How users come to another entry.

@@ -109,6 +109,10 @@ impl Writer {
                 "type": "object", "description": object.about, "properties": fields, "additionalProperties": false,
             });
             let mut rules = json!({"required": required(object).collect::<Vec<_>>()});
+            if object.name == "users" {
+                rules["required"] = required(object).filter(|key| *key != "enter").collect();
+                rules["oneOf"] = json!([{"required": ["enter"]}, {"required": ["split"]}]);
+            }
             if !object.any_of.is_empty() {
                 rules["anyOf"] = object.any_of.iter().map(|word| json!({"required": [word]})).collect();
             }

@@ -24,6 +24,9 @@ impl Speller<'_> {
             (Shape::Again(kind), _) => self.again(node, kind),
             (Shape::Object(object), _) => self.object(node, object),
             (Shape::Choice(choice), _) => self.choice(node, choice),
+            (Shape::Names(of), kind) if matches!(**of, Shape::Number) && !matches!(kind, Kind::Map(_)) => {
+                self.unexpected(&node, WEIGHTS)
+            }
             (Shape::Names(of), _) => self.names(node, of),
             (Shape::List(of, length), _) => self.list(node, of, *length),
             (Shape::Text(of), Kind::Text(text) | Kind::Number(text)) if value::is_good(&of.name, text) => {
@@ -257,6 +260,7 @@ fn beside(node: &Node<'_>, choice: &Object) -> Option<(Place, String, String)> {
 const LIST: (&str, &str) = ("a list", "write it like `[a, b]`");
 const NAME: (&str, &str) = ("a name", "names with settings are written like `{a: {}, b: {}}`");
 const NAMES: (&str, &str) = ("names", "write them like `[a, b]`, or with settings like `{a: {}, b: {}}`");
+const WEIGHTS: (&str, &str) = ("names with weights", "write them like `{a: 70, b: 30}`");
 const OBJECT: (&str, &str) = ("an object", "write it like `{name: value}`");
 
 /// What a shape wants, and how that is written.

@@ -50,6 +50,12 @@ impl Hours {
         self.before(to) - self.before(from)
     }
 
+    /// The times of the week at which these hours begin or end.
+    pub(crate) fn boundaries(&self) -> impl Iterator<Item = f64> {
+        let begins = (0..=self.more).map(|day| f64::from(self.first + day) * DAY + self.begin);
+        begins.flat_map(|begin| [begin % WEEK, (begin + self.lasts) % WEEK])
+    }
+
     /// How many there are before a moment, if they began at some time long ago.
     fn before(&self, now: f64) -> f64 {
         let week = (now / DAY / 7.0).floor();
@@ -217,6 +223,7 @@ quantities! {
 
 const NUMBER: &str = r"\d+(\.\d+)?";
 const DAY: f64 = 86_400.0;
+pub(crate) const WEEK: f64 = 7.0 * DAY;
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 /// What is counted most often: a word that is nearly one of these is a slip.
 const COUNTED: [&str; 6] = ["users", "requests", "writes", "queries", "calls", "orders"];

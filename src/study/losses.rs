@@ -1,11 +1,15 @@
 //! One of everything is lost in turn, and then what the file's own incidents say.
 
-use crate::results::{Kind, Loss};
+use crate::results::{History, Kind, Loss};
 use crate::scenario::model::{Event, Scenario};
-use crate::sim::Deed;
+use crate::sim::engine::Chance;
+use crate::sim::system::graph::{PoolId, Profile, UserGroupId};
 use crate::sim::system::runbook::commands;
 use crate::sim::system::{Command, Instance, Part, Service, ServiceIs, System, Thing};
+use crate::sim::{Begin, Deed, Trial};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::sync::atomic::AtomicBool;
 
 /// Monday at 10:00, in seconds.
 const MORNING: f64 = 36_000.0;
@@ -27,7 +31,10 @@ pub fn drill(system: &System) -> Vec<Case> {
         let parts = match service.group() {
             _ if service.is_managed => vec![(Kind::Service, first, 1)],
             None => unlike(service, system).into_iter().map(one_of_many).collect(),
-            Some(_) => vec![(Kind::Leader, first, 1), (Kind::Instance, first + 1, many - 1)],
+            Some(_) => {
+                let standbys = by_size(first + 1..first + many, system).into_iter().map(one_of_many);
+                std::iter::once((Kind::Leader, first, 1)).chain(standbys).collect()
+            }
         };
         let parts = parts.into_iter().filter(|(.., any_of)| *any_of > 0);
         parts.map(|(kind, one, any_of)| (kind, &service.name, Thing::Instance(one), any_of, service.repair))
@@ -39,14 +46,49 @@ pub fn drill(system: &System) -> Vec<Case> {
     });
     let links = system.links.iter().zip(0..);
     let links = links.map(|(link, number)| (Kind::Link, &link.name, Thing::Link(number), 1, link.repair));
+    let peaks = Peaks::new(system);
     let case = |(kind, of, what, any_of, repair): (Kind, &String, Thing, u32, Option<f64>)| {
-        let lasts = repair?;
-        let script = vec![(MORNING, Deed::Lose(what, false)), end(what, MORNING, lasts, system)];
+        let (lasts, at) = (repair?, peaks.time_for(what, system));
+        let script = vec![(at, Deed::Lose(what, false)), end(what, at, lasts, system)];
         let (name, classes) = (format!("{kind} {}", system.name_of(what)), classes(&script, system).0);
-        Some(Case { loss: Loss { name, kind, classes, of: of.clone(), any_of, lasts }, script, at: MORNING })
+        Some(Case { loss: Loss { name, kind, classes, of: of.clone(), any_of, lasts }, script, at })
     };
     let lost = services.chain(places).chain(links).filter_map(case);
-    lost.chain(gray(system).map(|part| fails(part, system))).collect()
+    lost.chain(gray(system).map(|part| fails(part, &peaks, system))).collect()
+}
+
+/// When single failures are tried, in seconds since Monday 00:00.
+struct Peaks {
+    overall: f64,
+    /// The peak of each service whose normal load varies.
+    services: BTreeMap<Service, f64>,
+}
+
+impl Peaks {
+    fn new(system: &System) -> Self {
+        if system.graph.profiled.is_empty() {
+            return Self { overall: MORNING, services: BTreeMap::new() };
+        }
+        let peak = |loads: Vec<(u32, f64)>| {
+            let term = |(group, load)| Some((load, system.graph.groups[UserGroupId(group)].profile.as_ref()?));
+            Profile::sum(&loads.into_iter().filter_map(term).collect::<Vec<_>>()).peak_time()
+        };
+        let (mut trial, stop) = (Trial::new(system), &AtomicBool::new(false));
+        let begin = Begin { chance: Chance::Expected, start: 0.0, failures: false, script: &[], story: false, stop };
+        // A system that does not stabilize is reported when its failures are simulated.
+        _ = trial.run(&begin, 0.0, &mut History::new(system, &[]));
+        let of_service =
+            |service| Some((service, peak(trial.traffic.pool_load(service, system, &trial.rooms()).groups)?));
+        Self {
+            overall: peak((0..).zip(system.kinds.iter().map(|users| users.count)).collect()).unwrap_or(MORNING),
+            services: (0..system.services.len() as Service).filter_map(of_service).collect(),
+        }
+    }
+
+    fn time_for(&self, what: Thing, system: &System) -> f64 {
+        let Thing::Instance(instance) = what else { return self.overall };
+        self.services.get(&system.service_of(instance)).copied().unwrap_or(self.overall)
+    }
 }
 
 /// The ways in which instances fail in part, one instance of each service, and the releases that turn out bad.
@@ -57,7 +99,7 @@ fn gray(system: &System) -> impl Iterator<Item = Part> {
 }
 
 /// Something fails in part.
-fn fails(part: Part, system: &System) -> Case {
+fn fails(part: Part, peaks: &Peaks, system: &System) -> Case {
     let (what, mode) = (system.parts[part as usize].what, system.mode_of(part));
     let (name, of) = match what {
         Thing::Instance(instance) => {
@@ -66,9 +108,10 @@ fn fails(part: Part, system: &System) -> Case {
         }
         _ => (system.name_of(what), mode.name.clone()),
     };
-    let script = vec![(MORNING, Deed::Order(Command::Fail(part)))];
+    let at = peaks.time_for(what, system);
+    let script = vec![(at, Deed::Order(Command::Fail(part)))];
     let (kind, classes) = (kind(what, system), classes(&script, system).0);
-    Case { loss: Loss { name, kind, classes, of, any_of: 0, lasts: mode.lasts() }, script, at: MORNING }
+    Case { loss: Loss { name, kind, classes, of, any_of: 0, lasts: mode.lasts() }, script, at }
 }
 
 /// The first of all instances that mean the same when they are lost, and how many these are. Hosts differ by what runs
@@ -82,15 +125,34 @@ fn unlike(service: &ServiceIs, system: &System) -> Vec<(Instance, u32)> {
         }
     }
     if carried.is_empty() {
-        return vec![(service.instances.start, service.instances.len() as u32)];
+        return by_size(initial_instances(system.service_of(service.instances.start), system), system);
     }
     let mut kinds: BTreeMap<_, (Instance, u32)> = BTreeMap::new();
     for host in service.instances.clone() {
-        kinds.entry(carried.remove(&host)).or_insert((host, 0)).1 += 1;
+        kinds.entry((carried.remove(&host), system.slots_of(host))).or_insert((host, 0)).1 += 1;
     }
     let mut kinds: Vec<_> = kinds.into_values().collect();
     kinds.sort_unstable();
     kinds
+}
+
+/// The first instance of each size, and how many have that size.
+fn by_size(instances: Range<Instance>, system: &System) -> Vec<(Instance, u32)> {
+    let size = |instance| system.graph.pools[PoolId(system.service_of(instance))].size_of(instance);
+    let mut classes: Vec<(Instance, u32)> = Vec::new();
+    for instance in instances {
+        match classes.iter_mut().find(|(first, _)| size(*first) == size(instance)) {
+            Some((_, count)) => *count += 1,
+            None => classes.push((instance, 1)),
+        }
+    }
+    classes
+}
+
+/// The instances of a service without those that autoscaling adds.
+fn initial_instances(service: Service, system: &System) -> Range<Instance> {
+    let Range { start, end } = system.services[service as usize].instances;
+    start..system.graph.autoscaler(PoolId(service)).map_or(end, |spec| start + spec.min)
 }
 
 /// What ends a loss: people who repair it, if that may have to wait, or else time alone.
@@ -106,11 +168,7 @@ pub fn incidents(scenario: &Scenario, system: &System) -> Vec<Case> {
         script.sort_by(|a, b| a.0.total_cmp(&b.0));
         let at = script.first().map_or(0.0, |first| first.0);
         let (classes, for_good) = classes(&script, system);
-        let ends = script.iter().map(|&(time, deed)| match deed {
-            Deed::Repair(part) => time + system.mode_of(part).repair.mean(),
-            Deed::Order(Command::Fail(part)) => time + system.mode_of(part).lasts(),
-            _ => time,
-        });
+        let ends = script.iter().map(|(time, deed)| time + deed.mean_duration(system));
         let lasts = if for_good { f64::INFINITY } else { ends.fold(at, f64::max) - at };
         let loss = Loss { name: name.clone(), kind: Kind::Incident, classes, of: name.clone(), any_of: 1, lasts };
         Case { loss, script, at }
@@ -136,7 +194,7 @@ fn classes(script: &[(f64, Deed)], system: &System) -> (Vec<Kind>, bool) {
         all.extend(lost.iter().map(|&what| kind(what, system)));
         let instances = lost.iter().filter_map(|what| if let Thing::Instance(one) = what { Some(*one) } else { None });
         let services: BTreeSet<_> = instances.map(|instance| system.service_of(instance)).collect();
-        let mut instances = services.iter().map(|&service| system.services[service as usize].instances.clone());
+        let mut instances = services.iter().map(|&service| initial_instances(service, system));
         let whole = instances.any(|mut all| all.all(|one| lost.contains(&Thing::Instance(one))));
         all.extend(whole.then_some(Kind::Service));
     }

@@ -49,7 +49,7 @@ pub fn check<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
             checker.without_effect(&path, "reschedule", help);
         } else if let Some(capacity) = service.capacity_each.as_ref().filter(|capacity| capacity.unit != "instances") {
             let message = format!("{} carries what runs on it, and no {}", quote(name), capacity.unit);
-            checker.error(&format!("{path}.capacity_each"), message, "write it like `20 instances`");
+            checker.error(&format!("{path}.{}", service.capacity_key()), message, "write it like `20 instances`");
         }
     }
     // Hosts serve no users themselves: a share of their work means nothing.
@@ -81,13 +81,17 @@ pub fn fit(checker: &mut Checker<'_>) {
     }
     for hosts in hosting.hosts.chunk_by(|a, b| a.service == b.service) {
         let is = &scenario.services[hosts[0].service];
-        let fullest = hosts.iter().max_by_key(|host| host.movable);
+        let fullest = hosts.iter().max_by_key(|host| (is.slots_of(host.number), host.movable));
         let Some(lost) = fullest.filter(|_| is.reschedule.is_some() && room(is) < usize::MAX) else { continue };
         let left = left_over(checker, &hosting, lost);
         if left > 0 {
             let message = format!("after the loss of one {}, {} no room", quote(lost.service), finds(left));
-            let help = "add one more, or raise its `capacity_each`";
-            checker.warn(&format!("services.{}.capacity_each", lost.service), message, help);
+            let key = is.capacity_key();
+            checker.warn(
+                &format!("services.{}.{key}", lost.service),
+                message,
+                format!("add one more, or raise its `{key}`"),
+            );
         }
     }
 }
@@ -100,7 +104,7 @@ fn finds(many: usize) -> String {
 fn left_over(checker: &Checker<'_>, hosting: &Hosting<'_>, lost: &Host<'_>) -> usize {
     let scenario = checker.scenario;
     let is_lost = |host: &Host| (host.service, host.number) == (lost.service, lost.number);
-    let free = |host: &Host| room(&scenario.services[host.service]).saturating_sub(host.carries);
+    let free = |host: &Host| scenario.services[host.service].slots_of(host.number).saturating_sub(host.carries);
     let mut free: Vec<usize> = hosting.hosts.iter().map(|host| if is_lost(host) { 0 } else { free(host) }).collect();
     let mut left = 0;
     for (name, on) in &hosting.guests {

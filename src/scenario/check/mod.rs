@@ -6,6 +6,7 @@
 mod events;
 mod failover;
 mod hosts;
+mod load;
 mod names;
 mod people;
 mod places;
@@ -39,6 +40,7 @@ pub fn check(scenario: &Scenario, notes: &Notes, problems: &mut Problems) {
     services::circles(&mut checker, voters.iter().chain(members));
     failover::check(&mut checker);
     users::check(&mut checker);
+    load::check(&mut checker);
     users::units(&mut checker, &services, &users);
     reach::check(&mut checker, &services);
     reach::check(&mut checker, &to_start);

@@ -93,7 +93,12 @@ pub fn services<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
         }
         let here: Vec<String> = service.in_each.keys().cloned().collect();
         for (at, member) in (1..).zip(&service.members) {
-            uses.extend(checker.uses(name, format!("{path}.members.{at}"), member, &here));
+            let key = if service.split.contains_key(&**member) {
+                format!("split.{}", member.0)
+            } else {
+                format!("members.{at}")
+            };
+            uses.extend(checker.uses(name, format!("{path}.{key}"), member, &here));
         }
         let spots = checker.spots[name.as_str()].clone();
         uses.extend(needs(checker, name, &path, &service.needs, &spots));
@@ -108,7 +113,13 @@ pub fn users<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
     for (name, users) in &scenario.users {
         let path = format!("users.{name}");
         let here: Vec<String> = users.place.iter().map(|place| place.to_string()).collect();
-        let mut entries = checker.uses(name, format!("{path}.enter"), &users.enter, &here);
+        let mut entries = Vec::new();
+        if users.split.is_empty() {
+            entries = checker.uses(name, format!("{path}.enter"), &users.enter, &here);
+        }
+        for service in users.split.keys() {
+            entries.extend(checker.uses(name, format!("{path}.split.{service}"), service, &here));
+        }
         for (at, service) in (1..).zip(&users.fallback) {
             entries.extend(checker.uses(name, format!("{path}.fallback.{at}"), service, &here));
         }

@@ -14,7 +14,8 @@ pub fn check(checker: &mut Checker<'_>) {
     for (name, service) in &checker.scenario.services {
         all += service.count(checker.scenario);
         if all > MOST {
-            let path = format!("services.{name}.instances");
+            let key = if service.autoscale.is_some() { "autoscale.max" } else { "instances" };
+            let path = format!("services.{name}.{key}");
             return checker.error(&path, "more than 1,000,000 instances in all", "let one stand for several");
         }
         if !checker.is_broken(&format!("services.{name}")) {

@@ -67,7 +67,8 @@ pub fn units(checker: &mut Checker<'_>, services: &[Use<'_>], users: &[Use<'_>])
         let Some(capacity) = &scenario.services[name].capacity_each else { continue };
         if units.iter().any(|unit| *unit != capacity.unit) {
             let message = format!("the capacity is in {}, and the demand in {}", quote(&capacity.unit), all(units));
-            checker.error(&format!("services.{name}.capacity_each"), message, "count both in one unit");
+            let key = scenario.services[name].capacity_key();
+            checker.error(&format!("services.{name}.{key}"), message, "count both in one unit");
         }
     }
 }

@@ -4,7 +4,10 @@ use super::TICK;
 use super::chance::{Draw, Law};
 use rand::{RngExt, TryRng};
 use rand_distr::{Distribution as _, Gamma, StandardNormal};
-use statrs::function::{erf::erfc, gamma::gamma};
+use statrs::function::{
+    erf::{erfc, erfc_inv},
+    gamma::gamma,
+};
 use std::convert::Infallible;
 use std::f64::consts::{LN_2, PI, SQRT_2};
 
@@ -69,6 +72,21 @@ impl Distribution {
                 (2.0 / PI).sqrt() * (-z * z / 2.0).exp() / (sigma * age * erfc(z / SQRT_2))
             }
             Self::Weibull { scale, shape } => shape / scale * (age / scale).powf(shape - 1.0),
+        }
+    }
+
+    /// The inverse of the cumulative distribution function.
+    pub fn quantile(&self, p: f64) -> f64 {
+        match *self {
+            Self::Fixed(time) => time,
+            Self::Exponential { mean } => mean * (1.0 - p).recip().ln(),
+            Self::Uniform { min, max } => min + p * (max - min),
+            Self::Triangular { min, mode, max } if p * (max - min) < mode - min => {
+                min + (p * (max - min) * (mode - min)).sqrt()
+            }
+            Self::Triangular { min, mode, max } => (max - ((1.0 - p) * (max - min) * (max - mode)).sqrt()).max(min),
+            Self::Lognormal { median, sigma } => median * (-sigma * SQRT_2 * erfc_inv(2.0 * p)).exp(),
+            Self::Weibull { scale, shape } => scale * (1.0 - p).recip().ln().powf(shape.recip()),
         }
     }
 

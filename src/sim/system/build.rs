@@ -7,7 +7,7 @@ use super::*;
 use crate::scenario::find::{self, callers, carriers, find, ground, grounds, place_of, stand, zones};
 use crate::scenario::hosts::{self, Hosting};
 use crate::scenario::model::{self, Instances, OnlyIf, OrNever, Rates, Repair, Scenario};
-use crate::scenario::value::{Load, Share};
+use crate::scenario::value::Share;
 use crate::sim::engine::owner;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,10 +17,10 @@ impl System {
         let client = (assume.client.timeout.0, Law::new(&assume.client.retry));
         let mut build = Build {
             scenario,
-            system: System { client, ..System::default() },
+            system: System { graph: Graph::new(&client.1), client, ..System::default() },
             places: BTreeMap::new(),
             hosting: Hosting::new(scenario),
-            loads: loads(scenario),
+
             groups: 0,
             services: scenario.services.keys().zip(0..).map(|(name, at)| (name.as_str(), at)).collect(),
             modes: BTreeMap::new(),
@@ -39,12 +39,14 @@ impl System {
         scenario.services.values().zip(0..).for_each(|(service, at)| build.group(at, service));
         build.users();
         runbook::records(&mut build.system);
+        build.share_loads();
+        graph::build(scenario, &mut build.system);
         let system = &mut build.system;
         for is in &mut system.services {
             is.each_counts = is.spots.len() > 1 || !is.groups.is_empty() || is.data.is_some();
         }
         system.is_plain = system.crews.is_empty() && system.maintenance.is_empty() && system.commons.is_empty();
-        system.is_plain &= system.runbooks.is_empty();
+        system.is_plain &= system.runbooks.is_empty() && system.graph.autoscalers.is_empty();
         system.is_plain &= system.groups.iter().all(|group| group.standby_ages == 1.0);
         system.is_plain &= system.guests.is_empty() && system.spots.iter().all(|spot| spot.to_start.is_empty());
         build.system
@@ -56,21 +58,12 @@ struct Build<'s> {
     system: System,
     places: BTreeMap<String, Place>,
     hosting: Hosting<'s>,
-    loads: BTreeMap<&'s str, &'s Load>,
+
     /// How many groups there are so far.
     groups: Group,
     services: BTreeMap<&'s str, Service>,
     /// The ways to fail that are known, by their names and means.
     modes: BTreeMap<(String, [u64; 2]), u32>,
-}
-
-/// What users put on services that do not count them.
-fn loads(scenario: &Scenario) -> BTreeMap<&str, &Load> {
-    let services = scenario.services.values().map(|service| &service.needs);
-    let users = scenario.users.values().map(|users| &users.needs);
-    let features = scenario.features.values().map(|feature| &feature.needs);
-    let needs = services.chain(users).chain(features).flatten();
-    needs.filter_map(|(name, need)| Some((name.split('@').next()?, need.load.as_ref()?))).collect()
 }
 
 impl Build<'_> {
@@ -250,7 +243,7 @@ impl Build<'_> {
         let amount =
             |amount: &Option<crate::scenario::value::Amount>| amount.as_ref().map_or(f64::INFINITY, |a| a.value);
         let base = name.split('@').next().unwrap_or_default();
-        let load = self.loads.get(base).map(|load| (*load).clone());
+
         let partitions = service.failover.as_ref().map_or(0, |failover| {
             let many = members.max(service.members.len());
             model::by_size(&failover.partitions.count, many).unwrap_or(1)
@@ -265,8 +258,8 @@ impl Build<'_> {
             is_managed: service.sla.is_some(),
             members: Vec::new(),
             min_available: service.min_available,
-            capacity: amount(&service.capacity_each) / load.as_ref().map_or(1.0, |load| load.each),
-            load,
+            capacity: service.smallest_capacity().unwrap_or(f64::INFINITY),
+            load: None,
             sign_in_rate: amount(&service.sign_in_rate_each),
             overload: service.overload,
             retries: service.retries,
@@ -367,6 +360,30 @@ impl Build<'_> {
         found.into_iter().filter_map(|name| self.services.get(name).copied()).collect()
     }
 
+    /// The services that can satisfy a dependency. Records the load per user that it puts on them.
+    fn resolve(&mut self, name: &str, need: &model::Need, here: Option<&str>) -> Vec<Service> {
+        let options = self.find(name, here);
+        for &option in options.iter().filter(|_| need.load.is_some()) {
+            self.system.services[option as usize].load.clone_from(&need.load);
+        }
+        options
+    }
+
+    /// A service that no dependency names, such as the target of a `repoint`, takes the load of its counterpart in another
+    /// place, unless its capacity is in another unit.
+    fn share_loads(&mut self) {
+        let services = &mut self.system.services;
+        let loads: BTreeMap<_, _> =
+            services.iter().filter_map(|service| Some((service.base.clone(), service.load.clone()?))).collect();
+        for (service, stated) in services.iter_mut().zip(self.scenario.services.values()) {
+            if let (None, Some(capacity)) = (&service.load, &stated.capacity_each) {
+                let is_converted = self.system.kinds.iter().all(|users| users.unit != capacity.unit);
+                service.load =
+                    loads.get(&service.base).filter(|load| is_converted && load.unit == capacity.unit).cloned();
+            }
+        }
+    }
+
     /// Who needs whom, and who is made of whom.
     fn relations(&mut self, at: Service, service: &model::Service) {
         let scenario = self.scenario;
@@ -382,7 +399,7 @@ impl Build<'_> {
             let inherited = host.iter().flat_map(|host| &scenario.services[*host].needs);
             let inherited = inherited.filter(|(_, need)| need.only.is_none());
             for (name, need) in service.needs.iter().chain(inherited) {
-                let options = self.find(name, Some(&here));
+                let options = self.resolve(name, need, Some(&here));
                 for &option in &options {
                     self.system.services[option as usize].callers.push(spot);
                 }
@@ -423,6 +440,10 @@ impl Build<'_> {
                     needs: how.needs.iter().flat_map(|name| self.find(name, here)).collect(),
                 });
                 self.system.hosts.insert(carrier, HostIs { room: hosts::room(is), reschedule });
+                if !is.capacities.is_empty() {
+                    let hosts = self.system.services[carrier as usize].instances.clone();
+                    self.system.host_slots.extend(hosts.zip((0..).map(|number| is.slots_of(number))));
+                }
                 // It counts what runs on it, not users.
                 self.system.services[carrier as usize].capacity = f64::INFINITY;
             }
@@ -590,11 +611,12 @@ impl Build<'_> {
             let place = users.place.as_ref().and_then(|place| self.places.get(&**place).copied());
             let site = place.map_or(self.system.anywhere(), |place| self.system.places[place as usize].site);
             let here = users.place.as_deref();
-            let entries: Vec<Service> =
-                std::iter::once(&users.enter).chain(&users.fallback).flat_map(|name| self.find(name, here)).collect();
+            let primary = users.split.keys().map(String::as_str).chain(users.split.is_empty().then_some(&*users.enter));
+            let names = primary.chain(users.fallback.iter().map(|name| &**name));
+            let entries: Vec<Service> = names.flat_map(|name| self.find(name, here)).collect();
             let served = self.served_at(&entries);
             let first = served.first().map(|&place| self.system.places[place as usize].name.clone());
-            let needs = users.needs.keys().map(|name| self.find(name, here.or(first.as_deref())));
+            let needs = users.needs.iter().map(|(name, need)| self.resolve(name, need, here.or(first.as_deref())));
             let doors: Vec<Vec<Service>> =
                 std::iter::once(entries).chain(needs).filter(|door| !door.is_empty()).collect();
             let doors = doors.into_iter().map(|options| DoorIs {
@@ -608,9 +630,10 @@ impl Build<'_> {
             let (mut needs, mut elsewhere, mut chooses) = (Vec::new(), Vec::new(), false);
             for &feature in &features {
                 let first = self.system.edges.len() as u32;
-                for name in scenario.features[&self.system.features[feature as usize].name].needs.keys() {
+                for (name, need) in &scenario.features[&self.system.features[feature as usize].name].needs {
                     let mut near = |&place: &Place| -> Options {
-                        let options = self.find(name, Some(&self.system.places[place as usize].name));
+                        let here = self.system.places[place as usize].name.clone();
+                        let options = self.resolve(name, need, Some(&here));
                         ways.options(kind, options, site)
                     };
                     let usual = served.first().map(&mut near).unwrap_or_default();

@@ -2,13 +2,15 @@
 
 mod build;
 pub mod data;
+pub(crate) mod graph;
 mod group;
 pub mod runbook;
 mod ways;
 
 use super::engine::{Chance, Law};
 use crate::scenario::model::Overload;
-use crate::scenario::value::Load;
+use crate::scenario::value::{Hours, Load};
+use graph::{Graph, UserGroupId};
 pub use group::{Detect, GroupIs, How, Node, NodeIs, Replication, Shared, Who};
 pub use runbook::{Command, Condition, PersonIs, RunbookIs, StepIs, When};
 use std::collections::BTreeMap;
@@ -74,6 +76,9 @@ pub struct System {
     pub features: Vec<FeatureIs>,
     /// How long a client waits for an answer, and then until it tries another instance.
     pub client: (f64, Law),
+    pub(crate) graph: Graph,
+    /// How many instances fit on each host of a service with unequal hosts.
+    host_slots: BTreeMap<Instance, usize>,
 }
 
 pub struct PlaceIs {
@@ -387,11 +392,24 @@ impl System {
     /// How long clients take at least, and at most, who look for something else when one does not answer; `silent`: or
     /// else refuses at once.
     pub fn seeking(&self, silent: bool) -> (f64, f64) {
-        let (timeout, retry) = &self.client;
-        let wait = if silent { *timeout } else { 0.0 };
-        let (least, most) =
-            if let Law::Uniform(least, most) = *retry { (least, most) } else { (retry.mean(), retry.mean()) };
+        let (wait, steps) = (if silent { self.client.0 } else { 0.0 }, &self.graph.retry.steps);
+        let [least, most] = [steps.first(), steps.last()].map(|step| step.map_or(0.0, |step| step.delay));
         (wait + least, wait + most)
+    }
+
+    /// The demand of a user group from `from` to `to`, within `hours` if given, in seconds of its mean demand. Without a
+    /// demand profile this is the elapsed time.
+    #[inline]
+    pub(crate) fn demand_between(&self, kind: Kind, from: f64, to: f64, hours: Option<Hours>) -> f64 {
+        match &self.graph.groups[UserGroupId(kind)].profile {
+            Some(profile) => profile.integral(from, to, hours),
+            None => hours.map_or(to - from, |hours| hours.between(from, to)),
+        }
+    }
+
+    /// How many instances fit on a host.
+    pub(crate) fn slots_of(&self, host: Instance) -> usize {
+        self.host_slots.get(&host).copied().unwrap_or_else(|| self.hosts[&self.service_of(host)].room)
     }
 
     #[inline]

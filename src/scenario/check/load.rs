@@ -1,0 +1,202 @@
+//! Checks of weights, spill-over, instance sizes, autoscaling, sticky sessions, read replicas and demand profiles.
+
+use super::Checker;
+use crate::phrase::{plural, quote};
+use crate::scenario::find::{carriers, find, said};
+use crate::scenario::model::{Autoscale, Demand, Instances, Map, ReadFrom, Service, SpillOver, Writers};
+use crate::scenario::value::Share;
+
+pub fn check(checker: &mut Checker<'_>) {
+    for (name, users) in &checker.scenario.users {
+        let path = format!("users.{name}");
+        if checker.is_broken(&path) {
+            continue;
+        }
+        split(checker, &path, &users.split, "enter");
+        if let Some(profile) = &users.demand {
+            demand(checker, &format!("{path}.demand"), profile);
+        }
+    }
+    for (name, service) in &checker.scenario.services {
+        let path = format!("services.{name}");
+        if checker.is_broken(&path) {
+            continue;
+        }
+        split(checker, &path, &service.split, "members");
+        without_effect(checker, &path, name, service);
+        capacities(checker, &path, service);
+        read_from(checker, &format!("{path}.failover.read_from"), service);
+        if let Some(rule) = service.spill_over {
+            spill_over(checker, &format!("{path}.spill_over"), rule, service);
+        }
+        if let Some(policy) = &service.autoscale {
+            autoscale(checker, &path, policy, service);
+        }
+    }
+}
+
+/// Reports a key that is stated beside the one that replaces it.
+fn replaces(checker: &mut Checker<'_>, path: &str, key: &str, replaced: &str) {
+    if checker.notes.places.contains_key(&format!("{path}.{replaced}")) {
+        let help = format!("remove one of them; in a variant, write `{replaced}: null`");
+        checker.error(&format!("{path}.{key}"), format!("`{key}` cannot be combined with `{replaced}`"), help);
+    }
+}
+
+fn split(checker: &mut Checker<'_>, path: &str, weights: &Map<f64>, replaced: &str) {
+    if weights.is_empty() {
+        return;
+    }
+    replaces(checker, path, "split", replaced);
+    for (name, weight) in weights {
+        let path = format!("{path}.split.{name}");
+        if !(0.0..=1e9).contains(weight) {
+            checker.error(
+                &path,
+                format!("the weight of {} is out of range", quote(name)),
+                "write a number from 0 to 1000000000",
+            );
+        }
+        if name.ends_with("@any") {
+            checker.error(&path, format!("{} is more than one service", quote(name)), "give each place its own weight");
+        }
+    }
+    if weights.values().all(|weight| *weight == 0.0) {
+        checker.error(
+            &format!("{path}.split"),
+            "the weights sum to zero",
+            "give at least one service a weight above 0",
+        );
+    }
+}
+
+fn demand(checker: &mut Checker<'_>, path: &str, profile: &Demand) {
+    let peak = profile.steps().into_iter().map(|(_, level)| level).fold(0.0, f64::max);
+    if peak < 1.0 {
+        let help = "`count` or `rate` is the peak: give the busiest period `level: 100 %`";
+        checker.error(path, format!("demand never exceeds {}", Share(peak)), help);
+    }
+}
+
+fn without_effect(checker: &mut Checker<'_>, path: &str, name: &str, service: &Service) {
+    let scenario = checker.scenario;
+    let runs_here = |guest| said(guest).into_iter().any(|place| carriers(scenario, guest, place).contains(&name));
+    let is_host = (service.autoscale.is_some() || service.sticky) && scenario.services.values().any(runs_here);
+    let (has_members, has_failover) = (!service.members.is_empty(), service.failover.is_some());
+    let rules: [(bool, &[&str], &str); 6] = [
+        (has_members, &["capacities", "autoscale", "sticky"], "this service has no instances: set it on its members"),
+        (!has_members, &["spill_over"], "list the pools in order of priority: `members: [near, far]`"),
+        (
+            has_members && has_failover,
+            &["split", "spill_over"],
+            "with `failover`, one member takes all traffic: remove one of them",
+        ),
+        (
+            !has_members && has_failover,
+            &["autoscale", "sticky"],
+            "it applies to load-balanced pools: remove it or `failover`",
+        ),
+        (
+            service.sla.is_some(),
+            &["capacities", "autoscale", "sticky"],
+            "a service with an `sla` has no separate instances",
+        ),
+        (is_host, &["autoscale", "sticky"], "hosts serve no users: set it on the services that run on them"),
+    ];
+    for (_, keys, help) in rules.into_iter().filter(|(applies, ..)| *applies) {
+        let keys = keys.iter().filter(|key| **key != "sticky" || service.sticky);
+        keys.for_each(|key| checker.without_effect(path, key, help));
+    }
+}
+
+fn capacities(checker: &mut Checker<'_>, path: &str, service: &Service) {
+    let Some(first) = service.capacities.first() else { return };
+    replaces(checker, path, "capacities", "capacity_each");
+    for (number, capacity) in (1..).zip(&service.capacities) {
+        let path = format!("{path}.capacities.{number}");
+        if capacity.value == 0.0 {
+            checker.error(&path, "a capacity cannot be 0", "write more than 0, or remove the instance");
+        } else if capacity.unit != first.unit {
+            let message =
+                format!("this capacity is in {}, and the first in {}", quote(&capacity.unit), quote(&first.unit));
+            checker.error(&path, message, "use one unit for all instances");
+        }
+    }
+    let count = service.count(checker.scenario);
+    if service.capacities.len() > count + service.copies.len() {
+        let message = format!("{} capacities for {}", service.capacities.len(), plural(count, "instance"));
+        checker.error(&format!("{path}.capacities"), message, "shorten the list, or remove `instances`");
+    }
+}
+
+fn read_from(checker: &mut Checker<'_>, path: &str, service: &Service) {
+    let Some(failover) = service.failover.as_ref().filter(|failover| failover.read_from != ReadFrom::Primary) else {
+        return;
+    };
+    if !service.members.is_empty() {
+        checker.error(path, "`read_from` cannot be combined with `members`", "set it on a service with `instances`");
+    } else if failover.writers == Writers::All || failover.partitions.count.iter().any(|&count| count > 1) {
+        let help = "remove it: with `writers: all` or `partitions`, the instances already share the load";
+        checker.error(path, "`read_from` requires a single primary", help);
+    } else if service.health_check.is_none() {
+        checker.error(path, "nothing detects a failed read replica", "remove `health_check: none`");
+    } else if checker.scenario.users.values().all(|users| users.writes.0 == 1.0) {
+        checker.warn(path, "no user group reads", "state the share of writes on the users: `writes: 10 %`");
+    }
+}
+
+fn spill_over(checker: &mut Checker<'_>, path: &str, rule: SpillOver, service: &Service) {
+    match rule {
+        SpillOver::Overprovisioning(factor) if !(1.0..f64::INFINITY).contains(&factor) => {
+            checker.error(
+                path,
+                "the overprovisioning factor must be at least 1",
+                "write it like `{overprovisioning: 1.4}`",
+            );
+        }
+        SpillOver::Above(Share(0.0)) => checker.error(path, "`above` cannot be 0", "write it like `{above: 80 %}`"),
+        SpillOver::Above(_) if !service.split.is_empty() => {
+            checker.error(
+                path,
+                "`above` requires an order of priority",
+                "replace `split` by `members`, or use `overprovisioning`",
+            );
+        }
+        _ => {}
+    }
+    let (scenario, here) = (checker.scenario, service.in_each.keys().next().map(String::as_str));
+    let mut members: Vec<&str> =
+        service.members.iter().flat_map(|name| find(scenario, name, here).unwrap_or_default()).collect();
+    if service.split.is_empty() {
+        // The last member takes whatever is left.
+        members.pop();
+    }
+    for name in members {
+        let member = &scenario.services[name];
+        if member.health_check.is_none() {
+            checker.error(
+                path,
+                format!("spill-over requires a health check on {}", quote(name)),
+                "remove its `health_check: none`",
+            );
+        } else if matches!(rule, SpillOver::Above(_)) && member.capacity_each.is_none() {
+            checker.error(path, format!("{} has no capacity", quote(name)), "add `capacity_each` to it");
+        }
+    }
+}
+
+fn autoscale(checker: &mut Checker<'_>, service_path: &str, policy: &Autoscale, service: &Service) {
+    let (path, initial) = (format!("{service_path}.autoscale"), service.initial_count());
+    if service.instances == Some(Instances::Each) {
+        checker.error(&path, "`autoscale` cannot be combined with `instances: each`", "write a number of instances");
+    } else if (policy.max as usize) < initial {
+        let message = format!("the maximum of {} is below the {}", policy.max, plural(initial, "instance"));
+        checker.error(&format!("{path}.max"), message, format!("write at least {initial}, or lower `instances`"));
+    } else if (initial + 1..=policy.max as usize).contains(&(service.min_available as usize)) {
+        let message = format!("the pool scales in to {initial}, and {} must be available", service.min_available);
+        checker.error(&format!("{service_path}.min_available"), message, "lower it, or raise `instances`");
+    }
+    if service.capacity_each.is_none() && service.members.is_empty() {
+        checker.error(&path, "a target utilization requires a capacity", "add `capacity_each: 500 users`");
+    }
+}

@@ -1,0 +1,46 @@
+//! Values derived from the keys that describe load and capacity.
+
+use super::model::{Demand, Instances, Service};
+
+impl Service {
+    /// The number of instances without autoscaling.
+    pub(crate) fn initial_count(&self) -> usize {
+        match self.instances {
+            Some(Instances::Count(count)) => count as usize,
+            _ if !self.capacities.is_empty() => self.capacities.len(),
+            _ => self.places.len().max(1),
+        }
+    }
+
+    /// The capacity of an instance, counted from 0. A list of `capacities` repeats.
+    pub(crate) fn capacity_of(&self, number: usize) -> Option<f64> {
+        let listed = number.checked_rem(self.capacities.len()).map(|position| &self.capacities[position]);
+        listed.or(self.capacity_each.as_ref()).map(|capacity| capacity.value)
+    }
+
+    pub(crate) fn smallest_capacity(&self) -> Option<f64> {
+        self.capacities.iter().chain(&self.capacity_each).map(|capacity| capacity.value).reduce(f64::min)
+    }
+
+    /// How many instances fit on one of these hosts, counted from 0.
+    pub(crate) fn slots_of(&self, number: usize) -> usize {
+        self.capacity_of(number).map_or(usize::MAX, |capacity| capacity as usize)
+    }
+
+    /// The key that states the capacity.
+    pub(crate) fn capacity_key(&self) -> &'static str {
+        if self.capacities.is_empty() { "capacity_each" } else { "capacities" }
+    }
+}
+
+impl Demand {
+    /// The start of each step of the week, in seconds since Monday 00:00, with its level.
+    pub(crate) fn steps(&self) -> Vec<(f64, f64)> {
+        let mut starts: Vec<f64> =
+            self.periods.iter().flat_map(|period| period.hours.boundaries()).chain([0.0]).collect();
+        starts.sort_by(f64::total_cmp);
+        starts.dedup();
+        let period = |time| self.periods.iter().rfind(|period| period.hours.wait(time) == 0.0);
+        starts.into_iter().map(|start| (start, period(start).map_or(self.base, |period| period.level).0)).collect()
+    }
+}

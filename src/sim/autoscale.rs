@@ -1,0 +1,110 @@
+//! Target-tracking autoscaling. It runs after traffic, and acts through orders.
+//!
+//! A controller sees the demand offered to its pool and the results of health checks. It keeps at least the initial
+//! number of healthy instances, and enough capacity to stay at or below its target utilization.
+
+use super::order::{Event, Moment, Order, Provisioning};
+use super::system::graph::{AutoscalerSpec, Id};
+use super::system::{Instance, System};
+use super::traffic::{Rooms, Traffic};
+use crate::phrase::plural;
+
+#[derive(Clone, Default)]
+pub(super) struct Autoscaling {
+    controllers: Vec<Controller>,
+}
+
+#[derive(Clone, Default)]
+struct Controller {
+    /// Instances being launched, each with the time at which it is provisioned.
+    launches: Vec<(Instance, f64)>,
+    scale_in_at: Option<f64>,
+    /// Whether it lacks capacity and has no usable slot.
+    is_starved: bool,
+}
+
+/// The difference between a pool and its desired size.
+struct Plan {
+    launch: Vec<Instance>,
+    surplus: Vec<Instance>,
+    is_starved: bool,
+}
+
+impl Autoscaling {
+    pub fn start(&mut self, system: &System) {
+        self.controllers.clear();
+        self.controllers.resize_with(system.graph.autoscalers.len(), Controller::default);
+    }
+
+    /// The unused slots that the current demand calls for.
+    pub fn shortfall(system: &System, upstream: &Rooms, traffic: &Traffic) -> Vec<Instance> {
+        system.graph.autoscalers.iter().flat_map(|spec| plan(spec, system, upstream, traffic).launch).collect()
+    }
+
+    pub fn settle(&mut self, at: &mut Moment, system: &System, upstream: &Rooms, traffic: &Traffic) {
+        let changed = traffic.changed_pools(system, upstream);
+        for (controller, spec) in self.controllers.iter_mut().zip(&system.graph.autoscalers) {
+            let is_busy = controller.is_starved || controller.scale_in_at.is_some() || !controller.launches.is_empty();
+            if is_busy || changed.binary_search(&spec.pool.0).is_ok() {
+                controller.apply(plan(spec, system, upstream, traffic), spec, at, system);
+            }
+        }
+    }
+}
+
+impl Controller {
+    fn apply(&mut self, plan: Plan, spec: &AutoscalerSpec, at: &mut Moment, system: &System) {
+        let (name, now) = (&system.services[spec.pool.index()].name, at.now);
+        let order = |at: &mut Moment, instances: &[Instance], state, verb: &str| {
+            if !instances.is_empty() {
+                at.say(|| format!("autoscaling {verb} {} of {name}", plural(instances.len(), "instance")));
+                at.orders.extend(instances.iter().map(|&instance| Order::Provision(instance, state)));
+            }
+        };
+        self.is_starved = plan.is_starved;
+        order(at, &plan.launch, Provisioning::Launching, "requests");
+        for instance in plan.launch {
+            let delay = at.takes(&spec.delay, system.key_of(instance) ^ LAUNCH_STREAM);
+            self.launches.push((instance, at.after(delay, Event::Autoscale)));
+        }
+        let ready: Vec<_> =
+            self.launches.extract_if(.., |(_, due)| *due <= now).map(|(instance, _)| instance).collect();
+        order(at, &ready, Provisioning::Provisioned, "adds");
+        if plan.surplus.is_empty() {
+            self.scale_in_at = None;
+        } else if *self.scale_in_at.get_or_insert_with(|| at.after(spec.scale_in_after, Event::Autoscale)) <= now {
+            self.scale_in_at = None;
+            order(at, &plan.surplus, Provisioning::Unused, "removes");
+        }
+    }
+}
+
+/// Separates the random launch delay of an instance from its start time.
+const LAUNCH_STREAM: u64 = 3;
+
+fn plan(spec: &AutoscalerSpec, system: &System, upstream: &Rooms, traffic: &Traffic) -> Plan {
+    let (pool, health) = (&system.graph.pools[spec.pool], upstream.health);
+    let has_check = system.services[spec.pool.index()].check.is_some() && !pool.views.is_empty();
+    let is_in_service = |&instance: &Instance| {
+        let passes = || pool.views.iter().any(|view| upstream.watch.checks.passes(view.0, instance, system));
+        health.is_provisioned(instance) && if has_check { passes() } else { health.up(instance) }
+    };
+    let is_expected = |instance: &Instance| {
+        !is_in_service(instance) && (health.up(*instance) || health.starts(*instance) || health.is_launching(*instance))
+    };
+    let desired_size = traffic.offered_load(spec.pool, system, upstream) / (spec.target * pool.capacity) - 1e-9;
+    let (mut count, mut size) = (0, 0.0);
+    // Counts an instance toward the desired size, unless that has been reached.
+    let mut is_needed = |instance: &Instance| {
+        let needed = count < spec.min || size < desired_size;
+        if needed {
+            (count, size) = (count + 1, size + pool.size_of(*instance));
+        }
+        needed
+    };
+    let slots = || pool.instances.clone();
+    let surplus = slots().filter(is_in_service).filter(|instance| !is_needed(instance)).collect();
+    slots().filter(is_expected).for_each(|instance| _ = is_needed(&instance));
+    let launch = slots().filter(|&instance| health.can_launch(instance)).take_while(is_needed).collect();
+    Plan { launch, surplus, is_starved: count < spec.min || size < desired_size }
+}

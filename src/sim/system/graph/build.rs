@@ -1,0 +1,231 @@
+//! Builds the traffic graph from the paths in `System`, and records what depends on each view.
+
+use super::*;
+use crate::scenario::model::{Scenario, Users};
+use crate::sim::system::{Crowd, KindIs, SentBy, System};
+
+/// Cohorts for users who move to another entry at a constant rate.
+const MIGRATION_COHORTS: u32 = 60;
+
+pub(in crate::sim::system) fn build(scenario: &Scenario, system: &mut System) {
+    let mut graph = std::mem::take(&mut system.graph);
+    pools::add(&mut graph, scenario, system);
+    let mut builder = Builder { system, graph, flow_of: vec![FlowId::default(); system.crowds.len()] };
+    builder.add_flows();
+    builder.add_branches();
+    scenario.users.values().zip(&system.kinds).for_each(|(stated, users)| builder.add_group(stated, users));
+    builder.link_flows();
+    builder.link_views();
+    let mut graph = builder.graph;
+    overlap::add(&mut graph, system);
+    pools::convert_units(&mut graph, system);
+    system.graph = graph;
+}
+
+struct Builder<'a> {
+    system: &'a System,
+    graph: Graph,
+    /// By `Crowd`.
+    flow_of: Vec<FlowId>,
+}
+
+impl Builder<'_> {
+    /// Numbers the flows in topological order, consecutively within each view and pool.
+    fn add_flows(&mut self) {
+        let (system, graph) = (self.system, &mut self.graph);
+        graph.views = Table::with_len(system.views.len());
+        for pool in system.order.iter().rev().map(|&service| PoolId(service)) {
+            let (pool_start, classes) = (graph.flows.len(), graph.pools[pool].classes.len());
+            let partitions = Some(system.led(pool.0).len()).filter(|&count| count > 1).unwrap_or(0);
+            for view in graph.pools[pool].views.iter() {
+                let (view_start, targets) = (graph.flows.len(), Ids::new(reserve(&mut graph.target_count, classes)));
+                for &node in &system.views[view.index()].crowds {
+                    let path = &system.crowds[node as usize];
+                    self.flow_of[node as usize] = graph.flows.push(FlowSpec {
+                        group: UserGroupId(path.kind),
+                        pool,
+                        view,
+                        cells: Ids::new(reserve(&mut graph.cell_count, classes)),
+                        targets,
+                        bit: path.bit(),
+                        downstream: system.ahead[node as usize],
+                        merges: path.several,
+                        cost: 1.0,
+                        ..FlowSpec::default()
+                    });
+                }
+                graph.views[view] = ViewSpec {
+                    pool,
+                    from: system.views[view.index()].from,
+                    flows: graph.flows.since(view_start),
+                    targets,
+                    partitions: reserve(&mut graph.partition_count, partitions),
+                    ..ViewSpec::default()
+                };
+            }
+            graph.pools[pool].flows = graph.flows.since(pool_start);
+        }
+    }
+
+    fn add_branches(&mut self) {
+        let system = self.system;
+        for (node, path) in system.crowds.iter().enumerate().filter(|(_, path)| !path.edges.is_empty()) {
+            let (flow, start) = (self.flow_of[node], self.graph.branches.len());
+            let service = &system.services[self.graph.flows[flow].pool.index()];
+            let weights = self.graph.pools[self.graph.flows[flow].pool].weights.clone();
+            let mut edges = path.edges.clone();
+            let placements = service.spots.clone().map(|spot| (Some(spot), system.spots[spot as usize].needs.len()));
+            let branches: Vec<_> = if service.members.is_empty() { placements.collect() } else { vec![(None, 1)] };
+            for (spot, count) in branches {
+                let (branch, first_edge) = (BranchId::new(self.graph.branches.len()), self.graph.edges.len());
+                for edge in edges.by_ref().take(count) {
+                    let edge = self.add_edge(Some(branch), &system.edges[edge as usize], &weights);
+                    self.connect(edge);
+                    self.graph.flows[flow].dependencies |= self.downstream(self.graph.edges[edge].routes);
+                }
+                self.graph.branches.push(BranchSpec { flow, spot, edges: self.graph.edges.since(first_edge) });
+            }
+            self.graph.flows[flow].branches = self.graph.branches.since(start);
+        }
+    }
+
+    fn add_edge(&mut self, source: Option<BranchId>, options: &[Crowd], weights: &[f64]) -> EdgeId {
+        let (edge, start) = (EdgeId::new(self.graph.edges.len()), self.graph.routes.len());
+        for (number, &node) in options.iter().enumerate() {
+            let weight = weights.get(number).copied().unwrap_or(0.0);
+            self.graph.routes.push(RouteSpec { edge, to: self.flow_of[node as usize], weight });
+        }
+        self.graph.edges.push(EdgeSpec { source, routes: self.graph.routes.since(start) })
+    }
+
+    fn connect(&mut self, edge: EdgeId) {
+        for route in self.graph.edges[edge].routes.iter() {
+            self.graph.flows[self.graph.routes[route].to].inflow.routes.push(route);
+        }
+    }
+
+    fn downstream(&self, routes: Ids<RouteId>) -> FlowSet {
+        self.graph.routes[routes].iter().fold(0, |set, route| set | self.graph.flows[route.to].downstream)
+    }
+
+    fn add_group(&mut self, stated: &Users, users: &KindIs) {
+        let (group, first_entry) = (UserGroupId::new(self.graph.groups.len()), self.graph.entries.len());
+        let weights: Vec<f64> = stated.split.values().copied().collect();
+        for (number, entry) in users.doors.iter().enumerate() {
+            let edge = self.add_edge(None, &entry.options, if number == 0 { &weights } else { &[] });
+            self.connect(edge);
+            self.graph.entries.push(EntrySpec { edge, downstream: self.downstream(self.graph.edges[edge].routes) });
+            for &node in
+                entry.options.iter().filter(|_| number == 0 && users.needs.iter().any(|needs| !needs.is_empty()))
+            {
+                self.graph.flows[self.flow_of[node as usize]].locates_users = true;
+            }
+        }
+        let mut features = Vec::new();
+        for (&feature, needs) in users.features.iter().zip(&users.needs) {
+            let start = self.graph.routes.len();
+            features.push(FeatureSpec {
+                works_limited: self.system.features[feature as usize].works_limited,
+                needs: needs.clone().map(|need| self.add_feature_need(group, users, need)).collect(),
+                downstream: self.downstream(self.graph.routes.since(start)),
+            });
+        }
+        let delays = match users.sent_by {
+            _ if users.doors.iter().all(|entry| entry.options.len() < 2) => Law::ZERO,
+            SentBy::Client => self.system.client.1,
+            SentBy::Check(_) | SentBy::Person(_) => Law::Uniform(0.0, users.moves_over),
+        };
+        self.graph.profiled.extend(stated.demand.as_ref().map(|_| group));
+        self.graph.user_places.extend(users.place.filter(|place| !self.graph.user_places.contains(place)));
+        self.graph.groups.push(UserGroupSpec {
+            peak: users.count,
+            writes: users.writes,
+            place: users.place,
+            profile: stated.demand.as_ref().map(Profile::new),
+            entries: self.graph.entries.since(first_entry),
+            migration: Schedule::new(&delays, MIGRATION_COHORTS).without_lead_time(),
+            features,
+            flows: Vec::new(),
+        });
+    }
+
+    fn add_feature_need(&mut self, group: UserGroupId, users: &KindIs, need: u32) -> FeatureNeed {
+        let (first_edge, first_route) = (self.graph.edges.len(), self.graph.routes.len());
+        self.add_edge(None, &self.system.edges[need as usize], &[]);
+        let mut places = Vec::new();
+        for (_, place, options) in users.elsewhere.iter().filter(|(edge, ..)| *edge == need) {
+            self.add_edge(None, options, &[]);
+            places.push(*place);
+        }
+        let graph = &mut self.graph;
+        let routes = graph.routes.since(first_route);
+        for route in routes.iter() {
+            let flow = &mut graph.flows[graph.routes[route].to];
+            match flow.inflow.features.last_mut() {
+                Some(same_need) if same_need[0].index() >= first_route => same_need.push(route),
+                _ => flow.inflow.features.push(vec![route]),
+            }
+            let choosing = &mut graph.views[flow.view].choosing_groups;
+            if graph.edges[graph.routes[route].edge].routes.len() > 1 && choosing.last() != Some(&group) {
+                choosing.push(group);
+            }
+        }
+        FeatureNeed { edges: graph.edges.since(first_edge), places, routes }
+    }
+
+    fn link_flows(&mut self) {
+        let graph = &mut self.graph;
+        let mut calls = Vec::new();
+        for flow in graph.flows.ids() {
+            let FlowSpec { group, pool, view, branches, locates_users, .. } = graph.flows[flow];
+            graph.groups[group].flows.push(flow);
+            let kind = graph.pools[pool].kind;
+            for edge in graph.branches[branches].iter().flat_map(|branch| &graph.edges[branch.edges]) {
+                for route in &graph.routes[edge.routes] {
+                    let next = &mut graph.flows[route.to];
+                    calls.push((pool, next.pool));
+                    next.locates_users |= locates_users && matches!(kind, PoolKind::Members(_));
+                    if edge.routes.len() > 1 && !matches!(kind, PoolKind::Members(Some(_))) {
+                        graph.views[next.view].choosing_flows.push(flow);
+                    }
+                    if kind == PoolKind::Members(None) && flow == graph.views[view].flows.at(0) {
+                        graph.views[view].members.push(next.view);
+                        graph.views[next.view].owners.push(view);
+                    }
+                }
+            }
+        }
+        for &(caller, callee) in &calls {
+            graph.pools[callee].is_fed_by_ramp |=
+                graph.pools[caller].is_fed_by_ramp || graph.pools[caller].sign_in_rate.is_finite();
+        }
+        for (caller, callee) in calls.into_iter().rev() {
+            graph.pools[caller].feeds_load_dependent |=
+                graph.pools[callee].feeds_load_dependent || graph.load_dependent.binary_search(&callee).is_ok();
+        }
+    }
+
+    fn link_views(&mut self) {
+        let graph = &mut self.graph;
+        for view in graph.views.ids() {
+            let spills = |owner: &ViewId| graph.pools[graph.views[*owner].pool].spill_over.is_some();
+            let spills = graph.views[view].owners.iter().any(spills);
+            let spec = &mut graph.views[view];
+            let pool = &graph.pools[spec.pool];
+            spec.spills = spills;
+            spec.is_monitored = spec.choosing_flows.len() + spec.choosing_groups.len() + spec.owners.len() > 0;
+            spec.is_elastic = pool.kind == PoolKind::Balanced
+                && pool.classes.len() == 1
+                && !pool.limits_admission()
+                && pool.overload == Overload::Serve
+                && !spills
+                && !self.system.services[spec.pool.index()].fails_in_part;
+        }
+    }
+}
+
+/// Takes the next `count` indices from a counter.
+fn reserve(next: &mut usize, count: usize) -> Range<usize> {
+    *next += count;
+    *next - count..*next
+}

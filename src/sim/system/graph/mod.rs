@@ -1,0 +1,273 @@
+//! The traffic graph: every path that demand can take. It is built once and shared by all trials.
+//!
+//! A *flow* is the demand of one user group at one pool, arriving from one site. It has a *branch* for each placement of
+//! the pool, a branch has an *edge* for each dependency, and an edge has a *route* to each pool that can satisfy it.
+
+mod build;
+mod index;
+mod overlap;
+mod pools;
+mod profile;
+mod schedule;
+
+use super::{Group, Instance, Place, Site, Spot};
+use crate::scenario::model::{Overload, ReadFrom};
+use crate::sim::engine::Law;
+pub(super) use build::build;
+pub(crate) use index::*;
+pub(crate) use profile::Profile;
+pub(crate) use schedule::Schedule;
+use smallvec::SmallVec;
+use std::ops::Range;
+
+#[derive(Default)]
+pub(crate) struct Graph {
+    pub groups: Table<UserGroupId, UserGroupSpec>,
+    pub entries: Table<EntryId, EntrySpec>,
+    pub pools: Table<PoolId, PoolSpec>,
+    pub views: Table<ViewId, ViewSpec>,
+    pub flows: Table<FlowId, FlowSpec>,
+    pub branches: Table<BranchId, BranchSpec>,
+    pub edges: Table<EdgeId, EdgeSpec>,
+    pub routes: Table<RouteId, RouteSpec>,
+    pub overlaps: Table<OverlapId, OverlapSpec>,
+    pub target_count: usize,
+    pub cell_count: usize,
+    pub partition_count: usize,
+    /// When clients try another instance, counted from their timeout.
+    pub retry: Schedule,
+    pub autoscalers: Vec<AutoscalerSpec>,
+    /// Pools that behave differently under more load.
+    pub load_dependent: Vec<PoolId>,
+    /// User groups with a demand profile.
+    pub profiled: Vec<UserGroupId>,
+    /// Places in which users are located.
+    pub user_places: Vec<Place>,
+}
+
+/// Cohorts for clients with uniformly distributed retry delays.
+const RETRY_COHORTS: u32 = 12;
+
+impl Graph {
+    /// An empty graph, for clients with these retry delays.
+    pub fn new(retry: &Law) -> Self {
+        Self { retry: Schedule::new(retry, RETRY_COHORTS), ..Self::default() }
+    }
+
+    pub fn autoscaler(&self, pool: PoolId) -> Option<&AutoscalerSpec> {
+        self.autoscalers.binary_search_by_key(&pool, |spec| spec.pool).ok().map(|position| &self.autoscalers[position])
+    }
+}
+
+/// A set of flows of one user group. All flows beyond the 63rd share the last bit.
+pub(crate) type FlowSet = u64;
+
+pub(crate) struct UserGroupSpec {
+    /// Demand at the peak.
+    pub peak: f64,
+    pub writes: f64,
+    pub place: Option<Place>,
+    pub profile: Option<Profile>,
+    /// The entry point, then the dependencies of the users themselves.
+    pub entries: Ids<EntryId>,
+    /// When users follow a change of entry.
+    pub migration: Schedule,
+    pub features: Vec<FeatureSpec>,
+    pub flows: Vec<FlowId>,
+}
+
+pub(crate) struct EntrySpec {
+    pub edge: EdgeId,
+    pub downstream: FlowSet,
+}
+
+pub(crate) struct FeatureSpec {
+    pub works_limited: bool,
+    pub needs: Vec<FeatureNeed>,
+    pub downstream: FlowSet,
+}
+
+/// A dependency of a feature, resolved from the place where its users are served.
+pub(crate) struct FeatureNeed {
+    /// The default edge, then one for each of `places`.
+    pub edges: Ids<EdgeId>,
+    pub places: Vec<Place>,
+    /// The routes of all these edges.
+    pub routes: Ids<RouteId>,
+}
+
+pub(crate) struct PoolSpec {
+    pub kind: PoolKind,
+    /// Including copies and autoscaling slots.
+    pub instances: Range<Instance>,
+    pub classes: Vec<ClassSpec>,
+    /// Whether each instance is a class of its own. Otherwise there is one class per placement.
+    pub per_instance: bool,
+    pub views: Ids<ViewId>,
+    pub flows: Ids<FlowId>,
+    pub min_available: u32,
+    /// Users per instance of size 1.
+    pub capacity: f64,
+    /// Users per second and instance.
+    pub sign_in_rate: f64,
+    pub overload: Overload,
+    pub sticky: bool,
+    /// The weight of each member. Empty if they are in order of priority.
+    pub weights: Vec<f64>,
+    pub spill_over: Option<SpillOver>,
+    /// Whether it has weights or spill-over, so that several members can be active at once.
+    pub balances_members: bool,
+    /// A single component without a stated health check, such as a power feed. As one of ordered `members` it is
+    /// bypassed without a detection delay.
+    pub passive: bool,
+    /// Whether a pool downstream depends on load, and so has to see a sign-in ramp while it lasts.
+    pub feeds_load_dependent: bool,
+    /// Whether a pool upstream has a sign-in rate.
+    pub is_fed_by_ramp: bool,
+    /// Whether a runbook or an incident can point its callers elsewhere.
+    pub repointable: bool,
+}
+
+impl PoolSpec {
+    /// Whether flows compete for capacity or for the sign-in rate.
+    #[inline]
+    pub fn limits_admission(&self) -> bool {
+        self.overload == Overload::Refuse || self.sign_in_rate < f64::INFINITY
+    }
+
+    /// Whether requests are bound to particular instances, and cannot overflow to others.
+    #[inline]
+    pub fn is_pinned(&self) -> bool {
+        matches!(self.kind, PoolKind::Partitioned | PoolKind::ReadReplicas(..))
+    }
+
+    /// The capacity of an instance relative to the smallest.
+    pub fn size_of(&self, instance: Instance) -> f64 {
+        if self.per_instance { self.classes[(instance - self.instances.start) as usize].size } else { 1.0 }
+    }
+}
+
+/// What decides which instance serves a request.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum PoolKind {
+    Balanced,
+    Primary(Group),
+    ReadReplicas(Group, ReadFrom),
+    Partitioned,
+    /// Has no instances, and forwards to its members: to the leader, if it is a failover group.
+    Members(Option<Group>),
+}
+
+/// Instances that are interchangeable.
+pub(crate) struct ClassSpec {
+    pub size: f64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum SpillOver {
+    /// A member takes its healthy fraction times this factor.
+    Overprovisioning(f64),
+    /// A member takes demand up to this utilization.
+    Above(f64),
+}
+
+pub(crate) struct AutoscalerSpec {
+    pub pool: PoolId,
+    pub min: u32,
+    pub target: f64,
+    pub delay: Law,
+    /// In seconds.
+    pub scale_in_after: f64,
+}
+
+/// A pool as seen by the callers at one site.
+#[derive(Default)]
+pub(crate) struct ViewSpec {
+    pub pool: PoolId,
+    pub from: Site,
+    pub flows: Ids<FlowId>,
+    pub targets: Ids<TargetId>,
+    /// Its range in the table of partition leaders.
+    pub partitions: Range<usize>,
+    /// The views of its members from the same site, and the inverse.
+    pub members: Vec<ViewId>,
+    pub owners: Vec<ViewId>,
+    /// Flows, and user groups with features, that choose between this pool and others.
+    pub choosing_flows: Vec<FlowId>,
+    pub choosing_groups: Vec<UserGroupId>,
+    /// Whether some choice depends on the health of the pool as a whole.
+    pub is_monitored: bool,
+    /// Whether spill-over depends on its healthy capacity.
+    pub spills: bool,
+    /// Whether the number of serving instances affects nothing but their load.
+    pub is_elastic: bool,
+}
+
+#[derive(Default)]
+pub(crate) struct FlowSpec {
+    pub group: UserGroupId,
+    pub pool: PoolId,
+    pub view: ViewId,
+    pub cells: Ids<CellId>,
+    pub targets: Ids<TargetId>,
+    pub branches: Ids<BranchId>,
+    pub bit: FlowSet,
+    /// All flows that it can reach, without and with itself.
+    pub dependencies: FlowSet,
+    pub downstream: FlowSet,
+    /// Whether several paths lead here.
+    pub merges: bool,
+    /// Whether it determines where its users are served, and so what their features depend on.
+    pub locates_users: bool,
+    /// Load per user, relative to the unit of the pool.
+    pub cost: f64,
+    pub inflow: Inflow,
+    pub overlap: Option<OverlapId>,
+    /// Flows whose demand this one bounds.
+    pub dominated: Vec<FlowId>,
+}
+
+/// The routes into one or more flows.
+#[derive(Clone, Default)]
+pub(crate) struct Inflow {
+    pub routes: SmallVec<[RouteId; 4]>,
+    /// By dependency of a feature. These carry the same users as each other and as `routes`.
+    pub features: Vec<Vec<RouteId>>,
+    /// None: only the size of the user group bounds the sum of `routes`.
+    pub dominator: Option<Dominator>,
+}
+
+/// Branches of one flow through which every path to another flow leads.
+#[derive(Clone)]
+pub(crate) struct Dominator {
+    pub flow: FlowId,
+    pub branches: Vec<BranchId>,
+}
+
+/// The flows of one user group that reach one pool from several sites.
+pub(crate) struct OverlapSpec {
+    /// The flow from the users' own site.
+    pub direct: Option<FlowId>,
+    pub indirect: Vec<FlowId>,
+    pub inflow: Inflow,
+}
+
+pub(crate) struct BranchSpec {
+    pub flow: FlowId,
+    /// None: the only edge leads to the members.
+    pub spot: Option<Spot>,
+    pub edges: Ids<EdgeId>,
+}
+
+pub(crate) struct EdgeSpec {
+    /// None: the users themselves.
+    pub source: Option<BranchId>,
+    pub routes: Ids<RouteId>,
+}
+
+pub(crate) struct RouteSpec {
+    pub edge: EdgeId,
+    pub to: FlowId,
+    /// Routes of weight 0 are used in order, when no weighted route is healthy.
+    pub weight: f64,
+}

@@ -1,0 +1,57 @@
+//! Finds where the same users can arrive on several paths, so that they count once.
+//!
+//! No more users can reach a flow than pass through its immediate dominator. In an acyclic graph that is the nearest
+//! common dominator of its predecessors, so one pass in topological order finds all of them.
+
+use super::{Dominator, FlowId, Graph, Id, Inflow, OverlapSpec, RouteId};
+use crate::sim::system::System;
+use std::collections::BTreeMap;
+
+pub(super) fn add(graph: &mut Graph, system: &System) {
+    let mut by_pool: BTreeMap<_, Vec<FlowId>> = BTreeMap::new();
+    for flow in graph.flows.ids() {
+        let spec = &graph.flows[flow];
+        by_pool.entry((spec.group, spec.pool)).or_default().push(flow);
+        let dominator = dominator(&spec.inflow.routes, graph);
+        if let Some(dominator) = dominator.as_ref().filter(|_| spec.inflow.routes.len() > 1) {
+            graph.flows[dominator.flow].dominated.push(flow);
+        }
+        graph.flows[flow].inflow.dominator = dominator;
+    }
+    for ((group, _), flows) in by_pool.into_iter().filter(|(_, flows)| flows.len() > 1) {
+        let mut inflow = Inflow::default();
+        for &flow in &flows {
+            inflow.routes.extend_from_slice(&graph.flows[flow].inflow.routes);
+            inflow.features.extend_from_slice(&graph.flows[flow].inflow.features);
+        }
+        inflow.dominator = dominator(&inflow.routes, graph);
+        if let Some(dominator) = &inflow.dominator {
+            graph.flows[dominator.flow].dominated.push(flows[0]);
+        }
+        let is_direct = |flow: &FlowId| graph.views[graph.flows[*flow].view].from == system.kinds[group.index()].site;
+        let (direct, indirect): (Vec<_>, Vec<_>) = flows.iter().copied().partition(is_direct);
+        let overlap = graph.overlaps.push(OverlapSpec { direct: direct.first().copied(), indirect, inflow });
+        flows.iter().for_each(|&flow| graph.flows[flow].overlap = Some(overlap));
+    }
+}
+
+fn dominator(routes: &[RouteId], graph: &Graph) -> Option<Dominator> {
+    let source = |route: &RouteId| {
+        let branch = graph.edges[graph.routes[*route].edge].source?;
+        Some(Dominator { flow: graph.branches[branch].flow, branches: vec![branch] })
+    };
+    routes.iter().map(source).reduce(|a, b| nearest_common(a?, b?, graph))?
+}
+
+fn nearest_common(mut a: Dominator, mut b: Dominator, graph: &Graph) -> Option<Dominator> {
+    while a.flow != b.flow {
+        let later = if a.flow > b.flow { &mut a } else { &mut b };
+        let inflow = &graph.flows[later.flow].inflow;
+        // Features bring users who bypass the dominator.
+        *later = inflow.dominator.clone().filter(|_| inflow.features.is_empty())?;
+    }
+    a.branches.append(&mut b.branches);
+    a.branches.sort_unstable();
+    a.branches.dedup();
+    Some(a)
+}

@@ -1,0 +1,93 @@
+//! Describes each service as a pool: its instance classes, its limits and its unit of load.
+
+use super::{AutoscalerSpec, ClassSpec, FlowId, Graph, Id, Ids, PoolId, PoolKind, PoolSpec, SpillOver, Table};
+use crate::scenario::model::{self, Overload, ReadFrom, Scenario};
+use crate::scenario::value::Load;
+use crate::sim::engine::Law;
+use crate::sim::system::{ServiceIs, System};
+
+pub(super) fn add(graph: &mut Graph, scenario: &Scenario, system: &System) {
+    for (stated, service) in scenario.services.values().zip(&system.services) {
+        let spec = describe(stated, service, scenario);
+        let depends_on_load = spec.limits_admission()
+            || spec.overload == Overload::Crash
+            || stated.autoscale.is_some()
+            || matches!(spec.spill_over, Some(SpillOver::Above(_)));
+        let pool = graph.pools.push(spec);
+        graph.load_dependent.extend(depends_on_load.then_some(pool));
+        graph.autoscalers.extend(stated.autoscale.as_ref().map(|autoscale| AutoscalerSpec {
+            pool,
+            min: stated.initial_count() as u32,
+            target: autoscale.target.0,
+            delay: Law::new(&autoscale.delay),
+            scale_in_after: autoscale.scale_in_after.0,
+        }));
+    }
+    let needs = system.spots.iter().flat_map(|spot| &spot.needs).filter(|need| !need.others.is_empty());
+    needs.flat_map(|need| &need.options).for_each(|&service| graph.pools[PoolId(service)].repointable = true);
+}
+
+fn describe(stated: &model::Service, service: &ServiceIs, scenario: &Scenario) -> PoolSpec {
+    let read_from = stated.failover.as_ref().map_or(ReadFrom::Primary, |failover| failover.read_from);
+    let kind = match service.group() {
+        group if !service.members.is_empty() => PoolKind::Members(group),
+        None => PoolKind::Balanced,
+        Some(_) if service.partitions.len() > 1 => PoolKind::Partitioned,
+        Some(group) if read_from == ReadFrom::Primary => PoolKind::Primary(group),
+        Some(group) => PoolKind::ReadReplicas(group, read_from),
+    };
+    let instances = service.instances.start..service.copies.end;
+    let smallest = stated.smallest_capacity();
+    let size = |number| stated.capacity_of(number).zip(smallest).map_or(1.0, |(own, smallest)| own / smallest);
+    let is_unequal = (0..stated.capacities.len()).any(|number| size(number) != 1.0);
+    let migrates = stated.runs_on.is_some() && service.spots.len() > 1;
+    let per_instance = !instances.is_empty() && (kind != PoolKind::Balanced || stated.sticky || is_unequal || migrates);
+    let classes = if per_instance { instances.len() } else { service.spots.len().max(1) };
+    PoolSpec {
+        kind,
+        classes: (0..classes).map(|number| ClassSpec { size: size(number) }).collect(),
+        per_instance,
+        views: Ids::new(service.views.start as usize..service.views.end as usize),
+        flows: Ids::default(),
+        min_available: service.min_available,
+        capacity: service.capacity,
+        sign_in_rate: service.sign_in_rate,
+        overload: if service.capacity.is_finite() { service.overload } else { Overload::Serve },
+        sticky: stated.sticky,
+        weights: stated.split.values().copied().collect(),
+        balances_members: !stated.split.is_empty() || stated.spill_over.is_some(),
+        spill_over: stated.spill_over.map(|rule| match rule {
+            model::SpillOver::Overprovisioning(factor) => SpillOver::Overprovisioning(factor),
+            model::SpillOver::Above(utilization) => SpillOver::Above(utilization.0),
+        }),
+        passive: instances.len() == 1 && !stated.health_check_is_stated && scenario.assume.health_check.is_none(),
+        instances,
+        feeds_load_dependent: false,
+        is_fed_by_ramp: false,
+        repointable: false,
+    }
+}
+
+/// Passes each stated load per user on to the dependencies and members that state none, and converts capacities to users.
+pub(super) fn convert_units(graph: &mut Graph, system: &mut System) {
+    let mut loads: Table<FlowId, Option<Load>> = Table::with_len(graph.flows.len());
+    for flow in graph.flows.ids() {
+        let spec = &graph.flows[flow];
+        let sources = spec.inflow.routes.iter().filter_map(|&route| graph.edges[graph.routes[route].edge].source);
+        let inherited = sources.filter_map(|branch| loads[graph.branches[branch].flow].as_ref());
+        let stated = system.services[spec.pool.index()].load.as_ref();
+        loads[flow] = stated.or(inherited.max_by(|a, b| a.each.total_cmp(&b.each))).cloned();
+    }
+    for (pool, service) in graph.pools.iter_mut().zip(&mut system.services) {
+        if let [Some(first), others @ ..] = &loads[pool.flows]
+            && others.iter().all(|load| load.as_ref().is_some_and(|load| load.unit == first.unit))
+        {
+            for (flow, load) in graph.flows[pool.flows].iter_mut().zip(loads[pool.flows].iter().flatten()) {
+                flow.cost = load.each / first.each;
+            }
+            service.load = Some(first.clone());
+        }
+        service.capacity /= service.load.as_ref().map_or(1.0, |load| load.each);
+        pool.capacity = service.capacity;
+    }
+}

@@ -1,0 +1,125 @@
+//! Demand by time of day and week: a step function with a period of one week. Times are seconds since Monday 00:00.
+
+use crate::scenario::model::Demand;
+use crate::scenario::value::{Hours, WEEK};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Profile {
+    /// They cover the week, in order.
+    segments: Vec<Segment>,
+    mean: f64,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Segment {
+    start: f64,
+    end: f64,
+    /// Relative to the peak.
+    level: f64,
+}
+
+impl Profile {
+    pub fn new(demand: &Demand) -> Self {
+        Self::from_steps(demand.steps())
+    }
+
+    fn from_steps(mut steps: Vec<(f64, f64)>) -> Self {
+        steps.dedup_by_key(|(_, level)| *level);
+        let ends = steps.iter().skip(1).map(|(start, _)| *start).chain([WEEK]);
+        let segments: Vec<_> =
+            steps.iter().zip(ends).map(|(&(start, level), end)| Segment { start, end, level }).collect();
+        let mean = segments.iter().map(|segment| segment.level * (segment.end - segment.start)).sum::<f64>() / WEEK;
+        Self { segments, mean }
+    }
+
+    /// The weighted sum of several profiles.
+    pub fn sum(terms: &[(f64, &Self)]) -> Self {
+        let segments = terms.iter().flat_map(|(_, profile)| &profile.segments);
+        let mut starts: Vec<f64> = segments.map(|segment| segment.start).chain([0.0]).collect();
+        starts.sort_by(f64::total_cmp);
+        let level = |time| terms.iter().map(|(weight, profile)| weight * profile.level(time)).sum();
+        Self::from_steps(starts.into_iter().map(|start| (start, level(start))).collect())
+    }
+
+    pub fn level(&self, time: f64) -> f64 {
+        self.segment(time).level
+    }
+
+    /// The end of the step that contains `time`.
+    pub fn next_step(&self, time: f64) -> f64 {
+        time - time % WEEK + self.segment(time).end
+    }
+
+    /// The start of the week's first peak, after time 0. None if demand is constant.
+    pub fn peak_time(&self) -> Option<f64> {
+        let peak = self.segments.iter().map(|segment| segment.level).fold(0.0, f64::max);
+        self.segments
+            .iter()
+            .find(|segment| segment.level < peak && self.level(segment.end) == peak)
+            .map(|before| before.end)
+    }
+
+    /// The integral of demand from `from` to `to`, within `hours` if given, in seconds of mean demand.
+    pub fn integral(&self, from: f64, to: f64, hours: Option<Hours>) -> f64 {
+        let within_week = |from: f64, to: f64| {
+            let first = self.segments.partition_point(|segment| segment.end <= from);
+            let overlapping = self.segments[first..].iter().take_while(|segment| segment.start < to);
+            let seconds = |from: f64, to: f64| hours.map_or(to - from, |hours| hours.between(from, to));
+            overlapping
+                .fold(0.0, |sum, segment| sum + segment.level * seconds(segment.start.max(from), segment.end.min(to)))
+        };
+        let (start, end) = (from % WEEK, to % WEEK);
+        let weeks = ((to - end - (from - start)) / WEEK).round();
+        let total = if weeks == 0.0 {
+            within_week(start, end)
+        } else {
+            within_week(start, WEEK) + (weeks - 1.0) * within_week(0.0, WEEK) + within_week(0.0, end)
+        };
+        total / self.mean
+    }
+
+    fn segment(&self, time: f64) -> &Segment {
+        let time = time % WEEK;
+        &self.segments[self.segments.partition_point(|segment| segment.end <= time)]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::model::Period;
+    use crate::scenario::value::Share;
+
+    const HOUR: f64 = 3600.0;
+
+    fn peak_during(hours: &str) -> Profile {
+        let periods = vec![Period { hours: hours.parse().expect("valid hours"), level: Share(1.0) }];
+        Profile::new(&Demand { base: Share(0.5), periods })
+    }
+
+    /// A day has 4 + 20 / 2 = 14 hours' worth of peak demand.
+    #[test]
+    fn the_integral_weights_time_by_demand() {
+        let profile = peak_during("10:00-14:00");
+        let office = "Mon-Fri 08:00-12:00".parse().ok();
+        for (from, to, hours, peak_hours) in
+            [(9.0, 11.0, None, 1.5), (160.0, 160.0 + 24.0 * 30.0, None, 420.0), (5.0, 341.0, office, 30.0)]
+        {
+            let integral = profile.integral(from * HOUR, to * HOUR, hours) / HOUR;
+            assert!((integral - peak_hours * 24.0 / 14.0).abs() < 1e-9, "{from} to {to}: {integral}");
+        }
+    }
+
+    #[test]
+    fn a_period_wraps_around_the_end_of_the_week() {
+        let profile = peak_during("Sun 22:00-02:00");
+        assert_eq!([1.0, 2.0, 167.0].map(|hour| profile.level(hour * HOUR)), [1.0, 0.5, 1.0]);
+        assert_eq!(profile.peak_time(), Some(166.0 * HOUR));
+    }
+
+    #[test]
+    fn a_sum_peaks_where_its_terms_overlap() {
+        let (east, west) = (peak_during("08:00-16:00"), peak_during("14:00-22:00"));
+        assert_eq!(Profile::sum(&[(1.0, &east), (2.0, &west)]).peak_time(), Some(14.0 * HOUR));
+    }
+}

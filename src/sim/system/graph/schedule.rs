@@ -1,0 +1,86 @@
+//! A distribution of delays as a finite number of cohorts.
+
+use crate::sim::engine::{Distribution, Law, on_grid};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Step {
+    /// In seconds.
+    pub delay: f64,
+    /// The share that is still waiting after this step.
+    pub remaining: f64,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Schedule {
+    pub steps: Vec<Step>,
+}
+
+/// The quantile at which an unbounded distribution is cut off.
+const LAST_QUANTILE: f64 = 0.9999;
+
+impl Schedule {
+    /// A uniform distribution becomes `cohorts` equal steps from its minimum to its maximum. Any other has a step at
+    /// fixed quantiles, weighted by the trapezoidal rule, so that the usual percentiles are exact.
+    pub fn new(law: &Law, cohorts: u32) -> Self {
+        let distribution = Distribution::from(law);
+        let step = |p: f64, remaining| Step { delay: on_grid(distribution.quantile(p)), remaining };
+        let steps = match distribution {
+            Distribution::Fixed(_) => vec![step(1.0, 0.0)],
+            Distribution::Uniform { .. } => {
+                let n = f64::from(cohorts);
+                (0..cohorts).map(f64::from).map(|k| step(k / (n - 1.0), (n - 1.0 - k) / n)).collect()
+            }
+            _ => {
+                let last = if distribution.quantile(1.0).is_finite() { 1.0 } else { LAST_QUANTILE };
+                let tail = [0.96, 0.97, 0.98, 0.99, 0.995, 0.998, 0.999, last];
+                let nodes: Vec<f64> = (0..=38).map(|k| f64::from(k) / 40.0).chain(tail).collect();
+                nodes.windows(2).map(|p| step(p[0], 1.0 - (p[0] + p[1]) / 2.0)).chain([step(last, 0.0)]).collect()
+            }
+        };
+        Self { steps }
+    }
+
+    /// The same steps, counted from the first.
+    pub fn without_lead_time(mut self) -> Self {
+        let first = self.steps[0].delay;
+        self.steps.iter_mut().for_each(|step| step.delay -= first);
+        self
+    }
+
+    /// For a schedule that began at `start`: the share still waiting at `now`, and the time of the next step.
+    pub fn progress(&self, start: f64, now: f64) -> (f64, f64) {
+        let done = self.steps.partition_point(|step| start + step.delay <= now);
+        let remaining = done.checked_sub(1).map_or(1.0, |last| self.steps[last].remaining);
+        (remaining, self.steps.get(done).map_or(f64::INFINITY, |next| start + next.delay))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::value::{self, Span};
+
+    #[test]
+    fn cohorts_keep_the_mean_within_one_percent() {
+        for law in [
+            value::Law::Fixed(Span(7.0)),
+            value::Law::Uniform([Span(5.0), Span(60.0)]),
+            value::Law::Exponential(Span(10.0)),
+            value::Law::Triangular([Span(0.0), Span(20.0), Span(120.0)]),
+            value::Law::Lognormal(value::Lognormal { median: Span(10.0), mean: Some(Span(15.0)), p95: None }),
+            value::Law::Weibull(value::Weibull { mean: Span(50.0), shape: 1.7 }),
+        ] {
+            let law = Law::new(&law);
+            let steps = Schedule::new(&law, 12).steps;
+            let area: f64 = steps.windows(2).map(|pair| pair[0].remaining * (pair[1].delay - pair[0].delay)).sum();
+            assert!(((steps[0].delay + area) / law.mean() - 1.0).abs() < 0.01, "{law:?}");
+        }
+    }
+
+    #[test]
+    fn the_99th_percentile_is_exact() {
+        let (schedule, p99) = (Schedule::new(&Law::Exponential(10.0), 12), 10.0 * 100f64.ln());
+        assert!(schedule.progress(0.0, p99 - 0.001).0 > 0.01);
+        assert!(schedule.progress(0.0, p99 + 0.001).0 < 0.01);
+    }
+}

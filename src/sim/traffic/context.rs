@@ -1,0 +1,59 @@
+//! What traffic reads: the static system and the upstream stages.
+
+use crate::sim::health::Health;
+use crate::sim::lead::Lead;
+use crate::sim::serve::Serve;
+use crate::sim::system::graph::{Graph, Id, PoolId};
+use crate::sim::system::{Instance, Level, Service, ServiceIs, Site, System};
+use crate::sim::watch::Watch;
+
+/// Demand below this is rounding error and counts as zero.
+pub(super) const NEGLIGIBLE: f64 = 1e-6;
+
+/// The stages upstream of traffic.
+pub struct Rooms<'a> {
+    pub health: &'a Health,
+    pub serve: &'a Serve,
+    pub watch: &'a Watch,
+    pub lead: &'a Lead,
+}
+
+pub(super) struct Context<'a> {
+    pub system: &'a System,
+    pub graph: &'a Graph,
+    pub health: &'a Health,
+    pub serve: &'a Serve,
+    pub watch: &'a Watch,
+    pub lead: &'a Lead,
+}
+
+impl<'a> Context<'a> {
+    #[inline]
+    pub fn new(system: &'a System, upstream: &Rooms<'a>) -> Self {
+        let Rooms { health, serve, watch, lead } = *upstream;
+        Self { system, graph: &system.graph, health, serve, watch, lead }
+    }
+
+    #[inline]
+    pub fn service(&self, pool: PoolId) -> &'a ServiceIs {
+        &self.system.services[pool.index()]
+    }
+
+    #[inline]
+    pub fn level(&self, service: Service, from: Site) -> Level {
+        self.serve.level(service, from, self.system, self.health)
+    }
+
+    /// The position of an instance's placement among those of its pool.
+    #[inline]
+    pub fn placement_of(&self, pool: PoolId, instance: Instance) -> usize {
+        (self.health.spot_of(instance, self.system) - self.service(pool).spots.start) as usize
+    }
+
+    /// The position of an instance's class among those of its pool.
+    #[inline]
+    pub fn class_of(&self, pool: PoolId, instance: Instance) -> usize {
+        let spec = &self.graph.pools[pool];
+        if spec.per_instance { (instance - spec.instances.start) as usize } else { self.placement_of(pool, instance) }
+    }
+}

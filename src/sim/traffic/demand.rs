@@ -1,0 +1,118 @@
+//! How much each user group demands now.
+//!
+//! A demand profile has no events of its own by default: it is sampled whenever something else happens. Its steps are
+//! scheduled only during a scripted failure, and while they can change who is served.
+
+use super::context::Context;
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::graph::{Graph, Table, UserGroupId};
+
+/// The least simulated level, which keeps the served share defined while a profile is at zero.
+const MIN_LEVEL: f64 = 1e-4;
+
+/// Which part of the demand profiles a trial sees.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Window {
+    /// Every group stays at its peak.
+    Peak,
+    /// Demand follows the profiles between these times, and is constant before and after.
+    Between(f64, f64),
+    Always,
+}
+
+#[derive(Clone, Copy, Default)]
+struct GroupDemand {
+    /// Relative to the peak.
+    level: f64,
+    amount: f64,
+    place_is_down: bool,
+}
+
+#[derive(Clone)]
+pub(super) struct Demand {
+    groups: Table<UserGroupId, GroupDemand>,
+    pub window: Window,
+    /// The time until which the levels hold.
+    pub valid_until: f64,
+    scheduled: f64,
+}
+
+impl Demand {
+    pub fn new(graph: &Graph) -> Self {
+        let groups = Table::with_len(graph.groups.len());
+        Self { groups, window: Window::Peak, valid_until: f64::INFINITY, scheduled: f64::INFINITY }
+    }
+
+    pub fn reset(&mut self, now: f64, graph: &Graph) {
+        for (group, spec) in self.groups.iter_mut().zip(graph.groups.iter()) {
+            *group = GroupDemand { level: 1.0, amount: spec.peak, place_is_down: false };
+        }
+        self.scheduled = f64::INFINITY;
+        self.sample(now, graph);
+    }
+
+    #[inline]
+    pub fn amount(&self, group: UserGroupId) -> f64 {
+        self.groups[group].amount
+    }
+
+    #[inline]
+    pub fn level(&self, group: UserGroupId) -> f64 {
+        self.groups[group].level
+    }
+
+    /// The factor from current to peak demand.
+    pub fn peak_factor(&self, group: UserGroupId) -> f64 {
+        self.level(group).max(MIN_LEVEL).recip()
+    }
+
+    #[inline]
+    pub fn place_is_down(&self, group: UserGroupId) -> bool {
+        self.groups[group].place_is_down
+    }
+
+    /// Reads the profiles. Returns the groups whose demand changed, each with the factor.
+    pub fn sample(&mut self, now: f64, graph: &Graph) -> Vec<(UserGroupId, f64)> {
+        self.valid_until = f64::INFINITY;
+        let (time, end) = match self.window {
+            Window::Peak => return Vec::new(),
+            Window::Between(start, end) => (now.max(start).min(end), end),
+            Window::Always => (now, f64::INFINITY),
+        };
+        let mut changes = Vec::new();
+        for &id in &graph.profiled {
+            let (group, spec) = (&mut self.groups[id], &graph.groups[id]);
+            let Some(profile) = &spec.profile else { continue };
+            let (level, next) = (profile.level(time), profile.next_step(time));
+            if next <= end {
+                self.valid_until = self.valid_until.min(next);
+            }
+            if level != group.level {
+                changes.push((id, level.max(MIN_LEVEL) / group.level.max(MIN_LEVEL)));
+                group.level = level;
+                group.amount = if group.amount > 0.0 { spec.peak * level.max(MIN_LEVEL) } else { 0.0 };
+            }
+        }
+        changes
+    }
+
+    /// Schedules the next step if the window requires it, or if it `matters`.
+    pub fn schedule_step(&mut self, at: &mut Moment, matters: impl FnOnce(&Self) -> bool) {
+        if self.scheduled != self.valid_until && (self.window != Window::Always || matters(self)) {
+            self.scheduled = at.at(self.valid_until, Event::DemandStep);
+        }
+    }
+
+    /// Follows the state of the place in which a group is located. Returns whether it changed.
+    pub fn update_place(&mut self, id: UserGroupId, cx: &Context) -> bool {
+        let (group, spec) = (&mut self.groups[id], &cx.graph.groups[id]);
+        let Some(place) = spec.place else { return false };
+        let site = cx.system.sites[cx.system.places[place as usize].site as usize];
+        let place_is_down = !cx.health.stands(place) || !cx.health.stands(site);
+        // Users in a failed site reach nothing, but runbooks still count them. Those in a failed zone must stop sending.
+        let amount = if place_is_down && cx.health.stands(site) { 0.0 } else { spec.peak * group.level.max(MIN_LEVEL) };
+        let changed = (place_is_down, amount) != (group.place_is_down, group.amount);
+        (group.place_is_down, group.amount) = (place_is_down, amount);
+        changed
+    }
+}

@@ -1,0 +1,240 @@
+//! Attributes an outage to the failed components behind it, through all layers of dependencies.
+
+use super::Impact;
+use crate::sim::system::graph::{BranchId, FlowId, Ids, PoolId, RouteId, ViewId};
+use crate::sim::system::{Group, Instance, Level, Service, Site, Thing, Who};
+use crate::sim::traffic::context::{Context, NEGLIGIBLE};
+use crate::sim::traffic::view::Obstacle;
+use smallvec::SmallVec;
+use std::collections::BTreeSet;
+
+/// What is unavailable to users.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Lacks {
+    Service,
+    FullService,
+    /// One of their features.
+    Feature(usize),
+}
+
+impl Impact<'_> {
+    pub fn causes(&self, lacks: Lacks) -> Vec<Thing> {
+        let (cx, group) = (&self.cx, &self.cx.graph.groups[self.group]);
+        if let Some(place) = group.place.filter(|_| self.place_is_down) {
+            let site = cx.system.sites[cx.system.places[place as usize].site as usize];
+            return vec![Thing::Place(if cx.health.stands(site) { place } else { site })];
+        }
+        let (accepts_limited, needs) = match lacks {
+            Lacks::Service => (true, &[][..]),
+            Lacks::FullService => (false, &[][..]),
+            Lacks::Feature(feature) => (group.features[feature].works_limited, &group.features[feature].needs[..]),
+        };
+        let required = if accepts_limited { Level::Limited } else { Level::Full };
+        let causes = Vec::with_capacity(4);
+        let mut search =
+            Search { impact: self, cx, required, causes, flows: SmallVec::new(), services: SmallVec::new() };
+        for entry in cx.graph.entries[group.entries].iter().filter(|entry| self.is_impaired(entry.downstream)) {
+            search.routes(cx.graph.edges[entry.edge].routes);
+        }
+        needs.iter().for_each(|need| search.routes(need.routes));
+        search.causes.sort_unstable();
+        search.causes.dedup();
+        search.causes
+    }
+}
+
+struct Search<'a> {
+    impact: &'a Impact<'a>,
+    cx: &'a Context<'a>,
+    required: Level,
+    causes: Vec<Thing>,
+    /// What has been visited. Services can form a cycle, because a voter may depend on the group that it votes in.
+    flows: SmallVec<[FlowId; 8]>,
+    services: SmallVec<[(Service, Site); 4]>,
+}
+
+impl Search<'_> {
+    #[inline]
+    fn routes(&mut self, routes: Ids<RouteId>) {
+        for (_, flow) in self.impact.destinations(routes) {
+            if self.impact.is_impaired(self.cx.graph.flows[flow].downstream) {
+                self.flow(flow);
+            }
+        }
+    }
+
+    fn flow(&mut self, id: FlowId) {
+        let (impact, graph) = (self.impact, self.cx.graph);
+        let (spec, level) = (&graph.flows[id], impact.view_of(id).level);
+        if spec.merges {
+            if self.flows.contains(&id) {
+                return;
+            }
+            self.flows.push(id);
+        }
+        if level < self.required {
+            self.service(spec.pool.0, graph.views[spec.view].from);
+        }
+        if level == Level::Nothing || impact.pools.flows[id].demand <= NEGLIGIBLE {
+            return;
+        }
+        if impact.is_impaired(spec.bit) {
+            self.unserved(id);
+        }
+        if impact.is_impaired(spec.dependencies) {
+            for branch in spec.branches.iter().filter(|&branch| impact.routing.branches[branch].share > 0.0) {
+                graph.edges[graph.branches[branch].edges].iter().for_each(|edge| self.routes(edge.routes));
+            }
+        }
+    }
+
+    /// Why a working pool does not serve all users of a flow.
+    fn unserved(&mut self, id: FlowId) {
+        let (impact, cx) = (self.impact, self.cx);
+        let (spec, flow) = (&cx.graph.flows[id], &impact.pools.flows[id]);
+        let from = cx.graph.views[spec.view].from;
+        for cohort in &flow.down {
+            match cohort.obstacle() {
+                Some(Obstacle::Instance(instance)) => self.instances([instance], from),
+                Some(Obstacle::Leaderless(group)) => self.group(group, from),
+                None => self.pool(spec.view),
+            }
+        }
+        if flow.waiting > 0.0 && flow.sign_in_rate == 0.0 && impact.view_of(id).serving > 0 {
+            self.pool(spec.view);
+            self.diversions(spec.pool);
+        }
+        if cx.service(spec.pool).fails_in_part {
+            let parts = impact.visible_gray_failures(id);
+            self.causes.extend(parts.iter().map(|(_, part)| cx.system.parts[*part as usize].what));
+        }
+    }
+
+    /// The failures that have diverted demand of any user group to a full pool.
+    fn diversions(&mut self, pool: PoolId) {
+        let (graph, routing) = (self.cx.graph, self.impact.routing);
+        let (mut pending, mut seen): (Vec<FlowId>, _) = (graph.pools[pool].flows.iter().collect(), BTreeSet::new());
+        while let Some(flow) = pending.pop() {
+            let inflow = &graph.flows[flow].inflow;
+            let routes = inflow.routes.iter().chain(inflow.features.iter().flatten());
+            for &taken in routes.filter(|&&route| routing.routes[route].amount > 0.0) {
+                let edge = &graph.edges[graph.routes[taken].edge];
+                let is_preferred = |&other: &RouteId| {
+                    graph.routes[other].weight > 0.0 || other < taken && graph.routes[taken].weight == 0.0
+                };
+                for other in edge.routes.iter().filter(|&other| other != taken).filter(is_preferred) {
+                    self.bypassed(graph.flows[graph.routes[other].to].view);
+                }
+                if let Some(caller) = edge.source.map(|branch| graph.branches[branch].flow) {
+                    self.other_placements(caller, graph.flows[flow].pool);
+                    pending.extend(seen.insert(caller).then_some(caller));
+                }
+            }
+        }
+    }
+
+    fn bypassed(&mut self, view: ViewId) {
+        let spec = &self.cx.graph.views[view];
+        if self.impact.views.all[view].level == Level::Nothing {
+            self.service(spec.pool.0, spec.from);
+        } else if spec.spills {
+            self.pool(view);
+        }
+    }
+
+    /// Failures at those placements of a caller that would not have sent their users to `pool`.
+    fn other_placements(&mut self, caller: FlowId, pool: PoolId) {
+        let (cx, graph) = (self.cx, self.cx.graph);
+        let preferred = |branch: BranchId| {
+            let edges = graph.edges[graph.branches[branch].edges].iter();
+            edges.filter_map(|edge| graph.routes[edge.routes].first()).map(|route| &graph.flows[route.to])
+        };
+        for branch in
+            graph.flows[caller].branches.iter().filter(|&branch| preferred(branch).all(|flow| flow.pool != pool))
+        {
+            let Some(spot) = graph.branches[branch].spot else { continue };
+            self.instances(
+                cx.system.spots[spot as usize].instances.iter().copied(),
+                graph.views[graph.flows[caller].view].from,
+            );
+            if cx.serve.fine(spot) == Level::Nothing {
+                preferred(branch).for_each(|flow| self.bypassed(flow.view));
+            }
+        }
+    }
+
+    /// Why a service is below the required level. All of its failed instances together are the cause.
+    fn service(&mut self, service: Service, from: Site) {
+        if self.services.contains(&(service, from)) {
+            return;
+        }
+        self.services.push((service, from));
+        let (cx, required) = (self.cx, self.required);
+        let spec = &cx.system.services[service as usize];
+        if !spec.partitions.is_empty() {
+            return spec.partitions.clone().for_each(|group| self.group(group, from));
+        }
+        for &member in spec.members.iter().filter(|&&member| cx.level(member, from) < required) {
+            self.service(member, from);
+        }
+        // A degraded service has enough instances.
+        if cx.level(service, from) != Level::Limited {
+            self.instances(spec.instances.clone(), from);
+        }
+        for spot in spec.spots.clone().filter(|&spot| cx.serve.fine(spot) < required) {
+            let placement = &cx.system.spots[spot as usize];
+            for need in &placement.needs {
+                if cx.serve.options(need).all(|option| cx.level(option, placement.site) < required) {
+                    need.options.iter().for_each(|&option| self.service(option, placement.site));
+                }
+            }
+        }
+    }
+
+    /// Members and voters that are down or unreachable, and the failed dependencies of the leader.
+    fn group(&mut self, group: Group, from: Site) {
+        let cx = self.cx;
+        let nodes = &cx.system.groups[group as usize].nodes;
+        let leader = cx.serve.leader(group, from, cx.system, cx.health).map(|(node, _)| node);
+        for (node, spec) in (0..).zip(nodes) {
+            match spec.who {
+                Who::Instance(instance) if leader == Some(node) => {
+                    let placement = &cx.system.spots[cx.health.spot_of(instance, cx.system) as usize];
+                    let options = placement.needs.iter().flat_map(|need| &need.options);
+                    let down = options.filter(|&&option| cx.level(option, placement.site) == Level::Nothing);
+                    down.for_each(|&option| self.service(option, placement.site));
+                }
+                Who::Instance(instance) => self.instances([instance], from),
+                Who::Service(service)
+                    if leader == Some(node) || !cx.serve.reaches(group, node, from, cx.system, cx.health) =>
+                {
+                    self.service(service, from);
+                }
+                Who::Service(_) | Who::Managed => {}
+            }
+        }
+    }
+
+    fn pool(&mut self, view: ViewId) {
+        let spec = &self.cx.graph.views[view];
+        self.instances(self.cx.service(spec.pool).instances.clone(), spec.from);
+    }
+
+    /// Instances that are down, and the links and sites that cut off the others.
+    fn instances(&mut self, instances: impl IntoIterator<Item = Instance>, from: Site) {
+        let (health, system, mut last_site) = (self.cx.health, self.cx.system, None);
+        let is_partitioned = health.parted();
+        for instance in instances {
+            if !health.up(instance) {
+                if health.is_provisioned(instance) {
+                    self.causes.push(health.cause(instance, system));
+                }
+            } else if is_partitioned && !health.serves(instance, from, system) {
+                let site = health.site_of(instance, system);
+                if last_site.replace(site) != Some(site) {
+                    self.causes.extend(health.between(system, from, site));
+                }
+            }
+        }
+    }
+}

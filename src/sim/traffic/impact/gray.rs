@@ -1,0 +1,116 @@
+//! Gray failures and request retries.
+//!
+//! An instance with a gray failure fails a share of its requests, and one whose crash is undetected fails all. The first
+//! attempt follows the load. Each retry goes to another instance, chosen uniformly.
+
+use super::{Impact, Why};
+use crate::sim::system::graph::FlowId;
+use crate::sim::system::{Instance, Part};
+use crate::sim::traffic::view::Obstacle;
+
+/// An instance that fails requests.
+struct Faulty {
+    users: f64,
+    error_rate: f64,
+}
+
+impl Impact<'_> {
+    /// The share of a flow's demand that its pool serves successfully.
+    #[inline]
+    pub(super) fn success_share(&self, id: FlowId) -> f64 {
+        let flow = &self.pools.flows[id];
+        let failed = if self.cx.service(self.cx.graph.flows[id].pool).fails_in_part {
+            let unrouted = flow.down.iter().filter(|cohort| !matches!(cohort.obstacle(), Some(Obstacle::Instance(_))));
+            unrouted.map(|cohort| cohort.amount).sum::<f64>() + self.failed_requests(id)
+        } else {
+            flow.total_down()
+        };
+        if flow.served == 0.0 { 0.0 } else { (1.0 - (flow.waiting + failed) / flow.demand).max(0.0) }
+    }
+
+    /// Why requests fail at the instances that receive them.
+    pub(super) fn failure_reason(&self, id: FlowId) -> Why {
+        let parts = self.visible_gray_failures(id);
+        let is_known = !parts.is_empty() && !parts.iter().any(|(_, part)| self.cx.health.hidden.contains(part));
+        if is_known && self.pools.flows[id].total_down() == 0.0 { Why::Repair } else { Why::Undetected }
+    }
+
+    /// The gray failures that affect a flow, unless retries mask them.
+    pub(super) fn visible_gray_failures(&self, id: FlowId) -> Vec<(Instance, Part)> {
+        let parts = self.gray_failures(id);
+        if parts.is_empty() || self.failed_requests(id) > 0.0 { parts } else { Vec::new() }
+    }
+
+    fn gray_failures(&self, id: FlowId) -> Vec<(Instance, Part)> {
+        let spec = &self.cx.graph.flows[id];
+        let parts = self.cx.health.gray(&self.cx.graph.pools[spec.pool].instances).iter().copied();
+        parts.filter(|&(instance, _)| self.views.is_serving(spec.view, instance, &self.cx)).collect()
+    }
+
+    /// The demand that fails on every attempt.
+    #[inline(never)]
+    fn failed_requests(&self, id: FlowId) -> f64 {
+        let (cx, spec) = (&self.cx, &self.cx.graph.flows[id]);
+        let crashed =
+            self.pools.flows[id].down.iter().filter(|cohort| matches!(cohort.obstacle(), Some(Obstacle::Instance(_))));
+        let mut faulty: Vec<Faulty> = crashed.map(|cohort| Faulty { users: cohort.amount, error_rate: 1.0 }).collect();
+        let instances = self.view_of(id).serving as usize + faulty.len();
+        for parts in self.gray_failures(id).chunk_by(|a, b| a.0 == b.0) {
+            let class = cx.class_of(spec.pool, parts[0].0);
+            let serving = f64::from(self.views.targets[spec.targets.at(class)].serving);
+            let success: f64 =
+                parts.iter().map(|(_, part)| 1.0 - cx.system.mode_of(*part).gray.unwrap_or(1.0)).product();
+            faulty.push(Faulty {
+                users: self.pools.cells[spec.cells.at(class)].sessions / serving,
+                error_rate: 1.0 - success,
+            });
+        }
+        faulty.sort_by(|a, b| a.error_rate.total_cmp(&b.error_rate));
+        let (retries, mut failed) = (cx.service(spec.pool).retries as usize, 0.0);
+        for equal in faulty.chunk_by(|a, b| a.error_rate == b.error_rate) {
+            let mut others: Vec<f64> = faulty.iter().map(|instance| instance.error_rate).collect();
+            let error_rate = others.remove(others.partition_point(|rate| *rate < equal[0].error_rate));
+            let users: f64 = equal.iter().map(|instance| instance.users).sum();
+            failed += users * error_rate * all_attempts_fail(&others, instances - 1, retries);
+        }
+        failed
+    }
+}
+
+/// The probability that attempts on distinct, uniformly chosen instances all fail. Instances beyond those with
+/// `error_rates` never fail.
+fn all_attempts_fail(error_rates: &[f64], instances: usize, attempts: usize) -> f64 {
+    let attempts = attempts.min(instances);
+    // The mean product of k error rates among the first n, by k.
+    let mut means = vec![0.0; attempts + 1];
+    means[0] = 1.0;
+    for (n, rate) in (1..).zip(error_rates) {
+        for k in (1..=attempts.min(n)).rev() {
+            let chosen = k as f64 / n as f64;
+            means[k] = means[k] * (1.0 - chosen) + means[k - 1] * rate * chosen;
+        }
+    }
+    let is_faulty = |attempt: usize| error_rates.len().saturating_sub(attempt) as f64 / (instances - attempt) as f64;
+    means[attempts] * (0..attempts).map(is_faulty).product::<f64>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_retry_goes_to_another_instance() {
+        let near = |shares: &[f64], all, tries, right: f64| {
+            let found = all_attempts_fail(shares, all, tries);
+            assert!((found - right).abs() < 1e-12, "{found}, not {right}");
+        };
+        near(&[], 3, 1, 0.0);
+        near(&[0.4], 4, 1, 0.1);
+        // A second try never meets the same instance.
+        near(&[0.4], 4, 2, 0.0);
+        near(&[0.4, 0.5], 2, 2, 0.2);
+        // Of the six pairs of four instances one is bad.
+        near(&[1.0, 0.5], 4, 2, 0.5 / 6.0);
+        near(&[0.4, 0.5, 1.0], 3, 100, 0.2);
+    }
+}

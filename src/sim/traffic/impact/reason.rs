@@ -1,0 +1,125 @@
+//! Why a pool serves nobody: the phase of its failover, or the state of what it depends on.
+
+use crate::sim::lead::Stage;
+use crate::sim::serve::DataStage;
+use crate::sim::system::graph::ViewId;
+use crate::sim::system::{Group, Level, Service, Site, Thing};
+use crate::sim::traffic::context::Context;
+use crate::sim::watch::Waits;
+
+/// The reason why users are not served.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Why {
+    Undetected,
+    Deciding,
+    Switching,
+    FindingLeader,
+    SigningIn,
+    NoRoom,
+    Restoring,
+    Repair,
+    PlannedWork,
+    /// The site or zone of the users themselves is down.
+    OwnPlace,
+}
+
+impl Why {
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Undetected => "undetected",
+            Self::Deciding => "deciding",
+            Self::Switching => "switching",
+            Self::FindingLeader => "finding the leader",
+            Self::SigningIn => "signing in",
+            Self::NoRoom => "no room",
+            Self::Restoring => "restoring data",
+            Self::Repair => "until repaired",
+            Self::PlannedWork => "planned work",
+            Self::OwnPlace => "own place lost",
+        }
+    }
+}
+
+pub(super) fn of_view(view: ViewId, cx: &Context) -> Why {
+    of_service(cx.graph.views[view].pool.0, cx.graph.views[view].from, cx)
+}
+
+pub(super) fn of_partition(group: Group, view: ViewId, cx: &Context) -> Why {
+    let spec = &cx.graph.views[view];
+    if spec.partitions.is_empty() { of_view(view, cx) } else { failover_phase(group, spec.from, cx) }
+}
+
+fn of_service(service: Service, from: Site, cx: &Context) -> Why {
+    let spec = &cx.system.services[service as usize];
+    match spec.group() {
+        Some(group) if cx.serve.leader(group, from, cx.system, cx.health).is_none() => {
+            match failover_phase(group, from, cx) {
+                // Its instances may be in maintenance, or starting on another host.
+                Why::Repair if spec.members.is_empty() => of_components(service, from, cx),
+                why => why,
+            }
+        }
+        Some(_) if cx.level(service, from) > Level::Nothing => Why::FindingLeader,
+        _ => of_components(service, from, cx),
+    }
+}
+
+fn failover_phase(group: Group, from: Site, cx: &Context) -> Why {
+    match cx.lead.stage(group, from, cx.system, cx.health, cx.serve, cx.watch) {
+        Stage::Undetected => Why::Undetected,
+        Stage::Deciding => Why::Deciding,
+        Stage::Switching => Why::Switching,
+        Stage::Repair => Why::Repair,
+    }
+}
+
+/// Looks at members, data, dependencies and instances, in this order.
+fn of_components(service: Service, from: Site, cx: &Context) -> Why {
+    let spec = &cx.system.services[service as usize];
+    let mut down = spec.members.iter().filter(|&&member| cx.level(member, from) == Level::Nothing);
+    if spec.members.len() - down.clone().count() >= spec.min_available as usize {
+        // Enough members work, so one is still starting.
+        return Why::Switching;
+    }
+    if let Some(&member) = down.next() {
+        return of_service(member, from, cx);
+    }
+    match cx.serve.data_stage(service) {
+        DataStage::Replaced { .. } => return Why::Restoring,
+        DataStage::Found { able: true, .. } => return Why::Deciding,
+        _ => {}
+    }
+    for spot in spec.spots.clone().filter(|&spot| cx.health.up_at(spot) > 0 && cx.serve.fine(spot) == Level::Nothing) {
+        let placement = &cx.system.spots[spot as usize];
+        if let Some(need) = (0..placement.needs.len()).find(|&need| cx.serve.lacks(spot, need).is_some())
+            && let Some(&option) = placement.needs[need].options.first()
+        {
+            return of_service(option, placement.site, cx);
+        }
+    }
+    of_instances(service, cx)
+}
+
+fn of_instances(service: Service, cx: &Context) -> Why {
+    let (health, instances) = (cx.health, cx.system.services[service as usize].instances.clone());
+    if cx.system.is_plain {
+        return Why::Repair;
+    }
+    if instances.clone().any(|instance| health.is_launching(instance)) {
+        return Why::Switching;
+    }
+    let mut instances = instances.filter(|&instance| health.is_provisioned(instance));
+    let needs_manual_start = |one| health.waiting().any(|held| held == one || Some(held) == health.host_of(one));
+    if instances.clone().any(needs_manual_start) {
+        return Why::Deciding;
+    }
+    match instances.clone().find_map(|guest| cx.watch.hosts.waits(guest, cx.system, health)) {
+        Some(Waits::Undetected) => Why::Undetected,
+        Some(Waits::Deciding) => Why::Deciding,
+        Some(Waits::Starts) => Why::Switching,
+        None if instances.any(|instance| matches!(health.cause(instance, cx.system), Thing::Work(_))) => {
+            Why::PlannedWork
+        }
+        None => Why::Repair,
+    }
+}

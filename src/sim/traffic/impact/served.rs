@@ -1,0 +1,282 @@
+//! The share of a user group that is served at every pool on its path.
+//!
+//! Outages at different pools are independent, and each pool counts once however many paths lead to it.
+
+use super::Impact;
+use super::reason::{self, Why};
+use crate::scenario::model::StandbyServes;
+use crate::sim::system::graph::{BranchId, FlowId, Id, Ids, PoolKind, RouteId};
+use crate::sim::system::{Level, SentBy};
+use crate::sim::traffic::context::NEGLIGIBLE;
+use crate::sim::traffic::view::Obstacle;
+use smallvec::SmallVec;
+
+/// The shares of some users with at least degraded service, and with full service.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Served {
+    pub some: f64,
+    pub full: f64,
+}
+
+impl Served {
+    const ALL: Self = Self::share(1.0);
+    const NONE: Self = Self::share(0.0);
+
+    const fn share(share: f64) -> Self {
+        Self { some: share, full: share }
+    }
+
+    fn at(level: Level) -> Self {
+        Self { some: f64::from(level > Level::Nothing), full: f64::from(level == Level::Full) }
+    }
+
+    fn and(self, other: Self) -> Self {
+        Self { some: self.some * other.some, full: self.full * other.full }
+    }
+}
+
+impl Impact<'_> {
+    #[inline]
+    pub fn served(&self) -> Served {
+        Traversal::<false>::new(self).entries(0.0)
+    }
+
+    /// How many of `users` are not served, by reason.
+    pub fn reasons(&self, users: f64) -> Vec<(Why, f64)> {
+        let mut traversal = Traversal::<true>::new(self);
+        traversal.entries(users);
+        traversal.reasons
+    }
+
+    /// The served share, and the share that has each feature.
+    #[inline]
+    pub fn features(&self) -> (Served, SmallVec<[f64; 4]>) {
+        let mut traversal = Traversal::<false>::new(self);
+        let served = traversal.entries(0.0);
+        let (visited, mut shares) = (traversal.visited.len(), SmallVec::new());
+        for feature in &self.cx.graph.groups[self.group].features {
+            let mut all = served;
+            if self.is_impaired(feature.downstream) {
+                all = feature.needs.iter().fold(all, |all, need| all.and(traversal.routes(need.routes, 0.0)));
+                traversal.visited.truncate(visited);
+            }
+            shares.push(if feature.works_limited { all.some } else { all.full });
+        }
+        (served, shares)
+    }
+
+    /// Without a leader, standbys may still serve reads.
+    fn standby_reads(&self, id: FlowId) -> f64 {
+        let (cx, spec) = (&self.cx, &self.cx.graph.flows[id]);
+        let can_read = cx.service(spec.pool).group().is_some_and(|group| {
+            cx.system.groups[group as usize].standby_serves == StandbyServes::Reads
+                && cx.serve.can_read(group, cx.graph.views[spec.view].from, cx.system, cx.health)
+        });
+        if can_read { 1.0 - cx.graph.groups[self.group].writes } else { 0.0 }
+    }
+}
+
+/// A depth-first traversal. With `EXPLAIN` it also records why users are not served; `users` is how many reach a point.
+struct Traversal<'a, const EXPLAIN: bool> {
+    impact: &'a Impact<'a>,
+    /// Flows already counted, of those to which several paths lead.
+    visited: SmallVec<[FlowId; 8]>,
+    reasons: Vec<(Why, f64)>,
+}
+
+impl<'a, const EXPLAIN: bool> Traversal<'a, EXPLAIN> {
+    #[inline]
+    fn new(impact: &'a Impact<'a>) -> Self {
+        Self { impact, visited: SmallVec::new(), reasons: Vec::new() }
+    }
+
+    #[inline]
+    fn entries(&mut self, users: f64) -> Served {
+        let (impact, graph) = (self.impact, self.impact.cx.graph);
+        if impact.place_is_down {
+            self.record(users, || Why::OwnPlace);
+            return Served::NONE;
+        }
+        let mut all = Served::ALL;
+        for (number, entry) in graph.entries[graph.groups[impact.group].entries].iter().enumerate() {
+            if !impact.is_impaired(entry.downstream) {
+                continue;
+            }
+            let routes = graph.edges[entry.edge].routes;
+            let pending_move = |flow| {
+                let mut targets =
+                    impact.cx.watch.entries.shares(impact.group.0, number).iter().zip(&graph.routes[routes]);
+                match impact.cx.system.kinds[impact.group.index()].sent_by {
+                    _ if !targets.any(|(share, route)| route.to == flow && *share > 0.0) => Why::Switching,
+                    SentBy::Person(_) => Why::Deciding,
+                    SentBy::Check(_) | SentBy::Client => Why::Undetected,
+                }
+            };
+            all = all.and(self.mean(impact.destinations(routes), |this, share, flow| {
+                let first = this.reasons.len();
+                let served = this.flow(flow, users * all.some * share);
+                let works = |other| other != flow && impact.view_of(other).level > Level::Nothing;
+                if EXPLAIN && graph.routes[routes].iter().any(|route| works(route.to)) {
+                    this.await_rerouting(first, pending_move(flow));
+                }
+                served
+            }));
+        }
+        all
+    }
+
+    /// The weighted mean over alternative paths. Afterwards only the flows on all of them count as visited.
+    #[inline]
+    fn mean<T>(
+        &mut self,
+        mut paths: impl Iterator<Item = (f64, T)>,
+        mut visit: impl FnMut(&mut Self, f64, T) -> Served,
+    ) -> Served {
+        let start = self.visited.len();
+        let Some((mut total, path)) = paths.next() else { return Served::NONE };
+        let mut mean = visit(self, total, path);
+        if total == 1.0 {
+            return mean;
+        }
+        for (share, path) in paths {
+            let mut common: SmallVec<[FlowId; 8]> = self.visited.drain(start..).collect();
+            let served = visit(self, share, path);
+            common.retain(|flow| self.visited[start..].contains(flow));
+            self.visited.truncate(start);
+            self.visited.append(&mut common);
+            // A running mean is exact when all terms are equal.
+            total += share;
+            mean.some += (served.some - mean.some) * share / total;
+            mean.full += (served.full - mean.full) * share / total;
+        }
+        mean
+    }
+
+    #[inline]
+    fn routes(&mut self, routes: Ids<RouteId>, users: f64) -> Served {
+        if routes.is_empty() {
+            return Served::ALL;
+        }
+        self.mean(self.impact.destinations(routes), |this, share, flow| {
+            let first = this.reasons.len();
+            let served = this.flow(flow, users * share);
+            // The caller works, so there is a working alternative that these users do not take yet.
+            if EXPLAIN && this.impact.view_of(flow).level == Level::Nothing {
+                this.await_rerouting(first, Why::Undetected);
+            }
+            served
+        })
+    }
+
+    #[inline]
+    fn flow(&mut self, id: FlowId, users: f64) -> Served {
+        if self.impact.is_impaired(self.impact.cx.graph.flows[id].downstream) {
+            self.impaired_flow(id, users)
+        } else {
+            Served::ALL
+        }
+    }
+
+    fn impaired_flow(&mut self, id: FlowId, users: f64) -> Served {
+        let (impact, cx) = (self.impact, &self.impact.cx);
+        let (spec, flow, view) = (&cx.graph.flows[id], &impact.pools.flows[id], impact.view_of(id));
+        if spec.merges {
+            if self.visited.contains(&id) {
+                return Served::ALL;
+            }
+            self.visited.push(id);
+        }
+        let has_no_own_users = flow.weight == 0.0 || flow.demand <= NEGLIGIBLE;
+        let mut level = view.level;
+        if level == Level::Nothing {
+            let has_replicas = matches!(cx.graph.pools[spec.pool].kind, PoolKind::ReadReplicas(..));
+            if has_no_own_users || !has_replicas || view.leader.is_some() {
+                let reads = if has_no_own_users || has_replicas { 0.0 } else { impact.standby_reads(id) };
+                self.record(users * (1.0 - reads), || reason::of_view(spec.view, cx));
+                return Served::share(reads);
+            }
+            level = Level::Full;
+        }
+        if has_no_own_users {
+            return Served::at(level);
+        }
+        let mut share = 1.0;
+        if impact.is_impaired(spec.bit) {
+            share = impact.success_share(id);
+            if EXPLAIN && share < 1.0 {
+                self.explain(id, users / flow.demand, users * (1.0 - share));
+            }
+        }
+        if spec.branches.is_empty() {
+            return Served::share(share).and(Served::at(level));
+        }
+        let mut downstream = Served::ALL;
+        if impact.is_impaired(spec.dependencies) {
+            let branches = spec.branches.iter().map(|branch| (impact.routing.branches[branch].share, branch));
+            let branches = branches.filter(|(part, _)| *part > 0.0);
+            downstream = self.mean(branches, |this, part, branch| this.branch(branch, users * share * part));
+        }
+        if let Some((_, Level::Limited)) = view.leader {
+            downstream.full = 0.0;
+        }
+        Served::share(share).and(downstream)
+    }
+
+    /// A failed dependency is tolerated for a while; then it degrades or stops its caller.
+    #[inline]
+    fn branch(&mut self, id: BranchId, users: f64) -> Served {
+        let cx = &self.impact.cx;
+        let spec = &cx.graph.branches[id];
+        let edges = &cx.graph.edges[spec.edges];
+        let Some(spot) = spec.spot else { return self.routes(edges[0].routes, users) };
+        let mut all = Served::ALL;
+        for (number, (need, edge)) in cx.system.spots[spot as usize].needs.iter().zip(edges).enumerate() {
+            let (visited, recorded) = (self.visited.len(), self.reasons.len());
+            let mut served = self.routes(edge.routes, users * all.some);
+            if served.some < 1.0 - 1e-9 && (need.tolerate > 0.0 || need.limits) {
+                let has_expired = cx.serve.lacks(spot, number).is_some() && cx.serve.fine(spot) < Level::Full;
+                if !has_expired || need.limits {
+                    served = Served { some: 1.0, full: if has_expired { served.some } else { 1.0 } };
+                    // The outage stops nobody here, but may do so on another path.
+                    self.visited.truncate(visited);
+                    self.reasons.truncate(recorded);
+                }
+            }
+            all = all.and(served);
+        }
+        all
+    }
+
+    /// Records why a working pool fails `unserved` users. Each user of the flow stands for `scale` of them.
+    fn explain(&mut self, id: FlowId, scale: f64, unserved: f64) {
+        let (impact, cx) = (self.impact, &self.impact.cx);
+        let (flow, view) = (&impact.pools.flows[id], cx.graph.flows[id].view);
+        if impact.view_of(id).serving == 0 {
+            return self.record(unserved, || reason::of_view(view, cx));
+        }
+        let mut rest = unserved - scale * flow.waiting;
+        self.record(scale * flow.waiting, || if flow.sign_in_rate > 0.0 { Why::SigningIn } else { Why::NoRoom });
+        for cohort in &flow.down {
+            if let Some(Obstacle::Leaderless(group)) = cohort.obstacle() {
+                rest -= scale * cohort.amount;
+                self.record(scale * cohort.amount, || reason::of_partition(group, view, cx));
+            }
+        }
+        if rest > NEGLIGIBLE {
+            self.record(rest, || impact.failure_reason(id));
+        }
+    }
+
+    #[inline]
+    fn record(&mut self, users: f64, why: impl FnOnce() -> Why) {
+        if EXPLAIN && users > 0.0 {
+            self.reasons.push((why(), users));
+        }
+    }
+
+    /// Users recorded from `first` on do not wait for a repair, but to be routed elsewhere.
+    fn await_rerouting(&mut self, first: usize, reason: Why) {
+        let waiting = self.reasons[first..].iter_mut().filter(|(why, _)| matches!(why, Why::Repair | Why::PlannedWork));
+        waiting.for_each(|(why, _)| *why = reason);
+    }
+}

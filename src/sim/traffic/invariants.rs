@@ -1,0 +1,86 @@
+//! What must hold after every instant. The tests check it on generated systems.
+
+use super::context::{Context, Rooms};
+use super::{ClassLoad, InstanceState, Traffic};
+use crate::scenario::model::Overload;
+use crate::sim::order::Moment;
+use crate::sim::system::System;
+use crate::sim::system::graph::{FlowId, PoolId};
+
+impl Traffic {
+    /// Panics unless users are conserved, loads add up and respect capacity, and a full recomputation changes nothing.
+    #[doc(hidden)]
+    pub fn assert_invariants(&self, at: &Moment, system: &System, rooms: &Rooms) {
+        let cx = &Context::new(system, rooms);
+        cx.graph.flows.ids().for_each(|flow| self.assert_conservation(flow, cx));
+        self.changed_pools(system, rooms).into_iter().for_each(|service| self.assert_loads(PoolId(service), cx));
+        for (_, pool) in self.crashes() {
+            let is_full = |class: &ClassLoad| class.load > class.capacity || is_close(class.load, class.capacity);
+            assert!(pool.classes.iter().any(is_full), "a pool crashed below its capacity: {pool:?}");
+        }
+        self.assert_up_to_date(at, cx);
+    }
+
+    fn assert_conservation(&self, id: FlowId, cx: &Context) {
+        let (spec, flow) = (&cx.graph.flows[id], &self.pools.flows[id]);
+        let (name, cells) = (&cx.service(spec.pool).name, &self.pools.cells[spec.cells]);
+        let parts = [flow.served, flow.waiting, flow.total_down()];
+        assert!(parts.iter().all(|part| is_close(part.min(0.0), 0.0)), "{name}: negative users in {flow:?}");
+        assert!(is_close(parts.iter().sum(), flow.demand), "{name}: users are not conserved in {flow:?}");
+        let sessions = cells.iter().map(|cell| cell.sessions).sum();
+        assert!(is_close(sessions, flow.served), "{name}: {sessions} sessions in {flow:?}");
+        for branch in spec.branches.iter() {
+            for edge in &cx.graph.edges[cx.graph.branches[branch].edges] {
+                let routed = self.routing.routes[edge.routes].iter().map(|route| route.amount).sum();
+                let served = flow.served * self.routing.branches[branch].share;
+                assert!(
+                    edge.routes.is_empty() || is_close(routed, served),
+                    "{name}: routes carry {routed} of {served}"
+                );
+            }
+        }
+    }
+
+    fn assert_loads(&self, id: PoolId, cx: &Context) {
+        let (spec, name) = (&cx.graph.pools[id], &cx.service(id).name);
+        let pool = self.pools.snapshot(id, &self.views, cx);
+        if pool.classes.is_empty() {
+            return;
+        }
+        let total = pool.classes.iter().map(|class| class.load * class.instances.len() as f64).sum();
+        assert!(is_close(total, pool.load), "{name}: instance loads do not add up in {pool:?}");
+        let peak = pool.classes.iter().map(|class| class.load / spec.size_of(class.instances[0])).fold(0.0, f64::max);
+        let reported = cx.system.load(id.0, self.pools.peak_load(id, &self.views, cx));
+        assert!(is_close(peak, reported), "{name}: a peak of {reported} in {pool:?}");
+        for class in &pool.classes {
+            assert!(class.state == InstanceState::Serving || class.load == 0.0, "{name}: load on {class:?}");
+            let fits = class.load <= class.capacity * (1.0 + 1e-8);
+            assert!(fits || spec.overload == Overload::Serve, "{name}: over capacity in {class:?}");
+        }
+    }
+
+    fn assert_up_to_date(&self, at: &Moment, cx: &Context) {
+        let mut full = self.clone();
+        cx.graph.groups.ids().for_each(|group| assert!(!full.demand.update_place(group, cx), "stale user location"));
+        full.invalidate_all(cx.graph);
+        full.propagate(&mut Moment { calendar: Default::default(), orders: Vec::new(), story: None, ..*at }, cx);
+        for id in cx.graph.flows.ids() {
+            let spec = &cx.graph.flows[id];
+            let [kept, recomputed] = [self, &full].map(|traffic| {
+                let (flow, view) = (&traffic.pools.flows[id], &traffic.views.all[spec.view]);
+                let (serving, level) = (f64::from(view.serving), f64::from(view.level as u8));
+                [flow.demand, flow.served, flow.waiting, flow.weight * flow.demand, serving, level, view.monitor.health]
+            });
+            let name = &cx.service(spec.pool).name;
+            assert!(
+                kept.iter().zip(recomputed).all(|(a, b)| is_close(*a, b)),
+                "{name}: {kept:?} is {recomputed:?} when recomputed"
+            );
+        }
+    }
+}
+
+/// Event times are rounded to a microsecond, in which up to a thousandth of a user can sign in.
+fn is_close(a: f64, b: f64) -> bool {
+    (a - b).abs() <= 1e-3 + 1e-9 * a.abs()
+}

@@ -1,0 +1,142 @@
+//! Admission to a pool of limited capacity.
+//!
+//! Existing sessions keep their place. Free capacity goes to the waiting flows in proportion to their claims, so the
+//! result does not depend on their order. Users whom one instance refuses try the others that they can reach.
+
+use super::Pools;
+use crate::scenario::model::Overload;
+use crate::sim::system::graph::{FlowId, Graph, PoolSpec};
+use crate::sim::traffic::context::NEGLIGIBLE;
+use crate::sim::traffic::view::Views;
+use smallvec::SmallVec;
+
+/// Free capacity per instance, by class. Empty if the pool refuses nobody.
+pub(super) type Headroom = SmallVec<[f64; 4]>;
+
+impl Pools {
+    /// Admits all who need not queue for sign-in. If the pool refuses overload, `flows` must be all of its flows.
+    pub fn admit(&mut self, pool: &PoolSpec, flows: &[FlowId], views: &Views, graph: &Graph) {
+        if pool.overload == Overload::Refuse {
+            if !pool.sticky && !pool.is_pinned() && pool.classes.len() > 1 {
+                self.rebalance(pool, views, graph);
+            }
+            self.shed(pool, views, graph);
+        }
+        let exempt = |id: &FlowId| {
+            let flow = &self.flows[*id];
+            if pool.sign_in_rate.is_finite() && flow.weight > 0.0 {
+                flow.waiting.min(flow.seamless)
+            } else {
+                flow.waiting
+            }
+        };
+        if flows.iter().all(|id| exempt(id) == 0.0) {
+            return;
+        }
+        let mut requests: SmallVec<[f64; 8]> = flows.iter().map(exempt).collect();
+        // Each round satisfies all requests or fills a class.
+        for _ in &pool.classes {
+            if !self.fill(pool, flows, &mut requests, views, graph) {
+                break;
+            }
+        }
+    }
+
+    /// Grants requests as far as each class has room. Returns whether any class had too little.
+    fn fill(&mut self, pool: &PoolSpec, flows: &[FlowId], requests: &mut [f64], views: &Views, graph: &Graph) -> bool {
+        let headroom = self.headroom(pool, views, graph);
+        flows.iter().zip(&*requests).for_each(|(&id, &request)| self.claim(id, request, &headroom, graph));
+        let mut overflows = false;
+        for class in 0..pool.classes.len() {
+            let granted = headroom.get(class).map_or(1.0, |&free| {
+                let claimed = self.per_instance(pool, class, views, graph, |_, cell| cell.claim);
+                if claimed > free { free / claimed } else { 1.0 }
+            });
+            overflows |= granted < 1.0;
+            for (&id, request) in flows.iter().zip(&mut *requests) {
+                let cell = &mut self.cells[graph.flows[id].cells.at(class)];
+                cell.sessions += cell.claim * granted;
+                *request -= cell.claim * granted;
+                self.flows[id].admit(cell.claim * granted);
+            }
+        }
+        overflows && !pool.is_pinned()
+    }
+
+    #[inline]
+    pub(super) fn headroom(&self, pool: &PoolSpec, views: &Views, graph: &Graph) -> Headroom {
+        if pool.overload != Overload::Refuse {
+            return Headroom::new();
+        }
+        (0..pool.classes.len()).map(|class| self.free_capacity(pool, class, views, graph).max(0.0)).collect()
+    }
+
+    /// Divides a request for admission among the classes that have room.
+    #[inline]
+    pub(super) fn claim(&mut self, id: FlowId, request: f64, headroom: &[f64], graph: &Graph) {
+        let (spec, flow) = (&graph.flows[id], &self.flows[id]);
+        let cells = &mut self.cells[spec.cells];
+        if headroom.is_empty() {
+            return cells.iter_mut().for_each(|cell| cell.claim = request * cell.share);
+        }
+        let has_room = |free: f64| free > NEGLIGIBLE || flow.weight == 0.0;
+        let open: f64 =
+            cells.iter().zip(headroom).filter(|(_, free)| has_room(**free)).map(|(cell, _)| cell.share).sum();
+        for (cell, &free) in cells.iter_mut().zip(headroom) {
+            cell.claim = if !has_room(free) || cell.share == 0.0 || request <= 0.0 || flow.waiting == 0.0 {
+                0.0
+            } else if graph.pools[spec.pool].is_pinned() {
+                let missing = (flow.served + flow.waiting) * cell.share - cell.sessions;
+                if missing > NEGLIGIBLE { missing * request / flow.waiting } else { 0.0 }
+            } else {
+                request * cell.share / open
+            };
+        }
+    }
+
+    /// Moves sessions toward the balancer's shares, as far as capacity allows.
+    fn rebalance(&mut self, pool: &PoolSpec, views: &Views, graph: &Graph) {
+        let mut step = 1.0f64;
+        for (class, free) in self.headroom(pool, views, graph).into_iter().enumerate() {
+            let gain = self
+                .per_instance(pool, class, views, graph, |id, cell| self.flows[id].served * cell.share - cell.sessions);
+            if gain > free + NEGLIGIBLE {
+                step = step.min(free / gain);
+            }
+        }
+        for id in pool.flows.iter() {
+            let served = self.flows[id].served;
+            for cell in &mut self.cells[graph.flows[id].cells] {
+                cell.sessions += step * (served * cell.share - cell.sessions);
+            }
+        }
+    }
+
+    /// Ends sessions that exceed the capacity of their class or, in a pinned pool, belong elsewhere. They may move to
+    /// another class without an interruption.
+    fn shed(&mut self, pool: &PoolSpec, views: &Views, graph: &Graph) {
+        for (class, spec) in pool.classes.iter().enumerate() {
+            if pool.is_pinned() {
+                for id in pool.flows.iter() {
+                    let (flow, cell) = (&self.flows[id], &self.cells[graph.flows[id].cells.at(class)]);
+                    self.evict(id, class, cell.sessions - (flow.served + flow.waiting) * cell.share, graph);
+                }
+            }
+            let excess = -self.free_capacity(pool, class, views, graph);
+            if excess > 0.0 {
+                let fraction = excess / (excess + pool.capacity * spec.size);
+                for id in pool.flows.iter() {
+                    self.evict(id, class, self.cells[graph.flows[id].cells.at(class)].sessions * fraction, graph);
+                }
+            }
+        }
+    }
+
+    fn evict(&mut self, id: FlowId, class: usize, amount: f64, graph: &Graph) {
+        if amount > 0.0 {
+            self.cells[graph.flows[id].cells.at(class)].sessions -= amount;
+            self.flows[id].admit(-amount);
+            self.flows[id].seamless += amount;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! The users of one flow: served, waiting for admission, or down. The three add up to its demand.
+
+use crate::sim::system::Instance;
+use crate::sim::traffic::context::NEGLIGIBLE;
+use crate::sim::traffic::view::Obstacle;
+use smallvec::SmallVec;
+
+#[derive(Clone, Debug, Default)]
+pub(in crate::sim::traffic) struct Flow {
+    pub demand: f64,
+    pub served: f64,
+    pub waiting: f64,
+    pub down: SmallVec<[Cohort; 1]>,
+    /// Load per user. It is 0 if another flow already counts these users.
+    pub weight: f64,
+    /// Users admitted per second.
+    pub sign_in_rate: f64,
+    /// Users who need not sign in. Valid during one update.
+    pub seamless: f64,
+}
+
+/// Users who are down for the same reason.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::sim::traffic) struct Cohort {
+    pub amount: f64,
+    pub cause: Cause,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(in crate::sim::traffic) enum Cause {
+    /// Their instance has failed, and is still sent this share of the demand.
+    Undetected {
+        instance: Instance,
+        share: f64,
+    },
+    /// Their clients follow the retry schedule, of which the share `remaining` is left.
+    Retrying {
+        timeout_at: f64,
+        next_step: f64,
+        remaining: f64,
+    },
+    Blocked(Obstacle),
+}
+
+impl Cohort {
+    pub fn obstacle(&self) -> Option<Obstacle> {
+        match self.cause {
+            Cause::Undetected { instance, .. } => Some(Obstacle::Instance(instance)),
+            Cause::Blocked(obstacle) => Some(obstacle),
+            Cause::Retrying { .. } => None,
+        }
+    }
+}
+
+impl Flow {
+    #[inline]
+    pub fn is_fully_served(&self) -> bool {
+        self.waiting == 0.0 && self.down.is_empty()
+    }
+
+    #[inline]
+    pub fn total_down(&self) -> f64 {
+        self.down.iter().fold(0.0, |sum, cohort| sum + cohort.amount)
+    }
+
+    /// Sets the demand. Additional users are also sent to instances whose failure is undetected.
+    #[inline]
+    pub fn set_demand(&mut self, demand: f64) {
+        let mut increase = demand - std::mem::replace(&mut self.demand, demand);
+        for cohort in &mut self.down {
+            if let Cause::Undetected { share, .. } = cohort.cause {
+                let misrouted = (share * demand - cohort.amount).min(increase).max(0.0);
+                cohort.amount += misrouted;
+                increase -= misrouted;
+            }
+        }
+    }
+
+    /// The users who are not down. If demand has fallen, those who wait have left first, then those who were down.
+    #[inline]
+    pub fn admissible(&mut self) -> f64 {
+        if self.down.is_empty() {
+            return self.demand;
+        }
+        let mut admissible = self.demand - self.total_down();
+        if admissible < self.served - NEGLIGIBLE {
+            for cohort in self.down.iter_mut().filter(|cohort| !matches!(cohort.cause, Cause::Blocked(_))) {
+                let left = cohort.amount.min(self.served - admissible);
+                cohort.amount -= left;
+                admissible += left;
+            }
+        }
+        if admissible > NEGLIGIBLE { admissible } else { 0.0 }
+    }
+
+    /// Moves users from waiting to served, or back if the amount is negative.
+    #[inline]
+    pub fn admit(&mut self, amount: f64) {
+        let amount = if self.waiting - amount < NEGLIGIBLE { self.waiting } else { amount };
+        self.served += amount;
+        self.waiting -= amount;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_undetected_failure_outlasts_a_dip_in_demand() {
+        let cohort = Cohort { amount: 250.0, cause: Cause::Undetected { instance: 0, share: 0.25 } };
+        let mut flow = Flow { demand: 1000.0, served: 750.0, down: [cohort].into(), ..Flow::default() };
+        flow.set_demand(500.0);
+        flow.served = flow.admissible();
+        assert_eq!((flow.served, flow.total_down()), (500.0, 0.0));
+        flow.set_demand(1000.0);
+        assert_eq!((flow.admissible(), flow.total_down()), (750.0, 250.0));
+    }
+}

@@ -1,0 +1,162 @@
+//! Load per pool, per class and per instance, derived from the sessions.
+
+use super::sign_in::resolution;
+use super::{Cell, Pools};
+use crate::sim::system::graph::{FlowId, Graph, PoolId, PoolSpec};
+use crate::sim::system::{Instance, Kind};
+use crate::sim::traffic::context::Context;
+use crate::sim::traffic::view::Views;
+
+/// Loads that differ by less than this fraction are equal.
+const ROUNDING: f64 = 1e-9;
+
+/// A snapshot of one pool. Loads and capacities are in the unit of `System::unit_of`.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct PoolLoad {
+    /// In the order of their first instances. Empty for a service with members.
+    pub classes: Vec<ClassLoad>,
+    pub up: u32,
+    pub load: f64,
+    /// What is routed to the pool, served or not.
+    pub demand: f64,
+    /// The load of each user group that has any, in order.
+    pub groups: Vec<(Kind, f64)>,
+}
+
+/// Instances with the same state, load and capacity.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ClassLoad {
+    pub instances: Vec<Instance>,
+    pub state: InstanceState,
+    /// Per instance.
+    pub load: f64,
+    /// Per instance; infinite if the scenario states none.
+    pub capacity: f64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum InstanceState {
+    Serving,
+    /// Up, but no caller can use it: a standby, drained, unreachable, or not yet passing its health check.
+    Idle,
+    Down,
+    /// An unused autoscaling slot.
+    NotProvisioned,
+}
+
+impl Pools {
+    /// The total load of a pool, in users.
+    pub fn load(&self, pool: PoolId, graph: &Graph) -> f64 {
+        self.flows[graph.pools[pool].flows].iter().fold(0.0, |sum, flow| sum + flow.served * flow.weight)
+    }
+
+    /// Sums an amount of users over all flows, as load on an instance of a class that all their views use.
+    #[inline]
+    pub fn per_instance(
+        &self,
+        pool: &PoolSpec,
+        class: usize,
+        views: &Views,
+        graph: &Graph,
+        amount: impl Fn(FlowId, &Cell) -> f64,
+    ) -> f64 {
+        pool.flows.iter().fold(0.0, |sum, id| {
+            let spec = &graph.flows[id];
+            let serving = views.targets[spec.targets.at(class)].serving.max(1);
+            sum + amount(id, &self.cells[spec.cells.at(class)]) * self.flows[id].weight / f64::from(serving)
+        })
+    }
+
+    fn class_load(&self, pool: &PoolSpec, class: usize, views: &Views, graph: &Graph) -> f64 {
+        self.per_instance(pool, class, views, graph, |_, cell| cell.sessions)
+    }
+
+    pub(super) fn free_capacity(&self, pool: &PoolSpec, class: usize, views: &Views, graph: &Graph) -> f64 {
+        pool.capacity * pool.classes[class].size - self.class_load(pool, class, views, graph)
+    }
+
+    fn instance_load(&self, id: PoolId, instance: Instance, views: &Views, cx: &Context) -> f64 {
+        let sessions = |flow: FlowId, cell: &Cell| {
+            if cell.sessions > 0.0 && views.is_serving(cx.graph.flows[flow].view, instance, cx) {
+                cell.sessions
+            } else {
+                0.0
+            }
+        };
+        self.per_instance(&cx.graph.pools[id], cx.class_of(id, instance), views, cx.graph, sessions)
+    }
+
+    /// The highest load per unit of instance size, in users.
+    pub fn peak_load(&self, id: PoolId, views: &Views, cx: &Context) -> f64 {
+        let pool = &cx.graph.pools[id];
+        let peak = |class: usize| {
+            if has_common_instance(id, class, views, cx) {
+                return self.class_load(pool, class, views, cx.graph) / pool.classes[class].size;
+            }
+            let instances = pool.instances.clone().filter(|&instance| cx.class_of(id, instance) == class);
+            instances.map(|instance| self.instance_load(id, instance, views, cx)).fold(0.0, f64::max)
+        };
+        (0..pool.classes.len()).map(peak).fold(0.0, f64::max)
+    }
+
+    /// Instances that are above their capacity, or at it and still admitting users.
+    pub fn overloaded(&self, id: PoolId, views: &Views, now: f64, cx: &Context) -> Vec<Instance> {
+        let pool = &cx.graph.pools[id];
+        let limit = |class: usize| {
+            let (capacity, growth) =
+                (pool.capacity * pool.classes[class].size, self.load_growth(pool, class, views, cx.graph));
+            if growth > 0.0 { capacity - growth * resolution(now) } else { capacity * (1.0 + ROUNDING) }
+        };
+        if (0..pool.classes.len()).all(|class| self.class_load(pool, class, views, cx.graph) <= limit(class)) {
+            return Vec::new();
+        }
+        let up = pool.instances.clone().filter(|&instance| cx.health.up(instance));
+        up.filter(|&instance| self.instance_load(id, instance, views, cx) > limit(cx.class_of(id, instance))).collect()
+    }
+
+    pub fn snapshot(&self, id: PoolId, views: &Views, cx: &Context) -> PoolLoad {
+        let (pool, unit) = (&cx.graph.pools[id], cx.system.load(id.0, 1.0));
+        let mut classes: Vec<ClassLoad> = Vec::new();
+        for instance in pool.instances.clone() {
+            let state = match cx.health.up(instance) {
+                true if pool.views.iter().any(|view| views.is_serving(view, instance, cx)) => InstanceState::Serving,
+                true => InstanceState::Idle,
+                false if cx.health.is_provisioned(instance) => InstanceState::Down,
+                false => InstanceState::NotProvisioned,
+            };
+            let load = unit * self.instance_load(id, instance, views, cx);
+            let capacity = unit * pool.capacity * pool.size_of(instance);
+            let is_equal = |class: &&mut ClassLoad| {
+                class.state == state && class.capacity == capacity && (class.load - load).abs() <= load * ROUNDING
+            };
+            match classes.iter_mut().find(is_equal) {
+                Some(class) => class.instances.push(instance),
+                None => classes.push(ClassLoad { instances: vec![instance], state, load, capacity }),
+            }
+        }
+        let flows = cx.graph.flows[pool.flows].iter().zip(&self.flows[pool.flows]);
+        let mut groups = std::collections::BTreeMap::new();
+        for (spec, flow) in flows.clone().filter(|(_, flow)| flow.served * flow.weight > 0.0) {
+            *groups.entry(spec.group.0).or_default() += unit * flow.served * flow.weight;
+        }
+        PoolLoad {
+            classes,
+            up: cx.service(id).spots.clone().map(|spot| cx.health.up_at(spot)).sum(),
+            load: unit * self.load(id, cx.graph),
+            demand: flows.fold(0.0, |sum, (_, flow)| sum + unit * flow.demand * flow.weight),
+            groups: groups.into_iter().collect(),
+        }
+    }
+}
+
+/// Whether some instance of a class serves every view that uses the class. Health checks at different sites can
+/// disagree for a while.
+fn has_common_instance(id: PoolId, class: usize, views: &Views, cx: &Context) -> bool {
+    let pool = &cx.graph.pools[id];
+    if pool.per_instance || pool.views.len() < 2 || pool.instances.is_empty() {
+        return true;
+    }
+    let using = pool.views.iter().filter(|&view| views.targets[cx.graph.views[view].targets.at(class)].serving > 0);
+    let instances = &cx.system.spots[cx.service(id).spots.start as usize + class].instances;
+    instances.iter().any(|&instance| using.clone().all(|view| cx.watch.checks.is_open(view.0, instance, cx.system)))
+}

@@ -1,0 +1,172 @@
+//! Pools: the sessions that each flow holds on each class of equal instances.
+
+mod admission;
+mod flow;
+mod load;
+mod sign_in;
+
+use super::context::{Context, NEGLIGIBLE};
+use super::view::{DisconnectKind, Views, is_undetected};
+use crate::scenario::model::Overload;
+use crate::sim::engine::on_grid;
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::graph::{CellId, FlowId, Graph, PoolId, Table};
+use flow::{Cause, Cohort, Flow};
+pub(crate) use load::{ClassLoad, InstanceState, PoolLoad};
+
+/// The demand that reaches a flow.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Arrival {
+    pub demand: f64,
+    /// The fraction that is not already counted in another flow of the same pool.
+    pub distinct: f64,
+    /// How many of the new users come from a working pool, and so need not sign in.
+    pub seamless: f64,
+}
+
+/// One flow on one instance class.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Cell {
+    pub sessions: f64,
+    /// The share of the flow's sessions that the balancer aims for.
+    pub share: f64,
+    /// Users who ask this class for admission. Valid during one update.
+    claim: f64,
+    /// Users admitted per second, while the flow has a sign-in rate.
+    sign_in_rate: f64,
+}
+
+#[derive(Clone)]
+pub(super) struct Pools {
+    pub flows: Table<FlowId, Flow>,
+    pub cells: Table<CellId, Cell>,
+    /// Flows whose users are signing in, and the time up to which they have been counted.
+    pub signing_in: Vec<FlowId>,
+    counted_until: f64,
+    /// The latest sign-in event of each pool.
+    sign_in_events: Table<PoolId, f64>,
+    /// The latest retry event, which the flows of a pool share.
+    retry_event: Option<(PoolId, f64)>,
+}
+
+impl Pools {
+    pub fn new(graph: &Graph) -> Self {
+        Self {
+            flows: Table::with_len(graph.flows.len()),
+            cells: Table::with_len(graph.cell_count),
+            signing_in: Vec::new(),
+            counted_until: 0.0,
+            sign_in_events: Table::with_len(graph.pools.len()),
+            retry_event: None,
+        }
+    }
+
+    pub fn reset(&mut self) {
+        self.flows.fill_with(Flow::default);
+        self.cells.fill(Cell::default());
+        self.signing_in.clear();
+        self.sign_in_events.fill(f64::NEG_INFINITY);
+        self.retry_event = None;
+    }
+
+    /// Applies the latest refresh of its view to a flow: ends sessions, and sets the new shares.
+    pub fn retarget(&mut self, id: FlowId, views: &Views, now: f64, cx: &Context) {
+        let (spec, flow) = (&cx.graph.flows[id], &mut self.flows[id]);
+        let cells = &mut self.cells[spec.cells];
+        let misrouted = |cohort: &Cohort| if let Cause::Undetected { share, .. } = cohort.cause { share } else { 0.0 };
+        let routed = 1.0 - flow.down.iter().map(misrouted).sum::<f64>();
+        for disconnect in &views.disconnects {
+            let cell = &mut cells[disconnect.class];
+            let (amount, share) = (cell.sessions * disconnect.fraction, cell.share * disconnect.fraction);
+            cell.sessions -= amount;
+            cell.share -= share;
+            match disconnect.kind {
+                DisconnectKind::Drained => flow.seamless += amount,
+                DisconnectKind::Undetected(instance) => {
+                    flow.down.push(Cohort { amount, cause: Cause::Undetected { instance, share: share * routed } });
+                }
+                DisconnectKind::Unanswered(instance) if amount > 0.0 && flow.weight > 0.0 => {
+                    let timeout_at = if cx.health.refuses(instance) { now } else { on_grid(now + cx.system.client.0) };
+                    flow.down
+                        .push(Cohort { amount, cause: Cause::Retrying { timeout_at, next_step: now, remaining: 1.0 } });
+                }
+                DisconnectKind::Unanswered(_) | DisconnectKind::Reset => {}
+            }
+        }
+        let (writes, mut total) = (cx.graph.groups[spec.group].writes, 0.0);
+        flow.served = 0.0;
+        for (cell, target) in cells.iter_mut().zip(&views.targets[spec.targets]) {
+            cell.share = target.shares.of(writes);
+            total += cell.share;
+            flow.served += cell.sessions;
+        }
+        if total > 0.0 {
+            cells.iter_mut().for_each(|cell| cell.share /= total);
+        }
+    }
+
+    /// Multiplies all users of a flow by a factor, whatever their state.
+    pub fn scale(&mut self, id: FlowId, factor: f64, graph: &Graph) {
+        let flow = &mut self.flows[id];
+        let down = flow.down.iter_mut().map(|cohort| &mut cohort.amount);
+        let sessions = self.cells[graph.flows[id].cells].iter_mut().map(|cell| &mut cell.sessions);
+        let totals = [&mut flow.demand, &mut flow.served, &mut flow.waiting];
+        down.chain(sessions).chain(totals).for_each(|amount| *amount *= factor);
+    }
+
+    /// Brings a flow in line with its demand. Users who compete for admission are left waiting.
+    #[inline]
+    pub fn update(&mut self, id: FlowId, arrival: Option<Arrival>, views: &Views, at: &mut Moment, cx: &Context) {
+        let spec = &cx.graph.flows[id];
+        let (pool, view) = (&cx.graph.pools[spec.pool], &views.all[spec.view]);
+        if !self.flows[id].down.is_empty() {
+            self.release(id, at, cx);
+        }
+        let flow = &mut self.flows[id];
+        if let Some(arrival) = arrival {
+            flow.set_demand(arrival.demand);
+            flow.weight = arrival.distinct * spec.cost;
+            flow.seamless += arrival.seamless;
+        }
+        for &(obstacle, shares) in &view.blocked {
+            let amount = flow.demand * shares.of(cx.graph.groups[spec.group].writes);
+            flow.down.push(Cohort { amount, cause: Cause::Blocked(obstacle) });
+        }
+        let admissible = flow.admissible();
+        let competes = pool.limits_admission() && flow.weight > 0.0 && admissible > flow.served + NEGLIGIBLE;
+        let served = match (view.serving, competes) {
+            (0, _) => 0.0,
+            (_, true) => flow.served,
+            (_, false) => admissible,
+        };
+        let before = std::mem::replace(&mut flow.served, served);
+        (flow.waiting, flow.sign_in_rate) = (admissible - served, 0.0);
+        let cells = self.cells[spec.cells].iter_mut();
+        if !pool.sticky && pool.overload != Overload::Refuse {
+            cells.for_each(|cell| cell.sessions = served * cell.share);
+        } else if served < before {
+            cells.for_each(|cell| cell.sessions *= served / before);
+        } else {
+            cells.for_each(|cell| cell.sessions += (served - before) * cell.share);
+        }
+    }
+
+    /// Releases the users whose failed instance has been detected or repaired, or whose clients retry now.
+    fn release(&mut self, id: FlowId, at: &mut Moment, cx: &Context) {
+        let spec = &cx.graph.flows[id];
+        self.flows[id].down.retain(|cohort| match &mut cohort.cause {
+            Cause::Blocked(_) => false,
+            Cause::Undetected { instance, .. } => is_undetected(spec.view, *instance, cx),
+            Cause::Retrying { next_step, .. } if *next_step > at.now => true,
+            Cause::Retrying { timeout_at, next_step, remaining } => {
+                let before = *remaining;
+                (*remaining, *next_step) = cx.graph.retry.progress(*timeout_at, at.now);
+                cohort.amount *= *remaining / before;
+                if self.retry_event.replace((spec.pool, *next_step)) != self.retry_event {
+                    at.at(*next_step, Event::Admitted(spec.pool.0));
+                }
+                *remaining > 0.0
+            }
+        });
+    }
+}

@@ -1,0 +1,104 @@
+//! Admission at a limited rate. Between events, sessions grow linearly.
+
+use super::Pools;
+use crate::scenario::model::Overload;
+use crate::sim::engine::TICK;
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::graph::{FlowId, Graph, PoolId, PoolSpec};
+use crate::sim::traffic::view::Views;
+
+/// The least time between sign-in events of pools in series, in seconds, unless an instance reaches its capacity.
+const MIN_INTERVAL: f64 = 0.5;
+/// Pools downstream that depend on load see a ramp in steps of this share of the demand.
+const RAMP_STEP: f64 = 0.005;
+
+impl Pools {
+    /// Shares the sign-in rate of each instance among the flows that wait for it, and schedules the next change.
+    pub fn start_sign_in(&mut self, id: PoolId, flows: &[FlowId], views: &Views, at: &mut Moment, graph: &Graph) {
+        if flows.iter().all(|&flow| self.flows[flow].waiting == 0.0) {
+            return;
+        }
+        let pool = &graph.pools[id];
+        let mut delay = self.share_rate(pool, flows, views, graph);
+        for &id in flows {
+            let flow = &self.flows[id];
+            if flow.sign_in_rate > 0.0 {
+                let step =
+                    if pool.feeds_load_dependent { flow.waiting.min(flow.demand * RAMP_STEP) } else { flow.waiting };
+                delay = delay.min((step / flow.sign_in_rate).max(if step < flow.waiting { MIN_INTERVAL } else { 0.0 }));
+                self.signing_in.push(id);
+            }
+        }
+        if delay.is_infinite() {
+            return;
+        }
+        self.counted_until = at.now;
+        let scheduled = self.sign_in_events[id];
+        if at.now < scheduled + MIN_INTERVAL && pool.is_fed_by_ramp {
+            delay = delay.max(MIN_INTERVAL);
+        }
+        if pool.overload != Overload::Serve {
+            delay = delay.min(self.time_to_capacity(pool, views, graph));
+        }
+        delay = delay.max(resolution(at.now));
+        if scheduled <= at.now || at.now + delay < scheduled {
+            self.sign_in_events[id] = at.after(delay, Event::Admitted(id.0));
+        }
+    }
+
+    /// Sets the rates. Returns the time until an instance has admitted all users who are pinned to it.
+    fn share_rate(&mut self, pool: &PoolSpec, flows: &[FlowId], views: &Views, graph: &Graph) -> f64 {
+        let headroom = self.headroom(pool, views, graph);
+        flows.iter().for_each(|&id| self.claim(id, self.flows[id].waiting, &headroom, graph));
+        let mut delay = f64::INFINITY;
+        for class in 0..pool.classes.len() {
+            let claimed: f64 = flows.iter().map(|&id| self.cells[graph.flows[id].cells.at(class)].claim).sum();
+            for &id in flows {
+                let spec = &graph.flows[id];
+                let cell = &mut self.cells[spec.cells.at(class)];
+                let rate = pool.sign_in_rate * f64::from(views.targets[spec.targets.at(class)].serving);
+                cell.sign_in_rate = if cell.claim > 0.0 { rate * cell.claim / claimed } else { 0.0 };
+                self.flows[id].sign_in_rate += cell.sign_in_rate;
+                if cell.claim > 0.0 && pool.overload == Overload::Refuse && pool.is_pinned() {
+                    delay = delay.min(claimed / rate);
+                }
+            }
+        }
+        delay
+    }
+
+    fn time_to_capacity(&self, pool: &PoolSpec, views: &Views, graph: &Graph) -> f64 {
+        let time = |class| self.free_capacity(pool, class, views, graph) / self.load_growth(pool, class, views, graph);
+        (0..pool.classes.len()).map(time).filter(|time| *time > 0.0).fold(f64::INFINITY, f64::min)
+    }
+
+    /// How fast the load on an instance of a class grows, per second.
+    pub(super) fn load_growth(&self, pool: &PoolSpec, class: usize, views: &Views, graph: &Graph) -> f64 {
+        self.per_instance(pool, class, views, graph, |id, cell| {
+            if self.flows[id].sign_in_rate > 0.0 { cell.sign_in_rate } else { 0.0 }
+        })
+    }
+
+    /// Counts the users of a flow who have signed in by now.
+    #[inline]
+    pub fn finish_sign_in(&mut self, id: FlowId, now: f64, graph: &Graph) {
+        let flow = &mut self.flows[id];
+        let rate = std::mem::take(&mut flow.sign_in_rate);
+        if rate == 0.0 {
+            return;
+        }
+        let elapsed = now - self.counted_until;
+        // The event for the last user is rounded to the time grid, and can be early.
+        let admitted = if rate * (elapsed + resolution(now)) > flow.waiting { flow.waiting } else { rate * elapsed };
+        flow.admit(admitted);
+        self.cells[graph.flows[id].cells]
+            .iter_mut()
+            .for_each(|cell| cell.sessions += admitted * cell.sign_in_rate / rate);
+    }
+}
+
+/// The smallest step of the clock, in seconds.
+#[inline]
+pub(super) fn resolution(now: f64) -> f64 {
+    TICK.max(now * f64::EPSILON)
+}

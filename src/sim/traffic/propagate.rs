@@ -1,0 +1,393 @@
+//! Takes the changes of an instant through views, routes and pools, and touches only what depends on them.
+
+use super::context::{Context, Rooms};
+use super::headroom::absorbs_peak;
+use super::{Crash, GroupStatus, Traffic, Window};
+use crate::scenario::model::Overload;
+use crate::sim::order::{Moment, Order};
+use crate::sim::system::graph::{FlowId, Graph, PoolId, SpillOver, TargetId, UserGroupId, ViewId};
+use crate::sim::system::{FURTHER, Kind, Level, Service, System, Thing};
+use crate::sim::watch::InstanceNews;
+
+/// The load of features can move users by spill-over, which moves the features. This ends such a loop.
+const MAX_FEATURE_ROUNDS: u32 = 64;
+
+/// What the fast path needs of a view. While an elastic view serves all its users, a repair or an instantly detected
+/// failure changes only its instance count.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Steady {
+    /// The fast path applies while at least this many instances serve; `u32::MAX` if it does not apply.
+    min_serving: u32,
+    pool: PoolId,
+    target: TargetId,
+}
+
+impl Traffic {
+    /// Takes effect at the next start.
+    pub(in crate::sim) fn set_window(&mut self, window: Window) {
+        self.demand.window = window;
+    }
+
+    /// Places all users at their healthy entries, without sign-in delay.
+    pub fn start(&mut self, at: &mut Moment, system: &System, rooms: &Rooms) {
+        self.close();
+        self.news.clear();
+        self.groups.fill(GroupStatus::default());
+        self.demand.reset(at.now, &system.graph);
+        self.views.reset();
+        self.routing.reset();
+        self.pools.reset();
+        self.invalidate_all(&system.graph);
+        self.starting = true;
+        self.propagate(at, &Context::new(system, rooms));
+        self.starting = false;
+    }
+
+    pub(super) fn invalidate_all(&mut self, graph: &Graph) {
+        graph.views.ids().for_each(|view| self.stale_views.insert(view));
+        graph.groups.ids().for_each(|group| self.stale_entries.insert(group));
+        for flow in graph.flows.ids() {
+            self.routing.invalidate_routes(flow);
+            self.routing.invalidate_demand(flow, graph);
+        }
+        self.has_work = true;
+    }
+
+    /// Ends an instant.
+    #[inline]
+    pub fn close(&mut self) {
+        self.changed_pools.clear();
+        if !self.changed_groups.is_empty() {
+            self.changed_groups.drain(..).for_each(|group| self.groups[UserGroupId(group)].changed = false);
+        }
+        if !self.crashes.is_empty() {
+            self.crashes.clear();
+        }
+    }
+
+    /// Takes over the results of health checks.
+    #[inline]
+    pub fn listen(&mut self, news: &mut Vec<InstanceNews>) {
+        std::mem::swap(&mut self.news, news);
+    }
+
+    /// Handles a retry or sign-in event of a service.
+    pub fn wake(&mut self, service: Service, system: &System) {
+        let flows = system.graph.pools[PoolId(service)].flows;
+        for (id, flow) in flows.iter().zip(&self.pools.flows[flows]) {
+            if !flow.is_fully_served() {
+                self.routing.pending.insert(id);
+            }
+        }
+        self.has_work = true;
+    }
+
+    /// Handles a step in the move of a user group to other entries.
+    pub fn moves(&mut self, kind: Kind, _: &mut Moment, _: &System, _: &Rooms) {
+        self.stale_entries.insert(UserGroupId(kind));
+        self.has_work = true;
+    }
+
+    /// Counts the users who have signed in since the last instant.
+    pub fn advance(&mut self, now: f64, system: &System) {
+        while let Some(flow) = self.pools.signing_in.pop() {
+            self.pools.finish_sign_in(flow, now, &system.graph);
+            self.routing.pending.insert(flow);
+            self.group_changed(system.graph.flows[flow].group);
+            self.pool_changed(system.graph.flows[flow].pool);
+        }
+        self.has_work = true;
+    }
+
+    /// Applies the changes of the upstream stages.
+    #[inline]
+    pub fn settle(&mut self, at: &mut Moment, system: &System, rooms: &Rooms) {
+        if let [news] = self.news[..]
+            && self.absorb(news, rooms)
+        {
+            self.news.clear();
+        }
+        let changes = self.news.len()
+            | rooms.serve.changed().len()
+            | rooms.watch.checks.finds.len()
+            | rooms.watch.entries.changed.len();
+        if changes != 0 || self.has_work || rooms.health.reach_changed() || !system.is_plain {
+            self.settle_changes(at, system, rooms);
+        }
+    }
+
+    /// The fast path, for the only change in a view. Returns whether it applied.
+    #[inline]
+    fn absorb(&mut self, news: InstanceNews, rooms: &Rooms) -> bool {
+        let (view, checks) = (ViewId(news.view), &rooms.watch.checks);
+        let (steady, serving) = (self.steady[view], checks.open(news.view));
+        let applies = !news.traps && serving >= steady.min_serving && checks.any_healthy(news.view);
+        if applies {
+            self.views.all[view].serving = serving;
+            self.views.targets[steady.target].serving = serving;
+            self.pool_changed(steady.pool);
+        }
+        applies
+    }
+
+    #[inline(never)]
+    fn settle_changes(&mut self, at: &mut Moment, system: &System, rooms: &Rooms) {
+        let cx = &Context::new(system, rooms);
+        if !self.news.is_empty() {
+            self.collect_news(rooms);
+        }
+        self.collect_changes(cx);
+        if self.demand.valid_until <= at.now {
+            self.follow_profiles(at.now, cx.graph);
+        }
+        self.propagate(at, cx);
+        while let Some(pool) = self.at_risk.pop() {
+            self.crash_overloaded(pool, at, cx);
+        }
+        // While profiles apply, every instant has to sample them.
+        self.has_work = self.demand.valid_until < f64::INFINITY;
+        if self.has_work {
+            let mut pools = cx.graph.load_dependent.iter();
+            self.demand.schedule_step(at, |demand| {
+                !pools.all(|&pool| absorbs_peak(pool, demand, &self.pools, &self.views, cx))
+            });
+        }
+    }
+
+    fn collect_news(&mut self, rooms: &Rooms) {
+        let mut news = std::mem::take(&mut self.news);
+        news.sort_unstable_by_key(|news| (news.view, news.instance));
+        // An instance that left and returned within the pass has not changed.
+        news.dedup_by(|next, kept| {
+            let same = (next.view, next.instance) == (kept.view, kept.instance);
+            if same {
+                kept.left += next.left;
+                kept.traps |= next.traps;
+            }
+            same
+        });
+        for of_view in news.chunk_by_mut(|a, b| a.view == b.view) {
+            if of_view.len() == 1 && self.absorb(of_view[0], rooms) {
+                of_view[0].left = 0;
+            } else {
+                self.stale_views.insert(ViewId(of_view[0].view));
+            }
+        }
+        self.news = news;
+    }
+
+    /// Marks what depends on each change in the upstream stages.
+    #[inline]
+    fn collect_changes(&mut self, cx: &Context) {
+        let graph = cx.graph;
+        for services in [cx.serve.changed(), &cx.watch.checks.finds] {
+            for pool in services.iter().map(|&service| &graph.pools[PoolId(service)]) {
+                pool.views.iter().for_each(|view| self.stale_views.insert(view));
+                if pool.repointable {
+                    pool.views.iter().for_each(|view| self.invalidate_choices(view, graph));
+                }
+            }
+        }
+        for &service in cx.health.gray_changed() {
+            self.invalidate_pool(PoolId(service), graph);
+        }
+        // An instance that moves to another host uses the dependencies there.
+        for &guest in cx.health.changed().iter().filter(|&&instance| cx.health.host_of(instance).is_some()) {
+            self.invalidate_pool(PoolId(cx.system.service_of(guest)), graph);
+        }
+        if cx.health.reach_changed() {
+            let views = graph.views.ids().filter(|&view| cx.health.moved(graph.views[view].from));
+            views.for_each(|view| self.stale_views.insert(view));
+            let groups = graph.groups.ids().filter(|&group| self.demand.update_place(group, cx));
+            groups.for_each(|group| self.stale_entries.insert(group));
+        }
+        cx.watch.entries.changed.iter().for_each(|&group| self.stale_entries.insert(UserGroupId(group)));
+    }
+
+    fn invalidate_pool(&mut self, pool: PoolId, graph: &Graph) {
+        graph.pools[pool].views.iter().for_each(|view| self.stale_views.insert(view));
+        graph.pools[pool].flows.iter().for_each(|flow| self.routing.invalidate_routes(flow));
+    }
+
+    fn invalidate_choices(&mut self, view: ViewId, graph: &Graph) {
+        let spec = &graph.views[view];
+        spec.owners.iter().for_each(|&owner| self.stale_views.insert(owner));
+        spec.choosing_flows.iter().for_each(|&flow| self.routing.invalidate_routes(flow));
+        spec.choosing_groups.iter().for_each(|&group| self.stale_features.insert(group));
+    }
+
+    #[cold]
+    fn follow_profiles(&mut self, now: f64, graph: &Graph) {
+        for (group, factor) in self.demand.sample(now, graph) {
+            self.stale_entries.insert(group);
+            for &flow in &graph.groups[group].flows {
+                self.pools.scale(flow, factor, graph);
+                self.routing.scale(flow, factor, graph);
+            }
+        }
+    }
+
+    /// Views depend on no demand, so they come first. Demand then moves from callers to their dependencies.
+    pub(super) fn propagate(&mut self, at: &mut Moment, cx: &Context) {
+        while let Some(view) = self.stale_views.pop() {
+            self.update_view(view, at, cx);
+        }
+        self.news.clear();
+        while let Some(group) = self.stale_entries.pop() {
+            self.routing.enter(group, self.demand.amount(group), &self.views, at, cx);
+            self.stale_features.insert(group);
+        }
+        for round in 0.. {
+            while let Some(flow) = self.routing.pending.first() {
+                self.update_pool(cx.graph.flows[flow].pool, at, cx);
+            }
+            if self.stale_features.first().is_none() || round == MAX_FEATURE_ROUNDS {
+                return;
+            }
+            while let Some(group) = self.stale_features.pop() {
+                self.routing.route_features(group, self.demand.amount(group), &self.views, cx);
+                self.group_changed(group);
+            }
+        }
+    }
+
+    fn update_view(&mut self, id: ViewId, at: &mut Moment, cx: &Context) {
+        let spec = &cx.graph.views[id];
+        let news = &self.news[self.news.partition_point(|news| news.view < id.0)..];
+        let news = &news[..news.partition_point(|news| news.view == id.0)];
+        let (level, leader) = (self.views.all[id].level, self.views.all[id].leader);
+        let changed = self.views.refresh(id, news, cx) || self.starting;
+        let level_changed = level != self.views.all[id].level;
+        if spec.is_monitored && (self.views.monitor(id, at, cx) || level_changed) {
+            self.invalidate_choices(id, cx.graph);
+        }
+        let reroutes =
+            level_changed || leader != self.views.all[id].leader || cx.graph.pools[spec.pool].instances.is_empty();
+        for flow in spec.flows.iter() {
+            if changed {
+                self.pools.retarget(flow, &self.views, at.now, cx);
+            }
+            if changed && reroutes {
+                self.routing.invalidate_routes(flow);
+            } else if changed || !self.pools.flows[flow].is_fully_served() {
+                self.routing.pending.insert(flow);
+            }
+            // The cause of an outage, or its effect on a tolerant caller, can change while the flows do not.
+            let flow = &cx.graph.flows[flow];
+            if self.groups[flow.group].impaired & flow.downstream != 0 {
+                self.group_changed(flow.group);
+            }
+        }
+        self.update_steady(id, cx.graph);
+    }
+
+    #[inline]
+    fn update_steady(&mut self, id: ViewId, graph: &Graph) {
+        let (spec, view) = (&graph.views[id], &self.views.all[id]);
+        let is_steady = spec.is_elastic
+            && view.serving > 0
+            && (!spec.is_monitored || view.monitor.health == 1.0)
+            && self.pools.flows[spec.flows].iter().all(|flow| flow.is_fully_served());
+        let min_serving = if is_steady { graph.pools[spec.pool].min_available } else { u32::MAX };
+        self.steady[id] = Steady { min_serving, pool: spec.pool, target: spec.targets.at(0) };
+    }
+
+    /// Updates the pending flows of a pool, and those that compete with them.
+    fn update_pool(&mut self, id: PoolId, at: &mut Moment, cx: &Context) {
+        let (graph, pool) = (cx.graph, &cx.graph.pools[id]);
+        if let Some(SpillOver::Above(_)) = pool.spill_over {
+            pool.flows.iter().for_each(|flow| self.routing.pending.insert(flow));
+        } else if pool.limits_admission() {
+            for (id, flow) in pool.flows.iter().zip(&self.pools.flows[pool.flows]) {
+                if pool.overload == Overload::Refuse || flow.waiting > 0.0 {
+                    self.routing.pending.insert(id);
+                }
+            }
+        }
+        let mut batch = std::mem::take(&mut self.batch);
+        while let Some(flow) = self.routing.pending.pop_below(pool.flows.range().end) {
+            let arrival = self.routing.take_arrival(flow, self.demand.amount(graph.flows[flow].group), graph);
+            self.pools.update(flow, arrival, &self.views, at, cx);
+            batch.push(flow);
+        }
+        if pool.limits_admission() {
+            if self.starting {
+                self.pools.flows[pool.flows].iter_mut().for_each(|flow| flow.seamless = flow.waiting);
+            }
+            self.pools.admit(pool, &batch, &self.views, graph);
+            if pool.sign_in_rate < f64::INFINITY {
+                self.pools.start_sign_in(id, &batch, &self.views, at, graph);
+            }
+        }
+        for (position, &flow) in batch.iter().enumerate() {
+            self.finish_flow(flow, cx);
+            let view = graph.flows[flow].view;
+            if graph.views[view].is_elastic
+                && batch.get(position + 1).is_none_or(|&next| graph.flows[next].view != view)
+            {
+                self.update_steady(view, graph);
+            }
+        }
+        batch.clear();
+        self.batch = batch;
+        self.pool_changed(id);
+        if pool.overload == Overload::Crash {
+            self.at_risk.insert(id);
+        }
+    }
+
+    /// Forwards the served users of a flow, and records whether it is impaired.
+    #[inline]
+    fn finish_flow(&mut self, id: FlowId, cx: &Context) {
+        let spec = &cx.graph.flows[id];
+        let rerouted = self.routing.forward(id, &self.pools, &self.views, cx);
+        if rerouted && spec.locates_users {
+            self.stale_features.insert(spec.group);
+        }
+        let (flow, view) = (&mut self.pools.flows[id], &self.views.all[spec.view]);
+        flow.seamless = 0.0;
+        let is_healthy = flow.is_fully_served()
+            && view.level == Level::Full
+            && !matches!(view.leader, Some((_, Level::Limited)))
+            && (!cx.service(spec.pool).fails_in_part
+                || cx.health.gray(&cx.graph.pools[spec.pool].instances).is_empty());
+        let impaired = &mut self.groups[spec.group].impaired;
+        let was_impaired = *impaired & spec.downstream != 0;
+        // The bit that several flows share is never cleared.
+        *impaired = if is_healthy { *impaired & (!spec.bit | FURTHER) } else { *impaired | spec.bit };
+        if was_impaired || !is_healthy {
+            self.group_changed(spec.group);
+        }
+    }
+
+    fn crash_overloaded(&mut self, pool: PoolId, at: &mut Moment, cx: &Context) {
+        let instances = self.pools.overloaded(pool, &self.views, at.now, cx);
+        if instances.is_empty() {
+            return;
+        }
+        let (peak_load, snapshot) =
+            (self.pools.peak_load(pool, &self.views, cx), self.pools.snapshot(pool, &self.views, cx));
+        self.crashes.push(Crash { pool, peak_load, snapshot });
+        let name = |instance| cx.system.name_of(Thing::Instance(instance));
+        at.say(|| match instances[..] {
+            [only] => format!("{} crashes from overload", name(only)),
+            [first, second] => format!("{} and {} crash from overload", name(first), name(second)),
+            _ => format!("{} instances of {} crash from overload", instances.len(), cx.service(pool).name),
+        });
+        at.orders.extend(instances.into_iter().map(Order::Stop));
+    }
+
+    #[inline]
+    fn group_changed(&mut self, group: UserGroupId) {
+        if !std::mem::replace(&mut self.groups[group].changed, true) {
+            self.changed_groups.push(group.0);
+        }
+    }
+
+    #[inline]
+    fn pool_changed(&mut self, pool: PoolId) {
+        if self.changed_pools.last() != Some(&pool) {
+            self.changed_pools.push(pool);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! Routes users to their entries, and moves them over time when DNS, a load balancer or their clients choose others.
+
+use super::Routing;
+use super::policy::Split;
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::Level;
+use crate::sim::system::graph::{Graph, Ids, RouteId, UserGroupId};
+use crate::sim::traffic::context::Context;
+use crate::sim::traffic::view::Views;
+
+/// A move from one split to another. Times are in seconds.
+#[derive(Clone, Default)]
+pub(super) struct Migration {
+    from: Split,
+    to: Split,
+    start: f64,
+    next_step: f64,
+}
+
+impl Routing {
+    pub fn enter(&mut self, group: UserGroupId, demand: f64, views: &Views, at: &mut Moment, cx: &Context) {
+        let spec = &cx.graph.groups[group];
+        for (number, entry) in spec.entries.iter().enumerate() {
+            let ids = cx.graph.edges[cx.graph.entries[entry].edge].routes;
+            let (migration, routes) = (&mut self.migrations[entry], &mut self.routes[ids]);
+            let target = cx.watch.entries.shares(group.0, number);
+            if migration.to.is_empty() {
+                *migration = Migration { to: target.into(), next_step: f64::INFINITY, ..Migration::default() };
+                routes.iter_mut().zip(target).for_each(|(route, share)| route.share = *share);
+            } else if migration.to[..] != *target {
+                let from = routes.iter().map(|route| route.share).collect();
+                *migration = Migration { from, to: target.into(), start: at.now, next_step: at.now };
+            }
+            if migration.next_step <= at.now {
+                let (remaining, next) = spec.migration.progress(migration.start, at.now);
+                migration.next_step = at.at(next, Event::Moves(group.0));
+                for ((route, from), to) in routes.iter_mut().zip(&migration.from).zip(target) {
+                    route.share = to + remaining * (from - to);
+                }
+            }
+            self.shift(ids, demand, 0.0, views, cx.graph);
+        }
+    }
+
+    /// Divides `demand` among routes by their shares. Users who leave a working pool move without an interruption, as
+    /// do `seamless` additional ones.
+    pub(super) fn shift(&mut self, routes: Ids<RouteId>, demand: f64, mut seamless: f64, views: &Views, graph: &Graph) {
+        let mut arriving = 0.0;
+        for (route, spec) in self.routes[routes].iter().zip(&graph.routes[routes]) {
+            let increase = demand * route.share - route.amount;
+            if increase > 0.0 {
+                arriving += increase;
+            } else if views.all[graph.flows[spec.to].view].level > Level::Nothing {
+                seamless -= increase;
+            }
+        }
+        let fraction = if arriving > seamless { seamless / arriving } else { 1.0 };
+        routes.iter().for_each(|route| self.send(route, demand * self.routes[route].share, fraction, graph));
+    }
+}

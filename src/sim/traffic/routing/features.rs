@@ -1,0 +1,70 @@
+//! Routes the dependencies of features, from the places where their users are served.
+
+use super::Routing;
+use super::forward::first_healthy;
+use crate::sim::system::graph::{EdgeId, PoolKind, UserGroupId};
+use crate::sim::system::{Level, Place};
+use crate::sim::traffic::context::Context;
+use crate::sim::traffic::view::Views;
+use smallvec::SmallVec;
+
+/// A share of a user group, and the place of the pool to which it is routed.
+struct Location {
+    place: Place,
+    share: f64,
+    works: bool,
+}
+
+type Locations = SmallVec<[Location; 4]>;
+
+impl Routing {
+    pub fn route_features(&mut self, group: UserGroupId, demand: f64, views: &Views, cx: &Context) {
+        let (graph, spec) = (cx.graph, &cx.graph.groups[group]);
+        if spec.features.iter().all(|feature| feature.needs.is_empty()) {
+            return;
+        }
+        let mut locations = Locations::new();
+        self.locate(graph.entries[spec.entries.at(0)].edge, 1.0, &mut locations, views, cx);
+        // Shares are conditional on being served, so that the loss of a site does not count twice.
+        if locations.iter().any(|location| location.works) {
+            locations.retain(|location| location.works);
+        }
+        let total: f64 = locations.iter().map(|location| location.share).sum();
+        for need in spec.features.iter().flat_map(|feature| &feature.needs) {
+            self.routes[need.routes].iter_mut().for_each(|route| route.share = 0.0);
+            for location in &locations {
+                let edge =
+                    need.edges.at(need.places.iter().position(|&place| place == location.place).map_or(0, |n| n + 1));
+                let routes = self.routes[graph.edges[edge].routes].iter_mut();
+                routes
+                    .zip(first_healthy(edge, views, graph))
+                    .for_each(|(route, share)| route.share += share * location.share / total);
+            }
+            let demand = if need.places.is_empty() { demand } else { demand * total };
+            need.routes.iter().for_each(|route| self.send(route, demand * self.routes[route].share, 0.0, graph));
+        }
+    }
+
+    /// Follows an edge through pools of members to those with instances.
+    fn locate(&self, edge: EdgeId, share: f64, locations: &mut Locations, views: &Views, cx: &Context) {
+        let routes = cx.graph.edges[edge].routes;
+        // While no member leads, users count as being at the first.
+        let is_unrouted = self.routes[routes].iter().all(|route| route.share == 0.0);
+        for route in routes.iter() {
+            let share = if is_unrouted && route == routes.at(0) { share } else { share * self.routes[route].share };
+            if share == 0.0 {
+                continue;
+            }
+            let flow = &cx.graph.flows[cx.graph.routes[route].to];
+            let (pool, view) = (&cx.graph.pools[flow.pool], &views.all[flow.view]);
+            if let PoolKind::Members(_) = pool.kind {
+                self.locate(cx.graph.branches[flow.branches.at(0)].edges.at(0), share, locations, views, cx);
+                continue;
+            }
+            let leader =
+                view.leader.map(|(node, _)| cx.health.spot_of(pool.instances.start + u32::from(node), cx.system));
+            let place = cx.system.spots[leader.unwrap_or(cx.service(flow.pool).spots.start) as usize].place;
+            locations.push(Location { place, share, works: view.level > Level::Nothing });
+        }
+    }
+}

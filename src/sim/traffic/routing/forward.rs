@@ -1,0 +1,142 @@
+//! Routes the users that a pool serves on to its dependencies or members.
+
+use super::Routing;
+use super::policy::{self, Candidate, Split};
+use crate::sim::system::graph::{EdgeId, FlowId, Graph, PoolKind, RouteId, SpillOver, ViewId};
+use crate::sim::system::{Level, NeedIs};
+use crate::sim::traffic::context::Context;
+use crate::sim::traffic::pool::Pools;
+use crate::sim::traffic::view::Views;
+use smallvec::{SmallVec, smallvec};
+
+type Candidates = SmallVec<[Candidate; 4]>;
+
+impl Routing {
+    /// Returns whether the routes of the flow may have changed.
+    #[inline]
+    pub fn forward(&mut self, id: FlowId, pools: &Pools, views: &Views, cx: &Context) -> bool {
+        let (spec, mut rerouted) = (&cx.graph.flows[id], std::mem::take(&mut self.inboxes[id].reroute));
+        if !spec.branches.is_empty() {
+            if rerouted || matches!(cx.graph.pools[spec.pool].spill_over, Some(SpillOver::Above(_))) {
+                rerouted |= self.choose_routes(id, pools, views, cx);
+            }
+            self.send_on(id, pools, views, cx);
+        }
+        rerouted
+    }
+
+    fn send_on(&mut self, id: FlowId, pools: &Pools, views: &Views, cx: &Context) {
+        let (graph, flow) = (cx.graph, &pools.flows[id]);
+        let spec = &graph.flows[id];
+        self.divide_by_placement(id, pools, cx);
+        for branch in spec.branches.iter() {
+            let share = self.branches[branch].share;
+            let (amount, seamless) = (flow.served * share, flow.seamless * share);
+            let increase = amount - std::mem::replace(&mut self.branches[branch].amount, amount);
+            if increase != 0.0 {
+                spec.dominated.iter().for_each(|&flow| self.invalidate_demand(flow, graph));
+            }
+            let fraction = if seamless > 0.0 && increase > 0.0 { (seamless / increase).min(1.0) } else { 0.0 };
+            for edge in &graph.edges[graph.branches[branch].edges] {
+                if graph.pools[spec.pool].balances_members {
+                    self.shift(edge.routes, amount, seamless, views, graph);
+                } else {
+                    for route in edge.routes.iter() {
+                        self.send(route, amount * self.routes[route].share, fraction, graph);
+                    }
+                }
+            }
+        }
+    }
+
+    #[inline]
+    fn divide_by_placement(&mut self, id: FlowId, pools: &Pools, cx: &Context) {
+        let spec = &cx.graph.flows[id];
+        let branches = &mut self.branches[spec.branches];
+        if let [only] = branches {
+            only.share = 1.0;
+            return;
+        }
+        let (pool, cells) = (&cx.graph.pools[spec.pool], &pools.cells[spec.cells]);
+        let total: f64 = cells.iter().map(|cell| cell.sessions).sum();
+        branches.iter_mut().for_each(|branch| branch.share = 0.0);
+        for (class, cell) in cells.iter().enumerate() {
+            let placement =
+                if pool.per_instance { cx.placement_of(spec.pool, pool.instances.start + class as u32) } else { class };
+            branches[placement].share += if total > 0.0 { cell.sessions / total } else { cell.share };
+        }
+    }
+
+    /// Returns whether a share changed by more than rounding.
+    #[inline(never)]
+    fn choose_routes(&mut self, id: FlowId, pools: &Pools, views: &Views, cx: &Context) -> bool {
+        let mut changed = false;
+        for branch in &cx.graph.branches[cx.graph.flows[id].branches] {
+            for (number, edge) in branch.edges.iter().enumerate() {
+                let routes = &mut self.routes[cx.graph.edges[edge].routes];
+                let shares = match branch.spot.map(|spot| &cx.system.spots[spot as usize].needs[number]) {
+                    Some(need) if need.others.is_empty() => first_healthy(edge, views, cx.graph),
+                    Some(need) => repointed(edge, need, views, cx),
+                    None => members(edge, cx.graph.flows[id].view, pools, views, cx),
+                };
+                for (route, &share) in routes.iter_mut().zip(&shares) {
+                    changed |= (std::mem::replace(&mut route.share, share) - share).abs() > 1e-12;
+                }
+            }
+        }
+        changed
+    }
+}
+
+fn candidate(route: RouteId, views: &Views, graph: &Graph) -> Candidate {
+    let route = &graph.routes[route];
+    let view = &views.all[graph.flows[route.to].view];
+    Candidate { weight: route.weight, health: view.monitor.health, works: view.level > Level::Nothing }
+}
+
+pub(super) fn first_healthy(edge: EdgeId, views: &Views, graph: &Graph) -> Split {
+    let routes = graph.edges[edge].routes;
+    if routes.len() == 1 {
+        return smallvec![1.0];
+    }
+    policy::split(&routes.iter().map(|route| candidate(route, views, graph)).collect::<Candidates>())
+}
+
+/// Chooses among the pools at which a dependency currently points.
+fn repointed(edge: EdgeId, need: &NeedIs, views: &Views, cx: &Context) -> Split {
+    let routes = cx.graph.edges[edge].routes;
+    let current = || cx.serve.options(need).filter_map(|option| need.all().position(|service| service == option));
+    let candidates: Candidates = current().map(|option| candidate(routes.at(option), views, cx.graph)).collect();
+    let mut shares: Split = smallvec![0.0; routes.len()];
+    current().zip(policy::split(&candidates)).for_each(|(option, share)| shares[option] += share);
+    shares
+}
+
+fn members(edge: EdgeId, id: ViewId, pools: &Pools, views: &Views, cx: &Context) -> Split {
+    let (routes, spec) = (cx.graph.edges[edge].routes, &cx.graph.views[id]);
+    let pool = &cx.graph.pools[spec.pool];
+    if pool.kind != PoolKind::Members(None) {
+        let only = [views.all[id].leader];
+        let leaders = if spec.partitions.is_empty() { &only } else { views.partition_leaders(id, cx.graph) };
+        let count = leaders.iter().flatten().count().max(1) as f64;
+        let led_by = |member| leaders.iter().flatten().filter(|(node, _)| usize::from(*node) == member).count();
+        return (0..routes.len()).map(|member| led_by(member) as f64 / count).collect();
+    }
+    let describe = |(member, route): (usize, RouteId)| {
+        let view = spec.members[member];
+        let monitor = &views.all[view].monitor;
+        let limit: f64 = match pool.spill_over {
+            None => 1.0,
+            Some(_) if monitor.healthy_size == 0.0 => 0.0,
+            Some(SpillOver::Overprovisioning(factor)) => factor * monitor.healthy_size / monitor.total_size,
+            Some(SpillOver::Above(utilization)) => {
+                let capacity = monitor.healthy_size * cx.graph.pools[cx.graph.views[view].pool].capacity;
+                utilization * capacity / pools.load(spec.pool, cx.graph)
+            }
+        };
+        let Candidate { weight, works, .. } = candidate(route, views, cx.graph);
+        let health = views.member_health(id, member, cx) * limit.min(1.0);
+        Candidate { weight, health, works: works && cx.serve.is_called(spec.pool.0, member) }
+    };
+    policy::split(&routes.iter().enumerate().map(describe).collect::<Candidates>())
+}

@@ -1,0 +1,130 @@
+//! Weighted routing: how much demand takes each route, and how much arrives at each flow.
+
+mod entry;
+mod features;
+mod forward;
+mod policy;
+
+use super::context::NEGLIGIBLE;
+use super::pool::Arrival;
+use super::worklist::Worklist;
+use crate::sim::system::graph::{BranchId, EntryId, FlowId, Graph, Inflow, RouteId, Table};
+use entry::Migration;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Route {
+    /// Of the demand on its edge or, for a branch, of the users that its flow serves.
+    pub share: f64,
+    pub amount: f64,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Inbox {
+    changed: bool,
+    seamless: f64,
+    /// Whether the flow has to choose among its own routes again.
+    reroute: bool,
+}
+
+#[derive(Clone)]
+pub(super) struct Routing {
+    pub routes: Table<RouteId, Route>,
+    pub branches: Table<BranchId, Route>,
+    migrations: Table<EntryId, Migration>,
+    inboxes: Table<FlowId, Inbox>,
+    /// Flows to update.
+    pub pending: Worklist<FlowId>,
+}
+
+impl Routing {
+    pub fn new(graph: &Graph) -> Self {
+        Self {
+            routes: Table::with_len(graph.routes.len()),
+            branches: Table::with_len(graph.branches.len()),
+            migrations: Table::with_len(graph.entries.len()),
+            inboxes: Table::with_len(graph.flows.len()),
+            pending: Worklist::new(graph.flows.len()),
+        }
+    }
+
+    pub fn reset(&mut self) {
+        self.routes.fill(Route::default());
+        self.branches.fill(Route::default());
+        self.migrations.fill_with(Migration::default);
+        self.inboxes.fill(Inbox::default());
+    }
+
+    /// Has a flow choose among its routes again.
+    #[inline]
+    pub fn invalidate_routes(&mut self, flow: FlowId) {
+        self.inboxes[flow].reroute = true;
+        self.pending.insert(flow);
+    }
+
+    /// Has the demand of a flow summed again, with that of the flows that it overlaps.
+    #[inline]
+    pub fn invalidate_demand(&mut self, flow: FlowId, graph: &Graph) {
+        let overlapping = graph.flows[flow].overlap.map_or(&[][..], |overlap| &graph.overlaps[overlap].indirect);
+        for &flow in overlapping {
+            self.inboxes[flow].changed = true;
+            self.pending.insert(flow);
+        }
+        self.inboxes[flow].changed = true;
+        self.pending.insert(flow);
+    }
+
+    /// Multiplies the amounts that enter and leave a flow by a factor.
+    pub fn scale(&mut self, flow: FlowId, factor: f64, graph: &Graph) {
+        let spec = &graph.flows[flow];
+        for &route in spec.inflow.routes.iter().chain(spec.inflow.features.iter().flatten()) {
+            self.routes[route].amount *= factor;
+        }
+        self.branches[spec.branches].iter_mut().for_each(|branch| branch.amount *= factor);
+        self.invalidate_demand(flow, graph);
+    }
+
+    /// What reaches a flow, if that may have changed. `total` is the demand of its whole user group.
+    #[inline]
+    pub fn take_arrival(&mut self, flow: FlowId, total: f64, graph: &Graph) -> Option<Arrival> {
+        let inbox = &mut self.inboxes[flow];
+        if !std::mem::take(&mut inbox.changed) {
+            return None;
+        }
+        let (spec, seamless) = (&graph.flows[flow], std::mem::take(&mut inbox.seamless));
+        let demand_of = |flow: FlowId| self.distinct_users(&graph.flows[flow].inflow, total);
+        let (demand, mut distinct) = (demand_of(flow), 1.0);
+        if let Some(overlap) = spec.overlap.map(|overlap| &graph.overlaps[overlap])
+            && overlap.direct != Some(flow)
+            && demand > NEGLIGIBLE
+        {
+            let uncounted = self.distinct_users(&overlap.inflow, total) - overlap.direct.map_or(0.0, demand_of);
+            let indirect: f64 = overlap.indirect.iter().copied().map(demand_of).sum();
+            distinct = if uncounted > NEGLIGIBLE { (uncounted / indirect).min(1.0) } else { 0.0 };
+        }
+        Some(Arrival { demand, distinct, seamless })
+    }
+
+    #[inline]
+    fn distinct_users(&self, inflow: &Inflow, total: f64) -> f64 {
+        let sum = |routes: &[RouteId]| routes.iter().fold(0.0, |sum, &route| sum + self.routes[route].amount);
+        let mut users = sum(&inflow.routes);
+        if inflow.routes.len() > 1 {
+            let passing = |branches: &[BranchId]| branches.iter().map(|&branch| self.branches[branch].amount).sum();
+            users = users.min(inflow.dominator.as_ref().map_or(total, |dominator| passing(&dominator.branches)));
+        }
+        inflow.features.iter().fold(users, |users, routes| users.max(sum(routes)))
+    }
+
+    /// Sets the amount on a route. The fraction `seamless` of an increase need not sign in.
+    #[inline]
+    fn send(&mut self, route: RouteId, amount: f64, seamless: f64, graph: &Graph) {
+        let increase = amount - std::mem::replace(&mut self.routes[route].amount, amount);
+        if increase != 0.0 {
+            let to = graph.routes[route].to;
+            if increase > 0.0 {
+                self.inboxes[to].seamless += increase * seamless;
+            }
+            self.invalidate_demand(to, graph);
+        }
+    }
+}

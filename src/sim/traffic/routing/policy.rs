@@ -1,0 +1,72 @@
+//! Divides demand among routes by weight, priority and known health.
+
+use smallvec::SmallVec;
+
+pub(super) type Split = SmallVec<[f64; 4]>;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Candidate {
+    /// 0: used in order of priority, after all weighted candidates.
+    pub weight: f64,
+    /// From 0 to 1: how much of its normal share callers are willing to send there.
+    pub health: f64,
+    /// Whether it really answers. This counts only if none is known to be healthy, because callers then try all.
+    pub works: bool,
+}
+
+/// The share of each candidate. The shares add up to 1.
+pub(super) fn split(candidates: &[Candidate]) -> Split {
+    split_by(candidates, |candidate| candidate.health)
+        .or_else(|| split_by(candidates, |candidate| f64::from(candidate.works)))
+        .or_else(|| split_by(candidates, |_| 1.0))
+        .unwrap_or_default()
+}
+
+fn split_by(candidates: &[Candidate], health: impl Fn(&Candidate) -> f64) -> Option<Split> {
+    let weighted = candidates.iter().filter(|candidate| candidate.weight > 0.0);
+    let total_weight: f64 = weighted.clone().map(|candidate| candidate.weight * health(candidate)).sum();
+    // The weighted candidates together are the first priority level.
+    let first_level = weighted.map(&health).sum::<f64>().min(1.0);
+    let (mut shares, mut assigned) = (Split::new(), first_level);
+    for candidate in candidates {
+        if candidate.weight > 0.0 && total_weight > 0.0 {
+            shares.push(first_level * candidate.weight * health(candidate) / total_weight);
+        } else {
+            let share = health(candidate).min(1.0 - assigned);
+            assigned += share;
+            shares.push(share);
+        }
+    }
+    shares.iter_mut().for_each(|share| *share /= assigned);
+    (assigned > 0.0).then_some(shares)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn percent(candidates: &[(f64, f64)]) -> Vec<f64> {
+        let candidates: Vec<_> =
+            candidates.iter().map(|&(weight, health)| Candidate { weight, health, works: false }).collect();
+        split(&candidates).iter().map(|share| (share * 100.0).round()).collect()
+    }
+
+    #[test]
+    fn weights_are_renormalized_over_healthy_routes() {
+        assert_eq!(percent(&[(70.0, 0.0), (20.0, 1.0), (10.0, 1.0), (0.0, 1.0)]), [0.0, 67.0, 33.0, 0.0]);
+        assert_eq!(percent(&[(0.0, 1.0), (70.0, 0.0), (0.0, 1.0)]), [100.0, 0.0, 0.0]);
+    }
+
+    #[test]
+    fn each_priority_level_takes_what_its_health_allows() {
+        assert_eq!(percent(&[(0.0, 0.7), (0.0, 1.0), (0.0, 1.0)]), [70.0, 30.0, 0.0]);
+        assert_eq!(percent(&[(0.0, 0.35), (0.0, 0.35)]), [50.0, 50.0]);
+    }
+
+    #[test]
+    fn callers_fail_open_when_no_route_is_healthy() {
+        let candidates = [false, true].map(|works| Candidate { weight: 0.0, health: 0.0, works });
+        assert_eq!(split(&candidates)[..], [0.0, 1.0]);
+        assert_eq!(percent(&[(3.0, 0.0), (1.0, 0.0)]), [75.0, 25.0]);
+    }
+}

@@ -1,0 +1,195 @@
+//! Each pool as its callers at one site see it: which instances receive their requests, and in which proportions.
+//!
+//! A view depends only on the upstream stages. It knows nothing of demand.
+
+mod monitor;
+mod replicated;
+
+use super::context::Context;
+use crate::sim::serve::Nodes;
+use crate::sim::system::graph::{Graph, PoolKind, Table, TargetId, ViewId};
+use crate::sim::system::{Group, Instance, Level, Node};
+use crate::sim::watch::InstanceNews;
+use monitor::Monitor;
+
+#[derive(Clone, Default)]
+pub(super) struct View {
+    pub level: Level,
+    /// Instances that serve these callers; 0 while the pool is below `min_available`.
+    pub serving: u32,
+    pub leader: Option<(Node, Level)>,
+    /// Replicas to which reads are sent, including failed ones that are not yet detected.
+    readers: Nodes,
+    /// Requests that are bound to something that cannot serve them.
+    pub blocked: Vec<(Obstacle, Shares)>,
+    pub monitor: Monitor,
+}
+
+/// Shares of all writes and of all reads.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct Shares {
+    writes: f64,
+    reads: f64,
+}
+
+impl Shares {
+    fn both(share: f64) -> Self {
+        Self { writes: share, reads: share }
+    }
+
+    /// The share of a demand of which this fraction writes.
+    #[inline]
+    pub fn of(self, writes: f64) -> f64 {
+        self.reads + writes * (self.writes - self.reads)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Obstacle {
+    /// A failed instance that still receives requests.
+    Instance(Instance),
+    /// A partition, or a whole failover group, without a reachable leader.
+    Leaderless(Group),
+}
+
+/// One instance class in one view.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct Target {
+    pub serving: u32,
+    /// Proportional to the requests that the class receives.
+    pub shares: Shares,
+}
+
+/// Sessions that end because a view has changed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Disconnect {
+    pub class: usize,
+    /// Of the sessions that the class still holds after the disconnects before this one.
+    pub fraction: f64,
+    pub kind: DisconnectKind,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum DisconnectKind {
+    /// Users move without an interruption.
+    Drained,
+    /// Users have to sign in again.
+    Reset,
+    /// Users are down until a health check detects the failure.
+    Undetected(Instance),
+    /// Users are down until their clients retry.
+    Unanswered(Instance),
+}
+
+#[derive(Clone)]
+pub(super) struct Views {
+    pub all: Table<ViewId, View>,
+    pub targets: Table<TargetId, Target>,
+    partition_leaders: Vec<Option<(Node, Level)>>,
+    /// The result of the last `refresh`.
+    pub disconnects: Vec<Disconnect>,
+}
+
+impl Views {
+    pub fn new(graph: &Graph) -> Self {
+        Self {
+            all: Table::with_len(graph.views.len()),
+            targets: Table::with_len(graph.target_count),
+            partition_leaders: vec![None; graph.partition_count],
+            disconnects: Vec::new(),
+        }
+    }
+
+    pub fn reset(&mut self) {
+        self.all.fill_with(View::default);
+        self.targets.fill(Target::default());
+        self.partition_leaders.fill(None);
+    }
+
+    /// Whether an instance serves the callers of a view.
+    pub fn is_serving(&self, id: ViewId, instance: Instance, cx: &Context) -> bool {
+        let spec = &cx.graph.views[id];
+        self.targets[spec.targets.at(cx.class_of(spec.pool, instance))].serving > 0
+            && (cx.graph.pools[spec.pool].per_instance || cx.watch.checks.is_open(id.0, instance, cx.system))
+    }
+
+    /// The leader of each partition. Empty unless there are several.
+    pub fn partition_leaders(&self, id: ViewId, graph: &Graph) -> &[Option<(Node, Level)>] {
+        &self.partition_leaders[graph.views[id].partitions.clone()]
+    }
+
+    /// Reads a view from the upstream stages. Returns whether it changed.
+    pub fn refresh(&mut self, id: ViewId, news: &[InstanceNews], cx: &Context) -> bool {
+        let spec = &cx.graph.views[id];
+        let level = cx.level(spec.pool.0, spec.from);
+        let level_changed = replace(&mut self.all[id].level, level);
+        self.disconnects.clear();
+        let targets_changed = match cx.graph.pools[spec.pool].kind {
+            PoolKind::Balanced => self.refresh_balanced(id, news, cx),
+            PoolKind::Primary(group) => self.refresh_primary(id, group, cx),
+            PoolKind::ReadReplicas(group, read_from) => self.refresh_read_replicas(id, group, read_from, cx),
+            PoolKind::Members(group) if spec.partitions.is_empty() => self.refresh_members(id, group, cx),
+            PoolKind::Partitioned | PoolKind::Members(_) => self.refresh_partitions(id, cx),
+        };
+        level_changed || targets_changed || !self.disconnects.is_empty()
+    }
+
+    fn refresh_balanced(&mut self, id: ViewId, news: &[InstanceNews], cx: &Context) -> bool {
+        let (spec, checks) = (&cx.graph.views[id], &cx.watch.checks);
+        let (pool, service) = (&cx.graph.pools[spec.pool], cx.service(spec.pool));
+        let targets = &mut self.targets[spec.targets];
+        for &InstanceNews { instance, .. } in news.iter().filter(|news| news.left > 0) {
+            let kind = if cx.health.drains(instance) && (cx.health.up(instance) || !cx.health.is_provisioned(instance))
+            {
+                DisconnectKind::Drained
+            } else if service.check.is_none() {
+                DisconnectKind::Unanswered(instance)
+            } else if is_undetected(id, instance, cx) {
+                DisconnectKind::Undetected(instance)
+            } else {
+                DisconnectKind::Reset
+            };
+            let class = cx.class_of(spec.pool, instance);
+            if targets[class].serving > 0 {
+                self.disconnects.push(Disconnect { class, fraction: f64::from(targets[class].serving).recip(), kind });
+                targets[class].serving -= 1;
+            }
+        }
+        let has_enough = cx.health.up_for(spec.from, service, cx.system) >= pool.min_available;
+        let mut changed = false;
+        for (class, target) in targets.iter_mut().enumerate() {
+            let serving = match (has_enough, pool.per_instance) {
+                (false, _) => 0,
+                (true, true) => u32::from(checks.is_open(id.0, pool.instances.start + class as u32, cx.system)),
+                (true, false) => checks.open_at(id.0, class, cx.system),
+            };
+            if serving == 0 && target.serving > 0 {
+                self.disconnects.push(Disconnect { class, fraction: 1.0, kind: DisconnectKind::Reset });
+            }
+            changed |= target.serving != serving;
+            *target = Target { serving, shares: Shares::both(f64::from(serving) * pool.classes[class].size) };
+        }
+        self.all[id].serving = if has_enough { checks.open(id.0) } else { 0 };
+        changed
+    }
+
+    fn refresh_members(&mut self, id: ViewId, group: Option<Group>, cx: &Context) -> bool {
+        let view = &mut self.all[id];
+        let leader = group.and_then(|group| replicated::known_leader(id, group, cx));
+        view.serving = u32::from(if group.is_some() { leader.is_some() } else { view.level > Level::Nothing });
+        self.targets[cx.graph.views[id].targets.at(0)] = Target { serving: view.serving, shares: Shares::both(1.0) };
+        // Without a leader, the choice also depends on which spares have started.
+        replace(&mut view.leader, leader) || group.is_none()
+    }
+}
+
+/// Whether the callers of a view still send requests to an instance that cannot answer.
+#[inline]
+pub(super) fn is_undetected(id: ViewId, instance: Instance, cx: &Context) -> bool {
+    !cx.health.serves(instance, cx.graph.views[id].from, cx.system) && cx.watch.checks.sends(id.0, instance, cx.system)
+}
+
+/// Stores a value and returns whether it differs from the old one.
+fn replace<T: PartialEq>(stored: &mut T, value: T) -> bool {
+    std::mem::replace(stored, value) != *stored
+}

@@ -1,0 +1,137 @@
+//! What callers who have a choice know about the health of a whole pool.
+//!
+//! Failed instances are detected by their own health checks. Any other outage, such as a failed dependency or a missing
+//! leader, takes the same check one detection time. Without a check, each client finds out by its timeout and retry.
+
+use super::Views;
+use crate::sim::engine::on_grid;
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::Level;
+use crate::sim::system::graph::{Id, PoolKind, ViewId};
+use crate::sim::traffic::context::Context;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::sim::traffic) struct Monitor {
+    state: State,
+    /// The share of callers that consider the pool healthy.
+    pub health: f64,
+    /// For spill-over: the total size of the instances that pass their checks, and of all that are provisioned.
+    pub healthy_size: f64,
+    pub total_size: f64,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+enum State {
+    /// At the start of a trial, callers learn the true state at once.
+    #[default]
+    Unknown,
+    Up,
+    Failing {
+        detected_at: f64,
+    },
+    Retrying {
+        timeout_at: f64,
+        next_step: f64,
+    },
+    Down,
+    Recovering {
+        detected_at: f64,
+    },
+}
+
+impl Views {
+    /// Updates what callers know after a `refresh`. Returns whether it changed.
+    pub fn monitor(&mut self, id: ViewId, at: &mut Moment, cx: &Context) -> bool {
+        let (spec, view) = (&cx.graph.views[id], &self.all[id]);
+        let (pool, service) = (&cx.graph.pools[spec.pool], cx.service(spec.pool));
+        let (before, mut monitor) = (view.monitor, view.monitor);
+        monitor.health = match pool.kind {
+            PoolKind::Members(None) => {
+                let members = (0..spec.members.len()).map(|member| self.member_health(id, member, cx));
+                let (count, best) =
+                    members.fold((0, 0.0), |(count, best), h| (count + u32::from(h > 0.0), h.max(best)));
+                if count >= pool.min_available { best } else { 0.0 }
+            }
+            PoolKind::Balanced => {
+                let left_to_instance_checks = || {
+                    service.check.is_some()
+                        && before.state == State::Up
+                        && cx.health.up_for(spec.from, service, cx.system) < pool.min_available
+                };
+                let health = monitor.observe(view.level > Level::Nothing || left_to_instance_checks(), id, at, cx);
+                if cx.watch.checks.healthy(id.0) >= pool.min_available { health } else { 0.0 }
+            }
+            _ => monitor.observe(view.level > Level::Nothing && view.leader.is_some(), id, at, cx),
+        };
+        if spec.spills {
+            (monitor.healthy_size, monitor.total_size) = sizes(id, cx);
+        }
+        self.all[id].monitor = monitor;
+        (before.health, before.healthy_size, before.total_size)
+            != (monitor.health, monitor.healthy_size, monitor.total_size)
+    }
+
+    /// The known health of one member of a pool.
+    pub fn member_health(&self, id: ViewId, member: usize, cx: &Context) -> f64 {
+        let spec = &cx.graph.views[id];
+        let (view, pool) = (&self.all[spec.members[member]], cx.graph.views[spec.members[member]].pool);
+        if !cx.serve.is_called(spec.pool.0, member) {
+            0.0
+        } else if cx.graph.pools[pool].passive && !cx.graph.pools[spec.pool].balances_members {
+            f64::from(view.level > Level::Nothing)
+        } else {
+            view.monitor.health
+        }
+    }
+}
+
+impl Monitor {
+    /// Follows the true state after the detection delay. Returns the share of callers that consider the pool healthy.
+    fn observe(&mut self, works: bool, id: ViewId, at: &mut Moment, cx: &Context) -> f64 {
+        let pool = cx.graph.views[id].pool;
+        let (service, event) = (cx.service(pool), Event::Finds(pool.0));
+        let is_silent = || {
+            let mut down = service.instances.clone().filter(|&one| !cx.health.up(one) && cx.health.is_provisioned(one));
+            down.clone().next().is_none() || down.any(|instance| !cx.health.refuses(instance))
+        };
+        self.state = match (self.state, works, &service.check) {
+            (State::Unknown | State::Failing { .. }, true, _) | (_, true, None) => State::Up,
+            (_, false, _) if self.health == 0.0 => State::Down,
+            (State::Up, false, None) => {
+                let timeout = if is_silent() { cx.system.client.0 } else { 0.0 };
+                State::Retrying { timeout_at: on_grid(at.now + timeout), next_step: at.now }
+            }
+            (State::Up, false, Some(check)) | (State::Down, true, Some(check)) => {
+                let key = service.key ^ cx.system.views[id.index()].key;
+                let delay = check.until(works, at.chance, key, at.now, is_silent());
+                let detected_at = if delay > 0.0 { at.after(delay, event) } else { at.now };
+                if works { State::Recovering { detected_at } } else { State::Failing { detected_at } }
+            }
+            (state, ..) => state,
+        };
+        match &mut self.state {
+            State::Failing { detected_at } if *detected_at <= at.now => self.state = State::Down,
+            State::Recovering { detected_at } if *detected_at <= at.now => self.state = State::Up,
+            State::Retrying { timeout_at, next_step } => {
+                let (remaining, next) = cx.graph.retry.progress(*timeout_at, at.now);
+                if *next_step <= at.now {
+                    *next_step = at.at(next, event);
+                }
+                return remaining;
+            }
+            _ => {}
+        }
+        f64::from(matches!(self.state, State::Up | State::Failing { .. }))
+    }
+}
+
+/// The healthy and the provisioned size of a pool. One that is not load-balanced counts as a single instance.
+fn sizes(id: ViewId, cx: &Context) -> (f64, f64) {
+    let pool = &cx.graph.pools[cx.graph.views[id].pool];
+    if pool.kind != PoolKind::Balanced {
+        return (1.0, 1.0);
+    }
+    let provisioned = pool.instances.clone().filter(|&instance| cx.health.is_provisioned(instance));
+    let healthy = provisioned.clone().filter(|&instance| cx.watch.checks.passes(id.0, instance, cx.system));
+    (healthy.map(|instance| pool.size_of(instance)).sum(), provisioned.map(|instance| pool.size_of(instance)).sum())
+}

@@ -1,0 +1,135 @@
+//! Views of failover groups: requests go to the primary, to read replicas, or to the leader of their partition.
+
+use super::{Disconnect, DisconnectKind, Obstacle, Shares, Target, Views, replace};
+use crate::scenario::model::ReadFrom;
+use crate::sim::serve::{Nodes, bit, each};
+use crate::sim::system::graph::{PoolSpec, ViewId};
+use crate::sim::system::{Group, Level, Node};
+use crate::sim::traffic::context::Context;
+use smallvec::{SmallVec, smallvec};
+
+impl Views {
+    pub(super) fn refresh_primary(&mut self, id: ViewId, group: Group, cx: &Context) -> bool {
+        let (spec, view) = (&cx.graph.views[id], &mut self.all[id]);
+        let pool = &cx.graph.pools[spec.pool];
+        let leader = known_leader(id, group, cx);
+        let failed_over = leader.map(|(node, _)| node) != view.leader.map(|(node, _)| node);
+        let writers = leader.map_or(0, |(node, _)| cx.serve.serving_with(group, node, cx.system, cx.health));
+        let mut changed = replace(&mut view.leader, leader);
+        view.serving = writers.count_ones();
+        for (class, target) in self.targets[spec.targets].iter_mut().enumerate() {
+            let serving = u32::from(writers & bit(class as Node) != 0);
+            if target.serving > 0 && (failed_over || serving == 0) {
+                let kind = if failed_over { DisconnectKind::Reset } else { DisconnectKind::Drained };
+                self.disconnects.push(Disconnect { class, fraction: 1.0, kind });
+            }
+            let shares = Shares::both(f64::from(serving) * pool.classes[class].size);
+            changed |= replace(target, Target { serving, shares });
+        }
+        changed
+    }
+
+    pub(super) fn refresh_read_replicas(
+        &mut self,
+        id: ViewId,
+        group: Group,
+        read_from: ReadFrom,
+        cx: &Context,
+    ) -> bool {
+        let (spec, view) = (&cx.graph.views[id], &mut self.all[id]);
+        let (pool, state) = (&cx.graph.pools[spec.pool], &cx.serve.groups[group as usize]);
+        let instance = |node: Node| pool.instances.start + u32::from(node);
+        let leader = known_leader(id, group, cx);
+        let primary = leader.map_or(0, |(node, _)| bit(node));
+        let (mut working, mut readers) = (primary, 0);
+        for node in 0..cx.system.groups[group as usize].members {
+            let works = cx.health.serves(instance(node), spec.from, cx.system);
+            let is_eligible = if works {
+                cx.serve.fine(cx.health.spot_of(instance(node), cx.system)) > Level::Nothing
+                    && state.behind & bit(node) == 0
+                    && (read_from == ReadFrom::All || !state.leads(node))
+            } else {
+                view.readers & bit(node) != 0
+            };
+            working |= if works { bit(node) } else { 0 };
+            readers |=
+                if is_eligible && cx.watch.checks.passes(id.0, instance(node), cx.system) { bit(node) } else { 0 };
+        }
+        view.readers = readers;
+        if readers == 0 || read_from == ReadFrom::All {
+            readers |= primary;
+        }
+        let shares = |node| Shares { writes: share(node, primary, pool), reads: share(node, readers, pool) };
+        let undetected = each(readers & !working).map(|node| (Obstacle::Instance(instance(node)), shares(node)));
+        let unrouted = Shares { writes: 1.0, reads: if readers == 0 { 1.0 } else { 0.0 } };
+        let blocked = undetected.chain(leader.is_none().then_some((Obstacle::Leaderless(group), unrouted))).collect();
+        let mut changed = replace(&mut view.leader, leader) | replace(&mut view.blocked, blocked);
+        let serving = (primary | readers) & working;
+        view.serving = serving.count_ones();
+        for (node, target) in (0..).zip(&mut self.targets[spec.targets]) {
+            let next =
+                if serving & bit(node) == 0 { Target::default() } else { Target { serving: 1, shares: shares(node) } };
+            if next.serving < target.serving {
+                let kind = if working & bit(node) == 0 { DisconnectKind::Reset } else { DisconnectKind::Drained };
+                self.disconnects.push(Disconnect { class: usize::from(node), fraction: 1.0, kind });
+            }
+            changed |= replace(target, next);
+        }
+        changed
+    }
+
+    /// Each partition has an equal share of the demand.
+    pub(super) fn refresh_partitions(&mut self, id: ViewId, cx: &Context) -> bool {
+        let (spec, view) = (&cx.graph.views[id], &mut self.all[id]);
+        let leaders = &mut self.partition_leaders[spec.partitions.clone()];
+        let share = (leaders.len() as f64).recip();
+        // A pool of members has one class.
+        let class_of = |node: Node| if cx.graph.pools[spec.pool].per_instance { usize::from(node) } else { 0 };
+        let mut counts: SmallVec<[PartitionCounts; 16]> = smallvec![PartitionCounts::default(); spec.targets.len()];
+        let mut changed = false;
+        view.blocked.clear();
+        for (known, group) in leaders.iter_mut().zip(cx.system.led(spec.pool.0)) {
+            let leader = cx.serve.leader(group, spec.from, cx.system, cx.health);
+            let leader = leader.map(|(node, level)| (cx.system.voting(group, node).1, level));
+            if let Some((node, _)) = *known {
+                counts[class_of(node)].before += 1;
+                counts[class_of(node)].lost += u32::from(*known != leader);
+            }
+            match leader {
+                Some((node, _)) => counts[class_of(node)].now += 1,
+                None => view.blocked.push((Obstacle::Leaderless(group), Shares::both(share))),
+            }
+            changed |= replace(known, leader);
+        }
+        for (class, (target, count)) in self.targets[spec.targets].iter_mut().zip(&counts).enumerate() {
+            if count.lost > 0 {
+                let fraction = f64::from(count.lost) / f64::from(count.before);
+                self.disconnects.push(Disconnect { class, fraction, kind: DisconnectKind::Reset });
+            }
+            *target = Target { serving: count.now.min(1), shares: Shares::both(f64::from(count.now) * share) };
+        }
+        view.leader = leaders.iter().find_map(|leader| *leader);
+        view.serving = counts.iter().map(|count| count.now.min(1)).sum();
+        changed
+    }
+}
+
+/// How many partitions one instance leads.
+#[derive(Clone, Copy, Default)]
+struct PartitionCounts {
+    before: u32,
+    lost: u32,
+    now: u32,
+}
+
+/// The leader of a group, once the callers of a view have found it.
+pub(super) fn known_leader(id: ViewId, group: Group, cx: &Context) -> Option<(Node, Level)> {
+    let leader = cx.serve.leader(group, cx.graph.views[id].from, cx.system, cx.health);
+    leader.filter(|&(node, _)| cx.watch.checks.found(id.0, node, cx.system))
+}
+
+/// The share of a node in requests that are balanced over a set by size.
+fn share(node: Node, among: Nodes, pool: &PoolSpec) -> f64 {
+    let size = |node: Node| pool.classes[usize::from(node)].size;
+    if among & bit(node) == 0 { 0.0 } else { size(node) / each(among).map(size).sum::<f64>() }
+}

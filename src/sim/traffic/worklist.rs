@@ -1,0 +1,75 @@
+//! A set of indices that yields the lowest first: a bit set with one summary bit per word.
+
+use crate::sim::system::graph::Id;
+use std::marker::PhantomData;
+
+#[derive(Clone)]
+pub(super) struct Worklist<I> {
+    words: Vec<u64>,
+    summary: Vec<u64>,
+    /// The lowest member, or `usize::MAX`.
+    first: usize,
+    id: PhantomData<I>,
+}
+
+impl<I: Id> Worklist<I> {
+    pub fn new(len: usize) -> Self {
+        let (words, summary) = (vec![0; len.div_ceil(64)], vec![0; len.div_ceil(64 * 64)]);
+        Self { words, summary, first: usize::MAX, id: PhantomData }
+    }
+
+    #[inline]
+    pub fn insert(&mut self, id: I) {
+        let index = id.index();
+        self.words[index / 64] |= 1 << (index % 64);
+        self.summary[index / 64 / 64] |= 1 << (index / 64 % 64);
+        self.first = self.first.min(index);
+    }
+
+    #[inline]
+    pub fn first(&self) -> Option<I> {
+        (self.first != usize::MAX).then(|| I::new(self.first))
+    }
+
+    #[inline]
+    pub fn pop(&mut self) -> Option<I> {
+        self.pop_below(usize::MAX)
+    }
+
+    #[inline]
+    pub fn pop_below(&mut self, end: usize) -> Option<I> {
+        let index = self.first;
+        if index >= end {
+            return None;
+        }
+        let word = &mut self.words[index / 64];
+        *word &= *word - 1;
+        self.first = if *word == 0 { self.leave(index / 64) } else { index / 64 * 64 + word.trailing_zeros() as usize };
+        Some(I::new(index))
+    }
+
+    /// Marks a word as empty and returns the next member.
+    fn leave(&mut self, word: usize) -> usize {
+        self.summary[word / 64] &= !(1 << (word % 64));
+        let Some(block) = (word / 64..self.summary.len()).find(|&block| self.summary[block] != 0) else {
+            return usize::MAX;
+        };
+        let word = block * 64 + self.summary[block].trailing_zeros() as usize;
+        word * 64 + self.words[word].trailing_zeros() as usize
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::system::graph::FlowId;
+
+    #[test]
+    fn members_come_out_once_and_in_order() {
+        let mut list = Worklist::new(10_000);
+        [9_999, 64, 3, 4_096, 64, 63].into_iter().for_each(|index| list.insert(FlowId(index)));
+        assert_eq!(list.pop_below(3), None);
+        let members: Vec<u32> = std::iter::from_fn(|| list.pop()).map(|id| id.0).collect();
+        assert_eq!(members, [3, 63, 64, 4_096, 9_999]);
+    }
+}
