@@ -6,9 +6,12 @@
 //!
 //! A line says what happens (a loss, an incident, or an average `year` or `month`; ` / ` and a variant may follow), whose
 //! figure it is, what is right, and why. Times are in seconds, `a to b` are the least and the most.
+//!
+//! A figure that the report omits matches only `none`, never a number. Subjects and features must exist in the scenario.
 
-use hadr::results::{Metric, Report, Row};
+use hadr::results::{FULL_SERVICE, Metric, Report, Row};
 use hadr::scenario::{self, Design};
+use hadr::sim::system::System;
 use hadr::study::{self, Asked};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -25,6 +28,26 @@ fn real_failovers_are_predicted() {
     let tables = tables("tests/measured");
     let measured: Vec<Sample> = tables.iter().flat_map(|table| samples(table)).collect();
     none_wrong(measured.iter().filter_map(|sample| sample.unlike(measured.len())).collect());
+}
+
+#[test]
+fn a_missing_row_matches_only_none() {
+    let missing = during_sql_outage("staff", "lacking calls");
+    assert!(missing.is("none") && !missing.is("0") && !missing.is("0 to 0.001"));
+    assert!(!during_sql_outage("staff", "lacking presence").is("none"));
+}
+
+#[test]
+fn a_misspelled_name_does_not_match_none() {
+    for (of, figure) in [("staf", "out"), ("staff", "lacking cals"), ("sqll", "lost"), ("staff", "lost")] {
+        assert!(!during_sql_outage(of, figure).is("none"), "{of}: {figure}");
+    }
+}
+
+fn during_sql_outage(of: &str, figure: &str) -> Found {
+    let (designs, _) = read(Path::new("tests/answers/tolerate.txt"));
+    let (report, system) = play(&designs, "", &Asked { trial: Some(1), ..Asked::default() });
+    find(&report, &system, "sql is lost for an hour", of, figure)
 }
 
 fn none_wrong(wrong: Vec<String>) {
@@ -59,13 +82,13 @@ fn wrong_in(path: &Path) -> Vec<String> {
     if !asks("year") && !asks("objective") {
         designs.iter_mut().for_each(|design| design.scenario.study.year.trials = Some(1));
     }
-    let mut reports: BTreeMap<&str, Report> = BTreeMap::new();
+    let mut reports: BTreeMap<&str, (Report, System)> = BTreeMap::new();
     let mut wrong = Vec::new();
     for line in table.lines().skip(1) {
         let [when, of, figure, right, _] = columns(line).unwrap_or_else(|| panic!("{name}: five columns in `{line}`"));
         let (when, variant) = when.split_once(" / ").unwrap_or((when, ""));
-        let report = reports.entry(variant).or_insert_with(|| play(&designs, variant, &asked));
-        let found = find(report, when, of, figure);
+        let (report, system) = reports.entry(variant).or_insert_with(|| play(&designs, variant, &asked));
+        let found = find(report, system, when, of, figure);
         if !found.is(right) {
             wrong.push(format!("{name}: {found:?} in: {line}"));
         }
@@ -79,9 +102,9 @@ fn columns<const MANY: usize>(line: &str) -> Option<[&str; MANY]> {
     columns.collect::<Vec<_>>().try_into().ok()
 }
 
-fn play(designs: &[Design], variant: &str, asked: &Asked) -> Report {
+fn play(designs: &[Design], variant: &str, asked: &Asked) -> (Report, System) {
     let design = designs.iter().find(|design| design.name == variant).expect("the variant is there");
-    study::run(design, asked, &AtomicBool::new(false))
+    (study::run(design, asked, &AtomicBool::new(false)), System::new(&design.scenario))
 }
 
 #[derive(Debug)]
@@ -90,6 +113,10 @@ enum Found {
     /// Where a mean lies.
     Between(f64, f64),
     Word(String),
+    /// The report has no such figure.
+    Missing,
+    /// The scenario has no such subject or feature. Matches nothing.
+    UnknownName,
 }
 
 impl Found {
@@ -97,6 +124,9 @@ impl Found {
         let number = |text: &str| text.trim().parse::<f64>().ok();
         let (least, most) = right.split_once(" to ").unwrap_or((right, right));
         match (self, number(least), number(most)) {
+            (Self::UnknownName, ..) => false,
+            (Self::Missing, ..) => right == "none",
+            _ if right == "none" => false,
             (Self::Word(word), ..) => word == right,
             // Printed with two digits.
             (Self::Number(found), Some(least), Some(most)) => (least - 0.01..=most + 0.01).contains(found),
@@ -128,12 +158,17 @@ fn samples(table: &Path) -> Vec<Sample> {
     let mut all: Vec<Sample> = table.lines().skip(1).map(begin).collect();
     for trial in 1..=DRAWN {
         let asked = Asked { trial: Some(trial), threads: 1, ..Asked::default() };
-        let mut reports: BTreeMap<&str, Report> = BTreeMap::new();
+        let mut reports: BTreeMap<&str, (Report, System)> = BTreeMap::new();
         for (line, sample) in table.lines().skip(1).zip(&mut all) {
             let [when, of, figure, _] = columns(line).expect("four columns");
             let (when, variant) = when.split_once(" / ").unwrap_or((when, ""));
-            let report = reports.entry(variant).or_insert_with(|| play(&designs, variant, &asked));
-            let Found::Number(value) = find(report, when, of, figure) else { panic!("`{figure}` is no number") };
+            let (report, system) = reports.entry(variant).or_insert_with(|| play(&designs, variant, &asked));
+            let value = match find(report, system, when, of, figure) {
+                Found::Number(value) => value,
+                // Reports omit zeros, so a trial may lack a figure that was also measured as zero.
+                Found::Missing if sample.measured.contains(&0.0) => 0.0,
+                found => panic!("{}: {found:?} in trial {trial}", sample.name),
+            };
             sample.drawn.push(value);
         }
     }
@@ -210,8 +245,26 @@ fn same_distribution(one: &[f64], other: &[f64]) -> f64 {
     2.0 * (-2.0 * ((size + 0.12 + 0.11 / size) * apart).powi(2)).exp()
 }
 
-fn find(report: &Report, when: &str, of: &str, figure: &str) -> Found {
+/// Whether the scenario has a subject and feature to which the figure applies. Otherwise a typo would match `none`.
+fn applies(report: &Report, system: &System, figure: &str, of: &str, feature: Option<&str>) -> bool {
+    let users = system.kinds.iter().find(|kind| kind.name == of);
+    match (figure, feature) {
+        ("peak" | "missing" | "lost" | "split", None) => system.services.iter().any(|service| service.name == of),
+        ("broken" | "rests on", None) => report.objectives.iter().any(|objective| objective.name == of),
+        ("lacking", None) => false,
+        (_, None) | ("without" | "inputs", Some(FULL_SERVICE)) => users.is_some(),
+        ("lacking" | "longest" | "without" | "inputs", Some(feature)) => {
+            users.is_some_and(|users| users.features.iter().any(|&used| system.features[used as usize].name == feature))
+        }
+        _ => false,
+    }
+}
+
+fn find(report: &Report, system: &System, when: &str, of: &str, figure: &str) -> Found {
     if figure == "rests on" {
+        if !applies(report, system, figure, of, None) {
+            return Found::UnknownName;
+        }
         let finding = report.findings.iter().find(|finding| finding.text.starts_with(&format!("{of}: ")));
         return Found::Word(finding.map_or("nothing", |finding| &*finding.path).into());
     }
@@ -224,12 +277,19 @@ fn find(report: &Report, when: &str, of: &str, figure: &str) -> Found {
         "there is no `{when}`"
     );
     let (word, feature) = figure.split_once(' ').map_or((figure, None), |(word, rest)| (word, Some(rest)));
+    if !applies(report, system, word, of, feature) {
+        return Found::UnknownName;
+    }
     let rows = || report.rows.iter().filter(|row| row.when == when && row.of == of);
     let row =
         |metric| rows().find(|row| row.metric == metric && row.feature.as_deref() == feature && row.because.is_none());
-    let value = |row: Option<&Row>| Found::Number(row.map_or(0.0, |row| row.value));
+    let value = |row: Option<&Row>| row.map_or(Found::Missing, |row| Found::Number(row.value));
+    let between = |(low, high)| Found::Between(low, high);
+    let interval = |row: Option<&Row>| {
+        row.map_or(Found::Missing, |row| between(row.interval.expect("an estimate has an interval")))
+    };
     let times = interruptions(report, when, of);
-    let lasts = |time: Option<&(f64, f64)>| Found::Number(time.map_or(0.0, |(from, to)| to - from));
+    let lasts = |time: Option<&(f64, f64)>| time.map_or(Found::Missing, |(from, to)| Found::Number(to - from));
     match word {
         "out" => value(row(Metric::Out)),
         "degraded" => value(row(Metric::Degraded)),
@@ -240,31 +300,24 @@ fn find(report: &Report, when: &str, of: &str, figure: &str) -> Found {
         "lost" => value(row(Metric::DataLost)),
         "split" => value(row(Metric::TwoLeaders)),
         "longest" => value(row(Metric::TimeToRecover)),
-        "begins" => Found::Number(times.first().map_or(0.0, |(from, _)| *from)),
+        "begins" => times.first().map_or(Found::Missing, |(from, _)| Found::Number(*from)),
         "back" => lasts(times.first()),
         "last" => lasts(times.last()),
         "failed" => {
             let waits = rows().filter(|row| row.metric == Metric::Waiting);
-            Found::Number(waits.map(|row| row.value).sum())
+            waits.map(|row| row.value).reduce(|sum, wait| sum + wait).map_or(Found::Missing, Found::Number)
         }
-        "without" | "broken" => {
-            let metric = if word == "broken" { Metric::Breach } else { Metric::Unavailability };
-            let interval = row(metric).and_then(|row| row.interval);
-            interval.map_or(Found::Number(0.0), |(low, high)| Found::Between(low, high))
-        }
-        "planned" => {
-            let planned = rows().find(|row| row.because.as_deref() == Some("planned work"));
-            let interval = planned.and_then(|row| row.interval);
-            interval.map_or(Found::Number(0.0), |(low, high)| Found::Between(low, high))
-        }
+        "without" => interval(row(Metric::Unavailability)),
+        "broken" => interval(row(Metric::Breach)),
+        "planned" => interval(rows().find(|row| row.because.as_deref() == Some("planned work"))),
         "inputs" => {
             let row = row(if when == "year" { Metric::Unavailability } else { Metric::TimeToRecover });
-            row.and_then(|row| row.inputs).map_or(Found::Number(0.0), |(low, high)| Found::Between(low, high))
+            row.and_then(|row| row.inputs).map_or(Found::Missing, between)
         }
         "causes" => {
             let causes = rows().filter(|row| row.metric != Metric::Exceedance);
             let causes: BTreeSet<&str> = causes.filter_map(|row| row.because.as_deref()).collect();
-            Found::Word(Vec::from_iter(causes).join("; "))
+            if causes.is_empty() { Found::Missing } else { Found::Word(Vec::from_iter(causes).join("; ")) }
         }
         _ => panic!("there is no figure `{figure}`"),
     }
