@@ -1,0 +1,109 @@
+//! Released commands, flags and exit codes.
+
+use crate::{hadr, stdout, written};
+
+const STUDIES: [&str; 4] = [
+    "run single.yaml",
+    "compare single.yaml pool.yaml single.yaml",
+    "sweep single.yaml -P services.web.instances=1,2 -P users.staff.count=10,20",
+    "sensitivity single.yaml",
+];
+
+#[test]
+fn commands_and_flags_are_accepted() {
+    for line in [
+        "-h",
+        "--help",
+        "-V",
+        "--version",
+        "help run",
+        "run - < single.yaml",
+        "run single.yaml -o -",
+        "run single.yaml --full",
+        "run single.yaml --assumed",
+        "run single.yaml --timeline",
+        "run single.yaml --timeline web/1 --full",
+        "run --timeline single.yaml",
+        "run single.yaml --trial 1",
+        "run single.yaml --against pool.yaml",
+        "plan - --seed 7 --trials 2 --threads 1 < pair.yaml",
+        "check single.yaml pool.yaml --format text",
+        "check - < single.yaml",
+    ] {
+        assert!(!stdout(&mut hadr(line), 0).is_empty(), "{line}");
+    }
+    assert!(written("plan pair.yaml --output", "plan.md").starts_with('#'));
+    assert!(written("report - --output < run.json", "stdin.html").contains("<html"));
+    #[cfg(feature = "charts")]
+    {
+        assert!(written("chart - availability --full --output < variants.json", "stdin.svg").contains("</svg>"));
+        assert!(written("chart run.json timeline --when corruption -o", "timeline.png").contains("PNG\r\n"));
+    }
+}
+
+#[test]
+fn run_flags_take_effect() {
+    let line = "run single.yaml --variant redundant --seed 7 -P title=Changed --slo slo.yaml --format json";
+    let result: serde_json::Value = serde_json::from_str(&stdout(&mut hadr(line), 0)).expect("valid JSON");
+    assert_eq!(result["variant"], "redundant");
+    assert_eq!(result["seed"], 7);
+    assert_eq!(result["title"], "Changed");
+    assert_eq!(result["objectives"][0]["name"], "uptime");
+}
+
+#[test]
+fn every_study_writes_every_format() {
+    let formats = [
+        ("text", "txt", "staff"),
+        ("markdown", "md", "|"),
+        ("html", "html", "<html"),
+        ("json", "json", "\"rows\""),
+        ("csv", "csv", "variant,when,"),
+    ];
+    for study in STUDIES {
+        let line = format!("{study} --seed 7 --trials 2 --threads 1 --matters 5s");
+        for (format, suffix, marker) in formats {
+            assert!(stdout(hadr(&line).args(["--format", format]), 0).contains(marker), "{study}: {format}");
+            let flag = if format == "text" { "--output" } else { "-o" };
+            assert!(
+                written(&format!("{line} {flag}"), &format!("study.{suffix}")).contains(marker),
+                "{study}: .{suffix}"
+            );
+        }
+    }
+}
+
+#[test]
+fn exit_codes_keep_their_meaning() {
+    for (code, line) in [
+        (0, "compare pair.yaml pair.yaml"),
+        (1, "run absent.yaml"),
+        (1, "run single.yaml -o absent/result.json"),
+        (2, "run --no-such-flag"),
+        (2, "run single.yaml --variant absent"),
+        (3, "run invalid.yaml"),
+        (3, "check invalid.yaml"),
+        (4, "run pair.yaml"),
+        (5, "run untested.yaml"),
+    ] {
+        stdout(&mut hadr(line), code);
+    }
+    // Code 6 reports a simulator defect, so only its documentation is checked.
+    assert!(stdout(&mut hadr("--help"), 0).lines().any(|line| line.trim_start().starts_with("6 ")));
+}
+
+#[cfg(unix)]
+#[test]
+fn an_interrupt_exits_with_130() {
+    use std::io::Read;
+    use std::process::{Command, Stdio};
+
+    let mut child = hadr("run pool.yaml --trials 100000000 --threads 1")
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("the program starts");
+    // The title is printed after the signal handler is installed.
+    child.stdout.as_mut().expect("a pipe").read_exact(&mut [0]).expect("a title");
+    stdout(Command::new("kill").args(["-INT", &child.id().to_string()]), 0);
+    assert_eq!(child.wait_with_output().expect("the program exits").status.code(), Some(130));
+}

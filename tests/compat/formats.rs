@@ -1,0 +1,192 @@
+//! Saved results, JSON keys, CSV columns and the scenario schema.
+
+use crate::{fixture, hadr, stdout, written};
+use hadr::results::{Held, Judged, Kind, Metric, Report};
+use hadr::sim::Why;
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// Each saved result, the command that wrote it, and its exit code.
+const RESULTS: [(&str, &str, i32); 6] = [
+    ("run.json", "run pair.yaml", 4),
+    ("variants.json", "run single.yaml", 0),
+    ("against.json", "run single.yaml --against pool.yaml", 0),
+    ("compare.json", "compare single.yaml pool.yaml", 0),
+    ("sweep.json", "sweep single.yaml -P services.web.instances=1,2", 0),
+    ("sensitivity.json", "sensitivity single.yaml", 0),
+];
+
+#[test]
+fn every_saved_value_survives_a_round_trip() {
+    for (name, ..) in RESULTS {
+        let saved = fixture(name);
+        let report: Report = serde_json::from_str(&saved).unwrap_or_else(|error| panic!("{name}: {error}"));
+        assert_preserved(&parse(&saved), &parse(&hadr::view::json(&report)), name);
+    }
+}
+
+#[test]
+fn saved_results_render_as_reports() {
+    for (name, ..) in RESULTS {
+        let page = written(&format!("report {name} -o"), "saved.html");
+        assert!(page.contains("<html") && page.contains("staff"), "{name}");
+    }
+}
+
+#[cfg(feature = "charts")]
+#[test]
+fn saved_results_render_as_charts() {
+    for (name, ..) in RESULTS {
+        let specific: &[&str] = match name {
+            "run.json" => &[],
+            "sweep.json" => &["designs", "sweep"],
+            "sensitivity.json" => &["designs", "tornado"],
+            _ => &["designs"],
+        };
+        for chart in ["timeline", "availability", "exceedance", "causes", "losses"].iter().chain(specific) {
+            assert!(written(&format!("chart {name} {chart} -o"), "saved.svg").contains("</svg>"), "{name}: {chart}");
+        }
+    }
+}
+
+#[test]
+fn a_saved_drill_is_compared_with_the_plan() {
+    let measured = hadr::view::measured(&fixture("drill.csv")).expect("a valid drill");
+    assert_eq!(measured.iter().filter_map(|step| step.1).collect::<Vec<_>>(), [360.0, 1260.0, 2580.0]);
+    let plan = |args: &[&str]| stdout(hadr("plan pair.yaml --when").arg("leader db").args(args), 0);
+    assert_ne!(plan(&["--measured", "drill.csv"]), plan(&[]));
+}
+
+#[test]
+fn released_json_keys_are_still_written() {
+    for (name, line, code) in RESULTS.into_iter().chain([("check.json", "check invalid.yaml", 3)]) {
+        let current = stdout(hadr(line).args(["--format", "json"]), code);
+        assert_subset(&json_keys(&parse(&fixture(name)), name), &json_keys(&parse(&current), name));
+    }
+}
+
+#[test]
+fn released_enumerated_values_are_kept() {
+    fn round_trip<T: Serialize + DeserializeOwned>(names: &str) {
+        for name in names.split(' ') {
+            assert_eq!(json!(serde_json::from_value::<T>(json!(name)).expect(name)), name);
+        }
+    }
+    round_trip::<Metric>("count out degraded time_to_recover time_limited time_lacking waiting peak_load capacity");
+    round_trip::<Metric>("data_missing data_lost two_leaders done_after unavailability exceedance breach");
+    round_trip::<Kind>("instance leader service zone site link data release failback incident");
+    round_trip::<Held>("met missed undecided untested");
+    round_trip::<Judged>("better worse same");
+    for (why, name) in [
+        (Why::Undetected, "undetected"),
+        (Why::Deciding, "deciding"),
+        (Why::Switching, "switching"),
+        (Why::FindingLeader, "finding the leader"),
+        (Why::SigningIn, "signing in"),
+        (Why::NoRoom, "no room"),
+        (Why::Restoring, "restoring data"),
+        (Why::Repair, "until repaired"),
+        (Why::PlannedWork, "planned work"),
+        (Why::OwnPlace, "own place lost"),
+    ] {
+        assert_eq!(why.word(), name);
+    }
+}
+
+#[test]
+fn released_scenario_keys_and_values_are_kept() {
+    let [released, current] = [fixture("schema.json"), stdout(&mut hadr("schema"), 0)].map(|text| {
+        let schema = parse(&text);
+        schema_keys(&schema, &schema, "")
+    });
+    assert!(released.contains(".study.year.start = \"settled\"") && released.contains(".services.*.instances"));
+    assert_subset(&released, &current);
+}
+
+#[test]
+fn released_csv_columns_come_first() {
+    let assert_prefix = |name, current: String| {
+        let [released, current] =
+            [fixture(name), current].map(|csv| format!("{},", csv.lines().next().expect("a header")));
+        assert!(current.starts_with(&released), "`{current}` does not start with `{released}`");
+    };
+    for (_, line, code) in RESULTS {
+        assert_prefix("columns.csv", stdout(hadr(line).args(["--format", "csv"]), code));
+    }
+    assert_prefix("drill.csv", written("plan pair.yaml --when leader -o", "drill.csv"));
+}
+
+fn parse(text: &str) -> Value {
+    serde_json::from_str(text).expect("valid JSON")
+}
+
+fn assert_subset(released: &BTreeSet<String>, current: &BTreeSet<String>) {
+    let removed: Vec<_> = released.difference(current).collect();
+    assert!(removed.is_empty(), "removed since the release: {removed:#?}");
+}
+
+/// Equality, except that objects may gain keys.
+fn assert_preserved(saved: &Value, current: &Value, path: &str) {
+    match (saved, current) {
+        (Value::Object(saved), Value::Object(current)) => {
+            for (key, value) in saved {
+                let path = format!("{path}.{key}");
+                assert_preserved(value, current.get(key).unwrap_or_else(|| panic!("{path} is lost")), &path);
+            }
+        }
+        (Value::Array(saved), Value::Array(current)) => {
+            assert_eq!(saved.len(), current.len(), "length of {path}");
+            for (index, (saved, current)) in saved.iter().zip(current).enumerate() {
+                assert_preserved(saved, current, &format!("{path}[{index}]"));
+            }
+        }
+        _ => match saved.as_f64().zip(current.as_f64()) {
+            // serde_json's default float parser can be off in the last bits.
+            Some((old, new)) => {
+                assert!((old - new).abs() <= 4.0 * f64::EPSILON * old.abs(), "{path}: {old} became {new}")
+            }
+            None => assert_eq!(saved, current, "{path}"),
+        },
+    }
+}
+
+/// All key paths, with array indices merged.
+fn json_keys(value: &Value, path: &str) -> BTreeSet<String> {
+    let mut keys = BTreeSet::from([path.to_owned()]);
+    for (key, value) in value.as_object().into_iter().flatten() {
+        // `changes` lists only significant differences, which depend on the estimator. It has the type of `rows`.
+        if key == "changes" {
+            keys.insert(format!("{path}.{key}"));
+        } else {
+            keys.extend(json_keys(value, &format!("{path}.{key}")));
+        }
+    }
+    keys.extend(value.as_array().into_iter().flatten().flat_map(|item| json_keys(item, &format!("{path}[]"))));
+    keys
+}
+
+/// All key paths and enumerated values that a schema allows, regardless of how its definitions are named.
+fn schema_keys(root: &Value, node: &Value, path: &str) -> BTreeSet<String> {
+    let mut keys = BTreeSet::from([path.to_owned()]);
+    // These repeat the scenario and the service recursively.
+    if path.ends_with(".what_if") || path.ends_with(".in_each") {
+        return keys;
+    }
+    let list = |keyword: &str| node[keyword].as_array().into_iter().flatten();
+    keys.extend(list("enum").chain(node.get("const")).map(|value| format!("{path} = {value}")));
+    let mut visit = |child, suffix: &str| keys.extend(schema_keys(root, child, &format!("{path}{suffix}")));
+    if let Some(reference) = node["$ref"].as_str() {
+        visit(root.pointer(&reference[1..]).expect("a local reference"), "");
+    }
+    ["anyOf", "oneOf", "allOf"].into_iter().flat_map(list).for_each(|child| visit(child, ""));
+    for (keyword, suffix) in [("then", ""), ("else", ""), ("items", "[]"), ("additionalProperties", ".*")] {
+        if node[keyword].is_object() {
+            visit(&node[keyword], suffix);
+        }
+    }
+    for (key, child) in node["properties"].as_object().into_iter().flatten() {
+        visit(child, &format!(".{key}"));
+    }
+    keys
+}

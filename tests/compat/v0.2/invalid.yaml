@@ -1,0 +1,6 @@
+hadr: 1
+services:
+  web: {instances: 2, failures: {crash: {mtbf: 1000 h, mttr: 10 h}}}
+users:
+  staff: {count: 100, enter: wbe}
+study: {incidents: {trials: 2}, year: {horizon: 2 years, trials: 4}}
