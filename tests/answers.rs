@@ -273,7 +273,7 @@ fn find(report: &Report, system: &System, when: &str, of: &str, figure: &str) ->
         return Found::Word(verdict.verdict.to_string());
     }
     assert!(
-        ["month", "year"].contains(&when) || report.losses.iter().any(|loss| loss.name == when),
+        ["always", "month", "year"].contains(&when) || report.losses.iter().any(|loss| loss.name == when),
         "there is no `{when}`"
     );
     let (word, feature) = figure.split_once(' ').map_or((figure, None), |(word, rest)| (word, Some(rest)));

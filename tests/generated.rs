@@ -96,9 +96,10 @@ fn follow(trial: &mut Trial, begin: &Begin, until: f64, what: &str) -> (History,
     let caught = catch_unwind(AssertUnwindSafe(|| trial.run(begin, until, &mut audit)));
     let settled = caught.unwrap_or_else(|_| panic!("{what}, at {} s", trial.at.now));
     assert!(settled.is_ok(), "{what}: {settled:?} go on without an end at {} s", trial.at.now);
-    // Whom a pool refuses that is full even without a failure depends on who came first.
-    let back =
-        audit.starts_full || audit.first.iter().zip(&audit.last).all(|(first, last)| (first - last).abs() < 1e-6);
+    // Whom a full pool refuses depends on who came first and on who leads. The invariants check that it is full.
+    let back = audit.starts_full
+        || refuses_users(trial)
+        || audit.first.iter().zip(&audit.last).all(|(first, last)| (first - last).abs() < 1e-6);
     let history = audit.history.finish(trial);
     for (kind, went) in history.kinds.iter().enumerate() {
         let lines = went.lacking(false).filter(|[(_, first), (_, last)]| first + last > 0.0);
@@ -112,6 +113,11 @@ fn follow(trial: &mut Trial, begin: &Begin, until: f64, what: &str) -> (History,
         );
     }
     (history, back)
+}
+
+fn refuses_users(trial: &Trial) -> bool {
+    let reasons = |kind| trial.traffic.why(kind, trial.system, &trial.rooms());
+    (0..trial.system.kinds.len() as Kind).flat_map(reasons).any(|(why, _)| why == Why::NoRoom)
 }
 
 /// Looks at all rooms after each instant.
@@ -168,9 +174,7 @@ impl Observer for Audit<'_> {
         }
         if self.first.is_empty() {
             self.first.clone_from(&self.last);
-            let mut reasons =
-                (0..system.kinds.len() as Kind).flat_map(|kind| trial.traffic.why(kind, system, &trial.rooms()));
-            self.starts_full = reasons.any(|(why, _)| why == Why::NoRoom);
+            self.starts_full = refuses_users(trial);
         }
         self.history.after(trial);
     }

@@ -29,6 +29,15 @@ impl Traffic {
         assert!(is_close(parts.iter().sum(), flow.demand), "{name}: users are not conserved in {flow:?}");
         let sessions = cells.iter().map(|cell| cell.sessions).sum();
         assert!(is_close(sessions, flow.served), "{name}: {sessions} sessions in {flow:?}");
+        let pool = &cx.graph.pools[spec.pool];
+        if !is_close(flow.waiting, 0.0) && flow.sign_in_rate == 0.0 && self.views.all[spec.view].serving > 0 {
+            for (class, cell) in cells.iter().enumerate().filter(|(_, cell)| cell.share > 0.0) {
+                let has_its_share =
+                    pool.is_pinned() && is_close(cell.sessions, (flow.served + flow.waiting) * cell.share);
+                let free = self.pools.free_capacity(pool, class, &self.views, cx.graph);
+                assert!(has_its_share || is_close(0.0, free), "{name}: room for {free}, but refusals in {flow:?}");
+            }
+        }
         for branch in spec.branches.iter() {
             for edge in &cx.graph.edges[cx.graph.branches[branch].edges] {
                 let routed = self.routing.routes[edge.routes].iter().map(|route| route.amount).sum();

@@ -44,6 +44,7 @@ impl Traffic {
     }
 
     pub(super) fn invalidate_all(&mut self, graph: &Graph) {
+        self.steady.iter_mut().for_each(|steady| steady.min_serving = u32::MAX);
         graph.views.ids().for_each(|view| self.stale_views.insert(view));
         graph.groups.ids().for_each(|group| self.stale_entries.insert(group));
         for flow in graph.flows.ids() {
@@ -117,7 +118,7 @@ impl Traffic {
     }
 
     /// The fast path, for the only change in a view. Returns whether it applied.
-    #[inline]
+    #[inline(always)]
     fn absorb(&mut self, news: InstanceNews, rooms: &Rooms) -> bool {
         let (view, checks) = (ViewId(news.view), &rooms.watch.checks);
         let (steady, serving) = (self.steady[view], checks.open(news.view));
@@ -183,10 +184,10 @@ impl Traffic {
         for services in [cx.serve.changed(), &cx.watch.checks.finds] {
             for pool in services.iter().map(|&service| &graph.pools[PoolId(service)]) {
                 pool.views.iter().for_each(|view| self.stale_views.insert(view));
-                if pool.repointable {
-                    pool.views.iter().for_each(|view| self.invalidate_choices(view, graph));
-                }
             }
+        }
+        for &service in &cx.serve.newly_repointed {
+            graph.pools[PoolId(service)].views.iter().for_each(|view| self.invalidate_choices(view, graph));
         }
         for &service in cx.health.gray_changed() {
             self.invalidate_pool(PoolId(service), graph);
@@ -246,6 +247,7 @@ impl Traffic {
             }
             while let Some(group) = self.stale_features.pop() {
                 self.routing.route_features(group, self.demand.amount(group), &self.views, cx);
+                self.groups[group].home = self.routing.home(group, cx.graph);
                 self.group_changed(group);
             }
         }
@@ -256,6 +258,14 @@ impl Traffic {
         let news = &self.news[self.news.partition_point(|news| news.view < id.0)..];
         let news = &news[..news.partition_point(|news| news.view == id.0)];
         let (level, leader) = (self.views.all[id].level, self.views.all[id].leader);
+        // A steady view changes only through news of its instances or through its level.
+        if news.is_empty()
+            && self.steady[id].min_serving < u32::MAX
+            && level == Level::Full
+            && cx.level(spec.pool.0, spec.from) == level
+        {
+            return self.causes_changed(id, cx.graph);
+        }
         let changed = self.views.refresh(id, news, cx) || self.starting;
         let level_changed = level != self.views.all[id].level;
         if spec.is_monitored && (self.views.monitor(id, at, cx) || level_changed) {
@@ -269,16 +279,23 @@ impl Traffic {
             }
             if changed && reroutes {
                 self.routing.invalidate_routes(flow);
-            } else if changed || !self.pools.flows[flow].is_fully_served() {
+            } else if changed {
+                self.routing.retarget(flow);
+            } else if !self.pools.flows[flow].is_fully_served() {
                 self.routing.pending.insert(flow);
             }
-            // The cause of an outage, or its effect on a tolerant caller, can change while the flows do not.
-            let flow = &cx.graph.flows[flow];
+        }
+        self.causes_changed(id, cx.graph);
+        self.update_steady(id, cx.graph);
+    }
+
+    /// The cause of an outage, or its effect on a tolerant caller, can change while the flows do not.
+    fn causes_changed(&mut self, view: ViewId, graph: &Graph) {
+        for flow in &graph.flows[graph.views[view].flows] {
             if self.groups[flow.group].impaired & flow.downstream != 0 {
                 self.group_changed(flow.group);
             }
         }
-        self.update_steady(id, cx.graph);
     }
 
     #[inline]
@@ -306,9 +323,15 @@ impl Traffic {
         }
         let mut batch = std::mem::take(&mut self.batch);
         while let Some(flow) = self.routing.pending.pop_below(pool.flows.range().end) {
-            let arrival = self.routing.take_arrival(flow, self.demand.amount(graph.flows[flow].group), graph);
-            self.pools.update(flow, arrival, &self.views, at, cx);
-            batch.push(flow);
+            let spec = &graph.flows[flow];
+            let arrival = self.routing.take_arrival(flow, self.demand.amount(spec.group), graph);
+            let is_settled = self.groups[spec.group].impaired & spec.bit == 0 && !self.routing.is_retargeted(flow);
+            if spec.is_sink && is_settled {
+                arrival.into_iter().for_each(|arrival| self.pools.serve_all(flow, arrival, graph));
+            } else {
+                self.pools.update(flow, arrival, &self.views, at, cx);
+                batch.push(flow);
+            }
         }
         if pool.limits_admission() {
             if self.starting {
@@ -347,6 +370,7 @@ impl Traffic {
         let (flow, view) = (&mut self.pools.flows[id], &self.views.all[spec.view]);
         flow.seamless = 0.0;
         let is_healthy = flow.is_fully_served()
+            && view.serving > 0
             && view.level == Level::Full
             && !matches!(view.leader, Some((_, Level::Limited)))
             && (!cx.service(spec.pool).fails_in_part

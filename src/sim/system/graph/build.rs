@@ -50,6 +50,9 @@ impl Builder<'_> {
                         bit: path.bit(),
                         downstream: system.ahead[node as usize],
                         merges: path.several,
+                        is_sink: path.edges.is_empty()
+                            && !graph.pools[pool].limits_admission()
+                            && !graph.pools[pool].sticky,
                         cost: 1.0,
                         ..FlowSpec::default()
                     });
@@ -111,14 +114,14 @@ impl Builder<'_> {
     fn add_group(&mut self, stated: &Users, users: &KindIs) {
         let (group, first_entry) = (UserGroupId::new(self.graph.groups.len()), self.graph.entries.len());
         let weights: Vec<f64> = stated.split.values().copied().collect();
+        let has_feature_needs = users.needs.iter().any(|needs| !needs.is_empty());
         for (number, entry) in users.doors.iter().enumerate() {
             let edge = self.add_edge(None, &entry.options, if number == 0 { &weights } else { &[] });
             self.connect(edge);
             self.graph.entries.push(EntrySpec { edge, downstream: self.downstream(self.graph.edges[edge].routes) });
-            for &node in
-                entry.options.iter().filter(|_| number == 0 && users.needs.iter().any(|needs| !needs.is_empty()))
-            {
-                self.graph.flows[self.flow_of[node as usize]].locates_users = true;
+            for &node in entry.options.iter().filter(|_| number == 0) {
+                let flow = &mut self.graph.flows[self.flow_of[node as usize]];
+                flow.locates_users = has_feature_needs || self.graph.pools[flow.pool].instances.is_empty();
             }
         }
         let mut features = Vec::new();

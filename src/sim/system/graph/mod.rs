@@ -124,8 +124,6 @@ pub(crate) struct PoolSpec {
     pub feeds_load_dependent: bool,
     /// Whether a pool upstream has a sign-in rate.
     pub is_fed_by_ramp: bool,
-    /// Whether a runbook or an incident can point its callers elsewhere.
-    pub repointable: bool,
 }
 
 impl PoolSpec {
@@ -217,6 +215,8 @@ pub(crate) struct FlowSpec {
     pub downstream: FlowSet,
     /// Whether several paths lead here.
     pub merges: bool,
+    /// Whether its pool has no dependencies, no admission limits and no sticky sessions.
+    pub is_sink: bool,
     /// Whether it determines where its users are served, and so what their features depend on.
     pub locates_users: bool,
     /// Load per user, relative to the unit of the pool.

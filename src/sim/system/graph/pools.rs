@@ -1,6 +1,6 @@
 //! Describes each service as a pool: its instance classes, its limits and its unit of load.
 
-use super::{AutoscalerSpec, ClassSpec, FlowId, Graph, Id, Ids, PoolId, PoolKind, PoolSpec, SpillOver, Table};
+use super::{AutoscalerSpec, ClassSpec, FlowId, Graph, Id, Ids, PoolKind, PoolSpec, SpillOver, Table};
 use crate::scenario::model::{self, Overload, ReadFrom, Scenario};
 use crate::scenario::value::Load;
 use crate::sim::engine::Law;
@@ -23,8 +23,6 @@ pub(super) fn add(graph: &mut Graph, scenario: &Scenario, system: &System) {
             scale_in_after: autoscale.scale_in_after.0,
         }));
     }
-    let needs = system.spots.iter().flat_map(|spot| &spot.needs).filter(|need| !need.others.is_empty());
-    needs.flat_map(|need| &need.options).for_each(|&service| graph.pools[PoolId(service)].repointable = true);
 }
 
 fn describe(stated: &model::Service, service: &ServiceIs, scenario: &Scenario) -> PoolSpec {
@@ -64,7 +62,6 @@ fn describe(stated: &model::Service, service: &ServiceIs, scenario: &Scenario) -
         instances,
         feeds_load_dependent: false,
         is_fed_by_ramp: false,
-        repointable: false,
     }
 }
 

@@ -33,10 +33,14 @@ impl Impact<'_> {
         let causes = Vec::with_capacity(4);
         let mut search =
             Search { impact: self, cx, required, causes, flows: SmallVec::new(), services: SmallVec::new() };
-        for entry in cx.graph.entries[group.entries].iter().filter(|entry| self.is_impaired(entry.downstream)) {
-            search.routes(cx.graph.edges[entry.edge].routes);
+        if let Some(flow) = self.sole_bottleneck() {
+            search.unserved(flow);
+        } else {
+            for entry in cx.graph.entries[group.entries].iter().filter(|entry| self.is_impaired(entry.downstream)) {
+                search.routes(cx.graph.edges[entry.edge].routes);
+            }
+            needs.iter().for_each(|need| search.routes(need.routes));
         }
-        needs.iter().for_each(|need| search.routes(need.routes));
         search.causes.sort_unstable();
         search.causes.dedup();
         search.causes

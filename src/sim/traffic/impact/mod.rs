@@ -5,11 +5,12 @@ mod gray;
 mod reason;
 mod served;
 
-use super::context::Context;
+use super::context::{Context, NEGLIGIBLE};
 use super::pool::Pools;
 use super::routing::Routing;
 use super::view::{View, Views};
 use crate::sim::system::graph::{FlowId, FlowSet, Ids, RouteId, UserGroupId};
+use crate::sim::system::{FURTHER, Level};
 pub use attribution::Lacks;
 pub use reason::Why;
 pub use served::Served;
@@ -24,9 +25,24 @@ pub(super) struct Impact<'a> {
     pub place_is_down: bool,
     /// Paths that lead to none of these flows are fully served, and are skipped.
     pub impaired: FlowSet,
+    /// A flow through which all users pass.
+    pub home: Option<FlowId>,
 }
 
 impl Impact<'_> {
+    /// The most common outage needs no traversal: the pool that all users enter has lost instances, and nothing else is
+    /// impaired.
+    #[inline]
+    fn sole_bottleneck(&self) -> Option<FlowId> {
+        self.home.filter(|&home| {
+            self.impaired == self.cx.graph.flows[home].bit
+                && self.impaired != FURTHER
+                && self.view_of(home).level == Level::Full
+                && self.view_of(home).leader.is_none()
+                && self.pools.flows[home].demand > NEGLIGIBLE
+        })
+    }
+
     #[inline]
     fn is_impaired(&self, flows: FlowSet) -> bool {
         flows & self.impaired != 0

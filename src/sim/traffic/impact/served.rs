@@ -38,7 +38,17 @@ impl Served {
 impl Impact<'_> {
     #[inline]
     pub fn served(&self) -> Served {
-        Traversal::<false>::new(self).entries(0.0)
+        self.uniform_share().map_or_else(|| Traversal::<false>::new(self).entries(0.0), Served::share)
+    }
+
+    /// The served share, where it is known without a traversal and applies to all features.
+    #[inline(always)]
+    fn uniform_share(&self) -> Option<f64> {
+        match self.impaired {
+            _ if self.place_is_down => Some(0.0),
+            0 => Some(1.0),
+            _ => self.sole_bottleneck().map(|flow| self.success_share(flow)),
+        }
     }
 
     /// How many of `users` are not served, by reason.
@@ -51,6 +61,16 @@ impl Impact<'_> {
     /// The served share, and the share that has each feature.
     #[inline]
     pub fn features(&self) -> (Served, SmallVec<[f64; 4]>) {
+        let Some(share) = self.uniform_share() else { return self.traverse_features() };
+        let count = self.cx.graph.groups[self.group].features.len();
+        (
+            Served::share(share),
+            if count <= 4 { SmallVec::from_buf_and_len([share; 4], count) } else { vec![share; count].into() },
+        )
+    }
+
+    #[inline(never)]
+    fn traverse_features(&self) -> (Served, SmallVec<[f64; 4]>) {
         let mut traversal = Traversal::<false>::new(self);
         let served = traversal.entries(0.0);
         let (visited, mut shares) = (traversal.visited.len(), SmallVec::new());

@@ -133,7 +133,7 @@ impl Pools {
     }
 
     fn evict(&mut self, id: FlowId, class: usize, amount: f64, graph: &Graph) {
-        if amount > 0.0 {
+        if amount > 0.0 && self.flows[id].weight > 0.0 {
             self.cells[graph.flows[id].cells.at(class)].sessions -= amount;
             self.flows[id].admit(-amount);
             self.flows[id].seamless += amount;

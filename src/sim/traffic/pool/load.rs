@@ -71,7 +71,7 @@ impl Pools {
         self.per_instance(pool, class, views, graph, |_, cell| cell.sessions)
     }
 
-    pub(super) fn free_capacity(&self, pool: &PoolSpec, class: usize, views: &Views, graph: &Graph) -> f64 {
+    pub fn free_capacity(&self, pool: &PoolSpec, class: usize, views: &Views, graph: &Graph) -> f64 {
         pool.capacity * pool.classes[class].size - self.class_load(pool, class, views, graph)
     }
 

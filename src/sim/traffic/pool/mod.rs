@@ -114,6 +114,14 @@ impl Pools {
         down.chain(sessions).chain(totals).for_each(|amount| *amount *= factor);
     }
 
+    /// Sets the demand of a flow that serves all of it.
+    #[inline]
+    pub fn serve_all(&mut self, id: FlowId, arrival: Arrival, graph: &Graph) {
+        let (spec, flow) = (&graph.flows[id], &mut self.flows[id]);
+        (flow.demand, flow.served, flow.weight) = (arrival.demand, arrival.demand, arrival.distinct * spec.cost);
+        self.cells[spec.cells].iter_mut().for_each(|cell| cell.sessions = arrival.demand * cell.share);
+    }
+
     /// Brings a flow in line with its demand. Users who compete for admission are left waiting.
     #[inline]
     pub fn update(&mut self, id: FlowId, arrival: Option<Arrival>, views: &Views, at: &mut Moment, cx: &Context) {
@@ -139,15 +147,15 @@ impl Pools {
             (_, true) => flow.served,
             (_, false) => admissible,
         };
-        let before = std::mem::replace(&mut flow.served, served);
-        (flow.waiting, flow.sign_in_rate) = (admissible - served, 0.0);
-        let cells = self.cells[spec.cells].iter_mut();
-        if !pool.sticky && pool.overload != Overload::Refuse {
-            cells.for_each(|cell| cell.sessions = served * cell.share);
-        } else if served < before {
-            cells.for_each(|cell| cell.sessions *= served / before);
-        } else {
-            cells.for_each(|cell| cell.sessions += (served - before) * cell.share);
+        (flow.served, flow.waiting, flow.sign_in_rate) = (served, admissible - served, 0.0);
+        let cells = &mut self.cells[spec.cells];
+        if !pool.sticky && pool.overload != Overload::Refuse || flow.weight == 0.0 {
+            return cells.iter_mut().for_each(|cell| cell.sessions = served * cell.share);
+        }
+        // Sessions stay where they are. Admission moves them if there is room.
+        let before: f64 = cells.iter().map(|cell| cell.sessions).sum();
+        for cell in cells {
+            cell.sessions += (served - before) * if served < before { cell.sessions / before } else { cell.share };
         }
     }
 

@@ -4,7 +4,7 @@ use super::Routing;
 use super::policy::Split;
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::Level;
-use crate::sim::system::graph::{Graph, Ids, RouteId, UserGroupId};
+use crate::sim::system::graph::{FlowId, Graph, Ids, RouteId, UserGroupId};
 use crate::sim::traffic::context::Context;
 use crate::sim::traffic::view::Views;
 
@@ -39,6 +39,19 @@ impl Routing {
                 }
             }
             self.shift(ids, demand, 0.0, views, cx.graph);
+        }
+    }
+
+    /// The first flow with instances on the path of a group, if all its users take the same.
+    pub fn home(&self, group: UserGroupId, graph: &Graph) -> Option<FlowId> {
+        let mut edge = graph.entries[graph.groups[group].entries].first()?.edge;
+        loop {
+            let route = graph.edges[edge].routes.iter().find(|&route| self.routes[route].share == 1.0)?;
+            let flow = graph.routes[route].to;
+            match graph.branches[graph.flows[flow].branches].first() {
+                Some(members) if members.spot.is_none() => edge = members.edges.at(0),
+                _ => return Some(flow),
+            }
         }
     }
 

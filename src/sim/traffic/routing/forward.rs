@@ -16,6 +16,7 @@ impl Routing {
     #[inline]
     pub fn forward(&mut self, id: FlowId, pools: &Pools, views: &Views, cx: &Context) -> bool {
         let (spec, mut rerouted) = (&cx.graph.flows[id], std::mem::take(&mut self.inboxes[id].reroute));
+        self.inboxes[id].retargeted = false;
         if !spec.branches.is_empty() {
             if rerouted || matches!(cx.graph.pools[spec.pool].spill_over, Some(SpillOver::Above(_))) {
                 rerouted |= self.choose_routes(id, pools, views, cx);
@@ -91,7 +92,7 @@ impl Routing {
 fn candidate(route: RouteId, views: &Views, graph: &Graph) -> Candidate {
     let route = &graph.routes[route];
     let view = &views.all[graph.flows[route.to].view];
-    Candidate { weight: route.weight, health: view.monitor.health, works: view.level > Level::Nothing }
+    Candidate { weight: route.weight, health: view.monitor.health, fails_open: false }
 }
 
 pub(super) fn first_healthy(edge: EdgeId, views: &Views, graph: &Graph) -> Split {
@@ -134,9 +135,9 @@ fn members(edge: EdgeId, id: ViewId, pools: &Pools, views: &Views, cx: &Context)
                 utilization * capacity / pools.load(spec.pool, cx.graph)
             }
         };
-        let Candidate { weight, works, .. } = candidate(route, views, cx.graph);
+        let (weight, works) = (cx.graph.routes[route].weight, views.all[view].level > Level::Nothing);
         let health = views.member_health(id, member, cx) * limit.min(1.0);
-        Candidate { weight, health, works: works && cx.serve.is_called(spec.pool.0, member) }
+        Candidate { weight, health, fails_open: works && cx.serve.is_called(spec.pool.0, member) }
     };
     policy::split(&routes.iter().enumerate().map(describe).collect::<Candidates>())
 }

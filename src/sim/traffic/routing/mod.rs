@@ -24,6 +24,8 @@ struct Inbox {
     seamless: f64,
     /// Whether the flow has to choose among its own routes again.
     reroute: bool,
+    /// Whether its view has changed.
+    retargeted: bool,
 }
 
 #[derive(Clone)]
@@ -58,7 +60,19 @@ impl Routing {
     #[inline]
     pub fn invalidate_routes(&mut self, flow: FlowId) {
         self.inboxes[flow].reroute = true;
+        self.retarget(flow);
+    }
+
+    /// Has a flow updated after a change of its view.
+    #[inline]
+    pub fn retarget(&mut self, flow: FlowId) {
+        self.inboxes[flow].retargeted = true;
         self.pending.insert(flow);
+    }
+
+    #[inline]
+    pub fn is_retargeted(&self, flow: FlowId) -> bool {
+        self.inboxes[flow].retargeted
     }
 
     /// Has the demand of a flow summed again, with that of the flows that it overlaps.

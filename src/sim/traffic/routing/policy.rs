@@ -10,14 +10,14 @@ pub(super) struct Candidate {
     pub weight: f64,
     /// From 0 to 1: how much of its normal share callers are willing to send there.
     pub health: f64,
-    /// Whether it really answers. This counts only if none is known to be healthy, because callers then try all.
-    pub works: bool,
+    /// Whether callers get an answer there when they try it because none is known to be healthy.
+    pub fails_open: bool,
 }
 
 /// The share of each candidate. The shares add up to 1.
 pub(super) fn split(candidates: &[Candidate]) -> Split {
     split_by(candidates, |candidate| candidate.health)
-        .or_else(|| split_by(candidates, |candidate| f64::from(candidate.works)))
+        .or_else(|| split_by(candidates, |candidate| f64::from(candidate.fails_open)))
         .or_else(|| split_by(candidates, |_| 1.0))
         .unwrap_or_default()
 }
@@ -47,7 +47,7 @@ mod tests {
 
     fn percent(candidates: &[(f64, f64)]) -> Vec<f64> {
         let candidates: Vec<_> =
-            candidates.iter().map(|&(weight, health)| Candidate { weight, health, works: false }).collect();
+            candidates.iter().map(|&(weight, health)| Candidate { weight, health, fails_open: false }).collect();
         split(&candidates).iter().map(|share| (share * 100.0).round()).collect()
     }
 
@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn callers_fail_open_when_no_route_is_healthy() {
-        let candidates = [false, true].map(|works| Candidate { weight: 0.0, health: 0.0, works });
+        let candidates = [false, true].map(|fails_open| Candidate { weight: 0.0, health: 0.0, fails_open });
         assert_eq!(split(&candidates)[..], [0.0, 1.0]);
         assert_eq!(percent(&[(3.0, 0.0), (1.0, 0.0)]), [75.0, 25.0]);
     }
