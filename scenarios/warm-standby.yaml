@@ -20,4 +20,5 @@ objectives:
 
 what_if:
   pilot light:    {services: {app: {in_each: {west: {instances: 1, autoscale: {delay: 25 min}}}}}}
+  no DNS caching: {users: {customers: {via: {dns: {ttl: 0 s}}}}}
   no autoscaling: {services: {app: {in_each: {west: {autoscale: null}}}}}

@@ -291,8 +291,10 @@ impl Traffic {
 
     /// The cause of an outage, or its effect on a tolerant caller, can change while the flows do not.
     fn causes_changed(&mut self, view: ViewId, graph: &Graph) {
-        for flow in &graph.flows[graph.views[view].flows] {
-            if self.groups[flow.group].impaired & flow.downstream != 0 {
+        let (flows, is_down) = (graph.views[view].flows, self.views.all[view].level < Level::Full);
+        for (id, flow) in flows.iter().zip(&graph.flows[flows]) {
+            if self.groups[flow.group].impaired & flow.downstream != 0 && (is_down || self.pools.flows[id].demand > 0.0)
+            {
                 self.group_changed(flow.group);
             }
         }
@@ -379,7 +381,7 @@ impl Traffic {
         let was_impaired = *impaired & spec.downstream != 0;
         // The bit that several flows share is never cleared.
         *impaired = if is_healthy { *impaired & (!spec.bit | FURTHER) } else { *impaired | spec.bit };
-        if was_impaired || !is_healthy {
+        if (was_impaired || !is_healthy) && flow.demand > 0.0 {
             self.group_changed(spec.group);
         }
     }

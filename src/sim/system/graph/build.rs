@@ -210,13 +210,22 @@ impl Builder<'_> {
 
     fn link_views(&mut self) {
         let graph = &mut self.graph;
+        // A dependency with one option has no choice, even if a runbook can repoint it.
+        for branch in graph.branches.iter() {
+            let needs = branch.spot.iter().flat_map(|&spot| &self.system.spots[spot as usize].needs);
+            for (_, edge) in needs.zip(&graph.edges[branch.edges]).filter(|(need, _)| need.options.len() > 1) {
+                graph.routes[edge.routes]
+                    .iter()
+                    .for_each(|route| graph.views[graph.flows[route.to].view].is_monitored = true);
+            }
+        }
         for view in graph.views.ids() {
             let spills = |owner: &ViewId| graph.pools[graph.views[*owner].pool].spill_over.is_some();
             let spills = graph.views[view].owners.iter().any(spills);
             let spec = &mut graph.views[view];
             let pool = &graph.pools[spec.pool];
             spec.spills = spills;
-            spec.is_monitored = spec.choosing_flows.len() + spec.choosing_groups.len() + spec.owners.len() > 0;
+            spec.is_monitored |= !spec.choosing_groups.is_empty() || !spec.owners.is_empty();
             spec.is_elastic = pool.kind == PoolKind::Balanced
                 && pool.classes.len() == 1
                 && !pool.limits_admission()

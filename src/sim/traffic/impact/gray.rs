@@ -16,7 +16,7 @@ struct Faulty {
 
 impl Impact<'_> {
     /// The share of a flow's demand that its pool serves successfully.
-    #[inline]
+    #[inline(always)]
     pub(super) fn success_share(&self, id: FlowId) -> f64 {
         let flow = &self.pools.flows[id];
         let failed = if self.cx.service(self.cx.graph.flows[id].pool).fails_in_part {

@@ -75,27 +75,31 @@ impl Pools {
         pool.capacity * pool.classes[class].size - self.class_load(pool, class, views, graph)
     }
 
-    fn instance_load(&self, id: PoolId, instance: Instance, views: &Views, cx: &Context) -> f64 {
-        let sessions = |flow: FlowId, cell: &Cell| {
-            if cell.sessions > 0.0 && views.is_serving(cx.graph.flows[flow].view, instance, cx) {
-                cell.sessions
-            } else {
-                0.0
+    /// Each instance with its load in users, or None if it serves no view.
+    fn instance_loads(&self, id: PoolId, views: &Views, cx: &Context) -> Vec<(Instance, Option<f64>)> {
+        let pool = &cx.graph.pools[id];
+        let mut loads: Vec<_> = pool.instances.clone().map(|instance| (instance, None)).collect();
+        let mut by_class = vec![0.0; pool.classes.len()];
+        for (view, spec) in pool.views.iter().zip(&cx.graph.views[pool.views]) {
+            for (class, (load, target)) in by_class.iter_mut().zip(&views.targets[spec.targets]).enumerate() {
+                let of_flow =
+                    |flow: FlowId| self.cells[cx.graph.flows[flow].cells.at(class)].sessions * self.flows[flow].weight;
+                *load = spec.flows.iter().map(of_flow).sum::<f64>() / f64::from(target.serving.max(1));
             }
-        };
-        self.per_instance(&cx.graph.pools[id], cx.class_of(id, instance), views, cx.graph, sessions)
+            for (instance, load) in loads.iter_mut().filter(|(instance, _)| views.is_serving(view, *instance, cx)) {
+                *load.get_or_insert(0.0) += by_class[cx.class_of(id, *instance)];
+            }
+        }
+        loads
     }
 
     /// The highest load per unit of instance size, in users.
     pub fn peak_load(&self, id: PoolId, views: &Views, cx: &Context) -> f64 {
         let pool = &cx.graph.pools[id];
-        let peak = |class: usize| {
-            if has_common_instance(id, class, views, cx) {
-                return self.class_load(pool, class, views, cx.graph) / pool.classes[class].size;
-            }
-            let instances = pool.instances.clone().filter(|&instance| cx.class_of(id, instance) == class);
-            instances.map(|instance| self.instance_load(id, instance, views, cx)).fold(0.0, f64::max)
-        };
+        if !(0..pool.classes.len()).all(|class| has_common_instance(id, class, views, cx)) {
+            return self.instance_loads(id, views, cx).into_iter().filter_map(|(_, load)| load).fold(0.0, f64::max);
+        }
+        let peak = |class: usize| self.class_load(pool, class, views, cx.graph) / pool.classes[class].size;
         (0..pool.classes.len()).map(peak).fold(0.0, f64::max)
     }
 
@@ -110,21 +114,21 @@ impl Pools {
         if (0..pool.classes.len()).all(|class| self.class_load(pool, class, views, cx.graph) <= limit(class)) {
             return Vec::new();
         }
-        let up = pool.instances.clone().filter(|&instance| cx.health.up(instance));
-        up.filter(|&instance| self.instance_load(id, instance, views, cx) > limit(cx.class_of(id, instance))).collect()
+        let loads = self.instance_loads(id, views, cx).into_iter();
+        loads.filter_map(|(instance, load)| (load? > limit(cx.class_of(id, instance))).then_some(instance)).collect()
     }
 
     pub fn snapshot(&self, id: PoolId, views: &Views, cx: &Context) -> PoolLoad {
         let (pool, unit) = (&cx.graph.pools[id], cx.system.load(id.0, 1.0));
         let mut classes: Vec<ClassLoad> = Vec::new();
-        for instance in pool.instances.clone() {
+        for (instance, load) in self.instance_loads(id, views, cx) {
             let state = match cx.health.up(instance) {
-                true if pool.views.iter().any(|view| views.is_serving(view, instance, cx)) => InstanceState::Serving,
+                true if load.is_some() => InstanceState::Serving,
                 true => InstanceState::Idle,
                 false if cx.health.is_provisioned(instance) => InstanceState::Down,
                 false => InstanceState::NotProvisioned,
             };
-            let load = unit * self.instance_load(id, instance, views, cx);
+            let load = unit * load.unwrap_or(0.0);
             let capacity = unit * pool.capacity * pool.size_of(instance);
             let is_equal = |class: &&mut ClassLoad| {
                 class.state == state && class.capacity == capacity && (class.load - load).abs() <= load * ROUNDING
