@@ -1,13 +1,14 @@
 //! What all verbs that simulate have in common: the file, how it is played, and where the result goes.
 
 use super::end::{End, Failure};
+use super::interrupt;
 use super::output::{self, Output, refused, say, suffix};
-use super::{interrupt, progress};
+use super::progress::Bar;
 use clap::{Args, ValueEnum};
 use hadr::results::{Comparison, Report};
 use hadr::scenario::value::Span;
 use hadr::scenario::{self, Design, Document, Setting};
-use hadr::study::{self, Asked};
+use hadr::study::{Asked, Runner};
 use hadr::view;
 use std::io;
 use std::path::PathBuf;
@@ -18,7 +19,7 @@ pub struct Draws {
     /// Where chance begins: the same seed gives the same result
     #[arg(long)]
     seed: Option<u64>,
-    /// How many histories to draw of each loss
+    /// Random trials of each failure; an RTO or RPO verdict draws more until it is decided
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     trials: Option<u32>,
     /// How many processors to use: all, if it is not said. The result is the same
@@ -34,6 +35,9 @@ pub struct How {
     /// A design is called better or worse if it differs by so much: in a year, or after the worst loss
     #[arg(long, value_name = "TIME", default_value = "1 min")]
     matters: Span,
+    /// See `Runner::share_plan`.
+    #[arg(skip)]
+    pub shares_plan: bool,
 }
 
 /// Where the result goes.
@@ -62,6 +66,10 @@ pub enum Format {
 impl Format {
     /// The report in this format; `text` is what the verb prints.
     pub fn write(self, report: &Report, text: impl FnOnce() -> Result<String, Failure>) -> Result<String, Failure> {
+        // The other formats have the caveats where people read them.
+        if matches!(self, Self::Json | Self::Csv) {
+            view::caveats(report).iter().for_each(|caveat| say(&format!("warning: {caveat}")));
+        }
         Ok(match self {
             Self::Text => text()?,
             Self::Markdown => view::markdown(report),
@@ -96,13 +104,21 @@ impl Draws {
     }
 }
 
-/// Simulates a design, and warns of figures that cannot be trusted.
-pub fn simulate(what: &str, design: &Design, asked: &Asked) -> Report {
-    let report = interrupt::simulating(|stop| progress::during(what, || study::run(design, asked, stop)));
-    for what in &report.unsettled {
+/// Runs studies with a progress bar and Ctrl-C handling, and warns of figures that cannot be trusted.
+fn supervise(work: impl FnOnce(Runner, &Bar) -> Vec<Report>) -> Vec<Report> {
+    let reports = interrupt::simulating(|stop| {
+        let bar = Bar::new();
+        let (on_progress, on_failures) = (|progress| bar.update(progress), |report: &Report| bar.show_failures(report));
+        work(Runner::new(stop).on_progress(&on_progress).on_failures(&on_failures), &bar)
+    });
+    for what in reports.iter().flat_map(|report| &report.unsettled) {
         say(&format!("warning: do not trust these figures: something changes without an end in {what}"));
     }
-    report
+    reports
+}
+
+pub fn simulate(design: &Design, asked: &Asked) -> Report {
+    supervise(|mut runner, _| vec![runner.run(design, asked)]).swap_remove(0)
 }
 
 impl How {
@@ -125,30 +141,35 @@ impl How {
 
     /// All have the same draws. After Ctrl-C there are the designs that were ready, and of the first one what there was.
     fn each(&self, designs: &[(String, &Design)], asked: &Asked) -> Vec<(String, Report)> {
-        let (many, mut reports) = (designs.len(), Vec::new());
-        let mut asked = asked.clone();
-        for (number, (title, design)) in (1..).zip(designs) {
-            let same = designs[..number - 1].iter().filter(|(other, _)| other == title).count();
-            let title = &if same > 0 { format!("{title} ({})", same + 1) } else { title.clone() };
-            asked.seed.get_or_insert(design.scenario.study.seed);
-            let what = if many > 1 { format!("simulating {title}, {number} of {many}") } else { "simulating".into() };
-            if number > 1 {
-                // Only the verdicts of the others rest on chance in losses.
-                asked.trials.get_or_insert(FEWER);
-                asked.verdicts_only = true;
+        let titles = designs.iter().enumerate().map(|(index, (title, _))| {
+            let same = designs[..index].iter().filter(|(other, _)| other == title).count();
+            if same > 0 { format!("{title} ({})", same + 1) } else { title.clone() }
+        });
+        let reports = supervise(|runner, bar| {
+            let mut runner = if self.shares_plan { runner.share_plan() } else { runner };
+            let (mut asked, mut reports) = (asked.clone(), Vec::<Report>::new());
+            for (number, (title, design)) in (1..).zip(designs) {
+                bar.start_design(title, number, designs.len());
+                asked.seed.get_or_insert(design.scenario.study.seed);
+                reports.push(runner.run(design, &asked));
+                if reports[number - 1].interrupted {
+                    reports.truncate(number.max(2) - 1);
+                    reports[0].interrupted = true;
+                    break;
+                }
+                // Of the other designs' random failure trials only the verdicts are reported, and those draw their own.
+                (asked.trials, asked.verdicts_only) = (Some(1), true);
             }
-            let report = simulate(&what, design, &asked);
-            let interrupted = report.interrupted;
-            if !interrupted || number == 1 {
-                reports.push((title.clone(), report));
-            }
-            if interrupted {
-                reports[0].1.interrupted = true;
-                break;
+            reports
+        });
+        let mut reports: Vec<(String, Report)> = titles.zip(reports).collect();
+        if let [(_, first), others @ ..] = &mut reports[..] {
+            for (title, other) in others {
+                other.sampling.iter_mut().for_each(|summary| summary.design = Some(title.clone()));
+                first.sampling.append(&mut other.sampling);
+                first.unsettled.append(&mut other.unsettled);
             }
         }
-        let others: Vec<String> = reports.iter().skip(1).flat_map(|(_, one)| one.unsettled.clone()).collect();
-        reports[0].1.unsettled.extend(others);
         reports
     }
 }

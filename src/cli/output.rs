@@ -88,7 +88,7 @@ pub fn read(path: &str) -> Result<Vec<u8>, Failure> {
 pub fn read_result(path: &str) -> Result<Report, Failure> {
     serde_json::from_slice(&read(path)?).map_err(|error| {
         let help = "make one with `hadr run FILE -o result.json`";
-        Failure::input_output(format!("`{path}` is no result of hadr: {error}\n{help}"))
+        Failure::input_output(format!("`{path}` cannot be read as a result: {error}\n{help}"))
     })
 }
 

@@ -47,10 +47,10 @@ impl Plan {
         // No average year is asked for.
         design.scenario.study.year.trials = Some(0);
         // Each loss once tells which one is meant. Then only that one is drawn.
-        let mut report = simulate("simulating", design, &Asked { trials: Some(0), ..asked.clone() });
+        let mut report = simulate(design, &Asked { trials: Some(0), ..asked.clone() });
         let when = view::which(&report, self.when.as_deref()).map_err(Failure::usage)?.to_owned();
         if !report.interrupted {
-            report = simulate("simulating", design, &Asked { only: Some(when.clone()), ..asked });
+            report = simulate(design, &Asked { only: Some(when.clone()), ..asked });
         }
         let when = Some(&*when);
         let text = if steps_alone { view::drill(&report, when) } else { view::plan(&report, when, &drill) };

@@ -1,32 +1,80 @@
-//! Tells a person at a terminal that the simulation is under way. Nothing of it is in a result.
+//! The progress bar. It is drawn only on a terminal, and erased before the result is printed.
 
-use std::io::{self, IsTerminal, Write};
-use std::sync::mpsc::{RecvTimeoutError::Timeout, channel};
-use std::thread;
+use hadr::phrase::{cut, one_line};
+use hadr::results::Report;
+use hadr::results::amount::{count, percent, time};
+use hadr::study::{Phase, Progress};
+use hadr::view;
+use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-/// How long it has taken, until `work` is done.
-pub fn during<T>(what: &str, work: impl FnOnce() -> T) -> T {
-    if !io::stderr().is_terminal() {
-        return work();
-    }
-    let (done, is_done) = channel::<()>();
-    thread::scope(|scope| {
-        scope.spawn(move || {
-            let start = Instant::now();
-            while is_done.recv_timeout(Duration::from_millis(100)) == Err(Timeout) {
-                draw(&format!("{what} … {} s", start.elapsed().as_secs()));
-            }
-            draw("");
-        });
-        let result = work();
-        drop(done);
-        result
-    })
+const REFRESH: Duration = Duration::from_millis(100);
+
+pub struct Bar {
+    bar: ProgressBar,
+    /// The first design's failure table, shown above the bar.
+    table: OnceLock<String>,
+    state: Mutex<State>,
 }
 
-/// Writes a line over the one before it.
-fn draw(line: &str) {
-    let mut err = io::stderr().lock();
-    let _ = write!(err, "\r\x1b[2K{line}").and_then(|()| err.flush());
+struct State {
+    design: String,
+    phase: Option<Phase>,
+    phase_began: Instant,
+    drawn: Instant,
+}
+
+impl Bar {
+    pub fn new() -> Self {
+        let style = ProgressStyle::with_template("{prefix}{spinner} {bar:16} {msg}").expect("the template is valid");
+        let bar = ProgressBar::new(1).with_style(style).with_finish(ProgressFinish::AndClear);
+        if !bar.is_hidden() {
+            bar.enable_steady_tick(REFRESH);
+        }
+        let state = State { design: String::new(), phase: None, phase_began: Instant::now(), drawn: Instant::now() };
+        Self { bar, table: OnceLock::new(), state: Mutex::new(state) }
+    }
+
+    /// Names the design that runs next, if there are several.
+    pub fn start_design(&self, title: &str, number: usize, designs: usize) {
+        if designs > 1 {
+            let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+            (state.design, state.phase) = (format!("{number}/{designs} {}: ", cut(&one_line(title), 16)), None);
+        }
+    }
+
+    pub fn show_failures(&self, report: &Report) {
+        if !self.bar.is_hidden() {
+            self.bar.set_prefix(self.table.get_or_init(|| format!("\n{}\n", view::failures(report, false))).clone());
+        }
+    }
+
+    pub fn update(&self, progress: Progress) {
+        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        if state.phase.replace(progress.phase) != Some(progress.phase) {
+            state.phase_began = Instant::now();
+        } else if state.drawn.elapsed() < REFRESH {
+            return;
+        }
+        state.drawn = Instant::now();
+        self.bar.set_length(progress.expected.max(1));
+        self.bar.set_position(progress.done);
+        self.bar.set_message(state.design.clone() + &status(progress, state.phase_began.elapsed()));
+    }
+}
+
+fn status(Progress { phase, done, expected, precision, .. }: Progress, elapsed: Duration) -> String {
+    let name = match phase {
+        Phase::Failures => "failure",
+        Phase::Annual => "annual",
+        _ => return "searching for rare failure combinations".into(),
+    };
+    let mut parts = vec![format!("{} {name} trials", count(done as f64))];
+    parts.extend(precision.map(|precision| format!("±{}", percent(precision))));
+    if done > 0 && elapsed >= REFRESH {
+        let left = elapsed.as_secs_f64() * expected.saturating_sub(done) as f64 / done as f64;
+        parts.push(format!("{} left", time(left.ceil())));
+    }
+    parts.join(", ")
 }

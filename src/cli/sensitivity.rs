@@ -16,11 +16,8 @@ pub struct Sensitivity {
     how: How,
 }
 
-/// Each design gets this part of the effort for a year: since all have the same failures, less is enough.
-const PART: usize = 8;
-
 impl Sensitivity {
-    pub fn run(&self) -> Result<End, Failure> {
+    pub fn run(mut self) -> Result<End, Failure> {
         let bytes = read(&self.file)?;
         let mut document = load(&self.file, &bytes, &[])?;
         let assumed = document.designs[0].assumed.iter();
@@ -41,10 +38,8 @@ impl Sensitivity {
             }
         }
         let first = document.designs.swap_remove(0);
-        let mut designs: Vec<_> = std::iter::once(("as it is".to_owned(), first)).chain(others).collect();
-        for (_, design) in &mut designs {
-            design.among = design.among.max(PART);
-        }
+        let designs: Vec<_> = std::iter::once(("as it is".to_owned(), first)).chain(others).collect();
+        self.how.shares_plan = true;
         let designs: Vec<_> = designs.iter().map(|(title, design)| (title.clone(), design)).collect();
         self.target.compare(&designs, &self.how, std::slice::from_ref(&self.file), &all, view::sensitivity)
     }

@@ -6,8 +6,10 @@ use super::{Metric, Row};
 pub const YEAR: f64 = 365.25 * 86_400.0;
 
 /// From how many seconds on a time is told in which unit, and how long that is.
-const UNITS: [(f64, f64, &str); 6] = [
-    (0.0, 1e-3, "ms"),
+const UNITS: [(f64, f64, &str); 8] = [
+    (0.0, 1e-9, "ns"),
+    (1e-7, 1e-6, "µs"),
+    (1e-4, 1e-3, "ms"),
     (1.0, 1.0, "s"),
     (120.0, 60.0, "min"),
     (7_200.0, 3_600.0, "h"),
@@ -65,7 +67,21 @@ pub fn availability(unavailability: f64) -> String {
 fn availability_in(unavailability: f64, digits: i32) -> String {
     let lacking = unavailability * 100.0;
     let decimals = if lacking > 0.0 { digits - 1 - magnitude(lacking) } else { 0 };
-    format!("{} %", short(fixed(100.0 - lacking, decimals)))
+    complement(unavailability, decimals)
+}
+
+/// 100 % less an unavailability, in integers: a float near 100 has too few digits left. Only 0 gives 100 %.
+fn complement(unavailability: f64, decimals: i32) -> String {
+    let decimals = decimals.clamp(0, 15) as usize;
+    let one = 10_u64.pow(decimals as u32);
+    let lacking = (unavailability * 100.0 * one as f64 * (1.0 - 1e-12)).round() as u64;
+    let left = (100 * one).saturating_sub(lacking.max(u64::from(unavailability > 0.0)));
+    format!("{} %", short(format!("{}.{:0decimals$}", left / one, left % one)))
+}
+
+/// Events per year: `88`, `0.37`, `6.6e-6`.
+pub(crate) fn frequency(per_year: f64) -> String {
+    if per_year > 0.0 && per_year < 1e-3 { format!("{per_year:.1e}") } else { number(per_year, 2) }
 }
 
 /// How much data: `30 s` of writes, or all of them.
@@ -78,6 +94,7 @@ pub fn figure(row: &Row, value: f64) -> String {
     match row.metric {
         Metric::Unavailability => format!("{} a year", time(value * YEAR)),
         Metric::Exceedance | Metric::Breach => format!("{} of the {}s", percent(value), row.when),
+        Metric::OutagesPerYear => frequency(value),
         metric => of_metric(metric, &row.unit, value, 2),
     }
 }
@@ -137,6 +154,8 @@ pub fn yearly(value: f64, interval: Option<(f64, f64)>) -> Yearly {
     let [value, low, high] = [value, low, high].map(|share| share * YEAR / size);
     // The nearer end tells how well it is known.
     let known = if low < value && value < high { (value - low).min(high - value) } else { high - low };
+    // Identical trials leave an interval of rounding errors.
+    let known = known.max(value * 1e-4);
     // At least two digits, more only if the interval earns them; one fewer behind all the nines.
     let decimals = (-magnitude(known)).max(1 - magnitude(value));
     let share = 100.0 * size / YEAR;
@@ -145,7 +164,7 @@ pub fn yearly(value: f64, interval: Option<(f64, f64)>) -> Yearly {
     Yearly {
         time: format!("{} {name}", told(value)),
         between: format!("{} to {} {name}", told(low), told(high)),
-        availability: format!("{} %", short(fixed(100.0 - value * share, nines))),
+        availability: complement(value * share / 100.0, nines),
     }
 }
 
@@ -206,6 +225,17 @@ mod tests {
         assert_eq!(told(5e-7), ["2.192 h", "2.187 to 2.196 h", "99.975 %"]);
         // One history says nothing of how well a figure is known.
         assert_eq!(yearly(2.5e-4, Some((0.0, 1.0))).between, "not known");
+    }
+
+    #[test]
+    fn what_can_fail_is_never_fully_available() {
+        assert_eq!(
+            [1e-12, 4.2e-13, 1.4e-18, 1.0, 0.0].map(availability),
+            ["99.9999999999 %", "99.999999999958 %", "99.999999999999999 %", "0 %", "100 %"]
+        );
+        for value in (3..300).map(|power| 0.7 * 10_f64.powi(-power)) {
+            assert!(yearly(value, Some((0.9 * value, 1.1 * value))).availability.starts_with("99.9"), "{value}");
+        }
     }
 
     #[test]

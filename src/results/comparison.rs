@@ -1,11 +1,10 @@
 //! Designs beside each other: what users go without in each of them, and which differences count.
 //!
-//! Equal names have equal draws, so all designs go through the same failures. They are compared history by history, and
-//! their difference is known much better than either figure.
+//! Random streams are keyed by component name, so designs share common random numbers and are compared in pairs.
 
 use super::amount::{YEAR, beside, percent, time, times_beside};
+use super::difference::Uncertainty;
 use super::findings::until_repaired;
-use super::spread::half_width;
 use super::{ALWAYS, FULL_SERVICE, Held, Kind, Loss, Metric, Report, Row};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -291,9 +290,9 @@ impl<'a> Found<'a> {
             let before = before.cloned().unwrap_or_else(|| nothing(either, name));
             let change = Change::new(&before, &row, matters);
             let by = seconds(&row) - seconds(&before);
-            let chance = change.interval.is_none_or(|(low, high)| low <= 0.0 && high >= 0.0);
+            let chance = *when == "year" && !Uncertainty::new(&before, &row).is_significant(row.value - before.value);
             let is_seen = brief(&row) != brief(&before);
-            if (is_seen || change.is != Judged::Same) && !(chance && *when == "year") {
+            if (is_seen || change.is != Judged::Same) && !chance {
                 let weight = by.abs() * self.count.get(about.0).unwrap_or(&1.0);
                 changes.push((weight, Compared { design: self.title.into(), row, change: Some(change) }));
             }
@@ -328,19 +327,20 @@ impl<'a> Found<'a> {
         if small { format!("nothing by {} or more; the most: {text}", time(matters)) } else { text }
     }
 
-    /// Why a year is different: what fails more or less, or, for features, the loss that takes them away for longer or
-    /// shorter.
+    /// Why a year is different: the cut set that changes most, or else the failure whose recovery time does.
     fn because(&self, first: &Self, most: &Compared, changes: &[Compared]) -> String {
         let is_more = |one: &Compared| one.change.is_some_and(|change| one.row.value > change.before);
         let causes = |report: &'a Report| {
-            let own = report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.of == most.row.of);
+            let own = report.rows.iter().filter(|row| {
+                row.metric == Metric::Unavailability && row.of == most.row.of && row.feature == most.row.feature
+            });
             own.filter_map(|row| Some((row.because.as_deref()?, row.value))).collect::<BTreeMap<_, _>>()
         };
         let (before, now) = (causes(first.report), causes(self.report));
         let sign = if is_more(most) { 1.0 } else { -1.0 };
         let by = |cause: &str| sign * (now.get(cause).unwrap_or(&0.0) - before.get(cause).unwrap_or(&0.0));
         let cause = before.keys().chain(now.keys()).max_by(|a, b| by(a).total_cmp(&by(b)));
-        if let Some(cause) = cause.filter(|cause| most.row.feature.is_none() && by(cause) > 0.0) {
+        if let Some(cause) = cause.filter(|cause| by(cause) > 0.0) {
             return format!("; due to {cause}");
         }
         let same = |one: &&Compared| {
@@ -420,10 +420,11 @@ impl Change {
     fn new(before: &Row, row: &Row, matters: f64) -> Self {
         // Two times without an end do not differ.
         let by = if row.value == before.value { 0.0 } else { row.value - before.value };
-        let half = (row.metric == Metric::Unavailability).then(|| half_width(&before.each, &row.each));
+        let spread = (row.metric == Metric::Unavailability).then(|| Uncertainty::new(before, row));
+        let is_significant = spread.is_none_or(|spread| spread.is_significant(by));
         let counts = match row.metric {
             Metric::PeakLoad => (row.value > 1.0) != (before.value > 1.0),
-            metric => by.abs() * scale(metric) >= matters && by.abs() > half.unwrap_or(0.0),
+            metric => by.abs() * scale(metric) >= matters && by != 0.0 && is_significant,
         };
         let is = match counts {
             false => Judged::Same,
@@ -432,7 +433,7 @@ impl Change {
         };
         Self {
             before: before.value,
-            interval: half.filter(|half| half.is_finite()).map(|half| (by - half, by + half)),
+            interval: spread.map(|spread| spread.interval(by)).filter(|(low, _)| low.is_finite()),
             is,
         }
     }

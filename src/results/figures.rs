@@ -1,5 +1,6 @@
 //! The figures of one history: each has a key, so that many histories can be folded into rows.
 
+use super::binomial::BinomialTest;
 use super::{ALWAYS, Drawn, History, Loss, Metric, Row, Spread};
 use crate::sim::Why;
 use crate::sim::system::{Kind, Runbook, RunbookIs, Service, System};
@@ -56,6 +57,8 @@ pub struct Outcome {
 pub struct Figures {
     spreads: BTreeMap<Key, Spread>,
     histories: u32,
+    /// The test of each objective. It may include more trials than the figures do.
+    pub(crate) tests: BTreeMap<Key, BinomialTest>,
 }
 
 impl Figures {

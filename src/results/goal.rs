@@ -1,7 +1,9 @@
 //! Objectives: what one history says of them, and whether they hold.
 
-use super::years::{Known, PERIODS};
-use super::{Counted, Held, History, Key, Kind, Loss, Metric, Outcome, Row, Verdict, Went, Years, odds};
+use super::amount::{availability, count};
+use super::annual::{Estimate, Estimates, PERIODS};
+use super::binomial::BinomialTest;
+use super::{Counted, Held, History, Key, Kind, Loss, Metric, Outcome, Row, Verdict, Went, Years};
 use crate::scenario::model::{Availability, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
 use crate::scenario::value::{Share, Span};
 use crate::sim::system::{Service, System};
@@ -130,6 +132,16 @@ impl<'s> Goal<'s> {
         }
     }
 
+    /// An empty test of an RTO or RPO.
+    pub(crate) fn test(&self) -> Option<BinomialTest> {
+        match self.objective {
+            Objective::Rto(Rto { at_most, confidence, .. }) | Objective::Rpo(Rpo { at_most, confidence, .. }) => {
+                Some(BinomialTest::new(at_most.0, confidence.0))
+            }
+            Objective::Availability(_) => None,
+        }
+    }
+
     /// The verdict over all losses that it speaks of.
     pub fn judge(&self, number: u32, outcomes: &[Outcome], years: Option<&Years>, system: &System) -> Verdict {
         let at_most = |time: Span, confidence: Share| {
@@ -158,7 +170,7 @@ impl<'s> Goal<'s> {
         };
         if metric == Metric::Unavailability {
             if let Some(years) = years {
-                self.judge_years(&mut verdict, years, system);
+                self.judge_availability(&mut verdict, &years.estimates(system), system);
             }
             return verdict;
         }
@@ -169,14 +181,26 @@ impl<'s> Goal<'s> {
         let key = Key::objective(number);
         let figures = outcomes.iter().filter_map(|outcome| {
             let expected = *outcome.expected.get(&key)?;
-            Some((outcome.drawn.quantile(&key, confidence).unwrap_or(expected), &outcome.loss))
+            let test = outcome.drawn.tests.get(&key);
+            let drawn = test.filter(|test| test.trials > 0).map(BinomialTest::quantile);
+            let value = drawn.or_else(|| outcome.drawn.quantile(&key, confidence)).unwrap_or(expected);
+            let (gravity, held) = match test.map_or(Some(value <= limit), BinomialTest::holds) {
+                Some(true) => (0, Held::Met),
+                None => (1, Held::Undecided),
+                Some(false) => (2, Held::Missed),
+            };
+            Some(((gravity, value), held, test, &outcome.loss))
         });
         // Of equal losses the first one counts.
         let worst = figures.reduce(|worst, next| if next.0 > worst.0 { next } else { worst });
-        let Some((value, loss)) = worst else { return verdict };
+        let Some(((_, value), held, test, loss)) = worst else { return verdict };
         verdict.value = value;
         verdict.when = Some(loss.name.clone());
-        verdict.verdict = if value <= limit { Held::Met } else { Held::Missed };
+        verdict.verdict = held;
+        verdict.note = test.filter(|_| held == Held::Undecided).map(|test| {
+            let [within, all] = [test.trials - test.violations, test.trials].map(|trials| count(trials.into()));
+            format!("held in {within} of {all} trials, needs {}", Share(confidence))
+        });
         let has_no_data = |service: Service| {
             let is = &system.services[service as usize];
             is.data.is_none() && is.group().is_none_or(|group| system.groups[group as usize].replication.is_none())
@@ -188,33 +212,44 @@ impl<'s> Goal<'s> {
         verdict
     }
 
-    /// What is known of the users who go without most, of an availability.
-    fn worst<'y>(&self, years: &'y Years, system: &System) -> Option<&'y Known> {
-        let all = (0..system.kinds.len()).filter_map(|kind| years.known(kind, &self.counts(kind, system)?));
-        all.max_by(|a, b| a.mean.mean.total_cmp(&b.mean.mean))
+    /// The estimates of the user groups that an availability objective covers.
+    fn covered<'e>(&self, estimates: &'e Estimates, system: &System) -> impl Iterator<Item = &'e Estimate> {
+        estimates.all.iter().filter(|own| self.counts(own.group as usize, system) == Some(own.measure))
     }
 
-    fn judge_years(&self, verdict: &mut Verdict, years: &Years, system: &System) {
-        let Some(Known { mean, .. }) = self.worst(years, system) else { return };
-        let (low, high) = years.interval(mean, system);
-        verdict.value = mean.mean;
+    fn worst<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        self.covered(estimates, system).max_by(|a, b| a.value().total_cmp(&b.value()))
+    }
+
+    /// An availability is met if the intervals of all its user groups are within the limit.
+    pub(crate) fn judge_availability(&self, verdict: &mut Verdict, estimates: &Estimates, system: &System) {
+        let Some(worst) = self.worst(estimates, system) else { return };
+        let intervals = self.covered(estimates, system).map(Estimate::interval);
+        let (low, high) = intervals.fold((0.0, 0.0), |(low, high), own| (own.0.max(low), own.1.max(high)));
+        verdict.value = worst.value();
         verdict.verdict = match () {
             () if high <= verdict.limit => Held::Met,
             () if low > verdict.limit => Held::Missed,
             () => Held::Undecided,
         };
         verdict.when = Some("year".into());
+        if verdict.value == 0.0 && high > 0.0 {
+            verdict.note = Some(format!("no outage seen: over {} ({})", availability(high), verdict.asks));
+        }
     }
 
-    /// How often a month, and a year, breaks an availability.
+    /// How often a month, and a year, breaches an availability.
     pub fn breaches(&self, years: &Years, system: &System) -> Vec<Row> {
-        let broken = self.worst(years, system).into_iter().flat_map(|known| known.broken);
-        let all = broken.zip(years.whole).zip(PERIODS).filter(|((_, whole), _)| *whole > 0);
-        let row = |((broken, whole), (_, period)): ((u32, u32), (u32, &str))| Row {
-            interval: Some(odds(broken, whole)),
-            ..Row::new(period, self.name, Metric::Breach, f64::from(broken) / f64::from(whole), "1")
-        };
-        all.map(row).collect()
+        self.breach_rows(&years.estimates(system), system)
+    }
+
+    pub(crate) fn breach_rows(&self, estimates: &Estimates, system: &System) -> Vec<Row> {
+        let shares = self.worst(estimates, system).into_iter().flat_map(|worst| worst.breach).zip(PERIODS);
+        let rows = shares.filter_map(|(mean, (_, period))| {
+            let (share, interval) = mean.proportion()?;
+            Some(Row { interval: Some(interval), ..Row::new(period, self.name, Metric::Breach, share, "1") })
+        });
+        rows.collect()
     }
 }
 

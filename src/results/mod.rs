@@ -4,34 +4,41 @@
 //! come back, all data lost) is infinite here and `null` in JSON.
 
 pub mod amount;
+pub(crate) mod annual;
+mod binomial;
 mod comparison;
+mod difference;
 mod figures;
 pub mod findings;
 mod goal;
 mod history;
 mod row;
 mod spread;
+mod version;
 mod years;
 
 pub use crate::scenario::Assumption;
 pub use crate::scenario::model::Kind;
+pub use annual::{Caveat, CaveatKind, Counted, LIMITS, PLANNED, SamplingSummary};
 pub use comparison::{Change, Compared, Comparison, Effect, Judged, Line, Summary};
 pub use figures::{Figures, Key, Of, Outcome, acts, figures, given};
 pub use goal::Goal;
 pub use history::{History, Went};
 pub use row::{ALWAYS, Drawn, FULL_SERVICE, Metric, Row};
 use serde::{Deserialize, Deserializer, Serialize};
-pub(crate) use spread::odds;
-use spread::{Mean, Spread};
+use spread::Spread;
 use std::collections::BTreeSet;
 use std::fmt;
-pub use years::{Cause, Counted, Known, LIMITS, PLANNED, Year, Years};
+pub use version::FormatVersion;
+pub use years::{Cause, Known, Year, Years};
 
 /// All that a run finds out.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Report {
     /// The version of the program.
     pub hadr: String,
+    #[serde(default = "FormatVersion::unmarked")]
+    pub format_version: FormatVersion,
     pub title: String,
     pub question: Option<String>,
     #[serde(default)]
@@ -49,6 +56,9 @@ pub struct Report {
     pub losses: Vec<Loss>,
     pub rows: Vec<Row>,
     pub objectives: Vec<Verdict>,
+    /// How the annual estimate was sampled: for this design, then for those it is compared with.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sampling: Vec<SamplingSummary>,
     /// What to look at first, the gravest first.
     pub findings: Vec<Finding>,
     pub timelines: Vec<Timeline>,

@@ -36,7 +36,7 @@ pub struct Row {
     /// Over the drawn histories.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub drawn: Option<Drawn>,
-    /// Of a year: what each history said, in their order. Only known while the program runs.
+    /// Of an annual unavailability: the means of up to 64 batches of trials, for paired comparisons. Not saved.
     #[serde(skip)]
     pub each: Vec<f64>,
 }
@@ -118,4 +118,12 @@ pub enum Metric {
     Exceedance,
     /// The share of the months, or of the years, that break an availability objective, which stands in `of`.
     Breach,
+    /// Interruptions per user and year. An outage that affects a quarter of the users counts a quarter.
+    OutagesPerYear,
+    /// Annual downtime over outages per year.
+    MeanOutageDuration,
+    /// The downtime per user that half of all years stay within.
+    MedianDowntime,
+    /// The downtime per user that 95 % of all years stay within.
+    P95Downtime,
 }

@@ -70,13 +70,50 @@ impl Mean {
         self.squares += off * weight * (value - self.mean);
     }
 
+    /// Combines two samples (Chan, Golub and LeVeque, 1979).
+    pub(crate) fn merge(&mut self, other: Self) {
+        if other.count > 0.0 {
+            self.add(other.mean, other.weight);
+            self.count += other.count - 1.0;
+            self.squares += other.squares;
+        }
+    }
+
+    /// The squared standard error over the squared mean, or 0 for a mean of 0.
+    pub(crate) fn relative_variance(&self) -> f64 {
+        if self.mean > 0.0 {
+            self.squares.max(0.0) / (self.count - 1.0) / self.weight / self.mean / self.mean
+        } else {
+            0.0
+        }
+    }
+
+    /// The half-width over the mean, or 0 for a mean of 0.
+    pub(crate) fn precision(&self) -> f64 {
+        if self.mean > 0.0 { self.half_width() / self.mean } else { 0.0 }
+    }
+
+    /// The relative half-width of the ratio of two means over the same trials, given the mean of their product.
+    pub(crate) fn ratio_precision(&self, other: &Self, product: &Self) -> f64 {
+        let covariance = (product.mean / self.mean / other.mean - 1.0) / (self.count - 1.0);
+        let variance = self.relative_variance() + other.relative_variance() - 2.0 * covariance;
+        if self.count < 2.0 { f64::INFINITY } else { student(self.count - 1.0) * variance.max(0.0).sqrt() }
+    }
+
+    /// The mean of proportions that were weighted by their denominators, with its 95 % interval.
+    pub(crate) fn proportion(&self) -> Option<(f64, (f64, f64))> {
+        let variance = self.squares / (self.count - 1.0) / self.weight;
+        (self.count > 0.0)
+            .then(|| (self.mean.min(1.0), proportion_interval(self.mean, variance, self.count, self.weight)))
+    }
+
     /// Half the 95 % interval: Student's t for few histories.
     pub fn half_width(&self) -> f64 {
         if self.count < 2.0 {
             return f64::INFINITY;
         }
         let free = self.count - 1.0;
-        student(free) * (self.squares / free / self.weight).sqrt()
+        student(free) * (self.squares.max(0.0) / free / self.weight).sqrt()
     }
 }
 
@@ -99,10 +136,23 @@ pub fn half_width(one: &[f64], other: &[f64]) -> f64 {
     student(shared as f64 - 1.0) * all.sqrt()
 }
 
-/// The 95 % interval of a share of which so many of all were seen (Wilson's score).
-pub fn odds(seen: u32, all: u32) -> (f64, f64) {
-    let (seen, all, z) = (f64::from(seen), f64::from(all), 1.96_f64);
-    let (share, z2) = (seen / all, z * z);
+/// Wilson's 95 % interval of a proportion, with the effective sample size that its variance over `trials` implies (Korn
+/// and Graubard, 1998). Without a usable variance, the `observations` count as independent.
+pub(super) fn proportion_interval(share: f64, variance: f64, trials: f64, observations: f64) -> (f64, f64) {
+    let share = share.clamp(0.0, 1.0);
+    let effective = share * (1.0 - share) / variance;
+    let is_usable = trials >= 2.0 && effective > 0.0 && variance > 1e-12 * share * share;
+    // Near 1 the noise of the weights dominates, and says nothing about the sample size.
+    if is_usable && share > 0.5 && effective < observations {
+        let (low, high) = wilson(share, observations, 1.96);
+        let half = student(trials - 1.0) * variance.sqrt();
+        return (low.min(share - half).max(0.0), high.max(share + half).min(1.0));
+    }
+    if is_usable { wilson(share, effective, student(trials - 1.0)) } else { wilson(share, observations, 1.96) }
+}
+
+fn wilson(share: f64, all: f64, z: f64) -> (f64, f64) {
+    let z2 = z * z;
     let half = z * (share * (1.0 - share) / all + z2 / (4.0 * all * all)).sqrt();
     let [low, high] = [-half, half].map(|half| (share + z2 / (2.0 * all) + half) / (1.0 + z2 / all));
     (low.clamp(0.0, share), high.clamp(share, 1.0))
@@ -151,7 +201,7 @@ mod tests {
     #[test]
     fn odds_have_the_intervals_of_printed_tables() {
         for ((seen, all), (low, high)) in [((81, 263), (0.2553, 0.3662)), ((0, 20), (0.0, 0.1611))] {
-            let found = odds(seen, all);
+            let found = proportion_interval(f64::from(seen) / f64::from(all), 0.0, 1.0, f64::from(all));
             assert!((found.0 - low).abs() < 1e-4 && (found.1 - high).abs() < 1e-4, "{found:?}");
         }
     }

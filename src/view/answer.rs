@@ -5,7 +5,7 @@ use super::cost::{Cost, costs};
 use super::designs;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
-use super::year;
+use super::{sampling, year};
 use crate::phrase::{cut, length, one_line};
 use crate::results::amount::{beside, data, percent, time};
 use crate::results::{Finding, Held, Kind, Report, Verdict};
@@ -31,10 +31,18 @@ pub fn answer(report: &Report, color: bool) -> String {
     let table = losses(&costs, [LOSSES, INCIDENTS].map(|lines| lines / less), "see --full");
     top += &format!("\n{}", table.print(WIDTH, color));
     let designs = report.comparison.as_ref().map(|comparison| designs::table(comparison, DESIGNS, WIDTH, color));
-    let bottom = findings(report, FINDINGS / less, color) + &designs.unwrap_or_default() + &more(&costs, color);
+    let bottom = sampling::warnings(report, color)
+        + &findings(report, FINDINGS / less, color)
+        + &designs.unwrap_or_default()
+        + &more(&costs, color);
     let room = LINES.saturating_sub(top.lines().count() + bottom.lines().count());
     let year = year(report, room.clamp(5, YEAR)).map(|year| format!("\n{}", year.print(WIDTH, color)));
     top + &year.unwrap_or_default() + &bottom
+}
+
+/// The table of single failures and incidents, which is complete before the annual estimate is.
+pub fn failures(report: &Report, color: bool) -> String {
+    losses(&costs(report), [LOSSES, INCIDENTS], "see --full").print(WIDTH, color)
 }
 
 /// All objectives in one line: how many hold, and the one that matters most.
@@ -155,7 +163,7 @@ pub fn year(report: &Report, room: usize) -> Option<Table> {
         return None;
     }
     let mut table =
-        Table::new(&["AN AVERAGE YEAR", "a user goes without", "95 % interval", "availability", "mostly after"]);
+        Table::new(&["AN AVERAGE YEAR", "downtime", "95 % interval", "availability", "outages", "top cause"]);
     // A blank line, the heading, and perhaps a line for the rest.
     let shown = if lines.len() + 2 > room { room - 3 } else { lines.len() };
     for line in &lines[..shown] {

@@ -1,5 +1,6 @@
 //! Designs beside each other: a table of what users go without, and what each design changes most.
 
+use super::sampling::warnings;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
 use crate::phrase::{cut, length, one_line, plural};
@@ -14,7 +15,9 @@ const TITLE: usize = 17;
 
 /// The comparison alone, with all designs and each difference that counts.
 pub fn designs(report: &Report, color: bool) -> String {
-    title(report, color) + &report.comparison.as_ref().map(|comparison| all(comparison, color)).unwrap_or_default()
+    title(report, color)
+        + &report.comparison.as_ref().map(|comparison| all(comparison, color)).unwrap_or_default()
+        + &warnings(report, color)
 }
 
 /// The same without the title.

@@ -2,9 +2,9 @@
 
 use super::answer::{findings, judged};
 use super::assumed::assumptions;
-use super::designs;
 use super::table::{Cell, Ink, Table};
 use super::title::title;
+use super::{designs, outages, sampling};
 use crate::phrase::one_line;
 use crate::results::amount::{by_inputs, figure, percent, yearly};
 use crate::results::{Held, Metric, Report, Row};
@@ -16,7 +16,8 @@ pub fn full(report: &Report, color: bool) -> String {
         text += &format!("{}\n", one_line(line));
     }
     text += &format!("hadr {}, seed {}\n", report.hadr, report.seed);
-    for table in objectives(report).into_iter().chain(figures(report)) {
+    text += &(sampling::effort(report) + &sampling::warnings(report, color));
+    for table in objectives(report).into_iter().chain(outages::tables(report)).chain(figures(report)) {
         text += &format!("\n{}", table.print(usize::MAX, color));
     }
     text += &report.comparison.as_ref().map(|comparison| designs::all(comparison, color)).unwrap_or_default();
@@ -81,6 +82,7 @@ fn cells(row: &Row) -> Vec<Cell> {
     };
     let between = match row.interval {
         Some(_) if row.metric == Metric::Unavailability => yearly(row.value, row.interval).between,
+        Some((low, high)) if row.unit != "1" => format!("{} to {}", figure(row, low), figure(row, high)),
         Some((low, high)) => format!("{} to {}", percent(low), percent(high)),
         None => String::new(),
     };

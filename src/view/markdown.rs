@@ -5,6 +5,7 @@ use super::cost::costs;
 use super::designs::{beside, differences, rule};
 use super::full::objectives;
 use super::markup::markdown as plain;
+use super::sampling::caveats;
 use super::title::doubts;
 use crate::phrase::one_line;
 use crate::results::{Comparison, Judged, Report};
@@ -13,6 +14,7 @@ pub fn markdown(report: &Report) -> String {
     let (_, counts, told) = verdict(&report.objectives);
     let mut text = format!("## {}\n\n**{counts}** {}\n", plain(&one_line(&report.title)), plain(&told));
     text += &doubts(report).map(|(_, text)| format!("\n{}\n", plain(&text))).collect::<String>();
+    text += &caveats(report).iter().map(|text| format!("\n{}\n", plain(text))).collect::<String>();
     text += &objectives(report).map(|table| format!("\n{}", table.markdown())).unwrap_or_default();
     let all = [Some(losses(&costs(report), [LOSSES, INCIDENTS], "see --full")), year(report, usize::MAX)];
     let all: String = all.iter().flatten().map(|table| format!("\n{}", table.markdown())).collect();

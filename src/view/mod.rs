@@ -14,9 +14,11 @@ mod designs;
 mod full;
 mod markdown;
 mod markup;
+mod outages;
 #[cfg(feature = "charts")]
 mod page;
 mod plan;
+mod sampling;
 mod story;
 mod sweep;
 mod table;
@@ -25,7 +27,7 @@ mod which;
 mod year;
 
 use crate::results::Report;
-pub use answer::answer;
+pub use answer::{answer, failures};
 pub use assumed::assumed;
 pub use csv::csv;
 pub use designs::designs;
@@ -34,6 +36,7 @@ pub use markdown::markdown;
 #[cfg(feature = "charts")]
 pub use page::page;
 pub use plan::{drill, measured, plan};
+pub use sampling::caveats;
 pub use story::timeline;
 pub use sweep::{sensitivity, sweep};
 pub use title::title;

@@ -9,7 +9,7 @@ use super::markup::html;
 use super::story::{story, summary};
 use super::table::Table;
 use super::title::doubts;
-use super::{assumed, full};
+use super::{assumed, full, outages, sampling};
 use crate::phrase::one_line;
 use crate::results::Report;
 
@@ -48,6 +48,7 @@ fn answer(report: &Report, costs: &[Cost]) -> String {
     text += &format!("<p class=\"verdict {}\"><b>{}</b> {}</p>\n", ink.class(), html(&counts), html(&told));
     let doubts = doubts(report).map(|(ink, text)| paragraph(&format!("verdict {}", ink.class()), &text));
     text += &doubts.collect::<String>();
+    text += &paragraph("doubtful", &sampling::caveats(report).join(" "));
     text += &match &report.comparison {
         Some(comparison) => {
             let (rule, says) = rule(comparison);
@@ -102,7 +103,9 @@ fn loss(report: &Report, line: &Alike) -> String {
 
 /// What is there for those who ask.
 fn folded(report: &Report) -> String {
-    let year = year(report, usize::MAX).map(|year| year.html() + &picture(availability(report, false, Format::Svg)));
+    let outages: String = outages::tables(report).iter().map(Table::html).collect();
+    let year = year(report, usize::MAX)
+        .map(|year| year.html() + &picture(availability(report, false, Format::Svg)) + &outages);
     let figures: String = full::figures(report).iter().map(Table::html).collect();
     let parts = [("An average year", year), ("All figures", Some(figures).filter(|figures| !figures.is_empty()))];
     let parts = parts.into_iter().filter_map(|(name, inside)| Some(details(name, &inside?)));

@@ -1,6 +1,7 @@
 //! What users go without with several values of something, and which rates and times matter.
 
 use super::designs::{figure, mark, marks, words};
+use super::sampling::warnings;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
 use crate::phrase::{cut, length, one_line, plural};
@@ -53,7 +54,7 @@ pub fn sweep(report: &Report, color: bool) -> String {
         let rest = format!("  … {}: see --format csv", plural(figures.len() - shown.len(), "more column"));
         text += &(Ink::Faint.paint(&rest, color) + "\n");
     }
-    text + &Ink::Faint.paint(&marks(comparison), color) + "\n"
+    text + &Ink::Faint.paint(&marks(comparison), color) + "\n" + &warnings(report, color)
 }
 
 /// Rates and times that change what users go without, the strongest first; those that were assumed stand above.
@@ -77,7 +78,7 @@ pub fn sensitivity(report: &Report, color: bool) -> String {
         let rest = format!("Less than {least}, or lost in chance, if halved or doubled: {}", weak.join(", "));
         text += &format!("\n{}\n", wrap(&rest, WIDTH, 2).join("\n"));
     }
-    text
+    text + &warnings(report, color)
 }
 
 fn cells(effect: &Effect) -> Vec<Cell> {

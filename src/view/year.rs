@@ -1,9 +1,10 @@
 //! What users go without in an average year.
 
 use super::alike::together;
+use super::outages::{by_subject, is_cut_set};
 use super::table::Cell;
 use crate::phrase::plural;
-use crate::results::amount::{Yearly, by_inputs, percent, yearly};
+use crate::results::amount::{Yearly, by_inputs, frequency, percent, yearly};
 use crate::results::{Metric, PLANNED, Report, Row};
 use std::collections::BTreeMap;
 
@@ -13,6 +14,8 @@ pub struct Lack<'a> {
     pub row: &'a Row,
     /// The failures that cost most of it.
     cause: Option<&'a Row>,
+    /// Per user and year.
+    outages: Option<f64>,
     /// How many other kinds of users are like these, and go without less.
     others: usize,
 }
@@ -20,14 +23,15 @@ pub struct Lack<'a> {
 /// By users, those who go without most first; of each, first what is lacking altogether, then each feature for
 /// which that is not all.
 pub fn lacks(report: &Report) -> Vec<Lack<'_>> {
-    let year = report.rows.iter().filter(|row| row.when == "year" && row.metric == Metric::Unavailability);
-    let (all, causes): (Vec<_>, Vec<_>) = year.partition(|row| row.because.is_none() || is_planned(row));
     let mut users: BTreeMap<&str, Vec<Lack>> = BTreeMap::new();
-    for row in all {
-        // The first one is the worst.
-        let mut causes = causes.iter().copied().filter(|_| !is_planned(row));
-        let cause = causes.find(|cause| (&cause.of, &cause.feature) == (&row.of, &row.feature));
-        users.entry(&row.of).or_default().push(Lack { row, cause, others: 0 });
+    for ((group, _), rows) in by_subject(report) {
+        for &row in rows.iter().filter(|row| row.metric == Metric::Unavailability && !is_cut_set(row)) {
+            let related = || rows.iter().copied().filter(|_| !is_planned(row));
+            // Cut sets are ranked, so the first one is the top cause.
+            let cause = related().find(|other| is_cut_set(other));
+            let outages = related().find(|other| other.metric == Metric::OutagesPerYear).map(|other| other.value);
+            users.entry(group).or_default().push(Lack { row, cause, outages, others: 0 });
+        }
     }
     let mut users: Vec<Vec<Lack>> = users.into_values().collect();
     let most = |lacks: &[Lack]| lacks.iter().map(|lack| lack.row.value).fold(0.0, f64::max);
@@ -83,6 +87,13 @@ impl Lack<'_> {
         });
         // The wider range says more.
         let between = by_inputs(self.row).unwrap_or(text.between);
-        vec![name.into(), time.into(), between.into(), text.availability.into(), cause.unwrap_or_default().into()]
+        vec![
+            name.into(),
+            time.into(),
+            between.into(),
+            text.availability.into(),
+            self.outages.map(frequency).unwrap_or_default().into(),
+            cause.unwrap_or_default().into(),
+        ]
     }
 }

@@ -18,7 +18,7 @@ const HEIGHT: f64 = 26.0;
 pub fn availability(report: &Report, full: bool, format: Format) -> Result<Vec<u8>, String> {
     let mut lacks = lacks(report);
     if !full {
-        lacks = worst(lacks, report.tells());
+        lacks = worst(lacks);
     }
     if lacks.is_empty() {
         return Err("the result has no average year".into());
@@ -61,8 +61,13 @@ pub fn availability(report: &Report, full: bool, format: Format) -> Result<Vec<u
 }
 
 /// Of those who do the same, the users who go without it most.
-fn worst(mut lacks: Vec<Lack>, tells: impl Fn(&results::Row) -> bool) -> Vec<Lack> {
-    lacks.retain(|lack| lack.row.because.is_none() && tells(lack.row));
+fn worst(mut lacks: Vec<Lack>) -> Vec<Lack> {
+    // A group stands for its features where none of them differs from it.
+    let is_feature = |lack: &&Lack| lack.row.feature.as_deref().is_some_and(|feature| feature != results::FULL_SERVICE);
+    let featured: Vec<&str> = lacks.iter().filter(is_feature).map(|lack| &*lack.row.of).collect();
+    lacks.retain(|lack| {
+        lack.row.because.is_none() && (lack.row.feature.is_some() || !featured.contains(&&*lack.row.of))
+    });
     lacks.sort_by(|a, b| b.row.value.total_cmp(&a.row.value));
     let mut known = BTreeSet::new();
     lacks.retain(|lack| known.insert(lack.row.does()));

@@ -1,0 +1,113 @@
+//! Downtime by cut set: the combination of failures that caused it.
+
+use crate::sim::system::{Instance, ServiceIs, System, Thing};
+use smallvec::SmallVec;
+
+/// Failed components, sorted. In a cut set, a service's first instance stands for any of its instances.
+pub(crate) type Components = SmallVec<[Thing; 4]>;
+
+/// A superset counts as a cut set of its own if it causes this many times the downtime that coincidence explains.
+/// The margin covers the sampling error of rare combinations.
+const BEYOND_COINCIDENCE: f64 = 5.0;
+
+/// Seconds of downtime by cut set, sorted by cut set.
+#[derive(Clone, Default)]
+pub(crate) struct CutSets(Vec<(Components, f64)>);
+
+impl CutSets {
+    pub fn iter(&self) -> impl Iterator<Item = &(Components, f64)> {
+        self.0.iter()
+    }
+
+    pub(super) fn add(&mut self, set: &[Thing], downtime: f64) {
+        match self.0.binary_search_by(|(own, _)| own[..].cmp(set)) {
+            Ok(at) => self.0[at].1 += downtime,
+            Err(at) => self.0.insert(at, (Components::from_slice(set), downtime)),
+        }
+    }
+
+    pub(super) fn merge(&mut self, other: &Self) {
+        other.iter().for_each(|(set, downtime)| self.add(set, *downtime));
+    }
+
+    /// The minimal cut sets, by descending downtime.
+    ///
+    /// A set can be minimal although a subset causes downtime too: one server costs a failover, both cost a repair.
+    /// So a set is absorbed only if its other components were down no more often than by coincidence.
+    pub(super) fn ranked(&self, system: &System) -> Vec<(Components, f64)> {
+        let mut by_order = self.0.clone();
+        by_order.sort_by_key(|(set, _)| set.len());
+        let mut minimal: Vec<(Components, f64)> = Vec::new();
+        for (set, downtime) in by_order {
+            let explained = minimal.iter_mut().filter_map(|(subset, own)| {
+                let rest = difference(&set, subset)?;
+                Some((*own * coincidence(&rest, system), own))
+            });
+            match explained.max_by(|a, b| a.0.total_cmp(&b.0)) {
+                Some((explained, own)) if downtime <= BEYOND_COINCIDENCE * explained => *own += downtime,
+                _ => minimal.push((set, downtime)),
+            }
+        }
+        minimal.sort_by(|a, b| b.1.total_cmp(&a.1));
+        minimal
+    }
+}
+
+fn service(instance: Instance, system: &System) -> &ServiceIs {
+    &system.services[system.service_of(instance) as usize]
+}
+
+/// The cut set of some failed components.
+pub(super) fn generalize(failed: &[Thing], system: &System) -> Components {
+    let any = |&thing: &Thing| match thing {
+        Thing::Instance(one) => Thing::Instance(service(one, system).instances.start),
+        Thing::Work(one) => Thing::Work(service(one, system).instances.start),
+        Thing::Place(_) | Thing::Link(_) | Thing::Release(_) => thing,
+    };
+    failed.iter().map(any).collect()
+}
+
+/// What remains of a multiset without another one, if it contains that.
+fn difference(set: &[Thing], subset: &[Thing]) -> Option<Components> {
+    let mut rest = Components::from_slice(set);
+    for thing in subset {
+        rest.remove(rest.iter().position(|own| own == thing)?);
+    }
+    Some(rest)
+}
+
+/// The odds that these components are down at a random time, against none of them.
+fn coincidence(set: &[Thing], system: &System) -> f64 {
+    let down = |part| system.mode_of(part).lasts() / system.mode_of(part).fails.mean();
+    let odds = |same: &[Thing]| {
+        let mean_down: f64 = match same[0] {
+            Thing::Instance(one) => {
+                system.parts_of(one).map(down).sum::<f64>() * service(one, system).instances.len() as f64
+            }
+            thing => (0..).zip(&system.parts).filter(|(_, part)| part.what == thing).map(|(part, _)| down(part)).sum(),
+        };
+        (1..=same.len()).map(|count| mean_down / count as f64).product::<f64>()
+    };
+    set.chunk_by(PartialEq::eq).map(odds).product()
+}
+
+/// `site lisbon`; `sql and witness`; `web and another web`; `3 × web`.
+pub(super) fn name(set: &[Thing], system: &System) -> String {
+    let names = set.chunk_by(PartialEq::eq).map(|same| {
+        let name = match same[0] {
+            Thing::Instance(one) => service(one, system).name.clone(),
+            Thing::Work(one) => format!("planned work on {}", service(one, system).name),
+            Thing::Place(_) if system.places.len() == 1 => "the site".into(),
+            Thing::Place(place) if system.places[place as usize].is_zone => format!("zone {}", system.name_of(same[0])),
+            Thing::Place(_) => format!("site {}", system.name_of(same[0])),
+            Thing::Link(_) => format!("link {}", system.name_of(same[0])),
+            Thing::Release(_) => system.name_of(same[0]),
+        };
+        match same.len() {
+            1 => name,
+            2 => format!("{name} and another {name}"),
+            count => format!("{count} × {name}"),
+        }
+    });
+    names.collect::<Vec<_>>().join(" and ")
+}

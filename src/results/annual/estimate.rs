@@ -1,0 +1,169 @@
+//! Estimates over independent trials. They can be merged, and their size does not depend on the number of trials.
+
+use super::cut_set::CutSets;
+use super::measure::{Counted, LIMITS, Measures, PERIODS, Window};
+use super::survival::Survival;
+use super::tally::Tally;
+use crate::results::amount::YEAR;
+use crate::results::spread::Mean;
+use crate::sim::system::{Kind, ModeIs, System, Thing};
+
+/// Trial `n` belongs to batch `n % BATCHES`. Two designs are compared batch by batch, which keeps the benefit of common
+/// random numbers without storing every trial.
+const BATCHES: usize = 64;
+
+/// The estimates of one measure.
+#[derive(Clone, Default)]
+pub(crate) struct Estimate {
+    pub group: Kind,
+    pub measure: Counted,
+    pub unavailability: Mean,
+    /// Interruptions per user and year.
+    pub frequency: Mean,
+    /// The product of the two, for their covariance.
+    product: Mean,
+    /// Weighted seconds of downtime in all trials, and in the outage that contributed most.
+    pub downtime: f64,
+    largest: f64,
+    /// The share of years above each of `LIMITS`.
+    pub exceedance: [Mean; LIMITS.len()],
+    /// The share of `PERIODS` that breach the objective.
+    pub breach: [Mean; PERIODS.len()],
+    pub causes: CutSets,
+    pub(super) survival: Survival,
+    /// The number of trials and the sum of their unavailability.
+    batches: Vec<(f64, f64)>,
+    /// The unavailability that untried failure combinations could add.
+    pub untried: f64,
+}
+
+impl Estimate {
+    fn add(&mut self, trial: u32, tally: Tally, window: Window) {
+        let counted = self.measure.lasts(window.from, window.to);
+        if counted <= 0.0 {
+            return;
+        }
+        let (unavailability, frequency) = (tally.downtime / counted, tally.outages * YEAR / window.length());
+        self.unavailability.add(unavailability, counted);
+        self.frequency.add(frequency, counted);
+        self.product.add(unavailability * frequency, counted);
+        self.add_to_batch(trial as usize % BATCHES, (1.0, unavailability));
+        self.downtime += tally.downtime;
+        self.largest = self.largest.max(tally.largest);
+        self.causes.merge(&tally.causes);
+        let periods @ [_, years] = PERIODS.map(|(months, _)| f64::from(window.periods(months)));
+        for ((mean, breached), periods) in self.breach.iter_mut().zip(tally.breached).zip(periods) {
+            if periods > 0.0 {
+                mean.add(breached / periods, periods);
+            }
+        }
+        if years > 0.0 {
+            self.exceedance.iter_mut().zip(tally.exceeded).for_each(|(mean, count)| mean.add(count / years, years));
+            self.survival.add(tally.crossings, years);
+        }
+    }
+
+    fn merge(&mut self, other: Self) {
+        self.unavailability.merge(other.unavailability);
+        self.frequency.merge(other.frequency);
+        self.product.merge(other.product);
+        self.downtime += other.downtime;
+        self.largest = self.largest.max(other.largest);
+        self.exceedance.iter_mut().zip(other.exceedance).for_each(|(own, other)| own.merge(other));
+        self.breach.iter_mut().zip(other.breach).for_each(|(own, other)| own.merge(other));
+        self.causes.merge(&other.causes);
+        self.survival.merge(other.survival);
+        other.batches.into_iter().enumerate().for_each(|(batch, sums)| self.add_to_batch(batch, sums));
+    }
+
+    fn add_to_batch(&mut self, batch: usize, (trials, sum): (f64, f64)) {
+        self.batches.resize(self.batches.len().max(batch + 1), (0.0, 0.0));
+        self.batches[batch].0 += trials;
+        self.batches[batch].1 += sum;
+    }
+
+    /// Batch means, with their deviations scaled by batch size so that they average to the estimate.
+    pub fn batch_means(&self) -> Vec<f64> {
+        let mean = self.unavailability.mean;
+        let size = self.batches.iter().map(|(trials, _)| trials).sum::<f64>() / self.batches.len() as f64;
+        self.batches.iter().map(|(trials, sum)| mean + (sum - trials * mean) / size).collect()
+    }
+
+    /// The unavailability. Weights can carry the mean slightly above 1.
+    pub fn value(&self) -> f64 {
+        self.unavailability.mean.min(1.0)
+    }
+
+    /// The 95 % interval of the unavailability, widened by what is untried.
+    pub fn interval(&self) -> (f64, f64) {
+        let half = if self.downtime > 0.0 { self.unavailability.half_width() } else { 0.0 };
+        ((self.value() - half).max(0.0), (self.value() + half + self.untried).min(1.0))
+    }
+
+    /// The mean duration of an outage in seconds, and its relative half-width by the delta method.
+    pub fn duration(&self) -> Option<(f64, f64)> {
+        let Self { unavailability, frequency, product, .. } = self;
+        (frequency.mean > 0.0)
+            .then(|| (unavailability.mean * YEAR / frequency.mean, unavailability.ratio_precision(frequency, product)))
+    }
+
+    /// The widest relative half-width among the reported means. It is 0 if no downtime was seen.
+    pub fn precision(&self) -> f64 {
+        let duration = self.duration().filter(|_| self.measure.is_total());
+        let others = duration.map_or(0.0, |(_, precision)| precision.max(self.frequency.precision()));
+        self.unavailability.precision().max(others)
+    }
+
+    /// The share of the estimate that comes from a single outage.
+    pub fn largest_share(&self) -> f64 {
+        if self.downtime > 0.0 { self.largest / self.downtime } else { 0.0 }
+    }
+}
+
+/// The estimates of all measures, from one block of trials or from several.
+#[derive(Clone, Default)]
+pub(crate) struct Estimates {
+    pub all: Vec<Estimate>,
+    pub trials: u32,
+    /// Measured seconds in all trials.
+    pub simulated: f64,
+}
+
+impl Estimates {
+    pub fn new(measures: &Measures) -> Self {
+        let all = measures.iter().map(|(group, &measure)| Estimate { group, measure, ..Estimate::default() });
+        Self { all: all.collect(), ..Self::default() }
+    }
+
+    pub fn add(&mut self, trial: u32, tallies: Vec<Tally>, window: Window) {
+        self.all.iter_mut().zip(tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
+        self.trials += 1;
+        self.simulated += window.length();
+    }
+
+    /// Blocks must be merged in order: floating-point sums depend on it.
+    pub fn merge(&mut self, other: Self) {
+        self.all.iter_mut().zip(other.all).for_each(|(own, other)| own.merge(other));
+        self.trials += other.trials;
+        self.simulated += other.simulated;
+    }
+
+    pub fn of(&self, group: Kind) -> &[Estimate] {
+        let [from, to] = [group, group + 1].map(|group| self.all.partition_point(|own| own.group < group));
+        &self.all[from..to]
+    }
+
+    /// An upper bound on the unavailability from anything that never occurred: the rule of three bounds its rate, and
+    /// the longest mean repair time its duration.
+    pub fn unseen_bound(&self, system: &System) -> f64 {
+        let is_used = |thing| {
+            let Thing::Instance(instance) = thing else { return true };
+            let own = system.service_of(instance);
+            let service = &system.services[own as usize];
+            !service.views.is_empty() || !service.groups.is_empty() || system.hosts.contains_key(&own)
+        };
+        let modes = system.parts.iter().filter(|part| is_used(part.what)).map(|part| &system.modes[part.mode as usize]);
+        let repairs = modes.filter(|mode| mode.fails.mean().is_finite()).map(ModeIs::lasts);
+        (3.0 / self.simulated * repairs.fold(0.0, f64::max)).min(1.0)
+    }
+}

@@ -1,0 +1,298 @@
+//! Observes a trial and books each user group's downtime with the current weight.
+
+use super::attribution::{Cause, RecentCauses};
+use super::measure::{Counted, Measures, PERIODS, Window};
+use super::tally::{Period, Tally};
+use crate::sim::system::{Kind, Thing};
+use crate::sim::{Observer, Trial};
+use smallvec::SmallVec;
+
+/// An unserved share below this is rounding error and counts as zero.
+const ROUNDING: f64 = 1e-9;
+
+/// One measure during an outage.
+#[derive(Clone, Default)]
+struct Account {
+    /// The share of users affected at the last change, and just before the next one. They differ during sign-in.
+    share: f64,
+    share_after: f64,
+    /// The last share that held for a positive time. Any rise above it interrupts more users.
+    share_held: f64,
+    /// Accrued under the current weight, cause and month, and not yet booked.
+    downtime: f64,
+    outages: f64,
+    /// The downtime booked in this outage, with and without weights.
+    weighted: f64,
+    unweighted: f64,
+    cause: Cause,
+    /// Whether the cause is the only failure on the users' path. Then recovery alone cannot change it.
+    is_sole_cause: bool,
+    is_planned: bool,
+}
+
+/// A time in which some users of a group lack service or a feature.
+#[derive(Clone)]
+struct Outage {
+    group: Kind,
+    began: f64,
+    accrued_until: f64,
+    month: u32,
+    accounts: Vec<Account>,
+}
+
+/// Where downtime is booked.
+#[derive(Clone)]
+struct Books<'c> {
+    measures: Measures<'c>,
+    window: Window,
+    weight: f64,
+    periods: Vec<[Period; PERIODS.len()]>,
+    tallies: Vec<Tally>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Ledger<'c> {
+    books: Books<'c>,
+    /// Sorted by group.
+    outages: Vec<Outage>,
+    recent: RecentCauses,
+}
+
+impl<'c> Ledger<'c> {
+    pub fn new(measures: Measures<'c>, window: Window) -> Self {
+        let (periods, tallies) = (vec![Default::default(); measures.len()], vec![Tally::default(); measures.len()]);
+        let books = Books { measures, window, weight: 1.0, periods, tallies };
+        Self { books, outages: Vec::new(), recent: RecentCauses::default() }
+    }
+
+    /// A ledger for a copy of the trial. It starts with weight 0, and holds the tallies until `rejoin`.
+    pub fn branch(&mut self) -> Self {
+        let tallies = std::mem::take(&mut self.books.tallies);
+        let mut branch = self.clone();
+        (branch.books.tallies, branch.books.weight) = (tallies, 0.0);
+        for account in branch.outages.iter_mut().flat_map(|outage| &mut outage.accounts) {
+            (account.weighted, account.unweighted) = (0.0, 0.0);
+        }
+        branch
+    }
+
+    pub fn rejoin(&mut self, branch: Ledger) {
+        self.books.tallies = branch.books.tallies;
+    }
+
+    /// Downtime from `now` on counts with this weight.
+    pub fn set_weight(&mut self, weight: f64, now: f64) {
+        if weight != self.books.weight {
+            self.flush(now);
+            self.books.weight = weight;
+        }
+    }
+
+    /// Brings the tallies up to date.
+    pub fn flush(&mut self, now: f64) {
+        for outage in &mut self.outages {
+            self.books.accrue(outage, now);
+            self.books.book_all(outage);
+        }
+    }
+
+    /// When each ongoing outage began.
+    pub fn outage_starts(&self) -> impl Iterator<Item = f64> {
+        self.outages.iter().map(|outage| outage.began)
+    }
+
+    /// The share of users affected now, by measure.
+    pub fn shares(&self) -> Vec<f64> {
+        let mut shares = vec![0.0; self.books.measures.len()];
+        for outage in &self.outages {
+            let own = shares[self.books.measures.positions(outage.group)].iter_mut();
+            own.zip(&outage.accounts).for_each(|(share, account)| *share = account.share);
+        }
+        shares
+    }
+
+    /// Ends all outages.
+    pub fn close(&mut self, now: f64) {
+        self.flush(now);
+        self.outages.drain(..).for_each(|outage| self.books.close(&outage));
+    }
+
+    /// Takes back what an unweighted trial of unknown length has booked for its incomplete last month and year.
+    pub fn truncate(&mut self, to: f64) {
+        let Books { measures, window, periods, tallies, .. } = &mut self.books;
+        window.to = to;
+        for (((_, measure), periods), tally) in measures.iter().zip(periods).zip(tallies) {
+            for (kind, period) in periods.iter_mut().enumerate() {
+                if period.number >= window.periods(PERIODS[kind].0) {
+                    tally.cross(measure, kind, std::mem::take(period), 0.0, -1.0, *window);
+                }
+            }
+        }
+    }
+
+    pub fn tallies(&self) -> &[Tally] {
+        &self.books.tallies
+    }
+
+    pub fn into_tallies(self) -> Vec<Tally> {
+        self.books.tallies
+    }
+
+    #[cold]
+    fn update(&mut self, group: Kind, trial: &Trial) {
+        let (shares, now) = (unserved(group, trial), trial.at.now);
+        let is_served = shares.iter().all(|share| *share == 0.0);
+        let at = match self.outages.binary_search_by_key(&group, |outage| outage.group) {
+            Ok(at) => at,
+            Err(_) if is_served => return,
+            Err(at) => {
+                let window = self.books.window;
+                let accounts = self.books.measures.of(group).iter().map(|_| Account::default()).collect();
+                let (accrued_until, month) = (now.max(window.from), window.month_of(now));
+                self.outages.insert(at, Outage { group, began: now, accrued_until, month, accounts });
+                at
+            }
+        };
+        self.books.accrue(&mut self.outages[at], now);
+        if is_served {
+            let mut outage = self.outages.remove(at);
+            self.books.book_all(&mut outage);
+            return self.books.close(&outage);
+        }
+        self.attribute(at, &shares, trial);
+        let accounts = &mut self.outages[at].accounts;
+        for (own, measure) in self.books.measures.of(group).iter().enumerate() {
+            let counts = measure.planned.is_none_or(|planned| planned == accounts[measure.column].is_planned);
+            let share = if counts { shares[measure.column] } else { 0.0 };
+            let account = &mut accounts[own];
+            if account.share_after < account.share {
+                account.share_held = account.share_after;
+            }
+            (account.share, account.share_after) = (share, share);
+        }
+    }
+
+    /// Updates the causes of an outage whose shares are about to change.
+    fn attribute(&mut self, at: usize, shares: &[f64], trial: &Trial) {
+        let (outage, system, health) = (&mut self.outages[at], trial.system, &trial.health);
+        let is_quiet = health.changed().is_empty() && health.gray_changed().is_empty() && !health.reach_changed();
+        // What affects any service affects all columns, so those with the same share have the same failures.
+        let mut down_for_all: Option<Vec<Thing>> = None;
+        for (column, &share) in shares.iter().enumerate().filter(|(_, share)| **share > 0.0) {
+            let account = &mut outage.accounts[column];
+            if is_quiet && account.is_sole_cause && share <= account.share {
+                continue;
+            }
+            let measures = self.books.measures.of(outage.group);
+            let blame = |measure: &Counted| trial.traffic.blame(outage.group, measure.lacks(), system, &trial.rooms());
+            let down: &[Thing] = if share == shares[0] && (column == 0 || share < 1.0 || account.share == 0.0) {
+                down_for_all.get_or_insert_with(|| blame(&measures[0]))
+            } else {
+                &blame(&measures[column])
+            };
+            let is_new = account.share == 0.0;
+            if is_new || !down.is_empty() {
+                account.is_planned = down.iter().any(|thing| matches!(thing, Thing::Work(_)));
+            }
+            if is_new || !account.cause.persists(down, share.total_cmp(&account.share)) {
+                self.books.book(outage.group, column, outage.month, account);
+                account.cause =
+                    Cause::new(if down.is_empty() { self.recent.latest(outage.group) } else { down }, system);
+                // Only roles and entries fail back.
+                let fails_back = || system.kinds[outage.group as usize].doors.iter().any(|door| door.options.len() > 1);
+                if !down.is_empty() && (!system.groups.is_empty() || fails_back()) {
+                    self.recent.remember(outage.group, down, trial.at.now);
+                }
+            }
+            account.is_sole_cause = down.len() <= 1 && account.cause.failed.len() == 1;
+        }
+    }
+}
+
+impl Observer for Ledger<'_> {
+    fn before(&mut self, trial: &Trial) {
+        for outage in self.outages.iter_mut().filter(|outage| trial.traffic.has_changed(outage.group)) {
+            let shares = unserved(outage.group, trial);
+            let accounts = outage.accounts.iter_mut().zip(self.books.measures.of(outage.group));
+            for (account, measure) in accounts.filter(|(account, _)| account.share > 0.0) {
+                account.share_after = shares[measure.column];
+            }
+        }
+    }
+
+    #[inline]
+    fn after(&mut self, trial: &Trial) {
+        self.recent.note_repairs(trial);
+        trial.traffic.changed().iter().for_each(|&group| self.update(group, trial));
+    }
+}
+
+/// The share of a group that lacks any service, full service, and each feature.
+fn unserved(group: Kind, trial: &Trial) -> SmallVec<[f64; 8]> {
+    let (served, features) = trial.traffic.features(group, trial.system, &trial.rooms());
+    let mut shares = SmallVec::from_slice(&[served.some, served.full]);
+    features.iter().for_each(|&share| shares.push(share));
+    shares.iter_mut().for_each(|share| *share = if *share < 1.0 - ROUNDING { 1.0 - *share } else { 0.0 });
+    shares
+}
+
+impl Books<'_> {
+    fn accrue(&mut self, outage: &mut Outage, now: f64) {
+        while outage.accrued_until < now {
+            let month_end = self.window.start_of(outage.month + 1);
+            let (from, to) = (outage.accrued_until, now.min(month_end));
+            for (account, measure) in outage.accounts.iter_mut().zip(self.measures.of(outage.group)) {
+                account.downtime += (account.share + account.share_after) / 2.0 * measure.lasts(from, to);
+                // An outage that began during warm-up is not a new one.
+                if from > self.window.from || outage.began == from {
+                    account.outages += (account.share - account.share_held).max(0.0);
+                }
+                account.share_held = account.share;
+            }
+            outage.accrued_until = to;
+            if to == month_end {
+                self.book_all(outage);
+                outage.month += 1;
+            }
+        }
+    }
+
+    fn book_all(&mut self, outage: &mut Outage) {
+        for (own, account) in outage.accounts.iter_mut().enumerate() {
+            self.book(outage.group, own, outage.month, account);
+        }
+    }
+
+    fn book(&mut self, group: Kind, own: usize, month: u32, account: &mut Account) {
+        let (downtime, outages) = (std::mem::take(&mut account.downtime), std::mem::take(&mut account.outages));
+        if downtime == 0.0 {
+            return;
+        }
+        let (measure, position) = (&self.measures.of(group)[own], self.measures.positions(group).start + own);
+        let (tally, weight) = (&mut self.tallies[position], self.weight);
+        for (kind, period) in self.periods[position].iter_mut().enumerate() {
+            let (months, _) = PERIODS[kind];
+            let before = if period.number == month / months { period.downtime } else { 0.0 };
+            *period = Period { number: month / months, downtime: before + downtime };
+            if weight > 0.0 && period.number < self.window.periods(months) {
+                tally.cross(measure, kind, *period, before, weight, self.window);
+            }
+        }
+        if weight > 0.0 {
+            tally.downtime += weight * downtime;
+            tally.outages += weight * outages;
+            account.weighted += weight * downtime;
+            account.unweighted += downtime;
+            if !account.cause.cut_set.is_empty() {
+                tally.causes.add(&account.cause.cut_set, weight * downtime);
+            }
+        }
+    }
+
+    fn close(&mut self, outage: &Outage) {
+        for (tally, account) in self.tallies[self.measures.positions(outage.group)].iter_mut().zip(&outage.accounts) {
+            tally.largest = tally.largest.max(account.weighted);
+            tally.squares += account.weighted * account.unweighted;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! What the annual estimate measures, and over which time.
+
+use crate::results::amount::YEAR;
+use crate::scenario::value::Hours;
+use crate::sim::Lacks;
+use crate::sim::system::Kind;
+use std::ops::Range;
+
+/// The `because` of the row with all downtime that involves planned maintenance.
+pub const PLANNED: &str = "planned work";
+
+/// The thresholds of annual downtime whose exceedance is reported, in seconds and as text.
+pub const LIMITS: [(f64, &str); 6] = [
+    (60.0, "more than 1 min"),
+    (600.0, "more than 10 min"),
+    (3_600.0, "more than 1 h"),
+    (28_800.0, "more than 8 h"),
+    (86_400.0, "more than 1 day"),
+    (604_800.0, "more than 1 week"),
+];
+
+/// The periods in which an availability objective can be breached, in months and as text.
+pub(crate) const PERIODS: [(u32, &str); 2] = [(1, "month"), (12, "year")];
+const MONTH: f64 = YEAR / 12.0;
+
+/// One measure of a user group's downtime.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Counted {
+    /// What is unavailable: 0 is any service, 1 is full service, and the features follow.
+    pub column: usize,
+    /// Only downtime within these service hours.
+    pub hours: Option<Hours>,
+    /// Only planned downtime, or only unplanned downtime.
+    pub planned: Option<bool>,
+    /// The unavailability that an objective allows.
+    pub allowed: Option<f64>,
+}
+
+impl Counted {
+    /// The seconds between two times that count.
+    pub(crate) fn lasts(&self, from: f64, to: f64) -> f64 {
+        self.hours.map_or(to - from, |hours| hours.between(from, to))
+    }
+
+    /// Whether this is all downtime of its column, rather than an objective's view of it or the planned part.
+    pub(crate) fn is_total(&self) -> bool {
+        self.hours.is_none() && self.planned.is_none() && self.allowed.is_none()
+    }
+
+    pub(super) fn lacks(&self) -> Lacks {
+        match self.column {
+            0 => Lacks::Service,
+            1 => Lacks::FullService,
+            column => Lacks::Feature(column - 2),
+        }
+    }
+}
+
+/// The position of a measure among those of all user groups.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct MeasureId(pub usize);
+
+/// The measures of all user groups. Each group's list starts with the totals, in column order.
+#[derive(Clone)]
+pub(crate) struct Measures<'c> {
+    by_group: &'c [Vec<Counted>],
+    /// The first position of each group, and the number of measures.
+    offsets: Vec<usize>,
+}
+
+impl<'c> Measures<'c> {
+    pub fn new(by_group: &'c [Vec<Counted>]) -> Self {
+        let mut offsets = vec![0];
+        for (group, own) in by_group.iter().enumerate() {
+            offsets.push(offsets[group] + own.len());
+        }
+        Self { by_group, offsets }
+    }
+
+    pub fn len(&self) -> usize {
+        self.offsets[self.by_group.len()]
+    }
+
+    pub fn of(&self, group: Kind) -> &'c [Counted] {
+        &self.by_group[group as usize]
+    }
+
+    pub fn positions(&self, group: Kind) -> Range<usize> {
+        self.offsets[group as usize]..self.offsets[group as usize + 1]
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (Kind, &'c Counted)> {
+        (0..).zip(self.by_group).flat_map(|(group, own)| own.iter().map(move |measure| (group, measure)))
+    }
+
+    pub fn total(&self, group: Kind, column: usize) -> MeasureId {
+        MeasureId(self.offsets[group as usize] + column)
+    }
+}
+
+/// The part of a trial that is measured, in seconds. What precedes it is warm-up.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Window {
+    pub from: f64,
+    pub to: f64,
+}
+
+impl Window {
+    pub fn length(self) -> f64 {
+        self.to - self.from
+    }
+
+    /// The number of complete periods of so many months.
+    pub fn periods(self, months: u32) -> u32 {
+        self.month_of(self.to) / months
+    }
+
+    pub(super) fn month_of(self, time: f64) -> u32 {
+        ((time - self.from) / MONTH + 1e-9) as u32
+    }
+
+    pub(super) fn start_of(self, month: u32) -> f64 {
+        self.from + f64::from(month) * MONTH
+    }
+}

@@ -1,0 +1,21 @@
+//! Annual downtime: accounting within a trial, estimates over trials, and the rows that report them.
+//!
+//! Downtime is booked with a weight. This module does not know where the weight comes from: see `study::annual`.
+
+mod attribution;
+mod cut_set;
+mod estimate;
+mod ledger;
+mod measure;
+mod rows;
+mod summary;
+mod survival;
+mod tally;
+
+pub(crate) use estimate::{Estimate, Estimates};
+pub(crate) use ledger::Ledger;
+pub use measure::{Counted, LIMITS, PLANNED};
+pub(crate) use measure::{MeasureId, Measures, PERIODS, Window};
+pub(crate) use rows::{label, rows};
+pub use summary::{Caveat, CaveatKind, SamplingSummary};
+pub(crate) use tally::Tally;

@@ -1,0 +1,95 @@
+//! Turns annual estimates into rows.
+
+use super::cut_set;
+use super::estimate::{Estimate, Estimates};
+use super::measure::{LIMITS, PLANNED};
+use crate::results::row::{FULL_SERVICE, Metric, Row};
+use crate::sim::system::System;
+
+/// The most cut sets reported for one user group or feature.
+const CUT_SETS: usize = 20;
+
+/// The user group and the feature of an estimate.
+pub(crate) fn label(estimate: &Estimate, system: &System) -> (String, Option<String>) {
+    let group = &system.kinds[estimate.group as usize];
+    let feature = match estimate.measure.column {
+        0 => None,
+        1 => Some(FULL_SERVICE.to_owned()),
+        column => Some(system.features[group.features[column - 2] as usize].name.clone()),
+    };
+    (group.name.clone(), feature)
+}
+
+impl Estimates {
+    /// The estimates that appear in a row or a verdict. Full service is left out where features say more, or where it
+    /// equals any service.
+    pub(crate) fn reported(&self, system: &System) -> impl Iterator<Item = &Estimate> {
+        self.all.iter().filter(|own| {
+            let has_features = !system.kinds[own.group as usize].features.is_empty();
+            let is_same = || own.downtime <= self.of(own.group)[0].downtime * (1.0 + 1e-9);
+            !(own.measure.is_total() && own.measure.column == 1 && (has_features || is_same()))
+        })
+    }
+}
+
+pub(crate) fn rows(estimates: &Estimates, system: &System) -> Vec<Row> {
+    let totals: Vec<&Estimate> = estimates.reported(system).filter(|own| own.measure.is_total()).collect();
+    let unavailability = |own: &Estimate| row(own, Metric::Unavailability, own.value(), Some(own.interval()), system);
+    let mut rows: Vec<Row> = totals.iter().map(|own| Row { each: own.batch_means(), ..unavailability(own) }).collect();
+    let planned = estimates.all.iter().filter(|own| own.measure.planned == Some(true) && own.downtime > 0.0);
+    rows.extend(planned.map(|own| Row { because: Some(PLANNED.into()), ..unavailability(own) }));
+    let mut causes: Vec<Row> = totals.iter().flat_map(|own| causes(own, system)).collect();
+    causes.sort_by(|a, b| a.feature.is_some().cmp(&b.feature.is_some()).then(b.value.total_cmp(&a.value)));
+    rows.extend(causes);
+    rows.extend(totals.iter().flat_map(|own| exceedance(own, system)));
+    rows.extend(totals.iter().flat_map(|own| outages(own, system)));
+    rows
+}
+
+fn row(estimate: &Estimate, metric: Metric, value: f64, interval: Option<(f64, f64)>, system: &System) -> Row {
+    let (of, feature) = label(estimate, system);
+    let unit = match metric {
+        Metric::OutagesPerYear => "1/year",
+        Metric::MeanOutageDuration | Metric::MedianDowntime | Metric::P95Downtime => "s",
+        _ => "1",
+    };
+    Row { feature, interval, ..Row::new("year", &of, metric, value, unit) }
+}
+
+fn causes(estimate: &Estimate, system: &System) -> impl Iterator<Item = Row> {
+    estimate.causes.ranked(system).into_iter().take(CUT_SETS).map(|(set, downtime)| Row {
+        because: Some(cut_set::name(&set, system)),
+        ..row(estimate, Metric::Unavailability, estimate.value() * downtime / estimate.downtime, None, system)
+    })
+}
+
+fn exceedance(estimate: &Estimate, system: &System) -> impl Iterator<Item = Row> {
+    // Weighted estimates need not fall with the threshold, but the probabilities do.
+    let mut ceiling = 1.0_f64;
+    estimate.exceedance.iter().zip(LIMITS).filter_map(move |(mean, (_, limit))| {
+        let (share, (low, high)) = mean.proportion()?;
+        ceiling = ceiling.min(share);
+        let row = row(estimate, Metric::Exceedance, ceiling, Some((low.min(ceiling), high)), system);
+        Some(Row { because: Some(limit.into()), ..row })
+    })
+}
+
+fn outages(estimate: &Estimate, system: &System) -> Vec<Row> {
+    let Some((duration, precision)) = estimate.duration() else { return Vec::new() };
+    let mean = |metric, value: f64, precision: f64| {
+        let interval = precision.is_finite().then(|| (value * (1.0 - precision).max(0.0), value * (1.0 + precision)));
+        row(estimate, metric, value, interval, system)
+    };
+    let mut rows = vec![
+        mean(Metric::OutagesPerYear, estimate.frequency.mean, estimate.frequency.precision()),
+        mean(Metric::MeanOutageDuration, duration, precision),
+    ];
+    let has_whole_years = estimate.exceedance[0].proportion().is_some();
+    if has_whole_years {
+        rows.extend([(Metric::MedianDowntime, 0.5), (Metric::P95Downtime, 0.95)].map(|(metric, probability)| {
+            let (value, interval) = estimate.survival.quantile(probability);
+            row(estimate, metric, value, interval, system)
+        }));
+    }
+    rows
+}

@@ -1,0 +1,52 @@
+//! How an annual estimate was sampled, and where it is weak.
+
+use crate::scenario::model::Sampling;
+use serde::{Deserialize, Serialize};
+
+/// The effort and precision of one design's annual estimate.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SamplingSummary {
+    /// The title of a compared design; none for the report's own design.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub design: Option<String>,
+    /// The method used: never `Auto`.
+    pub method: Sampling,
+    pub trials: u32,
+    /// Branches of the trials in which failures were forced.
+    pub episodes: u64,
+    /// The requested relative half-width of the 95 % intervals.
+    pub target_precision: f64,
+    /// The widest one obtained; none after a single trial.
+    pub precision: Option<f64>,
+    /// About how many trials would resolve the caveats that more trials can resolve.
+    pub trials_needed: Option<u32>,
+    /// The gravest of each kind first.
+    pub caveats: Vec<Caveat>,
+}
+
+/// A reason to distrust the annual figures of a user group or feature.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Caveat {
+    pub kind: CaveatKind,
+    pub of: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub feature: Option<String>,
+    /// A share, as each kind defines it; none if it is unknown.
+    pub value: Option<f64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum CaveatKind {
+    /// The interval is wider than requested. The value is its relative half-width.
+    PrecisionMissed,
+    /// The interval itself is unreliable. The value is the share of the estimate that comes from one outage.
+    FewOutages,
+    /// Likely failure combinations were not sampled. The value is the unavailability that they could add.
+    UntriedCombinations,
+    /// No outage occurred, although components can fail. The value is the upper bound on the unavailability.
+    NoOutages,
+}

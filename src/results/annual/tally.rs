@@ -1,0 +1,55 @@
+//! The weighted sums of one measure in one trial.
+
+use super::cut_set::CutSets;
+use super::measure::{Counted, LIMITS, PERIODS, Window};
+use super::survival::Crossings;
+
+/// Downtime is in seconds per user.
+#[derive(Clone, Default)]
+pub(crate) struct Tally {
+    pub downtime: f64,
+    /// Interruptions per user.
+    pub outages: f64,
+    /// The greatest contribution of one outage to `downtime`.
+    pub largest: f64,
+    /// The sum of the outages' squared downtime: the variance of a plain trial, if outages are independent.
+    pub squares: f64,
+    /// Years above each of `LIMITS`.
+    pub exceeded: [f64; LIMITS.len()],
+    /// `PERIODS` with more downtime than the objective allows.
+    pub breached: [f64; PERIODS.len()],
+    pub causes: CutSets,
+    pub(super) crossings: Crossings,
+}
+
+/// The unweighted downtime so far in one month or year.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Period {
+    pub number: u32,
+    pub downtime: f64,
+}
+
+impl Tally {
+    /// Records the thresholds that one of `PERIODS` crossed when its downtime rose from `before`.
+    #[inline]
+    pub(super) fn cross(
+        &mut self,
+        measure: &Counted,
+        kind: usize,
+        period: Period,
+        before: f64,
+        weight: f64,
+        window: Window,
+    ) {
+        let months = PERIODS[kind].0;
+        let crossed = |limit: f64| if before <= limit && limit < period.downtime { weight } else { 0.0 };
+        if let Some(allowed) = measure.allowed {
+            let [from, to] = [0, 1].map(|next| window.start_of((period.number + next) * months));
+            self.breached[kind] += crossed(allowed * measure.lasts(from, to));
+        }
+        if months == 12 {
+            self.exceeded.iter_mut().zip(LIMITS).for_each(|(years, (limit, _))| *years += crossed(limit));
+            self.crossings.add(before, period.downtime, weight);
+        }
+    }
+}

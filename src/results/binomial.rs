@@ -1,0 +1,88 @@
+//! A sequential binomial test of "the limit holds in at least this share of the trials".
+
+use super::spread::Spread;
+use statrs::distribution::{Binomial, DiscreteCDF};
+
+/// The one-sided significance level of each look at the data. The sample grows by half between looks. Over all
+/// looks, a failure exactly at the boundary gets either verdict in at most 1.2 % of the runs.
+const SIGNIFICANCE: f64 = 0.001;
+const LOOKS: usize = 12;
+const MAX_TRIALS: u32 = 100_000;
+/// No sample proves 100 %. It is tested as this share, and any violation refutes it.
+const NEARLY_ALL: f64 = 0.999;
+
+#[derive(Clone, Debug)]
+pub(crate) struct BinomialTest {
+    limit: f64,
+    confidence: f64,
+    pub trials: u32,
+    pub violations: u32,
+    values: Spread,
+}
+
+impl BinomialTest {
+    pub fn new(limit: f64, confidence: f64) -> Self {
+        Self { limit, confidence, trials: 0, violations: 0, values: Spread::default() }
+    }
+
+    pub fn add(&mut self, value: f64) {
+        self.trials += 1;
+        self.violations += u32::from(value > self.limit);
+        self.values.add(value);
+    }
+
+    fn tested_share(&self) -> f64 {
+        if self.confidence < 1.0 { self.confidence } else { NEARLY_ALL }
+    }
+
+    /// Whether the limit holds often enough; none while the trials do not decide it.
+    pub fn holds(&self) -> Option<bool> {
+        let boundary = Binomial::new(1.0 - self.tested_share(), self.trials.into()).ok()?;
+        let violations = u64::from(self.violations);
+        if violations > 0 && (self.confidence >= 1.0 || boundary.sf(violations - 1) <= SIGNIFICANCE) {
+            return Some(false);
+        }
+        (self.confidence <= 0.0 || boundary.cdf(violations) <= SIGNIFICANCE).then_some(true)
+    }
+
+    /// The number of trials at the next look; none if the test is decided or has reached its limit.
+    pub fn next_look(&self) -> Option<u32> {
+        // The fewest trials that can confirm the objective.
+        let first = ((SIGNIFICANCE.ln() / self.tested_share().ln()).ceil() as u32).clamp(100, MAX_TRIALS);
+        let mut looks =
+            std::iter::successors(Some(first), |trials| Some((trials + trials / 2).min(MAX_TRIALS))).take(LOOKS);
+        looks.find(|trials| *trials > self.trials).filter(|_| self.holds().is_none())
+    }
+
+    /// The value at the objective's confidence. The histogram rounds up, but never across the limit.
+    pub fn quantile(&self) -> f64 {
+        let is_within = f64::from(self.trials - self.violations) >= self.confidence * f64::from(self.trials);
+        self.values.quantile(self.confidence).min(if is_within { self.limit } else { f64::INFINITY })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn after(confidence: f64, trials: u32, violations: u32) -> BinomialTest {
+        let mut test = BinomialTest::new(1.0, confidence);
+        (0..trials).for_each(|trial| test.add(if trial < violations { 2.0 } else { 1.0 }));
+        test
+    }
+
+    /// 0.95^134 = 0.00104 and 0.95^135 = 0.00098; 0.05^2 = 0.0025 and 0.05^3 = 0.000125.
+    #[test]
+    fn a_verdict_needs_a_tail_probability_below_the_significance_level() {
+        let verdicts = [(134, 0), (135, 0), (2, 2), (3, 3)].map(|(trials, bad)| after(0.95, trials, bad).holds());
+        assert_eq!(verdicts, [None, Some(true), None, Some(false)]);
+        assert_eq!(after(0.95, 50, 0).next_look(), Some(135));
+        assert_eq!(after(1.0, 20_000, 1).holds(), Some(false));
+    }
+
+    #[test]
+    fn the_boundary_stays_undecided() {
+        let test = after(0.95, 12_000, 600);
+        assert_eq!((test.holds(), test.next_look()), (None, None));
+    }
+}

@@ -1,0 +1,40 @@
+//! The uncertainty of the difference between two designs' unavailability.
+
+use super::row::Row;
+use super::spread::half_width;
+use statrs::distribution::{ContinuousCDF, StudentsT};
+
+/// A table holds many differences, so marking one takes more than its 95 % interval.
+const SIGNIFICANCE: f64 = 0.01;
+
+#[derive(Clone, Copy)]
+pub(super) struct Uncertainty {
+    half_width: f64,
+    batches: usize,
+    /// What untried combinations could add to the baseline, and to the other design.
+    untried: [f64; 2],
+}
+
+impl Uncertainty {
+    pub fn new(baseline: &Row, other: &Row) -> Self {
+        let margins = [baseline, other]
+            .map(|row| row.interval.map_or((f64::INFINITY, 0.0), |(low, high)| (row.value - low, high - row.value)));
+        let batches = baseline.each.len().min(other.each.len());
+        // Saved results have no batches. The sum of the half-widths holds for any correlation.
+        let half_width =
+            if batches == 0 { margins[0].0 + margins[1].0 } else { half_width(&baseline.each, &other.each) };
+        Self { half_width, batches, untried: margins.map(|(below, above)| (above - below).max(0.0)) }
+    }
+
+    /// The 95 % interval of the other design's figure less the baseline's.
+    pub fn interval(self, difference: f64) -> (f64, f64) {
+        (difference - self.half_width - self.untried[0], difference + self.half_width + self.untried[1])
+    }
+
+    pub fn is_significant(self, difference: f64) -> bool {
+        let student = StudentsT::new(0.0, 1.0, self.batches as f64 - 1.0);
+        let stricter = student.map_or(1.0, |t| t.inverse_cdf(1.0 - SIGNIFICANCE / 2.0) / t.inverse_cdf(0.975));
+        let (low, high) = Self { half_width: stricter * self.half_width, ..self }.interval(difference);
+        low > 0.0 || high < 0.0
+    }
+}

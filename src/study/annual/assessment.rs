@@ -1,0 +1,64 @@
+//! Judges whether the estimates can be trusted yet, and how many trials it would take.
+
+use super::sampler::{Block, Sampler};
+use super::strategy::Strategy;
+use crate::results::annual::{Caveat, CaveatKind, SamplingSummary, label};
+use crate::scenario::model::Sampling;
+
+/// Student's interval is unreliable if one outage makes up more of an estimate.
+const LARGEST_SHARE: f64 = 0.05;
+/// Covers the sampling error of the half-width in a forecast of the trials needed.
+const MARGIN: f64 = 1.15;
+
+/// Widens the intervals by what is untried, and lists the caveats. `target` is a relative half-width.
+pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, target: f64) -> SamplingSummary {
+    let (system, estimates) = (sampler.context.system, &mut total.estimates);
+    let (unseen, unsampled) = (estimates.unseen_bound(system), strategy.unsampled(sampler, estimates.simulated));
+    for own in estimates.all.iter_mut().filter(|own| own.measure.planned != Some(true)) {
+        let column = sampler.measures.total(own.group, own.measure.column).0;
+        let unexplored = if own.downtime > 0.0 { strategy.survey.unexplored[column].min(unseen) } else { unseen };
+        own.untried = unsampled[column] + unexplored;
+    }
+    // `factor` is by how much the number of trials should grow.
+    let (mut caveats, mut precision, mut factor) = (Vec::new(), 0.0_f64, 0.0_f64);
+    for own in estimates.reported(system) {
+        let column = sampler.measures.total(own.group, own.measure.column).0;
+        let mut flag = |kind: CaveatKind, value: f64, growth: f64| {
+            let (of, feature) = label(own, system);
+            caveats.push(Caveat { kind, of, feature, value: Some(value).filter(|value| value.is_finite()) });
+            factor = factor.max(if growth.is_finite() { growth } else { 32.0 });
+        };
+        precision = precision.max(own.precision());
+        if own.precision() > target {
+            flag(CaveatKind::PrecisionMissed, own.precision(), (own.precision() / target).powi(2));
+        }
+        if own.largest_share() > LARGEST_SHARE && own.precision() > 0.0 {
+            flag(CaveatKind::FewOutages, own.largest_share(), own.largest_share() / LARGEST_SHARE);
+        }
+        let tolerated = target / 4.0 * own.value();
+        if own.downtime == 0.0 && own.untried > 0.0 {
+            flag(CaveatKind::NoOutages, own.untried, if strategy.survey.totals[column] > 0.0 { 4.0 } else { 0.0 });
+        } else if own.untried > tolerated {
+            flag(
+                CaveatKind::UntriedCombinations,
+                own.untried,
+                if unsampled[column] > tolerated / 2.0 { 2.0 } else { 0.0 },
+            );
+        }
+    }
+    let gravity = |own: &Caveat| own.value.unwrap_or(f64::INFINITY);
+    caveats.sort_by(|a, b| a.kind.cmp(&b.kind).then(gravity(b).total_cmp(&gravity(a))));
+    // An objective's measure has the label of its column.
+    let mut seen = std::collections::BTreeSet::new();
+    caveats.retain(|own| seen.insert((own.kind, own.of.clone(), own.feature.clone())));
+    SamplingSummary {
+        design: None,
+        method: if strategy.plan.is_empty() { Sampling::Plain } else { Sampling::Importance },
+        trials: estimates.trials,
+        episodes: total.episodes,
+        target_precision: target,
+        precision: Some(precision).filter(|precision| precision.is_finite()),
+        trials_needed: (factor > 0.0).then(|| (f64::from(estimates.trials) * factor * MARGIN).ceil() as u32),
+        caveats,
+    }
+}

@@ -1,0 +1,317 @@
+//! Failure classes: the instances of one service, a place, a link, a release or a common cause.
+//!
+//! An episode picks the components of a class at random, so they need not have the same effect.
+
+use crate::sim::Source;
+use crate::sim::engine::{Distribution, Law, mix};
+use crate::sim::system::{Found, ModeIs, System, Thing};
+use smallvec::SmallVec;
+use statrs::distribution::{Binomial, DiscreteCDF};
+use std::collections::BTreeMap;
+use std::ops::Index;
+
+pub(super) const HOUR: f64 = 3_600.0;
+/// From Friday evening to Monday morning.
+const WEEKEND: f64 = 64.0 * HOUR;
+/// The most components of one class that are forced together.
+pub(super) const MAX_COUNT: usize = 32;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ClassId(pub usize);
+
+/// One failure mode of one component. Times are in seconds.
+pub(super) struct Process {
+    pub source: Source,
+    pub class: ClassId,
+    /// Its component's position in the class.
+    pub component: usize,
+    /// The probability that an episode picks this mode of the component.
+    pub preference: f64,
+    pub lifetime: Distribution,
+    pub repair: Distribution,
+    rate: f64,
+    /// The mean and the second moment of `length`.
+    pub mean: f64,
+    pub square: f64,
+    /// A generous guess of the time for detection, spares, duty hours and restart.
+    pub wait: f64,
+    queues: bool,
+}
+
+impl Process {
+    /// `restart` is the mean time from the repair until the component is up.
+    fn new(source: Source, lifetime: &Law, mode: &ModeIs, restart: f64, system: &System, horizon: f64) -> Self {
+        let crew = mode.crew.map(|crew| &system.crews[crew as usize]);
+        let people = crew.map_or(&[][..], |crew| &crew.by);
+        let detection = match mode.found {
+            Some(Found::Tested(interval)) => interval,
+            Some(Found::After(delay)) => 3.0 * delay.mean(),
+            None => 0.0,
+        };
+        let spare = crew.and_then(|crew| crew.spares).map_or(0.0, |spares| system.spares[spares as usize].1.mean());
+        let off_duty = people.iter().any(|&person| system.people[person as usize].hours.is_some());
+        let repair = match source {
+            Source::Part(_) => Distribution::from(&mode.repair),
+            Source::CommonCause(_) => Distribution::Fixed(2.0 * mode.repair.mean()),
+        };
+        let (mean, square) = match repair {
+            Distribution::Fixed(time) => {
+                let time = time.min(horizon).max(1.0);
+                (time, time * time)
+            }
+            _ => (mode.repair.mean(), repair.second_moment()),
+        };
+        Self {
+            source,
+            class: ClassId(0),
+            component: 0,
+            preference: 1.0,
+            lifetime: lifetime.into(),
+            repair,
+            rate: lifetime.mean().recip(),
+            mean,
+            square,
+            wait: (detection + 3.0 * (spare + restart) + if off_duty { WEEKEND } else { 0.0 }).min(horizon),
+            queues: !people.is_empty(),
+        }
+    }
+
+    /// The repair time, or a finite and positive stand-in where it is not random.
+    pub fn length(&self, repair: f64) -> f64 {
+        if matches!(self.repair, Distribution::Fixed(_)) { self.mean } else { repair }
+    }
+
+    fn odds_down(&self) -> f64 {
+        self.rate * (self.mean + self.wait / 3.0)
+    }
+}
+
+pub(super) struct Class {
+    /// Derived from names, so that designs share random numbers.
+    pub key: u64,
+    /// Its first component.
+    pub thing: Thing,
+    /// The failure modes of each component.
+    pub components: Vec<Vec<Process>>,
+    /// Failures per second in the whole class.
+    pub rate: f64,
+    /// Roughly how many seconds a failure lasts.
+    pub duration: f64,
+    /// The probability that at least so many components are down, if they are independent.
+    tails: Vec<f64>,
+    /// If repairs queue for a crew: the length-biased mean repair time over the plain mean.
+    pub queueing: Option<f64>,
+}
+
+impl Class {
+    fn new(id: ClassId, key: u64, thing: Thing, mut components: Vec<Vec<Process>>) -> Self {
+        let (mut rate, mut odds) = (0.0, 0.0);
+        for (component, modes) in components.iter_mut().enumerate() {
+            let own_rate: f64 = modes.iter().map(|mode| mode.rate).sum();
+            let (own_odds, count) = (modes.iter().map(Process::odds_down).sum::<f64>(), modes.len() as f64);
+            for mode in modes {
+                (mode.class, mode.component) = (id, component);
+                mode.preference = (mode.rate / own_rate + mode.odds_down() / own_odds + 1.0 / count) / 3.0;
+            }
+            (rate, odds) = (rate + own_rate, odds + own_odds);
+        }
+        let size = components.len();
+        let down = Binomial::new(odds / (odds + size as f64), size as u64).ok();
+        let tail = |count: usize| down.filter(|_| count > 0).map_or(1.0, |down| down.sf(count as u64 - 1));
+        let tails = (0..=size.min(MAX_COUNT + 1)).map(tail).collect();
+        let queued = components[0].iter().filter(|mode| mode.queues);
+        let queueing = queued.map(|mode| (mode.square / (mode.mean * mode.mean)).max(2.0)).reduce(f64::max);
+        Self { key, thing, components, rate, duration: odds / rate, tails, queueing }
+    }
+
+    pub fn size(&self) -> usize {
+        self.components.len()
+    }
+
+    /// The probability that at least `count` components are down.
+    pub fn tail(&self, count: usize) -> f64 {
+        self.tails.get(count).copied().unwrap_or(0.0)
+    }
+}
+
+/// How many components of each class fail together, sorted by class.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct FailureSet(SmallVec<[(ClassId, usize); 4]>);
+
+impl FailureSet {
+    pub fn iter(&self) -> impl Iterator<Item = (ClassId, usize)> {
+        self.0.iter().copied()
+    }
+
+    /// The class of each failure.
+    pub fn members(&self) -> impl Iterator<Item = ClassId> {
+        self.iter().flat_map(|(class, count)| std::iter::repeat_n(class, count))
+    }
+
+    pub fn order(&self) -> usize {
+        self.iter().map(|(_, count)| count).sum()
+    }
+
+    pub fn count(&self, class: ClassId) -> usize {
+        self.0.binary_search_by_key(&class, |own| own.0).map_or(0, |at| self.0[at].1)
+    }
+
+    pub fn with(mut self, class: ClassId, count: usize) -> Self {
+        match self.0.binary_search_by_key(&class, |own| own.0) {
+            Ok(at) if count == 0 => _ = self.0.remove(at),
+            Ok(at) => self.0[at].1 = count,
+            Err(_) if count == 0 => {}
+            Err(at) => self.0.insert(at, (class, count)),
+        }
+        self
+    }
+
+    pub fn contains(&self, other: &Self) -> bool {
+        other.iter().all(|(class, count)| self.count(class) >= count)
+    }
+}
+
+impl FromIterator<ClassId> for FailureSet {
+    fn from_iter<I: IntoIterator<Item = ClassId>>(members: I) -> Self {
+        members.into_iter().fold(Self::default(), |set, class| {
+            let count = set.count(class) + 1;
+            set.with(class, count)
+        })
+    }
+}
+
+/// How a component fails. Modes with different effects form different classes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Effect {
+    Down,
+    Gray { mode: u32 },
+    Common { cause: u32 },
+}
+
+/// All failures that can be forced: those whose lifetime has a density.
+pub(super) struct Classes {
+    all: Vec<Class>,
+    /// The class, component and mode of each source, sorted by source.
+    sources: Vec<(Source, ClassId, usize, usize)>,
+}
+
+impl Classes {
+    pub fn new(system: &System, horizon: f64) -> Self {
+        let parts = (0..).zip(&system.parts).map(|(part, spec)| {
+            let mode = system.mode_of(part);
+            let effect = if mode.gray.is_some() { Effect::Gray { mode: spec.mode } } else { Effect::Down };
+            (Source::Part(part), part, effect, mode.fails, spec.key)
+        });
+        // A common cause has no age, so only a constant hazard rate is known.
+        let commons = (0..).zip(&system.commons).filter(|(_, spec)| matches!(spec.fails, Law::Exponential(_)));
+        let commons = commons.filter_map(|(cause, spec)| {
+            Some((Source::CommonCause(cause), *spec.parts.first()?, Effect::Common { cause }, spec.fails, spec.key))
+        });
+        type Components = BTreeMap<Thing, Vec<Process>>;
+        let mut grouped: BTreeMap<(Thing, Effect), (u64, Components)> = BTreeMap::new();
+        for (source, part, effect, lifetime, key) in parts.chain(commons) {
+            let thing = system.parts[part as usize].what;
+            let (first, restart) = match thing {
+                Thing::Instance(one) => {
+                    let first = system.services[system.service_of(one) as usize].instances.start;
+                    (Thing::Instance(first), system.start_of(one).mean())
+                }
+                _ => (thing, 0.0),
+            };
+            let process = Process::new(source, &lifetime, system.mode_of(part), restart, system, horizon);
+            if !matches!(process.lifetime, Distribution::Fixed(_)) && process.square.is_normal() {
+                let (_, components) = grouped.entry((first, effect)).or_insert((key, Components::new()));
+                components.entry(thing).or_insert_with(|| Vec::with_capacity(1)).push(process);
+            }
+        }
+        let all: Vec<Class> = (0..)
+            .map(ClassId)
+            .zip(grouped)
+            .map(|(id, ((thing, _), (key, components)))| Class::new(id, key, thing, components.into_values().collect()))
+            .collect();
+        let modes = all.iter().flat_map(|class| &class.components).flat_map(|modes| modes.iter().enumerate());
+        let mut sources: Vec<_> = modes.map(|(mode, own)| (own.source, own.class, own.component, mode)).collect();
+        sources.sort_unstable();
+        Self { all, sources }
+    }
+
+    pub fn ids(&self) -> impl ExactSizeIterator<Item = ClassId> + use<> {
+        (0..self.all.len()).map(ClassId)
+    }
+
+    /// The classes that most often have a component down.
+    pub fn likeliest(&self, count: usize) -> Vec<ClassId> {
+        let mut ids: Vec<ClassId> = self.ids().collect();
+        ids.sort_by(|&a, &b| self[b].tail(1).total_cmp(&self[a].tail(1)));
+        ids.truncate(count);
+        ids
+    }
+
+    pub fn process(&self, source: Source) -> Option<&Process> {
+        let (_, class, component, mode) = self.sources[self.sources.binary_search_by_key(&source, |own| own.0).ok()?];
+        Some(&self[class].components[component][mode])
+    }
+
+    /// The failures that can be forced among the components of a cut set.
+    pub fn set_of(&self, things: &[Thing]) -> FailureSet {
+        let class = |thing: &Thing| {
+            let at = self.all.partition_point(|class| class.thing < *thing);
+            self.all.get(at).filter(|class| class.thing == *thing).map(|_| ClassId(at))
+        };
+        things.iter().filter_map(class).collect()
+    }
+
+    /// Equal for designs with the same classes, which can therefore share a plan.
+    pub fn fingerprint(&self) -> u64 {
+        self.all.iter().fold(0, |hash, class| mix(mix(hash ^ class.key) ^ class.size() as u64))
+    }
+
+    /// Failures per second in the whole system.
+    pub fn rate(&self) -> f64 {
+        self.all.iter().map(|class| class.rate).sum()
+    }
+
+    /// The number of ways to pick the components of a set.
+    pub fn choices(&self, set: &FailureSet) -> f64 {
+        let factors = |(class, count): (ClassId, usize)| {
+            (0..count).map(move |taken| self[class].size().saturating_sub(taken) as f64 / (taken + 1) as f64)
+        };
+        set.iter().flat_map(factors).product()
+    }
+
+    /// The share of the time in which a set is down, if its components are independent.
+    pub fn probability(&self, set: &FailureSet) -> f64 {
+        set.iter().map(|(class, count)| self[class].tail(count)).product()
+    }
+
+    /// The same, generously, where repairs queue: each waiting repair makes a long one ahead of it likelier. The ratio
+    /// of successive moments is that of a lognormal distribution, which also bounds the exponential.
+    pub fn probability_bound(&self, set: &FailureSet) -> f64 {
+        let (mut probability, mut stretch) = (1.0, 1.0);
+        for (class, count) in set.iter().map(|(class, count)| (&self[class], count)) {
+            match class.queueing.filter(|_| class.tail(count) > 0.0) {
+                None => probability *= class.tail(count),
+                Some(ratio) => {
+                    for down in 0..count {
+                        probability *= (stretch * class.tail(down + 1) / class.tail(down)).min(1.0);
+                        stretch *= ratio;
+                    }
+                }
+            }
+        }
+        probability
+    }
+
+    /// Roughly how many seconds all failures of a set overlap.
+    pub fn overlap(&self, set: &FailureSet) -> f64 {
+        set.members().map(|class| self[class].duration.recip()).sum::<f64>().recip()
+    }
+}
+
+impl Index<ClassId> for Classes {
+    type Output = Class;
+
+    fn index(&self, id: ClassId) -> &Class {
+        &self.all[id.0]
+    }
+}

@@ -1,0 +1,61 @@
+//! The sampling plan: which failure sets are forced, in which shapes, and how often.
+//!
+//! Every plan gives an unbiased estimate; it only determines the variance. The empty plan is plain Monte Carlo.
+
+use super::classes::{ClassId, Classes, FailureSet};
+use super::shape::Shape;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// One kind of episode.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Proposal {
+    pub set: FailureSet,
+    pub shape: Shape,
+}
+
+impl Proposal {
+    /// Whether both weight the same stretch of a trial.
+    pub fn shares_cluster(&self, other: &Self) -> bool {
+        self.set == other.set && (self.shape == Shape::Lasting) == (other.shape == Shape::Lasting)
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Plan {
+    /// Episodes per simulated second, sorted by proposal.
+    rates: Vec<(Proposal, f64)>,
+    /// By class: the runs of `rates` that share a cluster and involve the class.
+    by_class: Vec<Vec<Range<usize>>>,
+}
+
+impl Plan {
+    pub fn new(rates: BTreeMap<Proposal, f64>, classes: &Classes) -> Self {
+        let rates: Vec<_> = rates.into_iter().filter(|(_, rate)| rate.is_normal() && *rate > 0.0).collect();
+        let (mut by_class, mut first) = (vec![Vec::new(); classes.ids().len()], 0);
+        for run in rates.chunk_by(|a, b| a.0.shares_cluster(&b.0)) {
+            run[0].0.set.iter().for_each(|(class, _)| by_class[class.0].push(first..first + run.len()));
+            first += run.len();
+        }
+        Self { rates, by_class }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.rates.is_empty()
+    }
+
+    pub fn rates(&self) -> &[(Proposal, f64)] {
+        &self.rates
+    }
+
+    /// The proposals that involve a class, grouped by cluster.
+    pub fn involving(&self, class: ClassId) -> impl Iterator<Item = &[(Proposal, f64)]> {
+        self.by_class[class.0].iter().map(|run| &self.rates[run.clone()])
+    }
+
+    /// Episodes per simulated second that force a set.
+    pub fn rate_of(&self, set: &FailureSet) -> f64 {
+        let own = &self.rates[self.rates.partition_point(|(own, _)| own.set < *set)..];
+        own.iter().take_while(|(own, _)| own.set == *set).map(|(_, rate)| rate).sum()
+    }
+}

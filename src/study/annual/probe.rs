@@ -1,0 +1,266 @@
+//! Probes: short deterministic runs that show what a combination of failures does to users.
+
+use super::classes::{Class, ClassId, FailureSet, HOUR};
+use super::plan::Plan;
+use super::sampler::{Sampler, copy_work};
+use super::weights::Weighted;
+use crate::results::annual::{Ledger, MeasureId, Window};
+use crate::sim::engine::Chance;
+use crate::sim::system::{Instance, System, Thing};
+use crate::sim::{Begin, Failure, Source, Trial};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// Monday at 10:00.
+const START: f64 = 10.0 * HOUR;
+/// How long after the last failure downtime counts as immediate.
+const IMMEDIATE: f64 = 2.0 * HOUR;
+/// How long the failures of a sequence last.
+pub(super) const DAY: f64 = 24.0 * HOUR;
+const WEEK: f64 = 7.0 * DAY;
+/// The most ways to pick the components of a class that are probed.
+const VARIANTS: usize = 4;
+
+/// The effect of a probe on one measure, beyond what is unserved anyway.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) struct Effect {
+    /// Seconds of downtime until shortly after the last failure, and in all.
+    pub immediate: f64,
+    pub total: f64,
+    /// The share of users still affected at the end.
+    pub remaining: f64,
+}
+
+/// The worst effects of some probes.
+#[derive(Default)]
+pub(super) struct Impact {
+    pub effects: BTreeMap<MeasureId, Effect>,
+    /// Failures after whose repair a primary or a guest stayed elsewhere.
+    pub relocating: Option<Vec<Failure>>,
+}
+
+impl Impact {
+    pub fn on(&self, measure: MeasureId) -> Effect {
+        self.effects.get(&measure).copied().unwrap_or_default()
+    }
+}
+
+pub(super) struct Prober<'a> {
+    sampler: Sampler<'a>,
+    /// The state in which probes start, and when.
+    healthy: Trial<'a>,
+    start: f64,
+    ledger: Ledger<'a>,
+    /// The share that is unserved without any failure, by measure.
+    baseline: Vec<f64>,
+    /// By class: the components at which the probed runs of consecutive components start.
+    offsets: Vec<Vec<usize>>,
+    /// How many seconds `hold` waits: longer than most repairs take.
+    pub patience: f64,
+    held: BTreeMap<FailureSet, Rc<Impact>>,
+    /// The work that is left.
+    pub budget: f64,
+}
+
+impl<'a> Prober<'a> {
+    pub fn new(sampler: Sampler<'a>) -> Self {
+        let (system, classes) = (sampler.context.system, sampler.classes);
+        let mut healthy = Trial::new(system);
+        let mut ledger = Ledger::new(sampler.measures.clone(), Window { from: START, to: START });
+        healthy.health.enable_forcing(system);
+        // Probes only guide the plan. The trials report whatever does not settle.
+        let _ = healthy.run(&begin(&sampler), START, &mut ledger);
+        let offsets = classes.ids().map(|class| offsets(&classes[class], system)).collect();
+        let patience =
+            classes.ids().map(|class| 10.0 * classes[class].duration).fold(4.0 * DAY, f64::max).min(90.0 * DAY);
+        Self {
+            sampler,
+            healthy,
+            start: START,
+            baseline: ledger.shares(),
+            ledger,
+            offsets,
+            patience,
+            held: BTreeMap::new(),
+            budget: 0.0,
+        }
+    }
+
+    /// A prober for the state that these failures leave behind.
+    pub fn after(&self, failures: &[Failure]) -> Self {
+        // The same time of the week, for duty hours.
+        let start = self.start + ((2.0 * DAY + self.patience) / WEEK).ceil() * WEEK;
+        let (mut healthy, mut ledger) = (self.healthy.clone(), self.ledger.clone());
+        healthy.health.force(failures, &mut healthy.at);
+        ledger.set_weight(0.0, self.start);
+        let _ = healthy.resume(&begin(&self.sampler), start, &mut ledger);
+        ledger.set_weight(1.0, start);
+        Self {
+            healthy,
+            start,
+            baseline: ledger.shares(),
+            ledger,
+            offsets: self.offsets.clone(),
+            held: BTreeMap::new(),
+            ..*self
+        }
+    }
+
+    pub fn is_exhausted(&self) -> bool {
+        self.budget <= 0.0 || self.sampler.context.is_stopped()
+    }
+
+    /// Fails a set and never repairs it. Members of a failover group fail one after another, as they would by chance,
+    /// because a dynamic quorum survives that.
+    pub fn hold(&mut self, set: &FailureSet) -> Rc<Impact> {
+        if let Some(known) = self.held.get(set) {
+            return known.clone();
+        }
+        let (system, mut impact) = (self.healthy.system, Impact::default());
+        let variants = |(class, count): (ClassId, usize)| {
+            if count < self.sampler.classes[class].size() { self.offsets[class.0].len() } else { 1 }
+        };
+        for variant in 0..set.iter().map(variants).max().unwrap_or(0) {
+            let mut failures = Vec::new();
+            for (id, count) in set.iter() {
+                let class = &self.sampler.classes[id];
+                let mut order: Vec<usize> = self.rotation(id, variant).take(4 * count + 64).collect();
+                let site =
+                    |component| instance(class, component, system).map(|one| self.healthy.health.site_of(one, system));
+                let home = site(order[0]);
+                // The worst pick empties one site first, and wastes nothing on a place that is down.
+                order.sort_by_cached_key(|&component| {
+                    (self.is_displaced(class, component, set), site(component) != home)
+                });
+                let votes =
+                    instance(class, 0, system).is_some_and(|one| !system.led(system.service_of(one)).is_empty());
+                for (rank, component) in order.into_iter().take(count).enumerate() {
+                    let at = self.start + if votes { rank as f64 * HOUR } else { 0.0 };
+                    failures.extend(self.failures(id, component, at, f64::INFINITY));
+                }
+            }
+            self.run(failures, self.patience, &mut impact);
+        }
+        self.held.entry(set.clone()).or_insert(Rc::new(impact)).clone()
+    }
+
+    /// Fails one or two components an hour apart, in both orders, and repairs each after a day.
+    pub fn sequence(&mut self, first: ClassId, second: Option<ClassId>) -> Impact {
+        let mut impact = Impact::default();
+        let picks = |class: ClassId| self.offsets[class.0].iter().map(move |&component| (class, component));
+        let mut orders: Vec<Vec<(ClassId, usize)>> = Vec::new();
+        for one in picks(first) {
+            let next = (first, (one.1 + 1) % self.sampler.classes[first].size());
+            match second {
+                None => orders.push(vec![one]),
+                Some(second) => {
+                    for other in picks(second).map(|other| if other == one { next } else { other }) {
+                        orders.extend([vec![one, other], vec![other, one]]);
+                    }
+                }
+            }
+        }
+        orders.sort_unstable();
+        orders.dedup();
+        for order in orders {
+            let times = order.into_iter().zip([self.start, self.start + HOUR]);
+            let failures = times.flat_map(|((class, component), at)| self.failures(class, component, at, DAY));
+            self.run(failures.collect(), DAY + self.patience, &mut impact);
+        }
+        impact
+    }
+
+    fn rotation(&self, class: ClassId, variant: usize) -> impl Iterator<Item = usize> {
+        let offsets = &self.offsets[class.0];
+        let offset = offsets[variant % offsets.len()];
+        (offset..self.sampler.classes[class].size()).chain(0..offset)
+    }
+
+    /// Whether a component stands in a place that the set takes down anyway.
+    fn is_displaced(&self, class: &Class, component: usize, set: &FailureSet) -> bool {
+        let system = self.healthy.system;
+        instance(class, component, system).is_some_and(|one| {
+            let spot = &system.spots[system.first_spot_of(one) as usize];
+            let places = [spot.place, system.sites.get(spot.site as usize).copied().unwrap_or(spot.place)];
+            self.sampler.classes.set_of(&places.map(Thing::Place)).iter().any(|(place, _)| set.count(place) > 0)
+        })
+    }
+
+    fn failures(&self, class: ClassId, component: usize, at: f64, repair: f64) -> impl Iterator<Item = Failure> {
+        let parts = match &self.sampler.classes[class].components[component][0].source {
+            Source::Part(part) => std::slice::from_ref(part),
+            Source::CommonCause(cause) => &self.healthy.system.commons[*cause as usize].parts,
+        };
+        parts.iter().map(move |&part| Failure { source: Source::Part(part), at, repair })
+    }
+
+    fn run(&mut self, mut failures: Vec<Failure>, duration: f64, impact: &mut Impact) {
+        failures.sort_by(|a, b| a.at.total_cmp(&b.at));
+        let (last, plan) = (failures.last().map_or(self.start, |last| last.at), Plan::default());
+        let (mut trial, mut observer) =
+            (self.healthy.clone(), Weighted::new(self.ledger.clone(), self.sampler.classes, &plan));
+        trial.health.force(&failures, &mut trial.at);
+        let mut is_settled = true;
+        let [immediate, total] = [last + IMMEDIATE, last + duration].map(|until| {
+            is_settled = is_settled && trial.resume(&begin(&self.sampler), until, &mut observer).is_ok();
+            observer.ledger.flush(until);
+            let tallies = observer.ledger.tallies().iter().zip(&self.baseline);
+            tallies.map(|(tally, baseline)| tally.downtime - baseline * (until - self.start)).collect::<Vec<f64>>()
+        });
+        for (index, share) in observer.ledger.shares().into_iter().enumerate().filter(|(index, _)| total[*index] > 1e-6)
+        {
+            let worst = impact.effects.entry(MeasureId(index)).or_default();
+            worst.immediate = worst.immediate.max(immediate[index]);
+            worst.total = worst.total.max(total[index]);
+            worst.remaining = worst.remaining.max(share - self.baseline[index]);
+        }
+        if impact.relocating.is_none()
+            && failures.iter().all(|own| own.repair.is_finite())
+            && self.has_relocated(&trial)
+        {
+            impact.relocating = Some(failures);
+        }
+        self.budget -= observer.work + 2.0 * copy_work(trial.system);
+    }
+
+    fn has_relocated(&self, trial: &Trial) -> bool {
+        let (system, healthy) = (trial.system, &self.healthy);
+        let mut groups = healthy.serve.groups.iter().zip(&trial.serve.groups);
+        let mut guests = system.guests.keys().flat_map(|&guest| system.services[guest as usize].instances.clone());
+        groups.any(|(before, after)| !before.leaders().eq(after.leaders()))
+            || guests.any(|guest| trial.health.host_of(guest) != healthy.health.host_of(guest))
+    }
+}
+
+fn begin<'a>(sampler: &Sampler<'a>) -> Begin<'a> {
+    Begin {
+        chance: Chance::Expected,
+        start: 0.0,
+        failures: false,
+        script: &[],
+        story: false,
+        stop: sampler.context.stop,
+    }
+}
+
+fn instance(class: &Class, component: usize, system: &System) -> Option<Instance> {
+    let Source::Part(part) = class.components[component][0].source else { return None };
+    if let Thing::Instance(instance) = system.parts[part as usize].what { Some(instance) } else { None }
+}
+
+/// One component for each site, role and set of guests: these differ in their effect.
+fn offsets(class: &Class, system: &System) -> Vec<usize> {
+    let role = |component: usize| {
+        let one = instance(class, component, system)?;
+        let is_primary = component == 0 && !system.led(system.service_of(one)).is_empty();
+        let is_host = system.hosts.contains_key(&system.service_of(one));
+        let guests = system.guests.iter().filter(|(_, spec)| is_host && spec.on.contains(&one));
+        Some((
+            system.spots[system.first_spot_of(one) as usize].site,
+            is_primary,
+            guests.map(|(&guest, _)| guest).collect::<Vec<_>>(),
+        ))
+    };
+    let mut seen = BTreeSet::new();
+    (0..class.size()).filter(|&component| seen.insert(role(component))).take(VARIANTS).collect()
+}

@@ -1,0 +1,209 @@
+//! Proposal distributions: how the forced failures of an episode lie in time.
+//!
+//! `Shape::draw` and `Shape::likelihood_ratio` must describe the same distribution. Nothing else about a shape can bias
+//! the estimate.
+
+use super::classes::{Classes, FailureSet, HOUR, Process};
+use crate::sim::Failure;
+use crate::sim::engine::{Draw, on_grid};
+use rand::RngExt;
+use smallvec::{SmallVec, smallvec};
+
+pub(super) type Failures = SmallVec<[Failure; 4]>;
+
+/// Each shape has the least variance for one kind of outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Shape {
+    /// Length-biased repairs that cover one moment: an outage while all components are down.
+    Overlap,
+    /// The last failure starts while the others are down or catching up: an outage of fixed length.
+    Trigger,
+    /// The same, with one repair length-biased again: an outage until that repair ends.
+    LongRepair,
+    /// All start within 15 minutes, and one repair is long: an interrupted failover.
+    Burst,
+    /// All start during the first repair: a queue for the crew.
+    Queue,
+    /// Like `Trigger`, with wide gaps: bounds the weight of whatever keeps a component away for longer than expected.
+    Spaced,
+    /// Like `Trigger`, followed to the end of the trial: a primary that never fails back.
+    Lasting,
+}
+
+/// A failure that has occurred.
+#[derive(Clone, Copy)]
+pub(super) struct Observed<'a> {
+    pub failure: Failure,
+    pub process: &'a Process,
+    /// The preference for its mode over its hazard rate, in seconds.
+    pub rarity: f64,
+}
+
+impl Observed<'_> {
+    fn length(&self) -> f64 {
+        self.process.length(self.failure.repair)
+    }
+
+    fn same_component(&self, other: &Self) -> bool {
+        (self.process.class, self.process.component) == (other.process.class, other.process.component)
+    }
+
+    /// Until when a later failure can join this one in a shape.
+    pub fn reaches(&self, shape: Shape) -> f64 {
+        self.failure.at + shape.reach(self.process).of(self.length())
+    }
+}
+
+/// How many seconds after a failure the next one may start, as a linear function of its repair time.
+#[derive(Clone, Copy)]
+struct Reach {
+    slope: f64,
+    offset: f64,
+}
+
+impl Reach {
+    fn of(self, repair: f64) -> f64 {
+        self.slope * repair + self.offset
+    }
+}
+
+impl Shape {
+    /// No shape reaches further.
+    pub const WIDEST: Self = Self::Spaced;
+
+    fn reach(self, process: &Process) -> Reach {
+        let (slope, offset) = match self {
+            Self::Overlap => (1.0, 1.0),
+            Self::Trigger | Self::LongRepair | Self::Lasting => (1.25, process.wait + HOUR),
+            Self::Burst => (0.0, HOUR / 4.0),
+            Self::Queue => (1.0, process.wait + 1.0),
+            Self::Spaced => (2.0, 10.0 * process.mean + 2.0 * process.wait + 24.0 * HOUR),
+        };
+        Reach { slope, offset }
+    }
+
+    /// The failures of one episode in order of time, the first one at `start`.
+    pub fn draw(self, set: &FailureSet, start: f64, classes: &Classes, random: &mut Draw) -> Failures {
+        let processes = pick(set, classes, random);
+        // The anchor is the first failure of a queue, and otherwise the last one.
+        let [anchor, long] = [(); 2].map(|()| random.random_range(0..processes.len()));
+        let mut failures = Failures::new();
+        for (index, process) in processes.iter().enumerate() {
+            let is_long = index == long && matches!(self, Self::LongRepair | Self::Burst);
+            let reach = self.reach(process);
+            let (power, lead) = match self {
+                Self::Queue if index == anchor => (random.random_range(1..=2), 0.0),
+                Self::Queue => (0, 0.0),
+                _ if index == anchor && self != Self::Overlap => (u8::from(is_long), 0.0),
+                // A density biased by a linear reach is a mixture of two length-biased ones.
+                _ => {
+                    let mean = if is_long { process.square / process.mean } else { process.mean };
+                    let is_biased = random.random::<f64>() * reach.of(mean) >= reach.offset;
+                    (u8::from(is_long) + u8::from(is_biased), random.random())
+                }
+            };
+            let repair = process.repair.length_biased(power, random);
+            failures.push(Failure { source: process.source, at: -lead * reach.of(process.length(repair)), repair });
+        }
+        if self == Self::Queue {
+            let span = self.reach(processes[anchor]).of(processes[anchor].length(failures[anchor].repair));
+            for index in (0..failures.len()).filter(|index| *index != anchor) {
+                failures[index].at = random.random::<f64>() * span;
+            }
+        }
+        failures.sort_by(|a, b| a.at.total_cmp(&b.at));
+        let first = failures[0].at;
+        failures.iter_mut().for_each(|failure| failure.at = on_grid(start + (failure.at - first)));
+        failures
+    }
+
+    /// The density of `draw` over the natural density, summed over all ways to complete `last` to the set with earlier
+    /// failures. It assumes one episode per second for each choice of components. `earlier` is sorted by component.
+    pub fn likelihood_ratio(self, set: &FailureSet, last: &Observed, earlier: &[Observed]) -> f64 {
+        let (now, order) = (last.failure.at, set.order() as f64);
+        let density = |own: &Observed| own.rarity / self.reach(own.process).of(own.process.mean);
+        let covering = |time: f64| move |own: &Observed| if own.reaches(self) > time { density(own) } else { 0.0 };
+        let open = || earlier.iter().filter(|own| own.reaches(self) > now && !own.same_component(last));
+        match self {
+            Self::Trigger | Self::Spaced | Self::Lasting => {
+                last.rarity / order * completions(set, &[last], earlier, covering(now))
+            }
+            // Integrates over the moment that all repairs cover.
+            Self::Overlap => {
+                let end = last.reaches(self);
+                let mut times: SmallVec<[f64; 8]> =
+                    open().map(|own| own.reaches(self).min(end)).chain([now, end]).collect();
+                times.sort_by(f64::total_cmp);
+                let pieces = times.windows(2).filter(|ends| ends[0] < ends[1]);
+                density(last)
+                    * pieces
+                        .map(|ends| (ends[1] - ends[0]) * completions(set, &[last], earlier, covering(ends[0])))
+                        .sum::<f64>()
+            }
+            // Sums over the failure with the long repair.
+            Self::LongRepair | Self::Burst => {
+                let own = last.length() / last.process.mean * completions(set, &[last], earlier, covering(now));
+                let others = open().map(|long| {
+                    let Process { mean, square, .. } = *long.process;
+                    let biased = long.rarity * long.length() / (mean * self.reach(long.process).of(square / mean));
+                    biased * completions(set, &[last, long], earlier, covering(now))
+                });
+                last.rarity / (order * order) * (own + others.sum::<f64>())
+            }
+            // Sums over the head of the queue.
+            Self::Queue => {
+                let heads = open().map(|head| {
+                    let (length, span) = (head.length(), head.reaches(self) - head.failure.at);
+                    let bias = (length / head.process.mean + length * length / head.process.square) / 2.0;
+                    let behind =
+                        |own: &Observed| if own.failure.at > head.failure.at { own.rarity / span } else { 0.0 };
+                    head.rarity * bias / span * completions(set, &[last, head], earlier, behind)
+                });
+                last.rarity / order * heads.sum::<f64>()
+            }
+        }
+    }
+}
+
+/// Picks distinct components uniformly, and a failure mode of each.
+fn pick<'a>(set: &FailureSet, classes: &'a Classes, random: &mut Draw) -> SmallVec<[&'a Process; 4]> {
+    let mut picked: SmallVec<[&Process; 4]> = SmallVec::new();
+    for class in set.members() {
+        let modes = loop {
+            let component = random.random_range(0..classes[class].size());
+            if picked.iter().all(|own| (own.class, own.component) != (class, component)) {
+                break &classes[class].components[component];
+            }
+        };
+        let mut rest: f64 = random.random();
+        let mode = modes.iter().find(|mode| {
+            rest -= mode.preference;
+            rest < 0.0
+        });
+        picked.push(mode.unwrap_or(&modes[0]));
+    }
+    picked
+}
+
+/// The sum, over all ways to complete `taken` to the set with failures of distinct components, of the product of their
+/// weights. Per class this is an elementary symmetric polynomial, so the ways need not be listed.
+fn completions(set: &FailureSet, taken: &[&Observed], earlier: &[Observed], weight: impl Fn(&Observed) -> f64) -> f64 {
+    let of_class = |(class, count): (_, usize)| {
+        let Some(missing) = count.checked_sub(taken.iter().filter(|own| own.process.class == class).count()) else {
+            return 0.0;
+        };
+        if missing == 0 {
+            return 1.0;
+        }
+        let mut sums: SmallVec<[f64; 16]> = smallvec![0.0; missing + 1];
+        sums[0] = 1.0;
+        for same in earlier.chunk_by(Observed::same_component) {
+            if same[0].process.class == class && !taken.iter().any(|own| own.same_component(&same[0])) {
+                let weight: f64 = same.iter().map(&weight).sum();
+                (0..missing).rev().for_each(|degree| sums[degree + 1] += weight * sums[degree]);
+            }
+        }
+        sums[missing]
+    };
+    set.iter().map(of_class).product()
+}

@@ -1,0 +1,79 @@
+//! Everything that is decided before the first counted trial.
+//!
+//! It depends on the scenario and the seed, but not on the clock, the thread count, the precision or the number of
+//! trials (from two on). A longer run therefore starts with the same blocks as a shorter one.
+
+use super::pilot;
+use super::plan::Plan;
+use super::sampler::Sampler;
+use super::survey::Survey;
+use crate::results::annual::Window;
+use crate::scenario::model::Sampling;
+use crate::sim::engine::mix;
+
+/// The work for the search for cut sets.
+const SURVEY_WORK: f64 = 400_000.0;
+/// Enough work for a block that merging it costs little.
+const BLOCK_WORK: f64 = 5_000.0;
+/// The cost of a trial is measured over about this many failures.
+const CALIBRATION_FAILURES: f64 = 2_000.0;
+/// A set that is expected to occur less often in a run counts as untried.
+const TRIED: f64 = 3.0;
+/// Plain Monte Carlo is chosen only if this much work meets nearly all harmful sets.
+const PLAIN_WORK: f64 = 100_000.0;
+
+#[derive(Clone)]
+pub(super) struct Strategy {
+    pub plan: Plan,
+    pub survey: Survey,
+    /// The expected work of a trial with its episodes.
+    pub trial_work: f64,
+    pub fingerprint: u64,
+}
+
+impl Strategy {
+    /// For a single trial, which has no interval to improve.
+    pub fn unplanned(sampler: Sampler) -> Self {
+        let (survey, fingerprint) = (Survey::skipped(sampler.measures.len()), sampler.classes.fingerprint());
+        Self { plan: Plan::default(), survey, trial_work: BLOCK_WORK, fingerprint }
+    }
+
+    pub fn new(sampler: Sampler, sampling: Sampling) -> Self {
+        // Planning has its own random numbers, so the plan is independent of the counted trials.
+        let sampler = Sampler { seed: mix(!sampler.seed), ..sampler };
+        let length = sampler.window.to.min(CALIBRATION_FAILURES / sampler.classes.rate().max(f64::MIN_POSITIVE));
+        let calibration = Sampler { window: Window { from: 0.0, to: length }, ..sampler };
+        let work_rate = calibration.trial(&Plan::default(), 0, |_| {}).work / length;
+        let trial_work = work_rate * sampler.window.to;
+        let survey = Survey::new(sampler, SURVEY_WORK);
+        let plain = Self { survey, trial_work, ..Self::unplanned(sampler) };
+        if sampling == Sampling::Plain || sampler.context.is_stopped() {
+            return plain;
+        }
+        let pilot::Allocation { plan, overhead, plain_is_faster } = pilot::allocate(sampler, &plain.survey, work_rate);
+        let missed = plain.unsampled(sampler, PLAIN_WORK / work_rate);
+        let meets_all = missed.iter().zip(&plain.survey.totals).all(|(missed, total)| *missed <= 0.001 * total)
+            && plain.survey.lasting.is_empty();
+        if sampling == Sampling::Auto && plain_is_faster && meets_all {
+            return plain;
+        }
+        Self { plan, trial_work: trial_work * overhead, ..plain }
+    }
+
+    /// Trials per block.
+    pub fn block_size(&self) -> u32 {
+        ((BLOCK_WORK / self.trial_work) as u32).max(1)
+    }
+
+    /// By measure: the guessed unavailability from the harmful sets that so many simulated seconds probably miss.
+    pub fn unsampled(&self, sampler: Sampler, simulated: f64) -> Vec<f64> {
+        let (classes, mut unsampled) = (sampler.classes, vec![0.0; sampler.measures.len()]);
+        for (set, guesses) in &self.survey.harmful {
+            let rate = classes.probability(set) / classes.overlap(set) + self.plan.rate_of(set);
+            if rate * simulated < TRIED {
+                guesses.iter().for_each(|(measure, guess)| unsampled[measure.0] += guess);
+            }
+        }
+        unsampled
+    }
+}

@@ -1,0 +1,82 @@
+//! The estimate is unbiased under any plan, and blocks merge.
+
+use super::classes::{Classes, FailureSet};
+use super::plan::{Plan, Proposal};
+use super::sampler::Sampler;
+use super::shape::Shape;
+use crate::results::Goal;
+use crate::results::amount::YEAR;
+use crate::results::annual::{Measures, Window};
+use crate::sim::system::System;
+use crate::study::context::Context;
+use std::sync::atomic::AtomicBool;
+
+/// Users are down while three of four servers are. Failures are so frequent that clusters overlap.
+const POOL: &str = "
+hadr: 1
+places: {hall: {failures: {}}}
+users: {all: {count: 1, enter: pool}}
+services:
+  pool:
+    instances: 4
+    min_available: 2
+    health_check: {noticed_after: 0 s}
+    failures:
+      crash: {mtbf: 20 h, mttr: 1 h}
+      wear: {mtbf: {weibull: {mean: 40 h, shape: 2}}, mttr: {uniform: [1 h, 3 h]}}
+";
+
+fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
+    let document = crate::scenario::read("pool.yaml", POOL.as_bytes()).ok().unwrap();
+    let (system, stop) = (System::new(&document.designs[0].scenario), AtomicBool::new(false));
+    let context = Context {
+        system: &system,
+        goals: Vec::new(),
+        seed: 1,
+        threads: 1,
+        stop: &stop,
+        on_progress: &|_| {},
+        unsettled: Default::default(),
+    };
+    let window = Window { from: YEAR / 100.0, to: YEAR / 10.0 };
+    let (classes, counted) = (Classes::new(&system, window.to), Goal::counted(&[], &system));
+    let set = FailureSet::default().with(classes.ids().next().unwrap(), order);
+    let episodes = |shape| if shape == Shape::Lasting { 2.0 } else { 40.0 };
+    let rates = shapes.iter().map(|&shape| (Proposal { set: set.clone(), shape }, episodes(shape) / window.to));
+    let plan = Plan::new(rates.collect(), &classes);
+    test(Sampler { context: &context, classes: &classes, measures: &Measures::new(&counted), window, seed: 1 }, &plan);
+}
+
+/// Each mode is an alternating renewal process that is up 20 hours in 21. Two half-widths are four standard errors.
+#[test]
+fn every_shape_is_unbiased() {
+    use Shape::*;
+    let down = 1.0 - (20.0_f64 / 21.0).powi(2);
+    let exact = 4.0 * down.powi(3) * (1.0 - down) + down.powi(4);
+    let all = [Overlap, Trigger, LongRepair, Burst, Queue, Spaced, Lasting];
+    for (shapes, order) in
+        all.chunks(1).map(|one| (one, 3)).chain([(&all[..5], 2), (&all[..2], 1), (&all[5..], 2), (&[], 1)])
+    {
+        with_plan(shapes, order, |sampler, plan| {
+            let mean = sampler.block(plan, 0..400).estimates.all[0].unavailability;
+            assert!((mean.mean - exact).abs() < 2.0 * mean.half_width(), "{shapes:?}: {mean:?}, exact {exact}");
+            assert!(mean.precision() < 0.1, "{shapes:?}: {mean:?}");
+        });
+    }
+}
+
+#[test]
+fn merged_blocks_equal_one_block() {
+    with_plan(&[Shape::Overlap], 3, |sampler, plan| {
+        let (whole, later) = (sampler.block(plan, 0..70), sampler.block(plan, 9..70));
+        let mut merged = sampler.block(plan, 0..9);
+        merged.merge(later);
+        assert_eq!(merged.episodes, whole.episodes);
+        let [whole, merged] = [whole, merged].map(|block| {
+            let own = &block.estimates.all[0];
+            [vec![own.value(), own.precision(), own.largest_share(), own.frequency.mean], own.batch_means()].concat()
+        });
+        assert_eq!(merged.len(), 4 + 64);
+        assert!(whole.iter().zip(&merged).all(|(a, b)| (a / b - 1.0).abs() < 1e-9), "{whole:?}\n{merged:?}");
+    });
+}

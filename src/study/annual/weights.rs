@@ -1,0 +1,209 @@
+//! The weight of each moment of a trial or episode.
+//!
+//! Whenever failures lie as an episode could have placed them, forced or not, they open a *cluster*. Its *exposure* is
+//! how many times more often episodes produce it than nature does. Downtime counts `1 / (1 + Σ exposures)` over the open
+//! clusters: always in the trial itself, and in an episode while the cluster that it forced is open. This is the balance
+//! heuristic of multiple importance sampling (Veach and Guibas, 1995).
+//!
+//! A lasting episode has episodes of its own. So a cluster that lies wholly after a lasting one can also be produced by
+//! both together, and its exposure grows by that factor.
+//!
+//! Invariant: whether and how long a cluster is open depends only on what happened, never on what was forced.
+
+use super::classes::{Classes, HOUR};
+use super::plan::{Plan, Proposal};
+use super::shape::{Observed, Shape};
+use crate::results::annual::Ledger;
+use crate::sim::{Failure, Observer, Occurrence, Source, Trial};
+use smallvec::SmallVec;
+
+/// A cluster outlasts its repairs by this time and a quarter of its length, to cover catch-up and failback.
+pub(super) const COOLDOWN: f64 = 6.0 * HOUR;
+
+#[derive(Clone)]
+struct Cluster {
+    exposure: f64,
+    /// The time of its first failure.
+    began: f64,
+    unrepaired: SmallVec<[Source; 4]>,
+    cooled_at: f64,
+    is_forced: bool,
+    /// When it opened if it is lasting, and otherwise infinite.
+    lasts_from: f64,
+}
+
+impl Cluster {
+    /// When it closes unless something else happens. An outage that began during the cluster keeps it open.
+    fn end(&self, ledger: &Ledger) -> f64 {
+        let is_held = ledger.outage_starts().any(|start| (self.began..=self.cooled_at).contains(&start));
+        if is_held { f64::INFINITY } else { self.cooled_at }
+    }
+}
+
+/// A ledger, and the clusters that set its weight.
+pub(super) struct Weighted<'a> {
+    pub ledger: Ledger<'a>,
+    /// The effort so far: a deterministic stand-in for CPU time, of the order of a microsecond per unit.
+    pub work: f64,
+    classes: &'a Classes,
+    plan: &'a Plan,
+    /// Failures that a later one can still join, sorted by component.
+    recent: Vec<Observed<'a>>,
+    clusters: Vec<Cluster>,
+    episode: Option<(&'a Proposal, &'a [Failure])>,
+    /// In an episode of a lasting episode: when the lasting cluster opened.
+    nested_after: f64,
+    now: f64,
+}
+
+impl<'a> Weighted<'a> {
+    pub fn new(ledger: Ledger<'a>, classes: &'a Classes, plan: &'a Plan) -> Self {
+        Self {
+            ledger,
+            work: 0.0,
+            classes,
+            plan,
+            recent: Vec::new(),
+            clusters: Vec::new(),
+            episode: None,
+            nested_after: f64::NEG_INFINITY,
+            now: 0.0,
+        }
+    }
+
+    /// The observer of an episode that forces these failures.
+    pub fn branch<'e>(&mut self, proposal: &'e Proposal, failures: &'e [Failure]) -> Weighted<'e>
+    where
+        'a: 'e,
+    {
+        let (ledger, recent) = (self.ledger.branch(), self.recent.clone());
+        let clusters = self.clusters.iter().map(|own| Cluster { is_forced: false, ..own.clone() }).collect();
+        let nested_after = self.forced().map_or(f64::NEG_INFINITY, |own| own.lasts_from);
+        Weighted { ledger, recent, clusters, episode: Some((proposal, failures)), work: 0.0, nested_after, ..*self }
+    }
+
+    /// Whether downtime counts now.
+    pub fn counts(&self) -> bool {
+        self.episode.is_none() || self.forced().is_some()
+    }
+
+    fn forced(&self) -> Option<&Cluster> {
+        self.clusters.iter().find(|cluster| cluster.is_forced)
+    }
+
+    /// Books everything up to the end of the trial, or of the episode if that is earlier.
+    pub fn close(&mut self, end: f64) {
+        let end = end.min(self.deadline()).max(self.now);
+        self.advance(end);
+        self.ledger.close(end);
+    }
+
+    /// Closes the clusters that end by `now`, each at its own time.
+    fn advance(&mut self, now: f64) {
+        loop {
+            let cooled = self.clusters.iter().enumerate().filter(|(_, cluster)| cluster.cooled_at <= now);
+            let ends = cooled.map(|(index, cluster)| (index, cluster.end(&self.ledger)));
+            let Some((index, end)) = ends.filter(|(_, end)| *end <= now).min_by(|a, b| a.1.total_cmp(&b.1)) else {
+                break;
+            };
+            self.clusters.remove(index);
+            self.now = self.now.max(end);
+            self.reweigh();
+        }
+        self.now = now;
+    }
+
+    fn reweigh(&mut self) {
+        let exposure: f64 = self.clusters.iter().map(|cluster| cluster.exposure).sum();
+        self.ledger.set_weight(if self.counts() { 1.0 / (1.0 + exposure) } else { 0.0 }, self.now);
+    }
+
+    /// Opens the clusters that a failure completes.
+    fn open(&mut self, &Occurrence { failure, age, speed }: &Occurrence, trial: &Trial) {
+        let Some(process) = self.classes.process(failure.source) else { return };
+        let last = Observed { failure, process, rarity: process.preference / (speed * process.lifetime.hazard(age)) };
+        // Nature cannot produce this failure. An episode that forced it opens no cluster, and counts nothing.
+        if !last.rarity.is_finite() {
+            return;
+        }
+        let is_down = |own: &Observed| trial.health.has_failed(own.failure.source, trial.system);
+        self.recent.retain(|own| {
+            own.reaches(Shape::WIDEST) > failure.at || is_down(own) && own.failure.source != failure.source
+        });
+        let occurred = |forced: &Failure| *forced == failure || self.recent.iter().any(|own| own.failure == *forced);
+        let completed =
+            self.episode.filter(|(_, forced)| forced.last() == Some(&failure) && forced.iter().all(occurred));
+        let mut earlier: SmallVec<[Observed; 8]> = SmallVec::new();
+        for proposals in self.plan.involving(process.class) {
+            let first @ Proposal { set, shape } = &proposals[0].0;
+            earlier.clear();
+            // In a queue, only the head has to reach this failure.
+            let joins = |own: &Observed| {
+                proposals.iter().any(|(one, _)| one.shape == Shape::Queue || own.reaches(one.shape) > failure.at)
+            };
+            for (class, _) in set.iter().filter(|&(class, count)| count > usize::from(class == process.class)) {
+                let own = &self.recent[self.recent.partition_point(|own| own.process.class < class)..];
+                earlier.extend(own.iter().copied().take_while(|own| own.process.class == class).filter(joins));
+            }
+            if earlier.len() + 1 < set.order() {
+                continue;
+            }
+            self.work += 0.1 * (set.order() * (earlier.len() + 1)) as f64;
+            let ratios = proposals.iter().map(|(own, rate)| rate * own.shape.likelihood_ratio(set, &last, &earlier));
+            let exposure = ratios.sum::<f64>() / self.classes.choices(set);
+            if exposure > 0.0 {
+                let down = earlier.iter().filter(|own| is_down(own)).chain([&last]).map(|own| own.failure);
+                let (is_lasting, oldest) =
+                    (*shape == Shape::Lasting, earlier.iter().map(|own| own.failure.at).fold(self.now, f64::min));
+                let enclosing = self.clusters.iter().filter(|own| !is_lasting && own.lasts_from < oldest);
+                self.clusters.push(Cluster {
+                    exposure: exposure * (1.0 + enclosing.map(|own| own.exposure).sum::<f64>()),
+                    lasts_from: if is_lasting { self.now } else { f64::INFINITY },
+                    began: down.clone().map(|own| own.at).fold(self.now, f64::min),
+                    unrepaired: down.map(|own| own.source).filter(|_| !is_lasting).collect(),
+                    cooled_at: f64::INFINITY,
+                    is_forced: self.nested_after < oldest
+                        && completed.is_some_and(|(proposal, _)| proposal.shares_cluster(first)),
+                });
+            }
+        }
+        let component = |own: &Observed| (own.process.class, own.process.component);
+        self.recent.insert(self.recent.partition_point(|own| component(own) <= component(&last)), last);
+        self.reweigh();
+    }
+}
+
+impl Observer for Weighted<'_> {
+    fn before(&mut self, trial: &Trial) {
+        self.ledger.before(trial);
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        let (now, system) = (trial.at.now, trial.system);
+        let partitions: usize = trial.serve.changed().iter().map(|&service| system.led(service).len()).sum();
+        self.work +=
+            0.25 + 0.25 * trial.health.changed().len() as f64 + (trial.traffic.changed().len() + 2 * partitions) as f64;
+        self.advance(now);
+        if !self.plan.is_empty() {
+            trial.health.occurrences().iter().for_each(|occurrence| self.open(occurrence, trial));
+        }
+        for cluster in &mut self.clusters {
+            if cluster.unrepaired.iter().any(|&source| !trial.health.has_failed(source, system)) {
+                cluster.unrepaired.retain(|source| trial.health.has_failed(*source, system));
+                if cluster.unrepaired.is_empty() {
+                    cluster.cooled_at = now + COOLDOWN + (now - cluster.began) / 4.0;
+                }
+            }
+        }
+        self.ledger.after(trial);
+    }
+
+    fn deadline(&self) -> f64 {
+        match self.episode {
+            Some((_, [.., last])) if last.at <= self.now => {
+                self.forced().map_or(self.now, |cluster| cluster.end(&self.ledger))
+            }
+            _ => f64::INFINITY,
+        }
+    }
+}

@@ -1,0 +1,31 @@
+//! What a running study reports about itself. None of it affects the result.
+
+/// The phases of a study, in order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Phase {
+    /// Single failures and incidents.
+    Failures,
+    /// The search for cut sets and the pilot trials. Their length is not known in advance.
+    Planning,
+    /// The trials of the annual estimate.
+    Annual,
+}
+
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Progress {
+    pub phase: Phase,
+    /// Trials finished in this phase.
+    pub done: u64,
+    /// The current forecast of all trials in this phase.
+    pub expected: u64,
+    /// The widest relative half-width so far.
+    pub precision: Option<f64>,
+}
+
+impl Progress {
+    pub(super) fn new(phase: Phase, done: u64, expected: u64) -> Self {
+        Self { phase, done, expected, precision: None }
+    }
+}

@@ -1,0 +1,91 @@
+//! Adds the outcome of a failure to a report: rows, timeline and time series.
+
+use super::losses::Case;
+use crate::results::amount::count;
+use crate::results::{self, Course, Curve, History, Key, Of, Outcome, Report, Timeline};
+use crate::sim::Deed;
+use crate::sim::system::{Command, KindIs, System, Thing};
+use std::collections::BTreeSet;
+
+impl Outcome {
+    /// Adds its rows, its story and its course to a report.
+    pub(super) fn tell(&self, case: &Case, system: &System, report: &mut Report) {
+        let when = self.loss.name.clone();
+        let keys: BTreeSet<Key> = self.expected.keys().chain(self.drawn.keys()).copied().collect();
+        for key in keys.into_iter().filter(|key| !matches!(key.of, Of::Objective(_))) {
+            let value = self.expected.get(&key).copied().unwrap_or(0.0);
+            report.rows.push(key.row(&when, value, self.drawn.drawn(&key), system));
+        }
+        report.timelines.push(Timeline { when, moments: story(case, &self.history, system) });
+        report.courses.push(course(case, &self.history, system));
+        report.losses.push(self.loss.clone());
+    }
+}
+
+/// What happened, and who was out meanwhile; seconds since the loss.
+fn story(case: &Case, history: &History, system: &System) -> Vec<(f64, String)> {
+    // Several partitions may do the same at the same time.
+    let mut told: Vec<(&(f64, String), u32)> = Vec::new();
+    for one in &history.story {
+        match told.iter_mut().rev().take_while(|(other, _)| other.0 == one.0).find(|(other, _)| *other == one) {
+            Some((_, times)) => *times += 1,
+            None => told.push((one, 1)),
+        }
+    }
+    let text = |(one, times): (&(f64, String), u32)| match times {
+        1 => one.clone(),
+        _ => (one.0, format!("{}, in {times} partitions", one.1)),
+    };
+    let mut all: Vec<(f64, String)> = told.into_iter().map(text).collect();
+    for (went, kind) in history.kinds.iter().zip(&system.kinds) {
+        let mut told: Vec<(f64, f64)> = Vec::new();
+        for (full, out, back) in
+            [(false, "out", "are served again"), (true, "without full service", "have full service again")]
+        {
+            let lacks = went.interruptions(0.0, full);
+            for &(from, to) in &lacks {
+                if told.iter().all(|lack| lack.0 != from) {
+                    let most = count(went.most_lacking(from, to, full));
+                    all.push((from, format!("{most} {} of {} are {out}", kind.unit, kind.name)));
+                }
+                if to < f64::INFINITY && told.iter().all(|lack| lack.1 != to) {
+                    all.push((to, format!("all of {} {back}", kind.name)));
+                }
+            }
+            told = lacks;
+        }
+    }
+    all.sort_by(|a, b| a.0.total_cmp(&b.0));
+    all.into_iter().map(|(at, text)| (at - case.at, text)).collect()
+}
+
+/// Users over time, and the parts that were down.
+fn course(case: &Case, history: &History, system: &System) -> Course {
+    let lost = |what: Thing, at: f64| {
+        let until = history.repaired.iter().find(|(own, until)| *own == what && *until >= at);
+        let until = until.map_or(history.end, |(_, until)| *until);
+        (system.name_of(what), at - case.at, until - case.at)
+    };
+    let mut down: Vec<(String, f64, f64)> = Vec::new();
+    for (at, deed) in &case.script {
+        match *deed {
+            Deed::Lose(what, _) => down.push(lost(what, *at)),
+            Deed::Order(Command::Fail(part)) => down.push(lost(system.parts[part as usize].what, *at)),
+            Deed::Mend(what) => {
+                let name = system.name_of(what);
+                let open = down.iter_mut().rev().find(|(own, ..)| *own == name);
+                open.into_iter().for_each(|(.., to)| *to = at - case.at);
+            }
+            Deed::Repair(_) | Deed::Corrupt(_) | Deed::Order(_) => {}
+        }
+    }
+    let curve = |(went, kind): (&results::Went, &KindIs)| Curve {
+        of: kind.name.clone(),
+        all: kind.count,
+        unit: kind.unit.clone(),
+        points: went.curve(case.at, history.end),
+    };
+    let hit =
+        history.kinds.iter().zip(&system.kinds).filter(|(went, _)| went.most_lacking(0.0, f64::INFINITY, true) > 0.0);
+    Course { when: case.loss.name.clone(), users: hit.map(curve).collect(), down }
+}

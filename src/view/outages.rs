@@ -1,0 +1,60 @@
+//! Why and how often users are down: outage statistics and ranked cut sets.
+
+use super::table::Table;
+use crate::results::amount::{YEAR, frequency, percent, time};
+use crate::results::{Metric, PLANNED, Report, Row};
+use std::collections::BTreeMap;
+
+/// Cut sets with a smaller share appear only among all figures.
+const LEAST_SHARE: f64 = 0.005;
+
+/// The annual rows of each user group and feature.
+pub(super) fn by_subject(report: &Report) -> BTreeMap<(&str, Option<&str>), Vec<&Row>> {
+    let mut subjects: BTreeMap<_, Vec<&Row>> = BTreeMap::new();
+    for row in report.rows.iter().filter(|row| row.when == "year") {
+        subjects.entry((&*row.of, row.feature.as_deref())).or_default().push(row);
+    }
+    subjects
+}
+
+pub(super) fn is_cut_set(row: &Row) -> bool {
+    row.metric == Metric::Unavailability && row.because.as_deref().is_some_and(|cause| cause != PLANNED)
+}
+
+/// Empty if no outage was seen.
+pub(super) fn tables(report: &Report) -> Vec<Table> {
+    let mut outages =
+        Table::new(&["OUTAGES PER USER", "per year", "mean duration", "downtime/year", "median year", "p95 year", ""]);
+    let mut causes = Table::new(&["CAUSES OF DOWNTIME", "share", "downtime/year", "minimal cut set"]);
+    let mut is_empty = true;
+    for ((group, feature), rows) in by_subject(report) {
+        let value = |metric| rows.iter().find(|row| row.metric == metric && row.because.is_none()).map(|row| row.value);
+        let Some((total, per_year)) = value(Metric::Unavailability).zip(value(Metric::OutagesPerYear)) else {
+            continue;
+        };
+        let mut name = format!("  {group}{}", feature.map(|feature| format!(", {feature}")).unwrap_or_default());
+        let times = [
+            value(Metric::MeanOutageDuration),
+            Some(total * YEAR),
+            value(Metric::MedianDowntime),
+            value(Metric::P95Downtime),
+        ];
+        let times = times.map(|seconds| seconds.map(time).unwrap_or_default());
+        outages.row([name.clone(), frequency(per_year)].into_iter().chain(times).map(Into::into).collect());
+        let ranked = rows.iter().filter(|row| is_cut_set(row) && row.value >= LEAST_SHARE * total);
+        let mut ranked: Vec<(&str, f64)> =
+            ranked.filter_map(|row| Some((row.because.as_deref()?, row.value))).collect();
+        let rest = total - ranked.iter().map(|(_, value)| value).sum::<f64>();
+        ranked.extend((rest >= LEAST_SHARE * total).then_some(("(other)", rest)));
+        for (cause, value) in ranked {
+            causes.row(vec![
+                std::mem::take(&mut name).into(),
+                percent(value / total).into(),
+                time(value * YEAR).into(),
+                cause.into(),
+            ]);
+        }
+        is_empty = false;
+    }
+    if is_empty { Vec::new() } else { vec![outages, causes] }
+}

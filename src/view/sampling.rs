@@ -1,0 +1,76 @@
+//! How far the annual estimate can be trusted.
+
+use super::table::{Ink, WIDTH, wrap};
+use crate::phrase::{cut, one_line, plural};
+use crate::results::amount::{YEAR, count, percent, time};
+use crate::results::{Caveat, CaveatKind, Report, SamplingSummary};
+use crate::scenario::model::Sampling;
+
+/// The most characters of a name in a warning.
+const NAME: usize = 40;
+
+/// One sentence for each kind of caveat in the annual estimates of all designs, and one on how to continue.
+pub fn caveats(report: &Report) -> Vec<String> {
+    let mut all: Vec<(&SamplingSummary, &Caveat)> =
+        report.sampling.iter().flat_map(|run| run.caveats.iter().map(move |caveat| (run, caveat))).collect();
+    let gravity = |caveat: &Caveat| caveat.value.unwrap_or(f64::INFINITY);
+    all.sort_by(|(_, a), (_, b)| a.kind.cmp(&b.kind).then(gravity(b).total_cmp(&gravity(a))));
+    let kinds = all.chunk_by(|(_, a), (_, b)| a.kind == b.kind);
+    let mut lines: Vec<String> = kinds.map(|same| sentence(same[0].0, same[0].1, same.len() - 1)).collect();
+    if let Some(trials) = report.sampling.iter().filter_map(|run| run.trials_needed).max() {
+        lines.push(format!("To continue, set study.year.trials={trials} in the file or with -P."));
+    }
+    lines
+}
+
+fn sentence(run: &SamplingSummary, caveat: &Caveat, others: usize) -> String {
+    let names: Vec<&str> =
+        [run.design.as_deref(), Some(&*caveat.of), caveat.feature.as_deref()].into_iter().flatten().collect();
+    let more = if others > 0 { format!(" and {others} more") } else { String::new() };
+    let subject = cut(&one_line(&names.join("/")), NAME) + &more;
+    let target = percent(run.target_precision);
+    let Some(value) = caveat.value else {
+        return format!("Precision ±{target} not reached: one trial gives no interval ({subject}).");
+    };
+    match caveat.kind {
+        // Rounded up, so that it differs from the target.
+        CaveatKind::PrecisionMissed => {
+            let step = 10_f64.powf(value.log10().floor() - 1.0);
+            format!("Precision ±{target} not reached: ±{} ({subject}).", percent((value / step).ceil() * step))
+        }
+        CaveatKind::FewOutages => {
+            format!("Few outages sampled: one makes up {} of the estimate ({subject}).", percent(value))
+        }
+        CaveatKind::UntriedCombinations => {
+            format!("Untried failure combinations could add {} a year ({subject}).", time(value * YEAR))
+        }
+        CaveatKind::NoOutages => format!("No outage was seen, so the figure is an upper bound ({subject})."),
+    }
+}
+
+/// The caveats as lines of a screen.
+pub(super) fn warnings(report: &Report, color: bool) -> String {
+    let lines = caveats(report).into_iter().flat_map(|text| wrap(&format!("! {text}"), WIDTH, 2));
+    lines.map(|line| Ink::Doubtful.paint(&line, color) + "\n").collect()
+}
+
+/// A line on the method and effort of each design.
+pub(super) fn effort(report: &Report) -> String {
+    let line = |run: &SamplingSummary| {
+        let design = run.design.as_ref().map(|title| format!(" ({})", one_line(title))).unwrap_or_default();
+        let method = match run.method {
+            Sampling::Plain => "plain Monte Carlo".to_owned(),
+            Sampling::Auto | Sampling::Importance => {
+                format!("importance sampling with {} episodes", count(run.episodes as f64))
+            }
+        };
+        let precision =
+            run.precision.filter(|widest| *widest > 0.0).map(|widest| format!(", within ±{}", percent(widest)));
+        format!(
+            "annual estimate{design}: {}, {method}{}\n",
+            plural(run.trials as usize, "trial"),
+            precision.unwrap_or_default()
+        )
+    };
+    report.sampling.iter().map(line).collect()
+}

@@ -1,0 +1,227 @@
+//! The annual estimate and the statistical verdicts, against closed forms.
+
+mod generated;
+mod solved;
+
+use hadr::results::{CaveatKind, Comparison, Held, Judged, Metric, Report, Row};
+use hadr::scenario::model::Sampling;
+use hadr::study::{Asked, Phase, Runner};
+use hadr::view;
+use solved::{coverage, exact, model, names, run, totals};
+use std::sync::Mutex;
+use std::sync::atomic::AtomicBool;
+
+const HOUR: f64 = 3600.0;
+
+/// Within twice the interval, about four standard errors, and the interval within 15 %.
+#[track_caller]
+fn assert_estimates(row: &Row, exact: f64) {
+    let (low, high) = row.interval.unwrap();
+    assert!((row.value - exact).abs() <= high - low && high - low <= 0.3 * exact, "{row:?}, exact {exact}");
+}
+
+fn caveats(report: &Report) -> Vec<CaveatKind> {
+    report.sampling[0].caveats.iter().map(|caveat| caveat.kind).collect()
+}
+
+fn cut_sets<'a>(report: &'a Report, of: &str, feature: Option<&str>) -> Vec<(&'a str, f64)> {
+    let own = report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.of == of);
+    own.filter(|row| row.feature.as_deref() == feature)
+        .filter_map(|row| Some((row.because.as_deref()?, row.value)))
+        .collect()
+}
+
+/// Of 40 honest intervals, more than 7 miss in under 0.1 % of all runs. The benchmark has 200 seeds for each model.
+#[test]
+fn intervals_cover_the_exact_values() {
+    let mut missed = 0;
+    for name in names() {
+        let sums = coverage(&name, 1..=2);
+        assert_eq!((sums.wrong_verdicts, sums.runs_with_caveats), (0, 0), "{name}");
+        assert!(
+            sums.error.abs() < 1.5 * sums.half_width && sums.half_width < 0.1 * f64::from(sums.intervals),
+            "{name}: {sums:?}"
+        );
+        missed += sums.intervals - sums.covered;
+    }
+    assert!(missed <= 7, "{missed}");
+}
+
+/// A site fails together with the server of the *other* site: 3.714e-5 · 8.07e-4 each.
+#[test]
+fn cut_sets_are_ranked_and_include_asymmetric_ones() {
+    let report = run(&model("two-sites"), 1, &["study.year.precision=1 %"]);
+    let mut found = cut_sets(&report, "customers", None);
+    found[2..4].sort_by_key(|(name, _)| *name);
+    let right = [
+        ("web", 0.989e-6),
+        ("web and another web", 0.652e-6),
+        ("web and site north", 3e-8),
+        ("web and site south", 3e-8),
+    ];
+    for ((name, value), (right, exact)) in found.into_iter().zip(right) {
+        assert!(name == right && (value / exact - 1.0).abs() < 0.2, "{name}: {value}");
+    }
+    assert!(report.sampling[0].precision.unwrap() <= 0.01);
+}
+
+#[test]
+fn further_failures_during_an_outage_are_not_part_of_its_cut_set() {
+    let report = run(&model("two-nines"), 1, &[]);
+    assert_eq!(cut_sets(&report, "u", None).iter().map(|(name, _)| *name).collect::<Vec<_>>(), ["4 × p"]);
+    assert_eq!(report.sampling[0].method, Sampling::Plain);
+}
+
+#[test]
+fn the_only_site_can_be_the_top_cause() {
+    let screen = view::answer(&run(&model("pool-and-fire"), 1, &[]), false);
+    assert!(screen.contains("99 % the site"), "{screen}");
+}
+
+/// Annual downtime is compound Poisson: P(more than t) = Σ Poisson(n; rate) · P(Gamma(n, mttr) > t).
+#[test]
+fn outages_have_their_frequency_duration_and_distribution() {
+    for sampling in ["study.year.sampling=importance", "study.year.sampling=plain"] {
+        let report = run(&model("short-and-long"), 1, &[sampling, "study.year.trials=600"]);
+        for (metric, exact) in [
+            (Metric::OutagesPerYear, [8766.0 / 100.1, 8766.0 / 24024.0]),
+            (Metric::MeanOutageDuration, [360.0, 24.0 * HOUR]),
+            (Metric::MedianDowntime, [8.707 * HOUR, 0.0]),
+            (Metric::P95Downtime, [11.02 * HOUR, 51.89 * HOUR]),
+        ] {
+            let rows = totals(&report, metric);
+            (0..2).for_each(|group| assert_estimates(rows[group], exact[group]));
+        }
+        let bad_year = |row: &&Row| row.of == "drivers" && row.because.as_deref() == Some("more than 1 day");
+        assert_estimates(report.rows.iter().find(bad_year).unwrap(), 0.1329);
+    }
+}
+
+/// Outages start at the rate q³ · 3 / mttr and last mttr / 3, exponentially.
+#[test]
+fn rare_years_have_their_probability() {
+    let report = run(&model("one-of-three"), 1, &[]);
+    let per_year = 9.969e-10 * 0.75 * 8766.0;
+    assert_estimates(totals(&report, Metric::OutagesPerYear)[0], per_year);
+    let row = report.rows.iter().find(|row| row.because.as_deref() == Some("more than 1 h")).unwrap();
+    assert_estimates(row, per_year * (-0.75_f64).exp());
+    let breach = totals(&report, Metric::Breach).into_iter().find(|row| row.of == "too strict" && row.when == "year");
+    assert_estimates(breach.unwrap(), per_year);
+}
+
+/// The primary moves once in 3,000 years and then depends on the link for the rest of the trial: on average 5 years in
+/// 3,000, times 12 / 1892. Nothing else costs a thousandth of that.
+#[test]
+fn a_rare_failover_that_is_never_undone_is_sampled() {
+    let text = "
+        hadr: 1
+        places: {a: {failures: {}}, b: {failures: {}}}
+        users: {all: {count: 1, enter: web}}
+        services:
+          web: {in: a, needs: store, failures: {}}
+          store: {in: [a, b], failures: {crash: {mtbf: 3000 years, mttr: 1 week}}, failover: {decided_by: on-call}}";
+    assert_estimates(totals(&run(text, 1, &[]), Metric::Unavailability)[0], 5.0 / 3000.0 * 12.0 / 1892.0);
+}
+
+#[test]
+fn a_missed_precision_says_how_to_continue() {
+    let text = model("two-of-four");
+    let report = run(&text, 1, &["study.year.trials=40", "study.year.precision=1 %"]);
+    let needed = report.sampling[0].trials_needed.unwrap();
+    for output in [view::answer(&report, false), view::full(&report, false), view::markdown(&report)] {
+        assert!(
+            output.contains("Precision ±1 % not reached") && output.contains(&format!("trials={needed}")),
+            "{output}"
+        );
+    }
+    // The forecast rests on a standard deviation from 40 trials, which is known to about a quarter.
+    let continued = run(&text, 1, &[&format!("study.year.trials={needed}")]);
+    assert!(continued.sampling[0].precision.unwrap() < 0.0125);
+}
+
+#[test]
+fn plain_sampling_admits_what_it_has_not_seen() {
+    let plain = |name, trials| run(&model(name), 1, &["study.year.sampling=plain", trials]);
+    let fire = plain("pool-and-fire", "study.year.trials=16");
+    assert!(caveats(&fire).contains(&CaveatKind::UntriedCombinations));
+    assert_ne!(fire.objectives[0].verdict, Held::Met);
+    assert!(caveats(&plain("two-of-four", "study.year.trials=200")).contains(&CaveatKind::FewOutages));
+    let unseen = plain("two-pools", "study.year.trials=16");
+    assert_eq!((caveats(&unseen), unseen.objectives[0].verdict), (vec![CaveatKind::NoOutages], Held::Undecided));
+    assert!(!view::answer(&unseen, false).contains("100 %"));
+}
+
+#[test]
+fn recovery_verdicts_do_not_depend_on_the_seed() {
+    for (success, right, seeds) in [(92, Held::Missed, 60), (98, Held::Met, 60), (95, Held::Undecided, 3)] {
+        let text = format!(
+            "
+            hadr: 1
+            services:
+              store: {{instances: 2, failover: {{like: patroni, promotion: {{duration: 10 s, success: {success} %, else: 1 h}}}}}}
+            users: {{staff: {{count: 100, enter: store}}}}
+            objectives: {{back: {{rto: 5 min}}}}
+            study: {{year: {{trials: 1}}}}"
+        );
+        (1..=seeds).for_each(|seed| assert_eq!(run(&text, seed, &[]).objectives[0].verdict, right, "seed {seed}"));
+    }
+}
+
+/// The designs have different plans and trial counts. Of 30 honest intervals, more than 6 miss in under 0.1 % of runs.
+#[test]
+fn intervals_of_differences_cover_the_exact_difference() {
+    let (text, down) = (model("two-of-three"), 13.0_f64 / 1013.0);
+    let difference = 3.0 * down.powi(2) - 2.0 * down.powi(3) - exact(&text)[0];
+    let missed = (1..=30).filter(|&seed| {
+        let slower = run(&text, seed, &["services.pool.failures.crash.mttr=13 h", "study.year.trials=90"]);
+        let designs = [("a".into(), run(&text, seed, &["study.year.trials=30"])), ("b".into(), slower)];
+        let change = Comparison::new(&designs, 60.0)
+            .rows
+            .iter()
+            .find_map(|row| row.change.filter(|_| row.row.when == "year"))
+            .unwrap();
+        assert_eq!(change.is, Judged::Worse);
+        change.interval.is_none_or(|(low, high)| difference < low || high < difference)
+    });
+    assert!(missed.count() <= 6);
+}
+
+#[test]
+fn variants_threads_and_the_stop_rule_do_not_change_the_trials() {
+    let alone = run(&model("two-sites"), 1, &[]);
+    let more = format!(
+        "what_if: {{more: {{services: {{web: {{instances: 4}}}}}}}}\nstudy: {{year: {{trials: {}}}}}",
+        alone.sampling[0].trials
+    );
+    let document = hadr::scenario::read("model.yaml", (model("two-sites") + &more).as_bytes()).ok().unwrap();
+    let (stop, events) = (AtomicBool::new(false), Mutex::new(Vec::new()));
+    let report = Runner::new(&stop)
+        .on_progress(&|progress| events.lock().unwrap().push(Some(progress.phase)))
+        .on_failures(&|_| events.lock().unwrap().push(None))
+        .run(&document.designs[0], &Asked { trials: Some(1), threads: 5, ..Asked::default() });
+    assert!(report.rows == alone.rows);
+    let mut events = events.into_inner().unwrap();
+    events.dedup();
+    assert_eq!(events, [Some(Phase::Failures), None, Some(Phase::Planning), Some(Phase::Annual)]);
+}
+
+/// A feature that needs nothing more than the service has the service's downtime, also while users sign in.
+#[test]
+fn features_have_their_own_downtime_and_cut_sets() {
+    let text = "
+        hadr: 1
+        places: {hall: {failures: {}}}
+        services: {web: {instances: 4, sign_in_rate_each: 1 users/s}, disk: {}}
+        features: {chat: {}, files: {needs: disk}}
+        users: {all: {count: 1000, enter: web}}";
+    let report = run(text, 1, &[]);
+    let [service, chat, _] = totals(&report, Metric::Unavailability)[..] else { panic!() };
+    assert_eq!(service.value, chat.value);
+    assert_eq!([None, Some("files")].map(|feature| cut_sets(&report, "all", feature)[0].0), ["web", "disk"]);
+}
+
+#[test]
+fn a_result_from_a_newer_format_is_refused() {
+    let newer = view::json(&Report::default()).replace("\"format_version\": 3", "\"format_version\": 4");
+    assert!(serde_json::from_str::<Report>(&newer).unwrap_err().to_string().contains("needs a newer hadr"));
+}

@@ -1,0 +1,8 @@
+# unavailability: 9.9821e-11
+# A binomial tail, with q(t) from the renewal equation.
+hadr: 1
+assume: {client: {retry: 0 s, timeout: 0 s}}
+places: {here: {failures: {}}}
+users: {u: {count: 100, enter: p}}
+services:
+  p: {instances: 3, min_available: 1, health_check: {noticed_after: 0 s}, failures: {crash: {mtbf: 12700 h, mttr: {lognormal: {mean: 5.9 h, median: 1 h}}}}}
