@@ -82,6 +82,10 @@ fn wrong_in(path: &Path) -> Vec<String> {
     if !asks("year") && !asks("objective") {
         designs.iter_mut().for_each(|design| design.scenario.study.year.trials = Some(1));
     }
+    // Files with a fixed number of long trials test the simulator. `tests/annual` holds importance sampling against it.
+    for year in designs.iter_mut().map(|design| &mut design.scenario.study.year).filter(|year| year.trials.is_some()) {
+        year.sampling = scenario::model::Sampling::Plain;
+    }
     let mut reports: BTreeMap<&str, (Report, System)> = BTreeMap::new();
     let mut wrong = Vec::new();
     for line in table.lines().skip(1) {

@@ -42,7 +42,7 @@ fn system(seed: u64) -> String {
         "in: a, instances: 2, failover: patroni",
         "in: [a, b], failover: {decided_by: on-call}",
         "in: a, instances: 3, failover: etcd",
-        "in: a, instances: 2, failover: {decided_by: on-call, standby_ages: 50 %}",
+        "in: a, instances: 2, failover: {decided_by: on-call, standby: {warm: 50 %}}",
     ]);
     let need = pick(&["store", "{store: {tolerate: 30 min, then: limited}}"]);
     let maintenance = pick(&["", "maintenance: {patches: {of: web, every: 1 week, duration: 2 h, only_if: always}}"]);

@@ -69,7 +69,15 @@ fn cut_sets_are_ranked_and_include_asymmetric_ones() {
 fn further_failures_during_an_outage_are_not_part_of_its_cut_set() {
     let report = run(&model("two-nines"), 1, &[]);
     assert_eq!(cut_sets(&report, "u", None).iter().map(|(name, _)| *name).collect::<Vec<_>>(), ["4 × p"]);
-    assert_eq!(report.sampling[0].method, Sampling::Plain);
+}
+
+#[test]
+fn plain_sampling_is_chosen_where_outages_are_frequent() {
+    let method = |setting| run(&model("two-nines"), 1, &[setting]).sampling[0].method;
+    assert_eq!(
+        ["services.p.min_available=19", "services.p.min_available=14"].map(method),
+        [Sampling::Plain, Sampling::Importance]
+    );
 }
 
 #[test]

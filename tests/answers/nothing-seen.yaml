@@ -6,3 +6,4 @@ users: {staff: {count: 10, enter: web}}
 objectives:
   three nines: {availability: 99.9 %}
   six nines: {availability: 99.9999 %}
+study: {year: {sampling: plain, trials: 32}}

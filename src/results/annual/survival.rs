@@ -112,7 +112,12 @@ mod tests {
         let (median, interval) = survival.quantile(0.5);
         let (low, high) = interval.unwrap();
         // The ranks of a median's interval are n/2 ± 1.96 √n / 2.
-        for (found, exact) in [(median, 500.0), (low, 469.0), (high, 531.0), (survival.quantile(0.95).0, 950.0)] {
+        for (found, exact) in [
+            (median, 500.0),
+            (low / (1.0 - Bin::HALF_WIDTH), 469.0),
+            (high / (1.0 + Bin::HALF_WIDTH), 531.0),
+            (survival.quantile(0.95).0, 950.0),
+        ] {
             assert!((found / exact - 1.0).abs() < 1.0 / 64.0, "{found} for {exact}");
         }
     }

@@ -2,9 +2,10 @@
 //!
 //! An episode picks the components of a class at random, so they need not have the same effect.
 
+use super::detection::detection_time;
 use crate::sim::Source;
 use crate::sim::engine::{Distribution, Law, mix};
-use crate::sim::system::{Found, ModeIs, System, Thing};
+use crate::sim::system::{ModeIs, System, Thing};
 use smallvec::SmallVec;
 use statrs::distribution::{Binomial, DiscreteCDF};
 use std::collections::BTreeMap;
@@ -39,15 +40,10 @@ pub(super) struct Process {
 }
 
 impl Process {
-    /// `restart` is the mean time from the repair until the component is up.
-    fn new(source: Source, lifetime: &Law, mode: &ModeIs, restart: f64, system: &System, horizon: f64) -> Self {
+    /// `delay` is the time for detection and restart.
+    fn new(source: Source, lifetime: &Law, mode: &ModeIs, delay: f64, system: &System, horizon: f64) -> Self {
         let crew = mode.crew.map(|crew| &system.crews[crew as usize]);
         let people = crew.map_or(&[][..], |crew| &crew.by);
-        let detection = match mode.found {
-            Some(Found::Tested(interval)) => interval,
-            Some(Found::After(delay)) => 3.0 * delay.mean(),
-            None => 0.0,
-        };
         let spare = crew.and_then(|crew| crew.spares).map_or(0.0, |spares| system.spares[spares as usize].1.mean());
         let off_duty = people.iter().any(|&person| system.people[person as usize].hours.is_some());
         let repair = match source {
@@ -71,7 +67,7 @@ impl Process {
             rate: lifetime.mean().recip(),
             mean,
             square,
-            wait: (detection + 3.0 * (spare + restart) + if off_duty { WEEKEND } else { 0.0 }).min(horizon),
+            wait: (delay + 3.0 * spare + if off_duty { WEEKEND } else { 0.0 }).min(horizon),
             queues: !people.is_empty(),
         }
     }
@@ -209,6 +205,7 @@ impl Classes {
         });
         type Components = BTreeMap<Thing, Vec<Process>>;
         let mut grouped: BTreeMap<(Thing, Effect), (u64, Components)> = BTreeMap::new();
+        let mut detection = BTreeMap::new();
         for (source, part, effect, lifetime, key) in parts.chain(commons) {
             let thing = system.parts[part as usize].what;
             let (first, restart) = match thing {
@@ -218,7 +215,10 @@ impl Classes {
                 }
                 _ => (thing, 0.0),
             };
-            let process = Process::new(source, &lifetime, system.mode_of(part), restart, system, horizon);
+            // Users notice a primary's hidden failure, but not a replica's.
+            let role = (first, system.parts[part as usize].mode, thing == first);
+            let delay = *detection.entry(role).or_insert_with(|| detection_time(part, system, horizon)) + 3.0 * restart;
+            let process = Process::new(source, &lifetime, system.mode_of(part), delay, system, horizon);
             if !matches!(process.lifetime, Distribution::Fixed(_)) && process.square.is_normal() {
                 let (_, components) = grouped.entry((first, effect)).or_insert((key, Components::new()));
                 components.entry(thing).or_insert_with(|| Vec::with_capacity(1)).push(process);

@@ -6,6 +6,7 @@
 mod assessment;
 mod classes;
 mod cut_search;
+mod detection;
 mod lasting;
 mod pilot;
 mod plan;

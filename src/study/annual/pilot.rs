@@ -88,7 +88,7 @@ pub(super) fn allocate(sampler: Sampler, survey: &Survey, work_rate: f64) -> All
             break;
         }
         trials += round.estimates.trials;
-        plain_is_faster &= pilot.learn(&round);
+        plain_is_faster = pilot.learn(&round);
         plan = pilot.plan(learned);
     }
     Allocation { overhead: pilot.natural.recip(), plan, plain_is_faster }
@@ -243,7 +243,7 @@ impl Pilot<'_> {
             }
         }
         let work = round.natural_work + round.yields.values().map(|own| own.work).sum::<f64>();
-        let widest = total.iter().copied().fold(0.0, f64::max);
+        let widest = total.iter().chain(&forced).copied().fold(0.0, f64::max);
         (0..all.len()).all(|measure| {
             let is_seen = all[measure].downtime > 0.0 || self.survey.totals[measure] == 0.0;
             is_seen

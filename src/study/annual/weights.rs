@@ -19,6 +19,8 @@ use smallvec::SmallVec;
 
 /// A cluster outlasts its repairs by this time and a quarter of its length, to cover catch-up and failback.
 pub(super) const COOLDOWN: f64 = 6.0 * HOUR;
+/// Below this, the trials sample the failures far better than the episodes do, and no cluster is opened.
+const MIN_EXPOSURE: f64 = 0.02;
 
 #[derive(Clone)]
 struct Cluster {
@@ -128,7 +130,7 @@ impl<'a> Weighted<'a> {
         }
         let is_down = |own: &Observed| trial.health.has_failed(own.failure.source, trial.system);
         self.recent.retain(|own| {
-            own.reaches(Shape::WIDEST) > failure.at || is_down(own) && own.failure.source != failure.source
+            own.failure.source != failure.source && (own.reaches(Shape::WIDEST) > failure.at || is_down(own))
         });
         let occurred = |forced: &Failure| *forced == failure || self.recent.iter().any(|own| own.failure == *forced);
         let completed =
@@ -151,7 +153,7 @@ impl<'a> Weighted<'a> {
             self.work += 0.1 * (set.order() * (earlier.len() + 1)) as f64;
             let ratios = proposals.iter().map(|(own, rate)| rate * own.shape.likelihood_ratio(set, &last, &earlier));
             let exposure = ratios.sum::<f64>() / self.classes.choices(set);
-            if exposure > 0.0 {
+            if exposure > MIN_EXPOSURE {
                 let down = earlier.iter().filter(|own| is_down(own)).chain([&last]).map(|own| own.failure);
                 let (is_lasting, oldest) =
                     (*shape == Shape::Lasting, earlier.iter().map(|own| own.failure.at).fold(self.now, f64::min));
@@ -183,6 +185,7 @@ impl Observer for Weighted<'_> {
         let partitions: usize = trial.serve.changed().iter().map(|&service| system.led(service).len()).sum();
         self.work +=
             0.25 + 0.25 * trial.health.changed().len() as f64 + (trial.traffic.changed().len() + 2 * partitions) as f64;
+        self.work += 0.02 * self.clusters.len() as f64;
         self.advance(now);
         if !self.plan.is_empty() {
             trial.health.occurrences().iter().for_each(|occurrence| self.open(occurrence, trial));

@@ -1,0 +1,48 @@
+//! How long a hidden failure stays hidden. The test interval alone does not say: affected users report it sooner.
+
+use crate::sim::engine::Chance;
+use crate::sim::system::{Command, Found, Part, System};
+use crate::sim::{Begin, Deed, Observer, Trial};
+use std::sync::atomic::AtomicBool;
+
+/// When the failure is injected, in seconds.
+const START: f64 = 1.0;
+
+/// A generous guess of the seconds until the failure of a part is found, if nothing else has failed.
+pub(super) fn detection_time(part: Part, system: &System, horizon: f64) -> f64 {
+    match system.mode_of(part).found {
+        None => 0.0,
+        Some(Found::After(delay)) => 3.0 * delay.mean(),
+        Some(Found::Tested(interval)) => {
+            let (script, stop) = ([(START, Deed::Order(Command::Fail(part)))], AtomicBool::new(false));
+            let begin = Begin {
+                chance: Chance::Expected,
+                start: 0.0,
+                failures: false,
+                script: &script,
+                story: false,
+                stop: &stop,
+            };
+            let mut found = FoundAt(f64::INFINITY);
+            // The trials report whatever does not settle.
+            let _ = Trial::new(system).run(&begin, horizon, &mut found);
+            interval.min(3.0 * (found.0 - START))
+        }
+    }
+}
+
+struct FoundAt(f64);
+
+impl Observer for FoundAt {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        if trial.at.now >= START && trial.health.hidden.is_empty() {
+            self.0 = trial.at.now;
+        }
+    }
+
+    fn deadline(&self) -> f64 {
+        self.0
+    }
+}
