@@ -90,11 +90,8 @@ const DESIGNS: &str = "tests/cli/a-server-more.yaml";
 fn a_run_ends_with_the_variants_of_the_file() {
     let (out, _, code) = run(&["run", DESIGNS]);
     let (_, designs) = out.split_once("\nOTHER DESIGNS").expect("the file has a variant");
-    assert!(
-        designs.contains("three servers: one web carries 75 % of what it can, not 150 %, after instance web/1"),
-        "{out}"
-    );
-    assert!(out.lines().count() <= 45 && code == Some(0), "{out}");
+    assert!(designs.contains("three servers: web peaks at 75 %, not 150 %, after instance web/1"), "{out}");
+    assert!(out.lines().count() <= 50 && code == Some(0), "{out}");
     assert!(!run(&["run", DESIGNS, "--variant", "three servers"]).0.contains("OTHER DESIGNS"));
 }
 

@@ -34,7 +34,7 @@ fn the_answer_stands_on_one_screen() {
     for (name, report) in files.into_iter().chain([("company", company(300))]) {
         let text = view::answer(&report, false);
         same(&format!("{name}.txt"), &text);
-        assert!(text.lines().count() <= 45, "{name} is too long");
+        assert!(text.lines().count() <= 50, "{name} is too long");
         assert!(text.lines().all(|line| line.chars().count() <= 100), "{name} is too wide");
     }
 }

@@ -14,7 +14,7 @@ pub struct Chart {
     /// The picture: .svg or .png
     #[arg(short, long, value_name = "FILE")]
     output: PathBuf,
-    /// The loss or incident of a timeline; the worst, if it is not said
+    /// The loss or incident of a timeline or load chart; the worst, if it is not said
     #[arg(long, value_name = "WHEN")]
     when: Option<String>,
     /// Show the availability of all users and features, not only of the worst of those who do the same
@@ -28,6 +28,8 @@ enum Kind {
     Designs,
     /// Users over time, and the parts that were down
     Timeline,
+    /// Users served and each pool's utilization during a failure
+    Load,
     /// What users go without in an average year
     Availability,
     /// How often a year is worse than that
@@ -55,6 +57,7 @@ impl Chart {
         let report = read_result(&self.result)?;
         let picture = match self.chart {
             Kind::Timeline => chart::timeline(&report, self.when.as_deref(), format),
+            Kind::Load => chart::load(&report, self.when.as_deref(), format),
             Kind::Designs => chart::designs(&report, format),
             Kind::Availability => chart::availability(&report, self.full, format),
             Kind::Exceedance => chart::exceedance(&report, format),

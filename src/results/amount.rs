@@ -110,6 +110,7 @@ fn of_metric(metric: Metric, unit: &str, value: f64, digits: i32) -> String {
         (Metric::DataLost | Metric::DataMissing, _) if value.is_infinite() => "all data".into(),
         _ if value.is_infinite() => "never".into(),
         (Metric::Unavailability, _) => availability_in(value, digits),
+        (Metric::Utilization, _) => format!("{} %", number(100.0 * value, digits)),
         (_, "s") => time_in(value, digits),
         _ => format!("{} {unit}", number(value, digits)),
     }

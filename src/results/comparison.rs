@@ -5,6 +5,7 @@
 use super::amount::{YEAR, beside, percent, time, times_beside};
 use super::difference::Uncertainty;
 use super::findings::until_repaired;
+use super::overload::FULL;
 use super::{ALWAYS, FULL_SERVICE, Held, Kind, Loss, Metric, Report, Row};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -207,7 +208,7 @@ impl Comparison {
 fn name(row: &Row) -> String {
     match row.metric {
         Metric::DataLost => "writes lost".into(),
-        Metric::PeakLoad => "fullest instance".into(),
+        Metric::PeakLoad => "peak utilization".into(),
         _ => row.does(),
     }
 }
@@ -268,7 +269,10 @@ impl<'a> Found<'a> {
 
     /// The figure of an average year, or of the loss after which it is worst.
     fn worst(&self, about: &Subject, year: bool) -> Option<Row> {
-        let own = self.rows.iter().filter(|((when, own), _)| own == about && (*when == "year") == year);
+        // Each design has its own busiest pool, and its own service that loses most data.
+        let is_meant =
+            |own: &Subject| own == about || own.2 == about.2 && matches!(own.2, Metric::PeakLoad | Metric::DataLost);
+        let own = self.rows.iter().filter(|((when, own), _)| is_meant(own) && (*when == "year") == year);
         let worst = own.map(|(_, row)| row).reduce(|worst, next| if next.value > worst.value { next } else { worst });
         worst.cloned()
     }
@@ -320,7 +324,7 @@ impl<'a> Found<'a> {
                 format!("{of} {without} for {now} a year, not {before}{because}")
             }
             Metric::DataLost => format!("{of} loses the writes of {now}, not {before}, after {when}"),
-            Metric::PeakLoad => format!("one {of} carries {now} of what it can, not {before}, after {when}"),
+            Metric::PeakLoad => format!("{of} peaks at {now}, not {before}, after {when}"),
             _ => format!("{of} {without} for {now}, not {before}, after {when}"),
         };
         let small = change.is == Judged::Same;
@@ -373,9 +377,12 @@ fn rows(all: &[Found], matters: f64) -> Vec<Compared> {
             *entry = (row.value, *about);
         }
     }
-    // Data and room are only told of where they run out.
+    // Data and room are only told of where they run out, or an objective limits them.
     worst.retain(|(_, year), (most, about)| match about.2 {
-        Metric::PeakLoad => *most > 1.000_001,
+        Metric::PeakLoad => {
+            *most > FULL
+                || all.iter().flat_map(|found| &found.report.objectives).any(|own| own.metric == Metric::Utilization)
+        }
         _ => *year || *most > 0.0,
     });
     let yearly = |name: &str| worst.get(&(name.to_owned(), true)).map_or(-1.0, |(most, _)| *most);
@@ -423,7 +430,7 @@ impl Change {
         let spread = (row.metric == Metric::Unavailability).then(|| Uncertainty::new(before, row));
         let is_significant = spread.is_none_or(|spread| spread.is_significant(by));
         let counts = match row.metric {
-            Metric::PeakLoad => (row.value > 1.0) != (before.value > 1.0),
+            Metric::PeakLoad => (row.value > FULL) != (before.value > FULL),
             metric => by.abs() * scale(metric) >= matters && by != 0.0 && is_significant,
         };
         let is = match counts {

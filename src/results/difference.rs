@@ -11,7 +11,7 @@ const SIGNIFICANCE: f64 = 0.01;
 pub(super) struct Uncertainty {
     half_width: f64,
     batches: usize,
-    /// What untried combinations could add to the baseline, and to the other design.
+    /// What untried combinations and skew could add to the baseline, and to the other design.
     untried: [f64; 2],
 }
 

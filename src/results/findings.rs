@@ -1,11 +1,14 @@
 //! What to look at first: taken from the rows, each with the line of the file that changes it.
 
 use super::amount::{YEAR, count, time};
+use super::overload;
+use super::stages::stages;
 use super::{ALWAYS, Assumption, Finding, Held, Metric, Report, Row};
 use crate::phrase::plural;
 use crate::scenario::Design;
 use crate::scenario::model::Service;
 use crate::scenario::value::Span;
+use crate::sim::Why;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What users notice of a loss.
@@ -21,6 +24,7 @@ pub fn find(report: &mut Report, design: &Design) {
     all.extend(second_losses(report));
     all.extend(assumptions(report, design));
     mark_causes(report);
+    mark_overloads(report);
     all.sort_by(|a, b| b.0.total_cmp(&a.0));
     let finding = |(_, path, text): Candidate| Finding { line: design.line(&path), path, text };
     report.findings = all.into_iter().map(finding).collect();
@@ -40,11 +44,18 @@ fn left_out(report: &Report) -> Vec<Candidate> {
         let Row { when, of, unit, .. } = all[0].1;
         let losses = more(all.iter().map(|(_, out)| &out.when).collect::<BTreeSet<_>>().len(), "other");
         all.retain(|(_, out)| out.when == *when);
-        let (many, kinds) = (count(all.iter().map(|(_, out)| out.value).sum()), more(all.len(), "other group"));
+        let (many, kinds) =
+            (count(all.iter().map(|(_, out)| lasting(report, out)).sum()), more(all.len(), "other group"));
         let text = format!("{when}{losses}: {many} {unit} of {of}{kinds} are out until the repair");
         (all.iter().map(|(waited, _)| waited).sum(), format!("users.{of}"), text)
     };
     alike.into_values().map(candidate).collect()
+}
+
+/// How many of the users in an `out` row stay down the longest.
+fn lasting(report: &Report, out: &Row) -> f64 {
+    let curves = report.courses.iter().filter(|course| course.when == out.when).flat_map(|course| &course.users);
+    stages(&curves.filter(|curve| curve.of == out.of).collect::<Vec<_>>()).last().map_or(out.value, |(users, _)| *users)
 }
 
 /// Who is out until a repair, after which loss, and how long they wait for it all together.
@@ -52,23 +63,24 @@ pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
     let lasts: BTreeMap<&str, f64> = report.losses.iter().map(|loss| (&*loss.name, loss.lasts)).collect();
     report.rows.chunk_by(|a, b| a.when == b.when && a.of == b.of).filter_map(move |rows| {
         let of = |metric| rows.iter().find(move |row| row.metric == metric);
-        let wait = rows.iter().find(|row| row.because.as_deref() == Some("until repaired"))?;
+        // Users who are refused wait for the failed capacity.
+        let waits = rows
+            .iter()
+            .filter(|row| [Why::Repair, Why::NoRoom].iter().any(|why| row.because.as_deref() == Some(why.word())));
+        let waited = waits.map(|row| row.value).reduce(|a, b| a + b)?;
         let (out, back) = (of(Metric::Out)?, of(Metric::TimeToRecover)?);
         // Where others help long before the repair, nobody waits for it.
-        (back.value >= 0.5 * lasts.get(&*out.when)?).then_some((wait.value, out))
+        (back.value >= 0.5 * lasts.get(&*out.when)?).then_some((waited, out))
     })
 }
 
 /// Services of which one instance carries more than it can: if it does so every day, no loss is to blame.
 fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
-    let of = |metric| report.rows.iter().filter(move |row| row.metric == metric);
-    let capacity: BTreeMap<&str, f64> = of(Metric::Capacity).map(|row| (row.of.as_str(), row.value)).collect();
     let mut worst: BTreeMap<&str, (bool, f64, &Row)> = BTreeMap::new();
-    for peak in of(Metric::PeakLoad) {
-        let over = peak.value / capacity.get(&*peak.of).unwrap_or(&f64::INFINITY);
+    for (over, peak) in overload::overloads(report) {
         let base = peak.of.split('@').next().unwrap_or_default();
         let is_normal = peak.when == ALWAYS;
-        if over > 1.000_001 && worst.get(base).is_none_or(|(normal, most, _)| (is_normal, over) > (*normal, *most)) {
+        if worst.get(base).is_none_or(|(normal, most, _)| (is_normal, over) > (*normal, *most)) {
             worst.insert(base, (is_normal, over, peak));
         }
     }
@@ -80,7 +92,15 @@ fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
         let is_one = |is: &Service| is.sla.is_some() || is.failover.is_some();
         let word =
             if design.scenario.services.get(&peak.of).is_some_and(is_one) { "capacity_each" } else { "instances" };
-        (peak.value, format!("services.{base}.{word}"), text)
+        // Where the places differ in size, each states its own, and the shared value has no effect.
+        let size = |name: &str| design.scenario.services.get(name).map(|service| service.count(&design.scenario));
+        let differ = design
+            .scenario
+            .services
+            .keys()
+            .any(|name| name.split('@').next() == Some(base) && size(name) != size(&peak.of));
+        let service = if differ { peak.of.replacen('@', ".in_each.", 1) } else { base.into() };
+        (peak.value, format!("services.{service}.{word}"), text)
     };
     worst.into_iter().map(candidate).collect()
 }
@@ -199,4 +219,11 @@ fn mark_causes(report: &mut Report) {
         let rates = assumption.path.strip_prefix("assume.").and_then(|path| path.split('.').next());
         assumption.decides |= rates.is_some_and(|rates| kinds.contains(&rates));
     }
+}
+
+/// Marks the assumption that an overloaded pool still serves all its users.
+fn mark_overloads(report: &mut Report) {
+    let bases = overload::overloads(report).into_iter().filter_map(|(_, peak)| peak.of.split('@').next());
+    let paths: BTreeSet<String> = bases.map(|base| format!("services.{base}.overload")).collect();
+    report.assumed.iter_mut().for_each(|assumption| assumption.decides |= paths.contains(&assumption.path));
 }

@@ -1,12 +1,13 @@
 //! Objectives: what one history says of them, and whether they hold.
 
-use super::amount::{availability, count};
+use super::amount::{availability, beside, count};
 use super::annual::{Estimate, Estimates, PERIODS};
 use super::binomial::BinomialTest;
-use super::{Counted, Held, History, Key, Kind, Loss, Metric, Outcome, Row, Verdict, Went, Years};
+use super::{Counted, Held, History, Key, Kind, Loss, Metric, Outcome, Row, RtoMark, Verdict, Went, Years};
 use crate::scenario::model::{Availability, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
-use crate::scenario::value::{Share, Span};
+use crate::scenario::value::Share;
 use crate::sim::system::{Service, System};
+use std::fmt::Display;
 
 /// An objective with its names found.
 pub struct Goal<'s> {
@@ -30,9 +31,20 @@ impl<'s> Goal<'s> {
             let of = match objective {
                 Objective::Rto(rto) => rto.of.as_deref(),
                 Objective::Rpo(rpo) => rpo.of.as_deref(),
+                Objective::Utilization(utilization) => utilization.of.as_deref(),
                 Objective::Availability(availability) => availability.of.as_deref(),
             };
-            Self { name, objective, of: of.map_or(Subject::All, |of| subject(of, system)) }
+            Self {
+                name,
+                objective,
+                of: of.map_or(Subject::All, |of| {
+                    if matches!(objective, Objective::Utilization(_)) {
+                        services(of, system)
+                    } else {
+                        subject(of, system)
+                    }
+                }),
+            }
         };
         scenario.objectives.iter().map(goal).collect()
     }
@@ -81,6 +93,7 @@ impl<'s> Goal<'s> {
         let after = match self.objective {
             Objective::Rto(rto) => rto.after,
             Objective::Rpo(rpo) => rpo.after,
+            Objective::Utilization(utilization) => utilization.after,
             Objective::Availability(_) => return false,
         };
         let is_back = history.works.iter().any(|work| work.gives_back);
@@ -89,27 +102,66 @@ impl<'s> Goal<'s> {
         })
     }
 
-    /// What one history says, in seconds: infinite if there is no recovery, or nothing left of the data.
+    /// What one history says, in seconds or as a utilization: infinite if there is no recovery, or nothing left of the data.
     pub fn measure(&self, history: &History, system: &System) -> f64 {
         match self.objective {
-            Objective::Rto(rto) => {
-                let is_meant = |&(from, _): &(f64, f64)| match rto.after {
-                    None => true,
-                    Some(after) => (after == Kind::Failback) == history.is_failback(from),
-                };
-                let all = self.interruptions(rto, history, system);
-                let lasts = all.into_iter().filter(is_meant).map(|(from, to)| {
-                    let decided = history.works.iter().map(|work| work.decided).filter(|at| (from..=to).contains(at));
-                    to - if rto.since == Since::Decision { decided.fold(from, f64::max) } else { from }
-                });
-                lasts.fold(0.0, f64::max)
-            }
+            Objective::Rto(rto) => self.timed(rto, history, system).map(|(from, to)| to - from).fold(0.0, f64::max),
             Objective::Rpo(_) => {
                 let lost = self.keepers(system).into_iter().map(|service| history.data[service as usize].1);
                 lost.fold(0.0, f64::max)
             }
+            Objective::Utilization(_) => self.busiest(history, system).map_or(0.0, |(_, utilization)| utilization),
             Objective::Availability(_) => 0.0,
         }
+    }
+
+    /// The covered pool with the highest peak utilization; none if no covered pool has a capacity.
+    fn busiest(&self, history: &History, system: &System) -> Option<(Service, f64)> {
+        let mut pools = self.keepers(system);
+        pools.extend(self.watches());
+        let mut next = 0;
+        while let Some(&pool) = pools.get(next).filter(|_| !self.watches().is_empty()) {
+            let members = system.services[pool as usize].members.iter().filter(|member| !pools.contains(member));
+            pools.extend(members.collect::<Vec<_>>());
+            next += 1;
+        }
+        let limited = pools
+            .into_iter()
+            .map(|pool| (pool, system.services[pool as usize].capacity))
+            .filter(|(_, capacity)| capacity.is_finite());
+        // Rounded, so that a pool exactly at the limit meets it.
+        let shares =
+            limited.map(|(pool, capacity)| (pool, (history.peaks[pool as usize] / capacity * 1e9).round() / 1e9));
+        shares.max_by(|a, b| a.1.total_cmp(&b.1))
+    }
+
+    /// This objective on the time axis of a failure at `start`, if it is an RTO that covers the failure.
+    pub(crate) fn rto_mark(&self, number: u32, outcome: &Outcome, start: f64, system: &System) -> Option<RtoMark> {
+        let Objective::Rto(rto) = self.objective else { return None };
+        let (key, history, limit) = (Key::objective(number), &outcome.history, rto.at_most.0);
+        let expected = outcome.expected.get(&key).filter(|_| rto.after != Some(Kind::Failback))?;
+        let longest = self.timed(rto, history, system).max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0)));
+        // Trials end early once another failure has missed the objective. Then the trial with mean times stands in.
+        let test = outcome.drawn.tests.get(&key).filter(|test| test.next_look().is_none());
+        let holds = test.map_or(Some(*expected <= limit), BinomialTest::holds);
+        let verdict = holds.map_or(Held::Undecided, |holds| if holds { Held::Met } else { Held::Missed });
+        Some(RtoMark {
+            objective: self.name.into(),
+            from: longest.map_or(0.0, |(from, _)| (from - start).max(0.0)),
+            limit,
+            verdict,
+        })
+    }
+
+    /// When the clock of an RTO starts and stops, for each interruption that it covers.
+    fn timed(&self, rto: &Rto, history: &History, system: &System) -> impl Iterator<Item = (f64, f64)> {
+        let is_covered = |&(from, _): &(f64, f64)| {
+            rto.after.is_none_or(|after| (after == Kind::Failback) == history.is_failback(from))
+        };
+        self.interruptions(rto, history, system).into_iter().filter(is_covered).map(|(from, to)| {
+            let decided = history.works.iter().map(|work| work.decided).filter(|at| (from..=to).contains(at));
+            (if rto.since == Since::Decision { decided.fold(from, f64::max) } else { from }, to)
+        })
     }
 
     fn interruptions(&self, rto: &Rto, history: &History, system: &System) -> Vec<(f64, f64)> {
@@ -132,11 +184,14 @@ impl<'s> Goal<'s> {
         }
     }
 
-    /// An empty test of an RTO or RPO.
+    /// An empty test of an objective that is judged for each failure.
     pub(crate) fn test(&self) -> Option<BinomialTest> {
         match self.objective {
             Objective::Rto(Rto { at_most, confidence, .. }) | Objective::Rpo(Rpo { at_most, confidence, .. }) => {
                 Some(BinomialTest::new(at_most.0, confidence.0))
+            }
+            Objective::Utilization(own) => {
+                Some(BinomialTest::new((own.at_most.0 * 1e9).round() / 1e9, own.confidence.0))
             }
             Objective::Availability(_) => None,
         }
@@ -144,13 +199,16 @@ impl<'s> Goal<'s> {
 
     /// The verdict over all losses that it speaks of.
     pub fn judge(&self, number: u32, outcomes: &[Outcome], years: Option<&Years>, system: &System) -> Verdict {
-        let at_most = |time: Span, confidence: Share| {
+        let at_most = |limit: &dyn Display, confidence: Share| {
             let sure = if confidence.0 == 0.95 { String::new() } else { format!(" in {confidence} of the cases") };
-            format!("at most {time}{sure}")
+            format!("at most {limit}{sure}")
         };
         let (metric, limit, unit, asks) = match self.objective {
-            Objective::Rto(rto) => (Metric::TimeToRecover, rto.at_most.0, "s", at_most(rto.at_most, rto.confidence)),
-            Objective::Rpo(rpo) => (Metric::DataLost, rpo.at_most.0, "s", at_most(rpo.at_most, rpo.confidence)),
+            Objective::Rto(rto) => (Metric::TimeToRecover, rto.at_most.0, "s", at_most(&rto.at_most, rto.confidence)),
+            Objective::Rpo(rpo) => (Metric::DataLost, rpo.at_most.0, "s", at_most(&rpo.at_most, rpo.confidence)),
+            Objective::Utilization(own) => {
+                (Metric::Utilization, own.at_most.0, "1", at_most(&own.at_most, own.confidence))
+            }
             Objective::Availability(Availability { at_least, hours, planned, .. }) => {
                 let hours = if hours.is_some() { " in service hours" } else { "" };
                 let planned = if *planned == Planned::Excluded { " without planned work" } else { "" };
@@ -176,6 +234,7 @@ impl<'s> Goal<'s> {
         }
         let confidence = match self.objective {
             Objective::Rto(Rto { confidence, .. }) | Objective::Rpo(Rpo { confidence, .. }) => confidence.0,
+            Objective::Utilization(own) => own.confidence.0,
             Objective::Availability(_) => 1.0,
         };
         let key = Key::objective(number);
@@ -189,18 +248,30 @@ impl<'s> Goal<'s> {
                 None => (1, Held::Undecided),
                 Some(false) => (2, Held::Missed),
             };
-            Some(((gravity, value), held, test, &outcome.loss))
+            Some(((gravity, value), held, test, outcome))
         });
         // Of equal losses the first one counts.
         let worst = figures.reduce(|worst, next| if next.0 > worst.0 { next } else { worst });
-        let Some(((_, value), held, test, loss)) = worst else { return verdict };
+        let Some(((_, value), held, test, outcome)) = worst else { return verdict };
         verdict.value = value;
-        verdict.when = Some(loss.name.clone());
+        verdict.when = Some(outcome.loss.name.clone());
         verdict.verdict = held;
         verdict.note = test.filter(|_| held == Held::Undecided).map(|test| {
             let [within, all] = [test.trials - test.violations, test.trials].map(|trials| count(trials.into()));
             format!("held in {within} of {all} trials, needs {}", Share(confidence))
         });
+        if metric == Metric::Utilization {
+            match self.busiest(&outcome.history, system) {
+                Some((pool, _)) => {
+                    let (pool, value) = (&system.services[pool as usize].name, beside(metric, unit, value, limit));
+                    verdict.note.get_or_insert(format!("{pool} at {value} ({})", verdict.asks));
+                }
+                None => {
+                    (verdict.verdict, verdict.note) =
+                        (Held::Untested, Some("no `capacity_each` limits its load".into()))
+                }
+            }
+        }
         let has_no_data = |service: Service| {
             let is = &system.services[service as usize];
             is.data.is_none() && is.group().is_none_or(|group| system.groups[group as usize].replication.is_none())
@@ -260,6 +331,10 @@ fn subject(name: &str, system: &System) -> Subject {
     if let Some(feature) = system.features.iter().position(|feature| feature.name == name) {
         return Subject::Feature(feature as u32);
     }
+    services(name, system)
+}
+
+fn services(name: &str, system: &System) -> Subject {
     let services = (0..).zip(&system.services).filter(|(_, service)| service.name == name || service.base == name);
     Subject::Services(services.map(|(service, _)| service).collect())
 }

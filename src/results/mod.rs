@@ -12,8 +12,11 @@ mod figures;
 pub mod findings;
 mod goal;
 mod history;
+pub(crate) mod load;
+pub(crate) mod overload;
 mod row;
 mod spread;
+pub(crate) mod stages;
 mod version;
 mod years;
 
@@ -24,6 +27,9 @@ pub use comparison::{Change, Compared, Comparison, Effect, Judged, Line, Summary
 pub use figures::{Figures, Key, Of, Outcome, acts, figures, given};
 pub use goal::Goal;
 pub use history::{History, Went};
+pub use load::{
+    InstanceLoad, LoadMove, LoadPoint, LoadStages, PoolRedistribution, RecoveryPhase, Redistribution, RtoMark,
+};
 pub use row::{ALWAYS, Drawn, FULL_SERVICE, Metric, Row};
 use serde::{Deserialize, Deserializer, Serialize};
 use spread::Spread;
@@ -63,6 +69,9 @@ pub struct Report {
     pub findings: Vec<Finding>,
     pub timelines: Vec<Timeline>,
     pub courses: Vec<Course>,
+    /// Where the load went in each failure and incident.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub redistribution: Vec<Redistribution>,
     /// What the file left open.
     pub assumed: Vec<Assumption>,
     /// This design, and others beside it.

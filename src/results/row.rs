@@ -126,4 +126,18 @@ pub enum Metric {
     MedianDowntime,
     /// The downtime per user that 95 % of all years stay within.
     P95Downtime,
+    /// Load over capacity, of the server where that is highest.
+    Utilization,
+    /// The servers of a pool that are up.
+    ServersUp,
+    /// The load of all servers of a pool together.
+    Load,
+    /// The load of the server with the highest utilization.
+    LoadPerServer,
+    /// How long some server of a pool was above its capacity.
+    TimeOverCapacity,
+    /// Load that moved from `of` to `because`.
+    Moved,
+    /// When that move was complete.
+    MovedWithin,
 }

@@ -96,6 +96,7 @@ duration: {base: 0 s, per_1000_users: 0 s}
 
 event: {at: 1 min}
 rto: {level: limited, since: failure, until: 99 % of users, confidence: 95 %}
+utilization: {confidence: 95 %}
 rpo: {confidence: 95 %}
 availability: {level: limited, planned: counts}
 study: {seed: 1}

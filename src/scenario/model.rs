@@ -1031,6 +1031,22 @@ pub enum Objective {
     Rto(Rto),
     Rpo(Rpo),
     Availability(Availability),
+    Utilization(Utilization),
+}
+
+/// The highest load of any server, as a share of its capacity.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[schemars(extend("x-bare" = "at_most", "x-positive" = ["at_most", "confidence"]))]
+#[non_exhaustive]
+pub struct Utilization {
+    /// The highest utilization before, during and after a failure.
+    pub at_most: Share,
+    /// Only for failures of this kind.
+    pub after: Option<Kind>,
+    /// Of this service or its members; by default, of all services with a capacity.
+    pub of: Option<AnyName>,
+    /// The share of each failure's trials in which it must hold.
+    pub confidence: Share,
 }
 
 /// Recovery time objective: users are back within.

@@ -201,7 +201,19 @@ fn design(name: String, mut tree: Node<'_>, lines: &Lines<'_>, problems: &mut Pr
     let guesses = guesses(&tree).iter().filter_map(scenario).collect();
     let scenario = scenario(&tree)?;
     check(&scenario, &notes, problems);
-    let Notes { places, assumed, .. } = notes;
+    let Notes { places, mut assumed, .. } = notes;
+    // The default for `overload` is an assumption only where there is a capacity to exceed.
+    for (name, service) in &scenario.services {
+        let is_limited = service.capacity_each.as_ref().is_some_and(|capacity| !capacity.unit.starts_with("instance"));
+        if is_limited && !places.contains_key(&format!("services.{name}.overload")) {
+            let path = format!("services.{}.overload", name.split('@').next().unwrap_or(name));
+            let source = "servers above their capacity still serve everyone; see `refuse` and `crash`".into();
+            assumed.insert(
+                path.clone(),
+                Assumption { path, value: "serve".into(), source, assumed: true, decides: false },
+            );
+        }
+    }
     let lines = places.into_iter().map(|(path, place)| (path, lines.line(place.start as usize))).collect();
     Some(Design { name, scenario, assumed: assumed.into_values().collect(), lines, guesses, among: 1 })
 }

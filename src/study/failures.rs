@@ -1,15 +1,17 @@
 //! Simulates single failures and incidents: once with mean times, then in random trials until each verdict is decided.
 
 use super::context::Context;
-use super::losses::Case;
+use super::losses::{self, Case};
 use super::options::Asked;
 use super::progress::{Phase, Progress};
-use super::work;
-use crate::results::{Figures, Goal, History, Key, Kind, Outcome, acts, figures};
-use crate::scenario::model::Horizon;
+use super::{timeline, work};
+use crate::results::load::{Recorder, Redistribution, summarize};
+use crate::results::{ALWAYS, Figures, Goal, History, Key, Kind, Outcome, acts, figures};
+use crate::scenario::model::{Horizon, Scenario};
 use crate::sim::engine::Chance;
-use crate::sim::system::{Command, Service};
-use crate::sim::{Begin, Deed, Trial};
+use crate::sim::system::{Command, Service, System};
+use crate::sim::{Begin, Deed, Observer, Trial};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// Trials of each failure that affects users, other than the worst one.
@@ -20,51 +22,84 @@ const BLOCK: u32 = 10;
 const FOLLOW_UP: f64 = 14.0 * 86_400.0;
 const LONG_FOLLOW_UP: f64 = 365.0 * 86_400.0;
 
+/// The single failures, then the incidents. Rows are keyed by name, so an incident whose name is taken gets a prefix.
+pub(super) fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
+    let mut cases = losses::drill(system);
+    let reserved = [ALWAYS, "year", "month"].map(String::from);
+    let mut taken: BTreeSet<String> = cases.iter().map(|case| case.loss.name.clone()).chain(reserved).collect();
+    for mut incident in losses::incidents(scenario, system) {
+        while !taken.insert(incident.loss.name.clone()) {
+            incident.loss.name.insert_str(0, "incident ");
+        }
+        cases.push(incident);
+    }
+    cases
+}
+
 pub(super) struct FailureStudy<'a> {
     pub context: &'a Context<'a>,
     pub cases: &'a [Case],
     pub settings: &'a Horizon,
 }
 
-impl FailureStudy<'_> {
+impl<'a> FailureStudy<'a> {
     /// One outcome for each case, or fewer after an interruption.
-    pub fn run(&self, asked: &Asked) -> Vec<Outcome> {
+    pub fn run(&self, asked: &Asked) -> (Vec<Outcome>, Vec<Redistribution>) {
         let context = self.context;
         let chance = asked.trial.map_or(Chance::Expected, |trial| Chance::trial(context.seed, trial));
         let mut outcomes: Vec<Outcome> = Vec::new();
-        let simulate = |trial: &mut Trial, case| (case, self.simulate(trial, case, chance, true));
+        let mut loads = Vec::new();
+        let simulate = |trial: &mut Trial, case: &'a Case| {
+            let mut recorder = Recorder::new(case.at);
+            let history = self.simulate(trial, case, chance, Some(&mut recorder));
+            let down: Vec<_> =
+                timeline::down(case, &history, context.system).into_iter().map(|(_, from, to)| (from, to)).collect();
+            (case, history, summarize(&recorder, &case.loss, &down, context.system))
+        };
         work::share(
             context.threads,
             self.cases.iter(),
             context.stop,
             || Trial::new(context.system),
             simulate,
-            |(case, history)| {
+            |(case, history, load)| {
+                loads.push(load);
                 let expected = self.figures(case, &history).into_iter().collect();
                 outcomes.push(Outcome { loss: case.loss.clone(), expected, drawn: Figures::default(), history });
             },
         );
-        if asked.trial.is_some() || asked.trials == Some(0) {
-            return outcomes;
+        if asked.trial.is_none() && asked.trials != Some(0) {
+            self.draw_until_decided(&mut outcomes, asked);
         }
-        for outcome in &mut outcomes {
+        for ((load, outcome), case) in loads.iter_mut().zip(&outcomes).zip(self.cases) {
+            load.rto = (0..)
+                .zip(&context.goals)
+                .filter_map(|(number, goal)| goal.rto_mark(number, outcome, case.at, context.system))
+                .collect();
+        }
+        (outcomes, loads)
+    }
+
+    fn draw_until_decided(&self, outcomes: &mut [Outcome], asked: &Asked) {
+        let context = self.context;
+        for outcome in outcomes.iter_mut() {
             let goals = (0..).map(Key::objective).zip(&context.goals);
             let judged = goals.filter(|(key, _)| outcome.expected.contains_key(key));
             outcome.drawn.tests = judged.filter_map(|(key, goal)| Some((key, goal.test()?))).collect();
         }
-        let reported = self.reported_trials(&outcomes, asked);
+        let reported = self.reported_trials(outcomes, asked);
         let mut round: Vec<Range<u32>> = reported.iter().map(|&trials| 0..trials).collect();
         loop {
-            self.draw(&round, &reported, &mut outcomes);
+            self.draw(&round, &reported, outcomes);
             // One failure that misses an objective decides it.
             let tests = outcomes.iter().flat_map(|outcome| &outcome.drawn.tests);
             let missed: Vec<Key> = tests.filter(|(_, test)| test.holds() == Some(false)).map(|(key, _)| *key).collect();
-            for (trials, outcome) in round.iter_mut().zip(&outcomes) {
+            for (trials, outcome) in round.iter_mut().zip(outcomes.iter()) {
                 let open = outcome.drawn.tests.iter().filter(|(key, _)| !missed.contains(key));
                 *trials = trials.end..open.filter_map(|(_, test)| test.next_look()).min().unwrap_or(trials.end);
             }
             if context.is_stopped() || round.iter().all(Range::is_empty) {
-                return outcomes;
+                return;
             }
         }
     }
@@ -100,7 +135,7 @@ impl FailureStudy<'_> {
         let run = |trial: &mut Trial, (index, numbers): (usize, Range<u32>)| {
             let case = &self.cases[index];
             let results = numbers.map_while(|number| {
-                let history = self.simulate(trial, case, Chance::trial(context.seed, number + 1), false);
+                let history = self.simulate(trial, case, Chance::trial(context.seed, number + 1), None);
                 // An interrupted trial has not seen its recovery.
                 (!context.is_stopped()).then(|| (number, self.figures(case, &history)))
             });
@@ -128,17 +163,25 @@ impl FailureStudy<'_> {
         );
     }
 
-    fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, story: bool) -> History {
+    /// With a recorder, the timeline is kept too.
+    fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, recorder: Option<&mut Recorder>) -> History {
         let context = self.context;
         let watched: Vec<Service> = context.goals.iter().flat_map(Goal::watches).copied().collect();
         let mut history = History::new(context.system, &watched);
-        let begin = Begin { chance, start: 0.0, failures: false, script: &case.script, story, stop: context.stop };
+        let begin = Begin {
+            chance,
+            start: 0.0,
+            failures: false,
+            script: &case.script,
+            story: recorder.is_some(),
+            stop: context.stop,
+        };
         let last = case.script.last().map_or(case.at, |last| last.0);
         let waits =
             case.script.iter().any(|(_, action)| matches!(action, Deed::Repair(_) | Deed::Order(Command::Fail(_))));
         let follow_up = if waits { LONG_FOLLOW_UP } else { FOLLOW_UP };
         let until = self.settings.horizon.map_or(last + follow_up, |horizon| case.at + horizon.0);
-        context.check_settled(trial.run(&begin, until, &mut history), &case.loss.name);
+        context.check_settled(trial.run(&begin, until, &mut Observers(&mut history, recorder)), &case.loss.name);
         history.finish(trial)
     }
 
@@ -150,5 +193,19 @@ impl FailureStudy<'_> {
         let goals = (0..).zip(&self.context.goals).filter(|(_, goal)| goal.concerns(&case.loss, history));
         all.extend(goals.map(|(number, goal)| (Key::objective(number), goal.measure(history, system))));
         all
+    }
+}
+
+struct Observers<'a>(&'a mut History, Option<&'a mut Recorder>);
+
+impl Observer for Observers<'_> {
+    fn before(&mut self, trial: &Trial) {
+        self.0.before(trial);
+        self.1.iter_mut().for_each(|recorder| recorder.before(trial));
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        self.0.after(trial);
+        self.1.iter_mut().for_each(|recorder| recorder.after(trial));
     }
 }

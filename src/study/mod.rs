@@ -112,10 +112,10 @@ impl<'a> Runner<'a> {
             on_progress: self.on_progress,
             unsettled: Mutex::default(),
         };
-        let cases = losses::drill(&system).into_iter().chain(losses::incidents(scenario, &system));
+        let cases = failures::cases(scenario, &system).into_iter();
         let cases: Vec<Case> =
             cases.filter(|case| asked.only.as_ref().is_none_or(|only| *only == case.loss.name)).collect();
-        let outcomes =
+        let (outcomes, redistribution) =
             FailureStudy { context: &context, cases: &cases, settings: &scenario.study.incidents }.run(asked);
         report.rows = given(&system, outcomes.first().map_or(&[], |outcome| &outcome.history.normal));
         for (outcome, case) in outcomes.iter().zip(&cases) {
@@ -123,6 +123,7 @@ impl<'a> Runner<'a> {
         }
         report.objectives =
             (0..).zip(&context.goals).map(|(number, goal)| goal.judge(number, &outcomes, None, &system)).collect();
+        report.redistribution = redistribution;
         drop(outcomes);
         (self.on_failures)(report);
         let baseline = annual::run(&context, &scenario.study.year, self.baseline.as_ref()).map(|annual| {

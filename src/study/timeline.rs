@@ -2,6 +2,7 @@
 
 use super::losses::Case;
 use crate::results::amount::count;
+use crate::results::stages::{Segment, plateaus};
 use crate::results::{self, Course, Curve, History, Key, Of, Outcome, Report, Timeline};
 use crate::sim::Deed;
 use crate::sim::system::{Command, KindIs, System, Thing};
@@ -45,8 +46,13 @@ fn story(case: &Case, history: &History, system: &System) -> Vec<(f64, String)> 
             let lacks = went.interruptions(0.0, full);
             for &(from, to) in &lacks {
                 if told.iter().all(|lack| lack.0 != from) {
-                    let most = count(went.most_lacking(from, to, full));
-                    all.push((from, format!("{most} {} of {} are {out}", kind.unit, kind.name)));
+                    let segments: Vec<Segment> = went
+                        .lacking(full)
+                        .filter(|[start, end]| from <= start.0 && start.0 < to && end.0 > from)
+                        .collect();
+                    for (at, users) in levels(&segments) {
+                        all.push((at, format!("{} {} of {} are {out}", count(users), kind.unit, kind.name)));
+                    }
                 }
                 if to < f64::INFINITY && told.iter().all(|lack| lack.1 != to) {
                     all.push((to, format!("all of {} {back}", kind.name)));
@@ -59,8 +65,32 @@ fn story(case: &Case, history: &History, system: &System) -> Vec<(f64, String)> 
     all.into_iter().map(|(at, text)| (at - case.at, text)).collect()
 }
 
+/// The start, the peak and the stages of one interruption.
+fn levels(segments: &[Segment]) -> Vec<(f64, f64)> {
+    let points = || segments.iter().flatten().copied().filter(|(_, users)| *users > 0.0);
+    let peak = points().reduce(|peak, next| if next.1 > peak.1 * (1.0 + 1e-6) { next } else { peak });
+    let mut levels: Vec<(f64, f64)> = points().take(1).chain(peak).chain(plateaus(segments)).collect();
+    levels.sort_by(|a, b| a.0.total_cmp(&b.0));
+    levels.dedup_by_key(|(_, users)| count(*users));
+    levels
+}
+
 /// Users over time, and the parts that were down.
 fn course(case: &Case, history: &History, system: &System) -> Course {
+    let down = down(case, history, system);
+    let curve = |(went, kind): (&results::Went, &KindIs)| Curve {
+        of: kind.name.clone(),
+        all: kind.count,
+        unit: kind.unit.clone(),
+        points: went.curve(case.at, history.end),
+    };
+    let hit =
+        history.kinds.iter().zip(&system.kinds).filter(|(went, _)| went.most_lacking(0.0, f64::INFINITY, true) > 0.0);
+    Course { when: case.loss.name.clone(), users: hit.map(curve).collect(), down }
+}
+
+/// Each failed component, and from when until when it was down, in seconds since the failure.
+pub(super) fn down(case: &Case, history: &History, system: &System) -> Vec<(String, f64, f64)> {
     let lost = |what: Thing, at: f64| {
         let until = history.repaired.iter().find(|(own, until)| *own == what && *until >= at);
         let until = until.map_or(history.end, |(_, until)| *until);
@@ -79,13 +109,5 @@ fn course(case: &Case, history: &History, system: &System) -> Course {
             Deed::Repair(_) | Deed::Corrupt(_) | Deed::Order(_) => {}
         }
     }
-    let curve = |(went, kind): (&results::Went, &KindIs)| Curve {
-        of: kind.name.clone(),
-        all: kind.count,
-        unit: kind.unit.clone(),
-        points: went.curve(case.at, history.end),
-    };
-    let hit =
-        history.kinds.iter().zip(&system.kinds).filter(|(went, _)| went.most_lacking(0.0, f64::INFINITY, true) > 0.0);
-    Course { when: case.loss.name.clone(), users: hit.map(curve).collect(), down }
+    down
 }

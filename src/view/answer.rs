@@ -5,17 +5,20 @@ use super::cost::{Cost, costs};
 use super::designs;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
-use super::{sampling, year};
-use crate::phrase::{cut, length, one_line};
+use super::{load, sampling, year};
+use crate::phrase::{cut, length, one_line, plural};
 use crate::results::amount::{beside, data, percent, time};
-use crate::results::{Finding, Held, Kind, Report, Verdict};
+use crate::results::overload::{occasion, overloads};
+use crate::results::{Finding, Held, Kind, Metric, Report, Verdict};
+use std::collections::BTreeSet;
 
 /// The lines of a screen.
-const LINES: usize = 45;
-/// The lines for losses, incidents, findings, and the year with its headings.
+const LINES: usize = 50;
+/// The lines for losses, incidents, findings, pools, and the year with its headings.
 pub const LOSSES: usize = 10;
 pub const INCIDENTS: usize = 6;
 pub const FINDINGS: usize = 5;
+pub const POOLS: usize = 4;
 const YEAR: usize = 17;
 /// The lines for what users do in other designs. With these, losses, incidents and findings have half as many.
 const DESIGNS: usize = 5;
@@ -25,11 +28,14 @@ const NAMES: usize = 34;
 /// The first screen.
 pub fn answer(report: &Report, color: bool) -> String {
     let costs = costs(report);
-    let (ink, counts, told) = verdict(&report.objectives);
-    let mut top = title(report, color) + format!("{} {told}", ink.paint(&counts, color)).trim_end() + "\n";
+    let (ink, counts, told) = verdict(report);
+    let gap = if length(&counts) + length(&told) < WIDTH { " " } else { "\n" };
+    let counts = ink.paint(&wrap(&counts, WIDTH, 2).join("\n"), color);
+    let mut top = title(report, color) + format!("{counts}{gap}{told}").trim_end() + "\n";
     let less = if report.comparison.is_some() { 2 } else { 1 };
     let table = losses(&costs, [LOSSES, INCIDENTS].map(|lines| lines / less), "see --full");
     top += &format!("\n{}", table.print(WIDTH, color));
+    top.extend(load::worst(report, &costs).map(|own| load::print(own, &load::brief(own, POOLS / less), WIDTH, color)));
     let designs = report.comparison.as_ref().map(|comparison| designs::table(comparison, DESIGNS, WIDTH, color));
     let bottom = sampling::warnings(report, color)
         + &findings(report, FINDINGS / less, color)
@@ -45,8 +51,22 @@ pub fn failures(report: &Report, color: bool) -> String {
     losses(&costs(report), [LOSSES, INCIDENTS], "see --full").print(WIDTH, color)
 }
 
-/// All objectives in one line: how many hold, and the one that matters most.
-pub fn verdict(objectives: &[Verdict]) -> (Ink, String, String) {
+/// The verdict line: how many objectives hold and any overload, then the objective that matters most.
+pub fn verdict(report: &Report) -> (Ink, String, String) {
+    let ((ink, counts, told), overloads) = (objectives(&report.objectives), overloads(report));
+    let Some(&(utilization, peak)) = overloads.first() else { return (ink, counts, told) };
+    let others = overloads.iter().map(|(_, row)| &row.of).collect::<BTreeSet<_>>().len() - 1;
+    let others = if others > 0 { format!(", and {}", plural(others, "more pool")) } else { String::new() };
+    let [pool, occasion] =
+        [(peak.of.clone(), 24), (occasion(peak), 40)].map(|(text, most)| cut(&one_line(&text), most));
+    let overload = format!(
+        "{counts} Overload: {pool} at {} {occasion}{others}.",
+        beside(Metric::Utilization, "1", utilization, 1.0)
+    );
+    (if ink == Ink::Bad { ink } else { Ink::Doubtful }, overload, told)
+}
+
+fn objectives(objectives: &[Verdict]) -> (Ink, String, String) {
     const WORDS: [(Held, &str, Ink); 4] = [
         (Held::Missed, "Worst", Ink::Bad),
         (Held::Undecided, "Closest", Ink::Doubtful),
@@ -143,7 +163,13 @@ fn cells(line: &Alike, before: Option<&Cost>) -> Vec<Cell> {
         worst.because.join(", ")
     };
     // The heading says what is counted, if that is only one thing.
-    let hit = line.hit();
+    let hit = match (line.hit(), worst.lasting_text()) {
+        (hit, Some(lasting)) if worst.hit.len() == 1 => {
+            format!("{} → {lasting}", worst.hit.keys().fold(&*hit, |hit, unit| hit.trim_end_matches(unit)).trim_end())
+        }
+        (hit, Some(lasting)) => format!("{hit} → {lasting}"),
+        (hit, None) => hit,
+    };
     vec![
         Cell::new(format!("{mark} {}", line.name(NAMES)), ink),
         if hit.contains('+') { hit } else { hit.replace(" users", "") }.into(),

@@ -1,8 +1,10 @@
 //! What a loss costs, all users taken together.
 
-use crate::results::amount::{count, time};
+use crate::results::amount::{count, lasting, time};
 use crate::results::findings::until_repaired;
-use crate::results::{ALWAYS, Loss, Metric, Report, Row};
+use crate::results::overload::FULL;
+use crate::results::stages::stages;
+use crate::results::{ALWAYS, Curve, Loss, Metric, Report, Row};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,6 +17,8 @@ pub struct Cost<'a> {
     pub loss: &'a Loss,
     /// How many are out, or have less than full service, by unit.
     pub hit: BTreeMap<&'a str, f64>,
+    /// By unit, where fewer users stay down than are affected: up to so many are down for so many seconds.
+    pub stages: BTreeMap<&'a str, Vec<(f64, f64)>>,
     /// Seconds until all are back, usually.
     pub out: f64,
     /// The same in the worst drawn history.
@@ -40,7 +44,7 @@ impl<'a> Cost<'a> {
     }
 
     pub fn is_overloaded(&self) -> bool {
-        self.load > 1.0
+        self.load > FULL
     }
 
     /// Whether both mean the same to a reader: the same kind of loss, for the same reason, with figures that differ by
@@ -55,6 +59,7 @@ impl<'a> Cost<'a> {
             && near(self.data, other.data)
             && self.is_overloaded() == other.is_overloaded()
             && self.grave == other.grave
+            && self.stages.is_empty() == other.stages.is_empty()
     }
 
     pub fn hit_total(&self) -> f64 {
@@ -63,7 +68,20 @@ impl<'a> Cost<'a> {
 
     /// `2,600 users hit, out for up to 5 min`.
     pub fn told(&self) -> String {
-        told(&self.hit_text(), self.out, self.less)
+        if self.stages.is_empty() {
+            return told(&self.hit_text(), self.out, self.less);
+        }
+        let stages = self.stages.iter().flat_map(|(unit, stages)| {
+            stages.iter().map(move |&(users, seconds)| format!("{} {unit} down {}", count(users), lasting(seconds)))
+        });
+        let degraded = (self.less > 0.0).then(|| format!("some degraded {}", lasting(self.less)));
+        stages.chain(degraded).collect::<Vec<_>>().join(", ")
+    }
+
+    /// Those who are down for the whole recovery time, where they are fewer than the affected: `800 users`.
+    pub fn lasting_text(&self) -> Option<String> {
+        let last = self.stages.iter().filter_map(|(unit, stages)| Some((unit, *stages.last()?)));
+        last.max_by(|a, b| a.1.1.total_cmp(&b.1.1)).map(|(unit, (users, _))| format!("{} {unit}", count(users)))
     }
 
     /// `2,600 users`.
@@ -72,7 +90,7 @@ impl<'a> Cost<'a> {
         each.collect::<Vec<_>>().join(" + ")
     }
 
-    fn new(loss: &'a Loss, rows: &[&'a Row], sizes: &Sizes<'a>, is_stuck: bool) -> Self {
+    fn new(loss: &'a Loss, rows: &[&'a Row], curves: &[Curve], sizes: &Sizes<'a>, is_stuck: bool) -> Self {
         let of = |metric| rows.iter().copied().filter(move |row| row.metric == metric);
         // Of a feature it is told how long users lacked it.
         let back = || of(Metric::TimeToRecover).filter(|row| row.feature.is_none());
@@ -88,9 +106,15 @@ impl<'a> Cost<'a> {
             let many = if row.value > 0.0 { row.value } else { worst(row) };
             users.insert(&row.of, (&row.unit, many));
         }
-        let mut hit = BTreeMap::new();
+        let mut hit: BTreeMap<&str, f64> = BTreeMap::new();
         for (unit, many) in users.into_values() {
             *hit.entry(unit).or_default() += many;
+        }
+
+        let of_unit = |unit: &str| stages(&curves.iter().filter(|curve| curve.unit == unit).collect::<Vec<_>>());
+        let mut stages: BTreeMap<&str, _> = hit.keys().map(|&unit| (unit, of_unit(unit))).collect();
+        if stages.iter().all(|(unit, own)| own.last().is_none_or(|(users, _)| *users > 0.99 * hit[unit])) {
+            stages.clear();
         }
 
         // What an instance carries every day is not what this loss costs.
@@ -104,6 +128,7 @@ impl<'a> Cost<'a> {
         Self {
             loss,
             hit,
+            stages,
             out,
             out_worst: back().map(worst).fold(0.0, f64::max),
             less: most(Metric::TimeLimited).max(most(Metric::TimeLacking)),
@@ -156,10 +181,15 @@ pub fn costs(report: &Report) -> Vec<Cost<'_>> {
     let mut rows: BTreeMap<&str, Vec<&Row>> = BTreeMap::new();
     report.rows.iter().for_each(|row| rows.entry(&row.when).or_default().push(row));
     let of = |loss: &Loss| rows.get(&*loss.name).map_or(&[][..], |rows| rows);
+    let curves: BTreeMap<&str, &[Curve]> =
+        report.courses.iter().map(|course| (&*course.when, &course.users[..])).collect();
     let stuck: BTreeSet<&str> = until_repaired(report).map(|(_, out)| &*out.when).collect();
     let is_stuck = |loss: &Loss| stuck.contains(&*loss.name);
-    let mut costs: Vec<_> =
-        report.losses.iter().map(|loss| Cost::new(loss, of(loss), &sizes, is_stuck(loss))).collect();
+    let mut costs: Vec<_> = report
+        .losses
+        .iter()
+        .map(|loss| Cost::new(loss, of(loss), curves.get(&*loss.name).unwrap_or(&&[][..]), &sizes, is_stuck(loss)))
+        .collect();
     let weight = |cost: &Cost| [f64::from(cost.data.is_infinite()), cost.waited, cost.less, cost.data, cost.load];
     costs.sort_by(|a, b| weight(b).partial_cmp(&weight(a)).unwrap_or(Ordering::Equal));
     costs

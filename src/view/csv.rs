@@ -4,15 +4,16 @@ use crate::results::{Change, Drawn, Report, Row, Verdict};
 
 const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,inputs_high,before,judged\n";
 
-/// Figures of other designs that stand beside this one come last.
+/// The figures of compared designs follow the objectives, and load redistribution comes last.
 pub fn csv(report: &Report) -> String {
     let variant = report.variant.as_deref().unwrap_or_default();
     let rows = report.rows.iter().map(|row| fields(variant, row, None, None));
     let objectives = report.objectives.iter().map(|objective| fields(variant, &row(objective), Some(objective), None));
     let designs = report.comparison.iter().flat_map(|comparison| &comparison.rows).filter(|one| one.change.is_some());
     let designs = designs.map(|one| fields(&one.design, &one.row, None, one.change));
+    let loads = report.redistribution.iter().flat_map(|load| load.rows()).map(|row| fields(variant, &row, None, None));
     let mut text = COLUMNS.to_owned();
-    for fields in rows.chain(objectives).chain(designs) {
+    for fields in rows.chain(objectives).chain(designs).chain(loads) {
         text += &(fields.iter().map(|field| quoted(field)).collect::<Vec<_>>().join(",") + "\n");
     }
     text

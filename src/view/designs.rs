@@ -115,6 +115,9 @@ pub fn table(comparison: &Comparison, most: usize, width: usize, color: bool) ->
         text += &(Ink::Faint.paint(&format!("  … {hidden}: see --full"), color) + "\n");
     }
     text += &(Ink::Faint.paint(&marks(comparison), color) + "\n");
+    for line in busiest(comparison, columns.len()).iter().flat_map(|line| wrap(line, WIDTH - 2, 2)) {
+        text += &format!("  {line}\n");
+    }
     for (design, ..) in columns.iter().skip(1) {
         for line in says(comparison, *design) {
             text += &wrap(&line, WIDTH - 2, 2).iter().map(|line| format!("  {line}\n")).collect::<String>();
@@ -141,6 +144,19 @@ pub fn headline(comparison: &Comparison) -> String {
         _ => format!("{}: {}", design.title, design.says),
     });
     told.unwrap_or_else(|| format!("No design differs by {} or more", time(comparison.matters)))
+}
+
+/// The pool and the failure behind the peak utilization of the first so many designs.
+pub fn busiest(comparison: &Comparison, designs: usize) -> Option<String> {
+    let peaks = comparison.rows.iter().filter(|one| one.row.metric == Metric::PeakLoad).take(designs);
+    let peaks: Vec<&Compared> = peaks.filter(|one| one.row.value > 0.0).collect();
+    let places = peaks.chunk_by(|a, b| (&a.row.of, &a.row.when) == (&b.row.of, &b.row.when)).map(|same| {
+        let titles: Vec<&str> = same.iter().map(|one| &*one.design).collect();
+        let titles =
+            if same.len() < comparison.designs.len() { format!(" ({})", titles.join("; ")) } else { String::new() };
+        format!("{} after {}{titles}", same[0].row.of, same[0].row.when)
+    });
+    (!peaks.is_empty()).then(|| format!("peak utilization: {}", places.collect::<Vec<_>>().join(", ")))
 }
 
 /// What a design changes most, and what alone now leaves users out until it is repaired.
@@ -184,7 +200,13 @@ pub fn rule(comparison: &Comparison) -> (String, Vec<String>) {
         "How long users go without it in a year / after the worst loss. \
          ▲ worse, ▼ better than “{first}”: beyond chance, and by {matters} or more."
     );
-    (rule, (1..comparison.designs.len()).flat_map(|design| says(comparison, design)).collect())
+    (
+        rule,
+        (1..comparison.designs.len())
+            .flat_map(|design| says(comparison, design))
+            .chain(busiest(comparison, usize::MAX))
+            .collect(),
+    )
 }
 
 /// What the marks mean.

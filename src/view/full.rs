@@ -4,7 +4,7 @@ use super::answer::{findings, judged};
 use super::assumed::assumptions;
 use super::table::{Cell, Ink, Table};
 use super::title::title;
-use super::{designs, outages, sampling};
+use super::{designs, load, outages, sampling};
 use crate::phrase::one_line;
 use crate::results::amount::{by_inputs, figure, percent, yearly};
 use crate::results::{Held, Metric, Report, Row};
@@ -19,6 +19,9 @@ pub fn full(report: &Report, color: bool) -> String {
     text += &(sampling::effort(report) + &sampling::warnings(report, color));
     for table in objectives(report).into_iter().chain(outages::tables(report)).chain(figures(report)) {
         text += &format!("\n{}", table.print(usize::MAX, color));
+    }
+    for own in report.redistribution.iter().filter(|own| !own.pools.is_empty()) {
+        text += &load::print(own, &load::table(own), usize::MAX, color);
     }
     text += &report.comparison.as_ref().map(|comparison| designs::all(comparison, color)).unwrap_or_default();
     text + &findings(report, usize::MAX, color) + &assumptions(report, color)

@@ -1,9 +1,10 @@
 //! The answer in Markdown, for a pull request or a wiki.
 
-use super::answer::{FINDINGS, INCIDENTS, LOSSES, found, losses, verdict, year};
+use super::answer::{FINDINGS, INCIDENTS, LOSSES, POOLS, found, losses, verdict, year};
 use super::cost::costs;
 use super::designs::{beside, differences, rule};
 use super::full::objectives;
+use super::load;
 use super::markup::markdown as plain;
 use super::sampling::caveats;
 use super::title::doubts;
@@ -11,13 +12,18 @@ use crate::phrase::one_line;
 use crate::results::{Comparison, Judged, Report};
 
 pub fn markdown(report: &Report) -> String {
-    let (_, counts, told) = verdict(&report.objectives);
+    let (_, counts, told) = verdict(report);
+    let counts = plain(&counts);
     let mut text = format!("## {}\n\n**{counts}** {}\n", plain(&one_line(&report.title)), plain(&told));
     text += &doubts(report).map(|(_, text)| format!("\n{}\n", plain(&text))).collect::<String>();
     text += &caveats(report).iter().map(|text| format!("\n{}\n", plain(text))).collect::<String>();
     text += &objectives(report).map(|table| format!("\n{}", table.markdown())).unwrap_or_default();
     let all = [Some(losses(&costs(report), [LOSSES, INCIDENTS], "see --full")), year(report, usize::MAX)];
-    let all: String = all.iter().flatten().map(|table| format!("\n{}", table.markdown())).collect();
+    let mut all: String = all.iter().flatten().map(|table| format!("\n{}", table.markdown())).collect();
+    all.extend(
+        load::worst(report, &costs(report))
+            .map(|own| format!("\n**{}**\n\n{}", plain(&load::heading(own)), load::brief(own, POOLS).markdown())),
+    );
     text += &match &report.comparison {
         Some(comparison) => {
             let heading = "What each loss costs, and an average year";

@@ -12,6 +12,7 @@ mod cost;
 mod csv;
 mod designs;
 mod full;
+mod load;
 mod markdown;
 mod markup;
 mod outages;

@@ -9,7 +9,7 @@ use super::markup::html;
 use super::story::{story, summary};
 use super::table::Table;
 use super::title::doubts;
-use super::{assumed, full, outages, sampling};
+use super::{assumed, chart, full, load, outages, sampling};
 use crate::phrase::one_line;
 use crate::results::Report;
 
@@ -41,7 +41,7 @@ pub fn page(report: &Report) -> String {
 
 /// The first screen, and the first sheet of paper.
 fn answer(report: &Report, costs: &[Cost]) -> String {
-    let (ink, counts, told) = verdict(&report.objectives);
+    let (ink, counts, told) = verdict(report);
     let variant = report.variant.iter().map(|name| format!(" | variant: {}", html(name))).collect::<String>();
     let mut text = format!("<section class=\"answer\">\n<h1>{}{variant}</h1>\n", html(&report.title));
     text += &report.question.iter().map(|asked| paragraph("question", asked)).collect::<String>();
@@ -56,7 +56,11 @@ fn answer(report: &Report, costs: &[Cost]) -> String {
         }
         None => drill(costs),
     };
-    text += &picture(timeline(report, None, Format::Svg).or_else(|_| availability(report, false, Format::Svg)));
+    text += &picture(
+        chart::load(report, None, Format::Svg)
+            .or_else(|_| timeline(report, None, Format::Svg))
+            .or_else(|_| availability(report, false, Format::Svg)),
+    );
     if !report.findings.is_empty() {
         let findings = report.findings.iter().take(FINDINGS).map(found);
         text += &format!("<h2>Look first</h2>\n{}", list("ol", findings));
@@ -88,6 +92,7 @@ fn loss(report: &Report, line: &Alike) -> String {
     // Where only a feature is lacking there are no users to draw.
     let has_users = report.courses.iter().any(|course| course.when == *when && !course.users.is_empty());
     let drawn = if has_users { picture(timeline(report, Some(when), Format::Svg)) } else { String::new() };
+    let drawn = drawn + &load::find(report, when).map(|own| load::table(own).html()).unwrap_or_default();
     let story = story(report, when, true).map(|story| {
         let told = details("What happens when", &story.html());
         if moments > SHORT { told } else { told.replacen("<details>", "<details open>", 1) }
@@ -107,7 +112,15 @@ fn folded(report: &Report) -> String {
     let year = year(report, usize::MAX)
         .map(|year| year.html() + &picture(availability(report, false, Format::Svg)) + &outages);
     let figures: String = full::figures(report).iter().map(Table::html).collect();
-    let parts = [("An average year", year), ("All figures", Some(figures).filter(|figures| !figures.is_empty()))];
+    let loads = report.redistribution.iter().filter(|own| !own.pools.is_empty());
+    let loads = loads
+        .map(|own| format!("<h3>{}</h3>\n{}", html(&own.when), load::table(own).html()))
+        .reduce(|all, next| all + &next);
+    let parts = [
+        ("An average year", year),
+        ("Load redistribution in every failure", loads),
+        ("All figures", Some(figures).filter(|figures| !figures.is_empty())),
+    ];
     let parts = parts.into_iter().filter_map(|(name, inside)| Some(details(name, &inside?)));
     parts.collect()
 }

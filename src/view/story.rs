@@ -1,6 +1,7 @@
 //! The story of one loss: what happened when.
 
 use super::cost::{Cost, costs};
+use super::load;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
 use super::which::which;
@@ -19,6 +20,7 @@ pub fn timeline(report: &Report, when: Option<&str>, full: bool, color: bool) ->
     if let Some(cost) = costs(report).into_iter().find(|cost| cost.loss.name == name) {
         text += &(wrap(&summary(&cost), WIDTH, 0).join("\n") + "\n");
     }
+    text.extend(load::find(report, name).map(|own| load::print(own, &load::table(own), usize::MAX, color)));
     Ok(format!("{text}\n{}", story.print(usize::MAX, color)))
 }
 

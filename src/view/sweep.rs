@@ -1,6 +1,6 @@
 //! What users go without with several values of something, and which rates and times matter.
 
-use super::designs::{figure, mark, marks, words};
+use super::designs::{busiest, figure, mark, marks, words};
 use super::sampling::warnings;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
@@ -53,6 +53,9 @@ pub fn sweep(report: &Report, color: bool) -> String {
     if figures.len() > shown.len() {
         let rest = format!("  … {}: see --format csv", plural(figures.len() - shown.len(), "more column"));
         text += &(Ink::Faint.paint(&rest, color) + "\n");
+    }
+    for line in busiest(comparison, usize::MAX).iter().flat_map(|line| wrap(line, WIDTH - 2, 2)) {
+        text += &format!("  {line}\n");
     }
     text + &Ink::Faint.paint(&marks(comparison), color) + "\n" + &warnings(report, color)
 }

@@ -97,7 +97,16 @@ impl Estimate {
     /// The 95 % interval of the unavailability, widened by what is untried.
     pub fn interval(&self) -> (f64, f64) {
         let half = if self.downtime > 0.0 { self.unavailability.half_width() } else { 0.0 };
-        ((self.value() - half).max(0.0), (self.value() + half + self.untried).min(1.0))
+        (
+            (self.value() - half).max(0.0),
+            (self.value() + half + self.skew_allowance() * self.value() + self.untried).min(1.0),
+        )
+    }
+
+    /// Downtime is skewed: a sample that lacks its largest outages is both too low and too narrow. So the upper limit
+    /// allows for one more outage like the largest one seen. This is its share of the estimate.
+    fn skew_allowance(&self) -> f64 {
+        self.largest_share().min(self.unavailability.precision())
     }
 
     /// The mean duration of an outage in seconds, and its relative half-width by the delta method.
@@ -111,7 +120,7 @@ impl Estimate {
     pub fn precision(&self) -> f64 {
         let duration = self.duration().filter(|_| self.measure.is_total());
         let others = duration.map_or(0.0, |(_, precision)| precision.max(self.frequency.precision()));
-        self.unavailability.precision().max(others)
+        (self.unavailability.precision() + self.skew_allowance() / 2.0).max(others)
     }
 
     /// The share of the estimate that comes from a single outage.

@@ -61,6 +61,7 @@ fn aim(checker: &mut Checker<'_>, name: &str, objective: &Objective) {
     let (word, of, known): (_, _, Vec<&str>) = match objective {
         Objective::Rto(rto) => ("rto", &rto.of, services.chain(others).collect()),
         Objective::Rpo(rpo) => ("rpo", &rpo.of, services.collect()),
+        Objective::Utilization(utilization) => ("utilization", &utilization.of, services.collect()),
         // A year is counted from the users' side.
         Objective::Availability(availability) => ("availability", &availability.of, others.collect()),
     };

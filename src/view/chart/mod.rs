@@ -2,10 +2,12 @@
 
 mod availability;
 mod axis;
+mod canvas;
 mod causes;
 mod designs;
 mod exceedance;
 mod letters;
+mod load;
 mod losses;
 mod paper;
 mod sheet;
@@ -17,6 +19,7 @@ pub use availability::availability;
 pub use causes::causes;
 pub use designs::designs;
 pub use exceedance::exceedance;
+pub use load::load;
 pub use losses::losses;
 pub use sweep::sweep;
 pub use timeline::timeline;

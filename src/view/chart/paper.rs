@@ -9,7 +9,7 @@ use plotters::prelude::{
     Text,
 };
 use plotters::style::text_anchor::{HPos, Pos, VPos};
-use plotters::style::{Color, TextStyle};
+use plotters::style::{Color, FontTransform, TextStyle};
 
 /// Colours whose greys differ as well.
 pub const LINE: RGBColor = RGBColor(214, 214, 214);
@@ -25,6 +25,9 @@ pub const WORSE: RGBColor = RGBColor(242, 158, 126);
 pub enum At {
     Left,
     Middle,
+    Right,
+    /// Centered, and read from bottom to top.
+    Upward,
 }
 
 enum Shape {
@@ -89,16 +92,31 @@ impl Paper {
                     area.draw(&PathElement::new(points.iter().map(at).collect::<Vec<_>>(), style))
                 }
                 Shape::Text(text, (x, y), end, letters) if scale > 1.0 => {
-                    let left = if *end == At::Left { *x } else { x - letters.width(text) / 2.0 };
+                    let left = match end {
+                        At::Left => *x,
+                        At::Middle | At::Upward => x - letters.width(text) / 2.0,
+                        At::Right => x - letters.width(text),
+                    };
+                    let center = at(&(*x, *y));
+                    let turned = |x, y| {
+                        if *end == At::Upward { (center.0 + y - center.1, center.1 - x + center.0) } else { (x, y) }
+                    };
                     let dots = pixels(text, (left * scale, y * scale), letters.scaled(scale));
-                    dots.into_iter().try_for_each(|(x, y, share)| area.draw_pixel((x, y), &letters.color.mix(share)))
+                    dots.into_iter()
+                        .try_for_each(|(x, y, share)| area.draw_pixel(turned(x, y), &letters.color.mix(share)))
                 }
                 Shape::Text(text, place, end, letters) => {
                     let style = if letters.bold { FontStyle::Bold } else { FontStyle::Normal };
-                    let end = if *end == At::Left { HPos::Left } else { HPos::Center };
+                    let turn = if *end == At::Upward { FontTransform::Rotate270 } else { FontTransform::None };
+                    let end = match end {
+                        At::Left => HPos::Left,
+                        At::Middle | At::Upward => HPos::Center,
+                        At::Right => HPos::Right,
+                    };
                     // plotters takes the height of a line, and 1.24 em for that.
                     let font = (FontFamily::SansSerif, letters.size * 1.24, style);
-                    let style = TextStyle::from(font).color(&letters.color).pos(Pos::new(end, VPos::Center));
+                    let style =
+                        TextStyle::from(font).transform(turn).color(&letters.color).pos(Pos::new(end, VPos::Center));
                     area.draw(&Text::new(text.as_str(), at(place), style))
                 }
             };

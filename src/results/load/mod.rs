@@ -1,0 +1,13 @@
+//! Load redistribution: where the load went during one failure or incident, in its trial with mean times.
+
+mod moves;
+mod record;
+mod recorder;
+mod servers;
+mod summary;
+
+pub use record::{
+    InstanceLoad, LoadMove, LoadPoint, LoadStages, PoolRedistribution, RecoveryPhase, Redistribution, RtoMark,
+};
+pub(crate) use recorder::Recorder;
+pub(crate) use summary::summarize;

@@ -1,0 +1,120 @@
+//! Who moved from where to where.
+//!
+//! Users are a fluid, so a move is a net change: what one pool lost, spread over the alternatives that gained.
+
+use super::record::LoadMove;
+use super::recorder::{Recorder, Sample, index_before};
+use super::servers::{self, ROUNDING, Servers};
+use crate::sim::system::System;
+use crate::sim::system::graph::{PoolId, UserGroupId};
+use crate::sim::traffic::PoolLoad;
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) struct Move {
+    /// Source and target.
+    pub pools: [PoolId; 2],
+    pub record: LoadMove,
+}
+
+/// Moves between the state before the failure and that at `during`.
+pub(super) fn between_pools(recorder: &Recorder, during: f64, system: &System) -> Vec<Move> {
+    // In users, because pools can have different units.
+    let mut changes: BTreeMap<UserGroupId, BTreeMap<PoolId, f64>> = BTreeMap::new();
+    for (&pool, samples) in recorder.pools.iter().filter(|(_, samples)| samples.len() > 1) {
+        for (sign, (_, load)) in [(-1.0, &samples[0]), (1.0, &samples[index_before(samples, during)])] {
+            for &(group, load) in &load.groups {
+                *changes.entry(UserGroupId(group)).or_default().entry(pool).or_default() +=
+                    sign * load / system.load(pool.0, 1.0);
+            }
+        }
+    }
+    let name = |pool: PoolId| system.services[pool.0 as usize].name.clone();
+    let mut moves: BTreeMap<[PoolId; 2], LoadMove> = BTreeMap::new();
+    let mut choices = None;
+    for (group, changes) in changes {
+        let least = ROUNDING * system.graph.groups[group].peak;
+        let mut gains: Vec<(PoolId, f64)> =
+            changes.iter().map(|(&pool, &change)| (pool, change)).filter(|(_, change)| *change > least).collect();
+        for (&from, change) in changes.iter().filter(|(_, change)| **change < -least) {
+            let mut is_alternative = |to: PoolId| {
+                system.services[from.0 as usize].base == system.services[to.0 as usize].base
+                    || choices
+                        .get_or_insert_with(|| alternatives(system))
+                        .iter()
+                        .any(|pools| pools.contains(&from) && pools.contains(&to))
+            };
+            let targets: Vec<_> = gains.iter_mut().filter(|(to, gain)| *gain > least && is_alternative(*to)).collect();
+            let share = (-change / targets.iter().map(|(_, gain)| gain).sum::<f64>()).min(1.0);
+            for (to, gain) in targets {
+                let record = moves.entry([from, *to]).or_insert_with(|| LoadMove {
+                    from: name(from),
+                    to: name(*to),
+                    amount: 0.0,
+                    unit: system.unit_of(to.0),
+                    users: Vec::new(),
+                    within: 0.0,
+                });
+                let samples = &recorder.pools[to];
+                let loads =
+                    samples[..=index_before(samples, during)].iter().map(|(at, load)| (*at, load_of(group, load)));
+                record.amount += system.load(to.0, share * *gain);
+                record.users.push(system.kinds[group.0 as usize].name.clone());
+                record.within = record.within.max(arrival(loads));
+                *gain *= 1.0 - share;
+            }
+        }
+    }
+    moves.into_iter().map(|(pools, record)| Move { pools, record }).collect()
+}
+
+/// The move from the instances that lost load by sample `during` to those that gained.
+pub(super) fn within_pool(
+    pool: PoolId,
+    alike: &[Servers],
+    samples: &[Sample],
+    during: usize,
+    system: &System,
+) -> Option<Move> {
+    let (before, change) = (&samples[0].1, |own: &Servers| own.series[during].load - own.series[0].load);
+    let sides = [-1.0, 1.0]
+        .map(|sign| alike.iter().filter(|own| sign * change(own) > ROUNDING * before.load).collect::<Vec<_>>());
+    if sides.iter().any(Vec::is_empty) {
+        return None;
+    }
+    let [(from, lost), (to, gained)] = sides.each_ref().map(|side| {
+        let mut instances: Vec<_> = side.iter().flat_map(|own| own.instances.iter().copied()).collect();
+        instances.sort_unstable();
+        (servers::name(&instances, system), side.iter().map(|own| change(own).abs()).sum::<f64>())
+    });
+    let arrivals = sides[1].iter().map(|own| arrival(own.series[..=during].iter().map(|point| (point.at, point.load))));
+    let users = before.groups.iter().map(|&(group, _)| system.kinds[group as usize].name.clone()).collect();
+    let (amount, within) = (lost.min(gained), arrivals.fold(0.0, f64::max));
+    Some(Move { pools: [pool; 2], record: LoadMove { from, to, amount, unit: system.unit_of(pool.0), users, within } })
+}
+
+fn load_of(group: UserGroupId, pool: &PoolLoad) -> f64 {
+    pool.groups.iter().find(|(own, _)| *own == group.0).map_or(0.0, |(_, load)| *load)
+}
+
+/// When a load first reaches its last value.
+fn arrival(mut loads: impl DoubleEndedIterator<Item = (f64, f64)>) -> f64 {
+    let (end, last) = loads.next_back().unwrap_or_default();
+    loads.find(|(_, load)| *load >= last * (1.0 - ROUNDING)).map_or(end, |(at, _)| at)
+}
+
+/// The sets of pools between which some traffic is routed, including their members.
+fn alternatives(system: &System) -> BTreeSet<BTreeSet<PoolId>> {
+    let graph = &system.graph;
+    let choices = graph.edges.iter().filter(|edge| edge.routes.len() > 1).map(|edge| {
+        let routes = graph.routes[edge.routes].iter();
+        let mut open: Vec<PoolId> = routes.map(|route| graph.views[graph.flows[route.to].view].pool).collect();
+        let mut pools = BTreeSet::new();
+        while let Some(pool) = open.pop() {
+            if pools.insert(pool) {
+                open.extend(system.services[pool.0 as usize].members.iter().copied().map(PoolId));
+            }
+        }
+        pools
+    });
+    choices.collect()
+}

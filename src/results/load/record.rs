@@ -1,0 +1,152 @@
+//! The saved form of a load redistribution. Times are in seconds since the failure.
+
+use crate::results::row::{Metric, Row};
+use crate::results::{Held, endless};
+use serde::{Deserialize, Serialize};
+
+/// The pools whose load or size changed during one failure or incident.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Redistribution {
+    /// The name of the failure or incident.
+    pub when: String,
+    /// When the last failed component is repaired; none if that never happens, or nothing failed.
+    pub repaired_at: Option<f64>,
+    /// The most relevant first.
+    pub pools: Vec<PoolRedistribution>,
+    /// The largest first.
+    pub moves: Vec<LoadMove>,
+    pub phases: Vec<RecoveryPhase>,
+    /// The recovery time objectives that cover this failure.
+    pub rto: Vec<RtoMark>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PoolRedistribution {
+    pub pool: String,
+    /// Of all loads in this pool.
+    pub unit: String,
+    #[serde(flatten)]
+    pub stages: LoadStages,
+    /// Empty if all instances are alike.
+    pub instances: Vec<InstanceLoad>,
+    /// Straight lines connect the points; two points with the same time are a step.
+    pub series: Vec<LoadPoint>,
+}
+
+/// Instances of one pool that are alike throughout.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct InstanceLoad {
+    /// Such as `web/2-4,7`.
+    pub instances: String,
+    #[serde(flatten)]
+    pub stages: LoadStages,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LoadStages {
+    pub before: LoadPoint,
+    pub peak: LoadPoint,
+    /// While failed over.
+    pub during: LoadPoint,
+    /// After the repair and any failback; none without a repair.
+    pub after: Option<LoadPoint>,
+    /// Seconds in which some server is above its capacity; infinite if that never ends.
+    #[serde(deserialize_with = "endless")]
+    pub time_over_capacity: f64,
+}
+
+/// The load of some servers at one time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LoadPoint {
+    pub at: f64,
+    pub servers_up: u32,
+    /// Of all servers together.
+    pub load: f64,
+    /// Of the server with the highest utilization.
+    pub load_per_server: f64,
+    /// None if the scenario states no capacity.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub utilization: Option<f64>,
+}
+
+/// Load that another pool, or other instances of the same pool, carry while failed over.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LoadMove {
+    pub from: String,
+    pub to: String,
+    pub amount: f64,
+    pub unit: String,
+    /// The user groups that the load belongs to.
+    pub users: Vec<String>,
+    /// When all of it has arrived.
+    pub within: f64,
+}
+
+/// A time in which most unserved users wait for the same thing.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RecoveryPhase {
+    /// As in the `because` of a `waiting` row.
+    pub reason: String,
+    pub from: f64,
+    #[serde(deserialize_with = "endless")]
+    pub to: f64,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RtoMark {
+    pub objective: String,
+    /// When its clock starts: at the interruption, or at the decision.
+    pub from: f64,
+    #[serde(deserialize_with = "endless")]
+    pub limit: f64,
+    /// For this failure alone.
+    pub verdict: Held,
+}
+
+impl LoadPoint {
+    /// Orders points by utilization, or by load where there is no capacity.
+    pub(crate) fn pressure(&self) -> f64 {
+        self.utilization.unwrap_or(self.load_per_server)
+    }
+}
+
+impl Redistribution {
+    /// The same figures as rows, without the time series. The stage, or the target of a move, is in `because`.
+    pub fn rows(&self) -> Vec<Row> {
+        let mut rows = Vec::new();
+        let mut add = |of: &str, because: Option<&str>, metric, value, unit: &str| {
+            rows.push(Row { because: because.map(Into::into), ..Row::new(&self.when, of, metric, value, unit) });
+        };
+        for pool in &self.pools {
+            let instances = pool.instances.iter().map(|own| (&own.instances, &own.stages));
+            for (of, own) in std::iter::once((&pool.pool, &pool.stages)).chain(instances) {
+                let stages = [("before", own.before), ("peak", own.peak), ("during", own.during)];
+                for (stage, point) in stages.into_iter().chain(own.after.map(|point| ("after", point))) {
+                    add(of, Some(stage), Metric::ServersUp, point.servers_up.into(), "servers");
+                    add(of, Some(stage), Metric::Load, point.load, &pool.unit);
+                    add(of, Some(stage), Metric::LoadPerServer, point.load_per_server, &pool.unit);
+                    point
+                        .utilization
+                        .into_iter()
+                        .for_each(|share| add(of, Some(stage), Metric::Utilization, share, "1"));
+                }
+                if own.peak.utilization.is_some() {
+                    add(of, None, Metric::TimeOverCapacity, own.time_over_capacity, "s");
+                }
+            }
+        }
+        for own in &self.moves {
+            add(&own.from, Some(&own.to), Metric::Moved, own.amount, &own.unit);
+            add(&own.from, Some(&own.to), Metric::MovedWithin, own.within, "s");
+        }
+        rows
+    }
+}

@@ -1,0 +1,109 @@
+//! Records the load of every pool, and what users wait for, through one trial.
+
+use crate::sim::system::graph::PoolId;
+use crate::sim::system::{Kind, Service};
+use crate::sim::traffic::PoolLoad;
+use crate::sim::{Observer, Trial, Why};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// A pool at a time, in seconds since the failure.
+pub(super) type Sample = (f64, Rc<PoolLoad>);
+
+#[derive(Default)]
+pub(crate) struct Recorder {
+    /// The time of the failure on the trial's clock.
+    start: f64,
+    /// The latest instant, in seconds since the failure.
+    pub(super) now: f64,
+    /// The first sample is the state before the failure. Straight lines connect the samples.
+    pub(super) pools: BTreeMap<PoolId, Vec<Sample>>,
+    /// From when on most unserved users wait for what.
+    pub(super) reasons: Vec<(f64, Option<Why>)>,
+    /// From when on the user groups with a demand profile have which size.
+    demand: Vec<(f64, Vec<f64>)>,
+    unserved: BTreeSet<Kind>,
+}
+
+impl Recorder {
+    pub fn new(start: f64) -> Self {
+        Self { start, ..Self::default() }
+    }
+
+    /// The latest time up to `time` just before which demand is what it was at the failure.
+    pub(super) fn last_comparable(&self, time: f64) -> f64 {
+        let same = self.demand.iter().rposition(|(from, sizes)| *from < time && *sizes == self.demand[0].1);
+        same.and_then(|same| self.demand.get(same + 1)).map_or(time, |(end, _)| end.min(time))
+    }
+
+    /// Records a state that was reached linearly from `since` on, or in a step if that is now.
+    fn record(&mut self, pool: PoolId, since: f64, load: PoolLoad) {
+        let samples = self.pools.entry(pool).or_default();
+        match samples.last().cloned() {
+            Some((_, last)) if *last == load => {}
+            Some((at, last)) if self.now >= 0.0 => {
+                samples.extend((at < since).then_some((since, last)));
+                samples.push((self.now, Rc::new(load)));
+            }
+            _ => *samples = vec![(0.0, Rc::new(load))],
+        }
+    }
+
+    fn record_reason(&mut self, trial: &Trial) {
+        let mut waiting: BTreeMap<Why, f64> = BTreeMap::new();
+        self.unserved.extend(trial.traffic.changed());
+        self.unserved.retain(|&group| {
+            let mut reasons = trial.traffic.why(group, trial.system, &trial.rooms());
+            reasons.retain(|(_, users)| *users > 1e-6 * trial.system.kinds[group as usize].count);
+            reasons.iter().for_each(|&(why, users)| *waiting.entry(why).or_default() += users);
+            !reasons.is_empty()
+        });
+        let reason = waiting.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(why, _)| why);
+        if self.reasons.last().map(|(_, last)| *last) != Some(reason) {
+            self.reasons.push((self.now.max(0.0), reason));
+        }
+    }
+}
+
+impl Observer for Recorder {
+    fn before(&mut self, trial: &Trial) {
+        let since = std::mem::replace(&mut self.now, trial.at.now - self.start);
+        let filling =
+            self.pools.iter().filter(|(_, samples)| samples.last().is_some_and(|(_, last)| last.load < last.demand));
+        for pool in filling.map(|(&pool, _)| pool).collect::<Vec<_>>() {
+            self.record(pool, since, trial.traffic.pool_load(pool.0, trial.system, &trial.rooms()));
+        }
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        let (system, rooms) = (trial.system, trial.rooms());
+        self.now = trial.at.now - self.start;
+        let is_first = self.pools.is_empty();
+        for (service, load) in trial.traffic.crashes() {
+            self.record(PoolId(service), self.now, load.clone());
+        }
+        let changed = if is_first {
+            (0..system.services.len() as Service).collect()
+        } else {
+            trial.traffic.changed_pools(system, &rooms)
+        };
+        for service in changed.into_iter().filter(|&service| system.services[service as usize].members.is_empty()) {
+            self.record(PoolId(service), self.now, trial.traffic.pool_load(service, system, &rooms));
+        }
+        let sizes = system.graph.profiled.iter().map(|group| trial.traffic.active_users(group.0, system)).collect();
+        if self.now <= 0.0 {
+            self.demand.clear();
+        }
+        if self.demand.last().is_none_or(|(_, last)| *last != sizes) {
+            self.demand.push((self.now.max(0.0), sizes));
+        }
+        self.record_reason(trial);
+    }
+}
+
+/// The last sample before a time, or else the first.
+pub(super) fn index_before(samples: &[Sample], time: f64) -> usize {
+    let index = samples.partition_point(|(at, _)| *at < time);
+    // A sample at that very time ends the line that leads there.
+    if samples.get(index).is_some_and(|(at, _)| *at == time) { index } else { index.saturating_sub(1) }
+}

@@ -1,0 +1,74 @@
+//! Groups the instances of a pool by their load over time.
+
+use super::record::LoadPoint;
+use super::recorder::Sample;
+use crate::sim::system::{Instance, System, Thing};
+use crate::sim::traffic::{ClassLoad, InstanceState};
+use std::collections::BTreeMap;
+
+/// Loads that differ by less than this fraction are equal.
+pub(super) const ROUNDING: f64 = 1e-6;
+
+/// Instances that are alike in all samples.
+pub(super) struct Servers {
+    pub instances: Vec<Instance>,
+    /// One point for each sample.
+    pub series: Vec<LoadPoint>,
+}
+
+/// The load of so many instances of each class.
+pub(super) fn point<'a>(at: f64, classes: impl Iterator<Item = (&'a ClassLoad, usize)>) -> LoadPoint {
+    let mut point = LoadPoint { at, ..LoadPoint::default() };
+    for (class, count) in classes {
+        let is_up = matches!(class.state, InstanceState::Serving | InstanceState::Idle);
+        point.servers_up += if is_up { count as u32 } else { 0 };
+        point.load += class.load * count as f64;
+        let utilization = class.capacity.is_finite().then(|| class.load / class.capacity);
+        // Single precision makes equal utilizations compare equal.
+        let rank = |share: Option<f64>, load: f64| (share.map(|share| share as f32), load);
+        if rank(utilization, class.load) > rank(point.utilization, point.load_per_server) {
+            (point.utilization, point.load_per_server) = (utilization, class.load);
+        }
+    }
+    point
+}
+
+/// Leaves out autoscaling slots that are never used.
+pub(super) fn alike(samples: &[Sample]) -> Vec<Servers> {
+    let class_of = |classes: &[ClassLoad], instance: Instance| {
+        classes
+            .iter()
+            .position(|class| class.instances.binary_search(&instance).is_ok())
+            .expect("each instance is in a class")
+    };
+    let mut by_classes: BTreeMap<Vec<usize>, Vec<Instance>> = BTreeMap::new();
+    for &instance in samples[0].1.classes.iter().flat_map(|class| &class.instances) {
+        by_classes
+            .entry(samples.iter().map(|(_, load)| class_of(&load.classes, instance)).collect())
+            .or_default()
+            .push(instance);
+    }
+    let servers = by_classes.into_iter().map(|(classes, instances)| {
+        let points = samples
+            .iter()
+            .zip(classes)
+            .map(|((at, load), class)| point(*at, std::iter::once((&load.classes[class], instances.len()))));
+        Servers { series: points.collect(), instances }
+    });
+    let mut servers: Vec<Servers> = servers.filter(|own| own.series.iter().any(|point| point.servers_up > 0)).collect();
+    servers.sort_by_key(|own| own.instances[0]);
+    servers
+}
+
+/// `web/2-4,7` for sorted instances of one service.
+pub(super) fn name(instances: &[Instance], system: &System) -> String {
+    let service = &system.services[system.service_of(instances[0]) as usize];
+    let suffix = |instance: Instance| {
+        system.name_of(Thing::Instance(instance))[service.name.len()..].trim_start_matches('/').to_owned()
+    };
+    let runs = instances.chunk_by(|a, b| a + 1 == *b && service.instances.contains(b)).map(|run| match *run {
+        [first, .., last] => format!("{}-{}", suffix(first), suffix(last)),
+        _ => suffix(run[0]),
+    });
+    format!("{}/{}", service.name, runs.collect::<Vec<_>>().join(","))
+}

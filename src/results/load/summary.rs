@@ -1,0 +1,127 @@
+//! Reduces a recording to the load before, at the peak, while failed over and after the repair.
+
+use super::moves;
+use super::record::{InstanceLoad, LoadPoint, LoadStages, PoolRedistribution, RecoveryPhase, Redistribution};
+use super::recorder::{Recorder, Sample, index_before};
+use super::servers::{self, ROUNDING, Servers};
+use crate::results::Loss;
+use crate::sim::system::System;
+
+/// `down` has the start and end of each component's failure.
+pub(crate) fn summarize(recorder: &Recorder, loss: &Loss, down: &[(f64, f64)], system: &System) -> Redistribution {
+    let last_repair = down.iter().map(|(_, to)| *to).reduce(f64::max);
+    let is_repaired = loss.lasts.is_finite() && last_repair.is_none_or(|at| at <= recorder.now + 1e-3);
+    let during = recorder.last_comparable(if is_repaired { failed_over_at(recorder, down) } else { f64::INFINITY });
+    let mut moves = moves::between_pools(recorder, during, system);
+    let mut pools = Vec::new();
+    for (&pool, samples) in recorder.pools.iter().filter(|(_, samples)| samples.len() > 1) {
+        let index = index_before(samples, during);
+        let series: Vec<LoadPoint> = samples
+            .iter()
+            .map(|(at, load)| servers::point(*at, load.classes.iter().map(|class| (class, class.instances.len()))))
+            .collect();
+        let alike = servers::alike(samples);
+        // A demand profile changes the load of unrelated pools too.
+        let is_affected = |own: &Servers| {
+            let (before, is_comparable) =
+                (own.series[0], |at: f64| [at, at + 1e-3].iter().all(|&at| recorder.last_comparable(at) == at));
+            own.series.iter().any(|point| {
+                point.servers_up != before.servers_up
+                    || is_comparable(point.at)
+                        && (point.load - before.load).abs() > ROUNDING * point.load.max(before.load)
+            })
+        };
+        if !alike.iter().any(is_affected) {
+            continue;
+        }
+        moves.extend(moves::within_pool(pool, &alike, samples, index, system));
+        let instances = alike.iter().filter(|_| alike.len() > 1).map(|own| InstanceLoad {
+            instances: servers::name(&own.instances, system),
+            stages: stages(&own.series, index, is_repaired),
+        });
+        pools.push(PoolRedistribution {
+            pool: system.services[pool.0 as usize].name.clone(),
+            unit: system.unit_of(pool.0),
+            stages: stages(&series, index, is_repaired),
+            instances: instances.collect(),
+            series: without_repeats(series),
+        });
+    }
+    // Of equal moves, the one nearest to the users comes first.
+    let depth = |own: &moves::Move| system.services[own.pools[0].0 as usize].depth;
+    moves.sort_by(|a, b| (b.record.amount as f32).total_cmp(&(a.record.amount as f32)).then(depth(b).cmp(&depth(a))));
+    let ends: Vec<&str> =
+        moves.iter().flat_map(|own| own.pools).map(|pool| &*system.services[pool.0 as usize].name).collect();
+    pools.sort_by_cached_key(|own| {
+        let rank = ends.iter().position(|name| *name == own.pool).unwrap_or(usize::MAX);
+        let peak = own.stages.peak;
+        (
+            peak.utilization.is_none(),
+            rank > 1,
+            peak.utilization.is_none_or(|share| share <= 1.0 + ROUNDING),
+            rank,
+            peak.load == 0.0,
+        )
+    });
+    Redistribution {
+        when: loss.name.clone(),
+        repaired_at: last_repair.filter(|_| is_repaired),
+        pools,
+        moves: moves.into_iter().map(|own| own.record).collect(),
+        phases: phases(recorder),
+        rto: Vec::new(),
+    }
+}
+
+/// The end of the longest time in which the same components are down, when the failover has had the most time. If
+/// nothing fails, as in maintenance or a planned failover, the end of the longest state that differs from the first.
+fn failed_over_at(recorder: &Recorder, down: &[(f64, f64)]) -> f64 {
+    let mut times: Vec<f64> = down.iter().flat_map(|&(from, to)| [from, to]).collect();
+    times.sort_by(f64::total_cmp);
+    let spans = times.windows(2).map(|ends| (ends[0], ends[1]));
+    let spans = spans.filter(|span| down.iter().any(|&(from, to)| from <= span.0 && span.1 <= to));
+    let unusual = |samples: &Vec<Sample>| {
+        let ends = samples.iter().skip(1).map(|(at, _)| *at).chain([f64::INFINITY]);
+        let differing = samples.iter().zip(ends).filter(|((_, load), _)| *load != samples[0].1);
+        differing.map(|((from, _), to)| (*from, to)).collect::<Vec<_>>()
+    };
+    let spans = spans.chain(recorder.pools.values().filter(|_| down.is_empty()).flat_map(unusual));
+    // The margin allows for the rounding of event times.
+    spans.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))).map_or(f64::INFINITY, |(_, to)| to - 1e-3)
+}
+
+fn stages(series: &[LoadPoint], during: usize, is_repaired: bool) -> LoadStages {
+    let (before, last) = (series[0], series[series.len() - 1]);
+    let peak = series
+        .iter()
+        .fold(before, |peak, &next| if next.pressure() > peak.pressure() * (1.0 + ROUNDING) { next } else { peak });
+    let excess = |point: LoadPoint| point.utilization.unwrap_or(0.0) - (1.0 + ROUNDING);
+    let over = series.windows(2).fold(0.0, |sum, ends| {
+        let (a, b) = (excess(ends[0]), excess(ends[1]));
+        // The part of a straight line that lies above zero.
+        let part = if a.max(b) > 0.0 { (a.max(0.0) + b.max(0.0)) / (a.abs() + b.abs()) } else { 0.0 };
+        sum + part * (ends[1].at - ends[0].at)
+    });
+    let time_over_capacity = if excess(last) > 0.0 { f64::INFINITY } else { over };
+    LoadStages { before, peak, during: series[during], after: is_repaired.then_some(last), time_over_capacity }
+}
+
+/// Drops the points that do not change the curve.
+fn without_repeats(series: Vec<LoadPoint>) -> Vec<LoadPoint> {
+    let is_level = |a: &LoadPoint, b: LoadPoint| LoadPoint { at: b.at, ..*a } == b;
+    let mut kept: Vec<LoadPoint> = Vec::new();
+    for point in series {
+        match &mut kept[..] {
+            [.., last] if *last == point => {}
+            [.., a, b] if is_level(a, point) && is_level(b, point) => *b = point,
+            _ => kept.push(point),
+        }
+    }
+    kept
+}
+
+fn phases(recorder: &Recorder) -> Vec<RecoveryPhase> {
+    let ends = recorder.reasons.iter().skip(1).map(|(at, _)| *at).chain([f64::INFINITY]);
+    let spans = recorder.reasons.iter().zip(ends).filter(|((from, _), to)| from < to);
+    spans.filter_map(|(&(from, reason), to)| Some(RecoveryPhase { reason: reason?.word().into(), from, to })).collect()
+}

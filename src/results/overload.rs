@@ -1,0 +1,22 @@
+//! Pools that carry more than their capacity.
+
+use super::{ALWAYS, Metric, Report, Row};
+use std::collections::BTreeMap;
+
+/// A utilization above this is an overload, and not rounding error.
+pub(crate) const FULL: f64 = 1.000_001;
+
+/// Each peak load above capacity with its utilization, the highest first. Of equal ones, normal operation comes first.
+pub(crate) fn overloads(report: &Report) -> Vec<(f64, &Row)> {
+    let of = |metric| report.rows.iter().filter(move |row| row.metric == metric);
+    let capacity: BTreeMap<&str, f64> = of(Metric::Capacity).map(|row| (&*row.of, row.value)).collect();
+    let peaks = of(Metric::PeakLoad).filter_map(|row| Some((row.value / capacity.get(&*row.of)?, row)));
+    let mut all: Vec<(f64, &Row)> = peaks.filter(|(utilization, _)| *utilization > FULL).collect();
+    all.sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)));
+    all
+}
+
+/// `after site lisbon`, or `in normal operation`.
+pub(crate) fn occasion(row: &Row) -> String {
+    if row.when == ALWAYS { "in normal operation".into() } else { format!("after {}", row.when) }
+}

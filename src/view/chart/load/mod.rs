@@ -1,0 +1,279 @@
+//! One failure over time: recovery phases, users served against the RTO, and each pool's utilization.
+
+mod content;
+
+use super::Format;
+use super::canvas::{Canvas, SLIDE, font};
+use super::letters::{INK, Letters, SOFT};
+use super::paper::Paper;
+use crate::phrase::{one_line, plural};
+use crate::results::amount::{count, percent, time};
+use crate::results::{Held, PoolRedistribution, Report};
+use crate::sim::Why;
+use crate::view::cost::costs;
+use crate::view::load::sentence;
+use crate::view::which::which;
+use content::{Content, POOLS, Window};
+use plotters::coord::Shift;
+use plotters::coord::types::RangedCoordf64;
+use plotters::prelude::*;
+use plotters::style::text_anchor::{HPos, Pos, VPos};
+use std::convert::Infallible;
+
+type Area<'p> = DrawingArea<Canvas<'p>, Shift>;
+type Chart<'a, 'p> = ChartContext<'a, Canvas<'p>, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
+type Drawn<T = ()> = Result<T, DrawingAreaErrorKind<Infallible>>;
+
+// The palette of Okabe and Ito, which stays distinct with color blindness.
+const BLUE: RGBColor = RGBColor(0, 114, 178);
+const RED: RGBColor = RGBColor(213, 94, 0);
+const AMBER: RGBColor = RGBColor(230, 159, 0);
+const GREEN: RGBColor = RGBColor(0, 158, 115);
+const PURPLE: RGBColor = RGBColor(204, 121, 167);
+const SKY: RGBColor = RGBColor(86, 180, 233);
+const SLATE: RGBColor = RGBColor(100, 112, 130);
+const POOL_COLORS: [RGBColor; POOLS] = [SLATE, RED, SKY, BLUE, PURPLE, GREEN];
+
+const PHASES: [(Why, &str, RGBColor); 10] = [
+    (Why::Undetected, "detection", AMBER),
+    (Why::Deciding, "decision", PURPLE),
+    (Why::Switching, "failover", BLUE),
+    (Why::FindingLeader, "reconnection", SKY),
+    (Why::SigningIn, "sign-in", GREEN),
+    (Why::NoRoom, "no capacity", RED),
+    (Why::Restoring, "restore", GREEN),
+    (Why::Repair, "repair", SLATE),
+    (Why::PlannedWork, "maintenance", SLATE),
+    (Why::OwnPlace, "users' site down", SLATE),
+];
+
+const TEXT: Letters = Letters { size: 15.0, bold: false, color: INK };
+/// In pixels: the slide's margin, and the room for the labels of the vertical axes.
+const MARGIN: i32 = 40;
+const LABELS: i32 = 84;
+
+/// The failure `when`, or the worst one.
+pub fn load(report: &Report, when: Option<&str>, format: Format) -> Result<Vec<u8>, String> {
+    let (name, costs) = (which(report, when)?, costs(report));
+    let found =
+        report.redistribution.iter().find(|own| own.when == name).zip(costs.iter().find(|cost| cost.loss.name == name));
+    let (load, cost) =
+        found.ok_or("the result has no load series: run its scenario again with this version of hadr")?;
+    let mut paper = Paper::default();
+    draw(&Content::new(report, load, cost), &Canvas(&mut paper).into_drawing_area())
+        .map_err(|error| error.to_string())?;
+    paper.picture((SLIDE.0.into(), SLIDE.1.into()), format)
+}
+
+fn draw(content: &Content, slide: &Area) -> Drawn {
+    let rows = slide.margin(20, 8, MARGIN, MARGIN).split_by_breakpoints([0; 0], [98, 616]);
+    let width = f64::from(rows[0].dim_in_pixel().0);
+    let title = Letters { size: 25.0, bold: true, ..TEXT };
+    let title = title.scaled((width / title.width(&content.title)).clamp(0.75, 1.0) - 0.001);
+    let subtitle = Letters { size: 16.0, color: SOFT, ..TEXT };
+    rows[0].draw_text(&title.fit(&content.title, width), &font(title), (0, 0))?;
+    rows[0].draw_text(&subtitle.fit(&content.subtitle, width), &font(subtitle), (0, 38))?;
+    phase_legend(content, &rows[0])?;
+    let windows = content.windows();
+    let columns = rows[1].split_by_breakpoints(&[900][..windows.len() - 1], [0; 0]);
+    for (index, (window, column)) in windows.iter().zip(&columns).enumerate() {
+        let panels = column.split_by_breakpoints([0; 0], [32, 238]);
+        let column = Column { content, window, is_first: index == 0 };
+        column.phases(&panels[0])?;
+        column.users(&panels[1])?;
+        column.pools(&panels[2])?;
+    }
+    pool_legend(content, &rows[2])
+}
+
+/// The panels of one time window.
+struct Column<'a> {
+    content: &'a Content<'a>,
+    window: &'a Window,
+    is_first: bool,
+}
+
+impl Column<'_> {
+    fn edges(&self) -> [f64; 2] {
+        [self.window.from, self.window.to].map(|time| self.window.x(time))
+    }
+
+    /// `below` is the room for the labels of the time axis.
+    fn chart<'a, 'p>(&self, area: &'a Area<'p>, top: f64, below: i32) -> Drawn<Chart<'a, 'p>> {
+        let ([left, right], mut builder) = (self.edges(), ChartBuilder::on(area));
+        builder.margin_top(6).x_label_area_size(below);
+        if self.is_first {
+            builder.y_label_area_size(LABELS)
+        } else {
+            builder.margin_left(36)
+        };
+        builder.build_cartesian_2d(left..right, -0.02 * top..top)
+    }
+
+    fn axes(&self, chart: &mut Chart, title: &str, time_label: Option<&str>) -> Drawn {
+        let number = |value: &f64| if value.abs() < 1e-9 { "0".into() } else { count(*value) };
+        chart
+            .configure_mesh()
+            .disable_mesh()
+            .axis_style(SOFT)
+            .label_style(font(TEXT))
+            .x_labels(if self.is_first { 12 } else { 5 })
+            .y_labels(7)
+            .x_label_formatter(&|value| time_label.map(|_| number(value)).unwrap_or_default())
+            .y_label_formatter(&number)
+            .x_desc(time_label.unwrap_or_default())
+            .y_desc(title)
+            .draw()
+    }
+
+    fn phases(&self, area: &Area) -> Drawn {
+        let mut chart = self.chart(area, 1.0, 0)?;
+        for phase in &self.content.load.phases {
+            let [left, right] = [phase.from, phase.to].map(|time| self.window.x(time));
+            let Some((_, name, color)) = PHASES.iter().find(|(why, ..)| why.word() == phase.reason && left < right)
+            else {
+                continue;
+            };
+            chart.draw_series([Rectangle::new([(left, 0.0), (right, 1.0)], color.mix(0.55).filled())])?;
+            if pixels(&chart, left, right) > TEXT.width(name) + 8.0 {
+                label(&mut chart, name, ((left + right) / 2.0, 0.5), HPos::Center, TEXT)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn users(&self, area: &Area) -> Drawn {
+        let (content, [left, right]) = (self.content, self.edges());
+        let mut chart = self.chart(area, 116.0, 12)?;
+        let [served, full] = [0.0, 1.0].map(|degraded| {
+            let shares =
+                content.impact.iter().map(|own| (own[0], 100.0 - 100.0 * (own[1] + degraded * own[2]) / content.users));
+            self.window.clip(&shares.collect::<Vec<_>>())
+        });
+        let all = vec![(left, 100.0), (right, 100.0)];
+        for (curve, color) in [(&all, RED.mix(0.3)), (&served, AMBER.mix(0.2)), (&full, BLUE.mix(0.15))] {
+            chart.draw_series(AreaSeries::new(curve.iter().copied(), 0.0, color))?;
+        }
+        chart.draw_series(LineSeries::new(served, BLUE.stroke_width(3)))?;
+        self.axes(&mut chart, if content.unit == "users" { "Users served (%)" } else { "Demand served (%)" }, None)?;
+        if !self.is_first {
+            return Ok(());
+        }
+        let mut x = 0.0;
+        for (column, state, color) in [(1, "down", RED), (2, "degraded", RGBColor(150, 104, 0))] {
+            let most = content.impact.iter().map(|point| point[column]).fold(0.0, f64::max);
+            let (text, letters) =
+                (format!("up to {} {} {state}", count(most), content.unit), Letters { bold: true, color, ..TEXT });
+            if most > 0.0 {
+                label(&mut chart, &text, (x, 109.0), HPos::Left, letters)?;
+                x += (letters.width(&text) + 24.0) * (right - left) / pixels(&chart, left, right);
+            }
+        }
+        self.objectives(&mut chart)
+    }
+
+    fn objectives(&self, chart: &mut Chart) -> Drawn {
+        for (rto, y) in self.content.load.rto.iter().zip([12.0, 26.0, 40.0]) {
+            let (x, is_visible) = (self.window.x(rto.from + rto.limit), rto.from + rto.limit < self.window.to);
+            let verdict = match rto.verdict {
+                Held::Met => "pass",
+                Held::Missed => "FAIL",
+                Held::Undecided | Held::Untested => "undecided",
+            };
+            let since = if rto.from > 0.0 { format!(" from {}", time(rto.from)) } else { String::new() };
+            let text =
+                format!("RTO {}{since}{}: {verdict}", time(rto.limit), if is_visible { "" } else { " (off the axis)" });
+            if is_visible {
+                chart.draw_series(DashedLineSeries::new([(x, 0.0), (x, 102.0)], 7, 4, INK.stroke_width(2)))?;
+            }
+            let fits_right = pixels(chart, x, self.edges()[1]) > TEXT.width(&text) + 12.0;
+            label(chart, &text, (x, y), if fits_right { HPos::Left } else { HPos::Right }, TEXT)?;
+        }
+        Ok(())
+    }
+
+    fn pools(&self, area: &Area) -> Drawn {
+        let (content, [left, right]) = (self.content, self.edges());
+        let scale = if content.has_capacity { 100.0 } else { 1.0 };
+        let top = 1.18 * scale * content.pools.iter().map(|pool| pool.stages.peak.pressure()).fold(1.0, f64::max);
+        let mut chart = self.chart(area, top, 50)?;
+        if content.has_capacity {
+            chart.draw_series([Rectangle::new([(left, 100.0), (right, top)], RED.mix(0.07).filled())])?;
+            chart.draw_series(DashedLineSeries::new([(left, 100.0), (right, 100.0)], 3, 4, INK.stroke_width(1)))?;
+        }
+        // Later pools are thinner and on top, so that equal curves stay visible.
+        for ((pool, color), width) in content.pools.iter().zip(POOL_COLORS).zip([4, 4, 2, 2, 1, 1]) {
+            let points: Vec<_> = pool.series.iter().map(|point| (point.at, scale * point.pressure())).collect();
+            chart.draw_series(LineSeries::new(self.window.clip(&points), color.stroke_width(width)))?;
+        }
+        if self.is_first && content.has_capacity {
+            label(&mut chart, "capacity", (left, 100.0 + 0.055 * top), HPos::Left, TEXT)?;
+        }
+        if self.is_first && content.pools.is_empty() {
+            label(&mut chart, "no pool's load changes", ((left + right) / 2.0, top / 2.0), HPos::Center, TEXT)?;
+        }
+        self.axes(
+            &mut chart,
+            if content.has_capacity { "Utilization (%)" } else { "Load per server" },
+            Some(&self.window.label),
+        )
+    }
+}
+
+fn pixels(chart: &Chart, left: f64, right: f64) -> f64 {
+    (chart.backend_coord(&(right, 0.0)).0 - chart.backend_coord(&(left, 0.0)).0).into()
+}
+
+/// A text beside or around a point of the chart.
+fn label(chart: &mut Chart, text: &str, at: (f64, f64), anchor: HPos, letters: Letters) -> Drawn {
+    let gap = match anchor {
+        HPos::Left => 6,
+        HPos::Center => 0,
+        HPos::Right => -6,
+    };
+    let text = Text::new(text.to_owned(), (gap, 0), font(letters).pos(Pos::new(anchor, VPos::Center)));
+    chart.draw_series([EmptyElement::at(at) + text]).map(drop)
+}
+
+/// Each phase with its total length, because short ones have no room for a label.
+fn phase_legend(content: &Content, area: &Area) -> Drawn {
+    let mut x = LABELS;
+    for (why, name, color) in PHASES {
+        let own = content.load.phases.iter().filter(|phase| phase.reason == why.word());
+        let Some(length) = own.map(|phase| phase.to - phase.from).reduce(|a, b| a + b) else { continue };
+        let text = format!("{name} {}", time(length));
+        area.draw(&Rectangle::new([(x, 78), (x + 14, 92)], color.mix(0.55).filled()))?;
+        area.draw_text(&text, &font(TEXT), (x + 20, 78))?;
+        x += TEXT.width(&text) as i32 + 44;
+    }
+    Ok(())
+}
+
+fn pool_legend(content: &Content, area: &Area) -> Drawn {
+    let width = area.dim_in_pixel().0 as i32 - LABELS;
+    let columns = if content.pools.len() > 4 { 3 } else { 2 };
+    let letters = Letters { size: 14.0, ..TEXT };
+    for ((index, pool), color) in (0..).zip(&content.pools).zip(POOL_COLORS) {
+        let (x, y) = (LABELS + index % columns * width / columns, 12 + index / columns * 20);
+        let figures = peak(pool, columns == 2);
+        let name = letters.name(&one_line(&pool.pool), f64::from(width / columns - 40) - letters.width(&figures));
+        area.draw(&Rectangle::new([(x, y + 5), (x + 20, y + 9)], color.filled()))?;
+        area.draw_text(&(name + &figures), &font(letters), (x + 28, y))?;
+    }
+    let hidden = content.load.pools.len() - content.pools.len();
+    let hidden = (hidden > 0).then(|| format!("{} not shown", plural(hidden, "more pool")));
+    let notes: Vec<String> = content.load.moves.first().map(sentence).into_iter().chain(hidden).collect();
+    let letters = Letters { color: SOFT, ..letters };
+    area.draw_text(&letters.fit(&one_line(&notes.join(" · ")), width.into()), &font(letters), (LABELS, 56))
+}
+
+fn peak(pool: &PoolRedistribution, is_wide: bool) -> String {
+    let peak = pool.stages.peak;
+    let utilization = peak.utilization.map(|share| format!(" ({})", percent(share))).unwrap_or_default();
+    format!(
+        ": peak {} {}{}{utilization}",
+        count(peak.load_per_server),
+        pool.unit,
+        if is_wide { " per server" } else { "" }
+    )
+}

@@ -1,0 +1,94 @@
+//! The table of load redistribution.
+
+use super::cost::Cost;
+use super::table::{Cell, Ink, Table, WIDTH};
+use crate::phrase::{cut, one_line, plural};
+use crate::results::amount::{count, percent, time};
+use crate::results::overload::FULL;
+use crate::results::{LoadMove, LoadPoint, LoadStages, Redistribution, Report};
+
+pub(super) fn find<'a>(report: &'a Report, when: &str) -> Option<&'a Redistribution> {
+    report.redistribution.iter().find(|own| own.when == when && !own.pools.is_empty())
+}
+
+/// That of the worst failure that changes any load.
+pub(super) fn worst<'a>(report: &'a Report, costs: &[Cost]) -> Option<&'a Redistribution> {
+    costs.iter().find_map(|cost| find(report, &cost.loss.name))
+}
+
+pub(super) fn heading(load: &Redistribution) -> String {
+    format!("LOAD REDISTRIBUTION: {}", one_line(&load.when))
+}
+
+/// The heading and a table, after a blank line.
+pub(super) fn print(load: &Redistribution, table: &Table, width: usize, color: bool) -> String {
+    format!("\n{}\n{}", Ink::Heading.paint(&cut(&heading(load), width), color), table.print(width, color))
+}
+
+/// All pools, instances and moves.
+pub(super) fn table(load: &Redistribution) -> Table {
+    let mut table = empty();
+    for pool in &load.pools {
+        table.row(cells(format!("  {} ({})", pool.pool, pool.unit), &pool.stages, true));
+        pool.instances.iter().for_each(|own| table.row(cells(format!("    {}", own.instances), &own.stages, true)));
+    }
+    for own in &load.moves {
+        let users = if own.users.len() > 3 { plural(own.users.len(), "user group") } else { own.users.join(", ") };
+        table.row(vec![format!("  {} ({users})", sentence(own)).into()]);
+    }
+    table
+}
+
+/// The first pools and the largest move, for the first screen. The peak appears only where no other column shows it.
+pub(super) fn brief(load: &Redistribution, pools: usize) -> Table {
+    let (mut table, shown) = (empty(), &load.pools[..pools.min(load.pools.len())]);
+    let has_peak = shown
+        .iter()
+        .map(|pool| &pool.stages)
+        .any(|own| own.peak.pressure() > 1.005 * own.before.pressure().max(own.during.pressure()));
+    for pool in shown {
+        table.row(cells(format!("  {}", pool.pool), &pool.stages, has_peak));
+    }
+    let largest = load.moves.iter().find(|own| shown.iter().any(|pool| own.to.split('/').next() == Some(&pool.pool)));
+    let rest = load.pools.len() - shown.len();
+    let rest = (rest > 0).then(|| format!("{}: --timeline", plural(rest, "more pool")));
+    let notes: Vec<String> = largest.or(load.moves.first()).map(sentence).into_iter().chain(rest).collect();
+    if !notes.is_empty() {
+        table.row(vec![cut(&format!("  {}", notes.join("; ")), WIDTH).into()]);
+    }
+    table
+}
+
+pub(super) fn sentence(LoadMove { from, to, amount, unit, within, .. }: &LoadMove) -> String {
+    let when = if *within > 0.0 { format!("within {}", time(*within)) } else { "at once".into() };
+    format!("{} {unit} moved from {from} to {to} {when}", count(*amount))
+}
+
+fn empty() -> Table {
+    Table::new(&["  load per server", "servers up", "before", "peak", "during", "after", "overloaded", ""])
+}
+
+fn cells(name: String, stages: &LoadStages, with_peak: bool) -> Vec<Cell> {
+    let points = [Some(stages.before), Some(stages.during), stages.after];
+    let mut servers: Vec<String> = points.iter().flatten().map(|point| count(point.servers_up.into())).collect();
+    if servers.iter().all(|up| *up == servers[0]) {
+        servers.truncate(1);
+    }
+    let over = if stages.time_over_capacity > 0.0 { time(stages.time_over_capacity) } else { String::new() };
+    let loads = [points[0], with_peak.then_some(stages.peak), points[1], points[2]];
+    // Instances that autoscaling adds have not failed before.
+    let none_up = if stages.before.servers_up == 0 { "off" } else { "down" };
+    let loads = loads.map(|point| point.map(|point| cell(point, none_up)).unwrap_or_default());
+    [name.into(), servers.join(" → ").into()].into_iter().chain(loads).chain([Cell::new(over, Ink::Bad)]).collect()
+}
+
+fn cell(point: LoadPoint, none_up: &str) -> Cell {
+    let load = count(point.load_per_server);
+    match point.utilization {
+        _ if point.servers_up == 0 => none_up.into(),
+        Some(share) => {
+            Cell::new(format!("{load} ({})", percent(share)), if share > FULL { Ink::Bad } else { Ink::Plain })
+        }
+        None => load.into(),
+    }
+}

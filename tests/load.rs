@@ -1,0 +1,261 @@
+//! Load redistribution, overload and outages in stages, as they are reported.
+
+use hadr::results::{Comparison, Held, Judged, LoadStages, Metric, Redistribution, Report};
+use hadr::study::{self, Asked};
+use hadr::{scenario, view};
+use std::sync::atomic::AtomicBool;
+
+/// The standby site has two servers for 400 users each, and takes all 1,200.
+const STANDBY: &str = "
+hadr: 1
+places: [east, west]
+services:
+  app: {in_each: {east: {instances: 4}, west: {instances: 2}}, capacity_each: 400 users}
+users:
+  staff: {count: 1200, enter: app@east, fallback: app@west, via: {load_balancer: {health_check: {noticed_after: 1 min}}}}
+";
+
+fn run(text: &str, settings: &[&str]) -> Report {
+    let settings: Vec<_> = settings.iter().map(|setting| setting.parse().unwrap()).collect();
+    let read = scenario::read_with("test.yaml", text.as_bytes(), &settings);
+    let mut design = read.unwrap_or_else(|problems| panic!("{}", problems.render(false))).designs.remove(0);
+    design.scenario.study.year.trials = Some(0);
+    study::run(&design, &Asked { trials: Some(1), ..Asked::default() }, &AtomicBool::new(false))
+}
+
+fn shipped(name: &str) -> Report {
+    run(&std::fs::read_to_string(format!("scenarios/{name}.yaml")).unwrap(), &["objectives=null"])
+}
+
+fn pool(keys: &str, rest: &str) -> Report {
+    run(&format!("hadr: 1\nservices: {{web: {{{keys}}}}}\nusers: {{staff: {{count: 3000, enter: web}}}}\n{rest}"), &[])
+}
+
+fn load<'a>(report: &'a Report, when: &str) -> &'a Redistribution {
+    report.redistribution.iter().find(|own| own.when == when).unwrap()
+}
+
+/// Servers up and load per server: before, at the peak, during and after.
+fn stages(own: &LoadStages) -> Vec<(u32, u32)> {
+    let points = [own.before, own.peak, own.during].into_iter().chain(own.after);
+    points.map(|point| (point.servers_up, point.load_per_server.round() as u32)).collect()
+}
+
+#[track_caller]
+fn assert_says(text: &str, parts: &[&str]) {
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    parts.iter().for_each(|part| assert!(words.contains(part), "no `{part}` in:\n{text}"));
+}
+
+#[test]
+fn the_flagship_moves_one_site_to_the_other() {
+    let report = shipped("lync-paired-datacenters");
+    assert_says(
+        &view::timeline(&report, Some("site lisbon"), false, false).unwrap(),
+        &[
+            "front-end@lisbon (users) 8 → 0 → 8 3,125 (47 %) 3,125 (47 %) down 3,125 (47 %)",
+            "front-end@porto (users) 8 3,125 (47 %) 6,250 (94 %) 6,250 (94 %) 3,125 (47 %)",
+        ],
+    );
+    assert_says(
+        &view::answer(&report, false),
+        &["25,000 users moved from front-end@lisbon to front-end@porto within 7.9 min"],
+    );
+}
+
+/// Users move a minute after the failure and a minute after the repair, so the overload lasts as long as the failure.
+#[test]
+fn every_format_has_the_redistribution() {
+    let report = run(STANDBY, &[]);
+    let west = &load(&report, "site east").pools[1];
+    assert_eq!(stages(&west.stages), [(2, 0), (2, 600), (2, 600), (2, 0)]);
+    assert_eq!(west.series.iter().map(|point| point.at).collect::<Vec<_>>(), [0.0, 60.0, 60.0, 50_460.0, 50_460.0]);
+    assert_says(
+        &view::csv(&report),
+        &[
+            "site east,app@west,,during,utilization,1.5,",
+            "app@west,,,time_over_capacity,50400,s",
+            "app@east,,app@west,moved,1200,users",
+        ],
+    );
+    assert_eq!(serde_json::from_str::<Report>(&view::json(&report)).unwrap(), report);
+    let moved = "1,200 users moved from app@east to app@west within 1 min";
+    assert_says(&view::full(&report, false), &[moved, "300 users moved from app@east/1 to app@east/2-4 within 26 s"]);
+    #[cfg(feature = "charts")]
+    assert_says(&view::page(&report), &[moved, "app@east/2-4"]);
+}
+
+#[test]
+fn instances_are_listed_where_they_differ() {
+    let report = pool("instances: 3, sticky: true", "");
+    let instances = load(&report, "instance web/1").pools[0].instances.iter();
+    assert_eq!(
+        instances.map(|own| (&*own.instances, stages(&own.stages))).collect::<Vec<_>>(),
+        [
+            ("web/1", vec![(1, 1000), (1, 1000), (0, 0), (1, 0)]),
+            ("web/2-3", vec![(2, 1000), (2, 1500), (2, 1500), (2, 1500)]),
+        ]
+    );
+}
+
+/// The survivor admits 10 users a second from 26 s on, so it passes 2,000 at 76 s. It is relieved 5 s after the repair.
+#[test]
+fn time_over_capacity_starts_within_a_sign_in_ramp() {
+    let report = pool(
+        "instances: 2, capacity_each: 2000 users, sign_in_rate_each: 10 users/s",
+        "incidents: {one: {crash: web/1, for: 1000 s}}",
+    );
+    let load = load(&report, "one");
+    assert_eq!([load.pools[0].stages.time_over_capacity, load.moves[0].within].map(f64::round), [1005.0 - 76.0, 176.0]);
+    assert_eq!(
+        load.phases.iter().map(|own| (&*own.reason, own.to.round())).collect::<Vec<_>>(),
+        [("undetected", 26.0), ("signing in", 176.0)]
+    );
+}
+
+#[test]
+fn a_failure_without_repair_has_no_state_after_it() {
+    let report = pool("instances: 2, capacity_each: 2000 users, failures: {}", "incidents: {one: {crash: web/1}}");
+    let own = &load(&report, "one").pools[0].stages;
+    assert_eq!((stages(own), own.time_over_capacity), (vec![(2, 1500), (1, 3000), (1, 3000)], f64::INFINITY));
+}
+
+/// In each shipped scenario the series agrees with the `peak_load` rows, and no more moves than there was.
+#[test]
+fn series_agree_with_the_rows() {
+    for name in [
+        "active-active",
+        "daily-peak",
+        "read-replicas",
+        "spill-over",
+        "unequal-sizes",
+        "warm-standby",
+        "cloud-portal",
+        "exchange-dag",
+        "hospital",
+        "kubernetes-three-zones",
+        "lync-two-pools",
+    ] {
+        let report = shipped(name);
+        let value = |when: &str, of: &str, metric| {
+            report.rows.iter().find(|row| (&*row.when, &*row.of, row.metric) == (when, of, metric)).map(|row| row.value)
+        };
+        assert!(report.redistribution.iter().any(|load| !load.moves.is_empty()), "{name}");
+        for (load, pool) in
+            report.redistribution.iter().flat_map(|load| load.pools.iter().map(move |pool| (load, pool)))
+        {
+            let peak = value(&load.when, &pool.pool, Metric::PeakLoad).unwrap_or(0.0)
+                / value("always", &pool.pool, Metric::Capacity).unwrap_or(1.0);
+            let own = pool.stages.peak.utilization.unwrap_or(pool.stages.peak.load_per_server);
+            let left: f64 = load.moves.iter().filter(|own| own.from == pool.pool).map(|own| own.amount).sum();
+            assert!(
+                (own - peak).abs() <= 1e-5 * peak && left <= pool.stages.before.load + 1e-6,
+                "{name}, {}, {}: {own}, {peak}, {left}",
+                load.when,
+                pool.pool
+            );
+        }
+    }
+}
+
+#[test]
+fn an_overload_is_never_a_clean_pass() {
+    let report = run(&format!("{STANDBY}objectives: {{back: {{rto: 5 min}}}}"), &[]);
+    assert_says(
+        &view::answer(&report, false),
+        &["1 of 1 objectives met. Overload: app@west at 150 % after site east.", "services.app.in_each.west.instances"],
+    );
+    assert!(
+        report.assumed.iter().any(|own| own.path == "services.app.overload" && own.value == "serve" && own.decides)
+    );
+    assert!(!view::assumed(&run(STANDBY, &["services.app.overload=serve"]), false).contains("overload"));
+    assert!(!view::answer(&run(STANDBY, &["services.app.in_each.west.instances=3"]), false).contains("Overload"));
+}
+
+#[test]
+fn a_utilization_objective_covers_its_pools_and_failures() {
+    for (objective, verdict, value) in [
+        ("80 %", Held::Missed, 1.5),
+        ("{at_most: 100 %, after: instance}", Held::Met, 1.0),
+        ("{at_most: 80 %, of: app@east}", Held::Missed, 1.0),
+        ("{at_most: 75 %, of: app@east, after: site}", Held::Met, 0.75),
+        ("{at_most: 80 %, after: zone}", Held::Untested, 0.0),
+    ] {
+        let report = run(&format!("{STANDBY}objectives: {{headroom: {{utilization: {objective}}}}}"), &[]);
+        assert_eq!((report.objectives[0].verdict, report.objectives[0].value), (verdict, value), "{objective}");
+    }
+    assert_eq!(
+        pool("instances: 2", "objectives: {headroom: {utilization: 80 %}}").objectives[0].verdict,
+        Held::Untested
+    );
+}
+
+#[test]
+fn each_design_has_its_own_busiest_pool() {
+    let text = "
+        hadr: 1
+        services: {web: {instances: 2, capacity_each: 600 users, needs: app}, app: {instances: 2, capacity_each: 800 users}}
+        users: {staff: {count: 1200, enter: web}}";
+    let comparison = Comparison::new(
+        &[("two".into(), run(text, &[])), ("four".into(), run(text, &["services.web.instances=4"]))],
+        60.0,
+    );
+    let peaks = comparison.rows.iter().filter(|own| own.row.metric == Metric::PeakLoad);
+    assert_eq!(
+        peaks.map(|own| (own.row.value, own.change.map(|change| change.is))).collect::<Vec<_>>(),
+        [(2.0, None), (1.5, Some(Judged::Same))]
+    );
+    let report = Report { comparison: Some(comparison), ..Report::default() };
+    assert_says(&view::designs(&report, false), &["web after instance web/1 (two), app after instance app/1 (four)"]);
+}
+
+#[test]
+fn an_outage_in_stages_gives_each_number_its_own_time() {
+    let report = run(STANDBY, &["services.app.overload=refuse"]);
+    assert_says(
+        &view::answer(&report, false),
+        &["! site east 1,200 → 400 14 h", "site east: 400 users of staff are out until the repair"],
+    );
+    assert_says(
+        &view::timeline(&report, None, false, false).unwrap(),
+        &["1,200 users down for 1 min, 400 users down for 14 h", " 400 users of staff are out"],
+    );
+}
+
+#[test]
+fn a_cascade_appears_in_order() {
+    let report = pool("instances: 3, capacity_each: 1100 users, overload: crash", "");
+    let at = |words: &str| report.timelines[0].moments.iter().find(|(_, text)| text.contains(words)).unwrap().0;
+    assert_eq!(["1,000 users of staff", "overload", "3,000 users of staff"].map(at), [0.0, 26.0, 26.0]);
+    assert_eq!(report.redistribution[0].pools[0].stages.peak.load_per_server, 1500.0);
+}
+
+#[test]
+fn an_incident_cannot_take_the_name_of_other_rows() {
+    let report =
+        pool("instances: 2, capacity_each: 2000 users", "incidents: {always: {crash: web/1}, year: {crash: web/1}}");
+    let normal = report.rows.iter().filter(|row| row.when == "always" && row.metric == Metric::PeakLoad);
+    assert_eq!(normal.map(|row| row.value).collect::<Vec<_>>(), [1500.0]);
+    assert_eq!(view::which(&report, Some("year")), Ok("incident year"));
+}
+
+/// The standby's curve rises to twice the height of the primary's: 150 % against 75 %.
+#[cfg(feature = "charts")]
+#[test]
+fn the_load_chart_is_to_scale() {
+    let report = run(&format!("{STANDBY}title: a <b> & c\nobjectives: {{back: {{rto: 5 min}}}}"), &[]);
+    let svg = String::from_utf8(view::chart::load(&report, None, view::chart::Format::Svg).unwrap()).unwrap();
+    assert_says(
+        &svg,
+        &["RTO 5 min: pass", "detection 1 min", "Utilization (%)", "after repair (at 14 h)", "a &lt;b&gt; &amp; c"],
+    );
+    let heights: Vec<i32> = svg
+        .lines()
+        .filter(|line| line.contains("stroke-width=\"4\""))
+        .map(|line| {
+            let ys = line.split(',').skip(1).map(|rest| rest.split(' ').next().unwrap().parse::<i32>().unwrap());
+            ys.clone().max().unwrap() - ys.min().unwrap()
+        })
+        .collect();
+    assert!(heights[0] > 50 && (heights[1] - 2 * heights[0]).abs() <= 2, "{heights:?}");
+}
