@@ -2,6 +2,7 @@
 
 use super::annual::{Counted, Estimates, LIMITS, Ledger, Measures, PERIODS, Window};
 use super::spread::Mean;
+use crate::sim::system::graph::UserGroupId;
 use crate::sim::system::{Kind, System, Thing};
 use crate::sim::{Observer, Trial};
 use std::collections::BTreeMap;
@@ -18,8 +19,12 @@ pub struct Year<'c> {
 
 impl<'c> Year<'c> {
     /// Counts downtime from `from` seconds on.
-    pub fn new(_system: &System, from: f64, counted: &'c [Vec<Counted>]) -> Self {
-        Self { ledger: Ledger::new(Measures::new(counted), Window { from, to: f64::INFINITY }), from, instants: 0 }
+    pub fn new(system: &System, from: f64, counted: &'c [Vec<Counted>]) -> Self {
+        Self {
+            ledger: Ledger::new(Measures::new(counted, system), Window { from, to: f64::INFINITY }),
+            from,
+            instants: 0,
+        }
     }
 
     /// Counts until the end.
@@ -87,7 +92,8 @@ impl Years {
                 *self.causes.entry((group, set.to_vec())).or_default() += seconds;
             }
             for (known, tally) in known.iter_mut().zip(tallies) {
-                let counted = known.of.lasts(window.from, window.to);
+                let counted =
+                    known.of.lasts(window.from, window.to, system.graph.groups[UserGroupId(group)].profile.as_ref());
                 if counted > 0.0 {
                     known.mean.add(tally.downtime / counted, counted);
                     known.each.push(tally.downtime / counted);
@@ -120,7 +126,7 @@ impl Years {
     /// What verdicts and breach odds need.
     pub(super) fn estimates(&self, system: &System) -> Estimates {
         let counted: Vec<Vec<Counted>> = self.known.iter().map(|own| own.iter().map(|own| own.of).collect()).collect();
-        let mut estimates = Estimates::new(&Measures::new(&counted));
+        let mut estimates = Estimates::new(&Measures::new(&counted, system));
         for (estimate, known) in estimates.all.iter_mut().zip(self.known.iter().flatten()) {
             (estimate.unavailability, estimate.downtime) = (known.mean, known.mean.mean * self.length);
             estimate.untried = if known.mean.mean > 0.0 { 0.0 } else { self.interval(&known.mean, system).1 };

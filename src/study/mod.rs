@@ -117,7 +117,10 @@ impl<'a> Runner<'a> {
             cases.filter(|case| asked.only.as_ref().is_none_or(|only| *only == case.loss.name)).collect();
         let outcomes =
             FailureStudy { context: &context, cases: &cases, settings: &scenario.study.incidents }.run(asked);
-        report.rows = given(&system, outcomes.first().map_or(&[], |outcome| &outcome.history.normal));
+        // With demand profiles, failures begin at different levels. The normal load is the highest.
+        let normal = outcomes.iter().map(|outcome| outcome.history.normal.clone());
+        let normal = normal.reduce(|a, b| a.into_iter().zip(b).map(|(a, b)| a.max(b)).collect());
+        report.rows = given(&system, &normal.unwrap_or_default());
         for (outcome, case) in outcomes.iter().zip(&cases) {
             outcome.tell(case, &system, report);
         }

@@ -6,6 +6,7 @@ use super::survival::Survival;
 use super::tally::Tally;
 use crate::results::amount::YEAR;
 use crate::results::spread::Mean;
+use crate::sim::system::graph::Profile;
 use crate::sim::system::{Kind, ModeIs, System, Thing};
 
 /// Trial `n` belongs to batch `n % BATCHES`. Two designs are compared batch by batch, which keeps the benefit of common
@@ -17,6 +18,7 @@ const BATCHES: usize = 64;
 pub(crate) struct Estimate {
     pub group: Kind,
     pub measure: Counted,
+    demand: Option<Profile>,
     pub unavailability: Mean,
     /// Interruptions per user and year.
     pub frequency: Mean,
@@ -39,7 +41,7 @@ pub(crate) struct Estimate {
 
 impl Estimate {
     fn add(&mut self, trial: u32, tally: Tally, window: Window) {
-        let counted = self.measure.lasts(window.from, window.to);
+        let counted = self.measure.lasts(window.from, window.to, self.demand.as_ref());
         if counted <= 0.0 {
             return;
         }
@@ -131,7 +133,12 @@ pub(crate) struct Estimates {
 
 impl Estimates {
     pub fn new(measures: &Measures) -> Self {
-        let all = measures.iter().map(|(group, &measure)| Estimate { group, measure, ..Estimate::default() });
+        let all = measures.iter().map(|(group, &measure)| Estimate {
+            group,
+            measure,
+            demand: measures.demand(group).cloned(),
+            ..Estimate::default()
+        });
         Self { all: all.collect(), ..Self::default() }
     }
 

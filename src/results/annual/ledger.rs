@@ -121,10 +121,10 @@ impl<'c> Ledger<'c> {
     pub fn truncate(&mut self, to: f64) {
         let Books { measures, window, periods, tallies, .. } = &mut self.books;
         window.to = to;
-        for (((_, measure), periods), tally) in measures.iter().zip(periods).zip(tallies) {
+        for (((group, measure), periods), tally) in measures.iter().zip(periods).zip(tallies) {
             for (kind, period) in periods.iter_mut().enumerate() {
                 if period.number >= window.periods(PERIODS[kind].0) {
-                    tally.cross(measure, kind, std::mem::take(period), 0.0, -1.0, *window);
+                    tally.cross((measure, measures.demand(group)), kind, std::mem::take(period), 0.0, -1.0, *window);
                 }
             }
         }
@@ -241,11 +241,13 @@ impl Books<'_> {
         while outage.accrued_until < now {
             let month_end = self.window.start_of(outage.month + 1);
             let (from, to) = (outage.accrued_until, now.min(month_end));
+            let demand = self.measures.demand(outage.group);
+            let active = demand.map_or(1.0, |profile| profile.relative_to_mean(from));
             for (account, measure) in outage.accounts.iter_mut().zip(self.measures.of(outage.group)) {
-                account.downtime += (account.share + account.share_after) / 2.0 * measure.lasts(from, to);
+                account.downtime += (account.share + account.share_after) / 2.0 * measure.lasts(from, to, demand);
                 // An outage that began during warm-up is not a new one.
                 if from > self.window.from || outage.began == from {
-                    account.outages += (account.share - account.share_held).max(0.0);
+                    account.outages += active * (account.share - account.share_held).max(0.0);
                 }
                 account.share_held = account.share;
             }
@@ -275,7 +277,7 @@ impl Books<'_> {
             let before = if period.number == month / months { period.downtime } else { 0.0 };
             *period = Period { number: month / months, downtime: before + downtime };
             if weight > 0.0 && period.number < self.window.periods(months) {
-                tally.cross(measure, kind, *period, before, weight, self.window);
+                tally.cross((measure, self.measures.demand(group)), kind, *period, before, weight, self.window);
             }
         }
         if weight > 0.0 {

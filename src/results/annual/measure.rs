@@ -3,8 +3,10 @@
 use crate::results::amount::YEAR;
 use crate::scenario::value::Hours;
 use crate::sim::Lacks;
-use crate::sim::system::Kind;
+use crate::sim::system::graph::Profile;
+use crate::sim::system::{Kind, System};
 use std::ops::Range;
+use std::sync::Arc;
 
 /// The `because` of the row with all downtime that involves planned maintenance.
 pub const PLANNED: &str = "planned work";
@@ -37,9 +39,13 @@ pub struct Counted {
 }
 
 impl Counted {
-    /// The seconds between two times that count.
-    pub(crate) fn lasts(&self, from: f64, to: f64) -> f64 {
-        self.hours.map_or(to - from, |hours| hours.between(from, to))
+    /// The seconds between two times that count, weighted by demand relative to its mean.
+    #[inline]
+    pub(crate) fn lasts(&self, from: f64, to: f64, demand: Option<&Profile>) -> f64 {
+        match demand {
+            Some(profile) => profile.integral(from, to, self.hours),
+            None => self.hours.map_or(to - from, |hours| hours.between(from, to)),
+        }
     }
 
     /// Whether this is all downtime of its column, rather than an objective's view of it or the planned part.
@@ -66,15 +72,22 @@ pub(crate) struct Measures<'c> {
     by_group: &'c [Vec<Counted>],
     /// The first position of each group, and the number of measures.
     offsets: Vec<usize>,
+    profiles: Arc<[Option<Profile>]>,
 }
 
 impl<'c> Measures<'c> {
-    pub fn new(by_group: &'c [Vec<Counted>]) -> Self {
+    pub fn new(by_group: &'c [Vec<Counted>], system: &System) -> Self {
         let mut offsets = vec![0];
         for (group, own) in by_group.iter().enumerate() {
             offsets.push(offsets[group] + own.len());
         }
-        Self { by_group, offsets }
+        Self { by_group, offsets, profiles: system.graph.groups.iter().map(|group| group.profile.clone()).collect() }
+    }
+
+    /// The demand profile of a group, unless its demand is constant.
+    #[inline]
+    pub fn demand(&self, group: Kind) -> Option<&Profile> {
+        self.profiles[group as usize].as_ref()
     }
 
     pub fn len(&self) -> usize {

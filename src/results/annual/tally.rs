@@ -3,6 +3,7 @@
 use super::cut_set::CutSets;
 use super::measure::{Counted, LIMITS, PERIODS, Window};
 use super::survival::Crossings;
+use crate::sim::system::graph::Profile;
 
 /// Downtime is in seconds per user.
 #[derive(Clone, Default)]
@@ -34,7 +35,7 @@ impl Tally {
     #[inline]
     pub(super) fn cross(
         &mut self,
-        measure: &Counted,
+        (measure, demand): (&Counted, Option<&Profile>),
         kind: usize,
         period: Period,
         before: f64,
@@ -45,7 +46,7 @@ impl Tally {
         let crossed = |limit: f64| if before <= limit && limit < period.downtime { weight } else { 0.0 };
         if let Some(allowed) = measure.allowed {
             let [from, to] = [0, 1].map(|next| window.start_of((period.number + next) * months));
-            self.breached[kind] += crossed(allowed * measure.lasts(from, to));
+            self.breached[kind] += crossed(allowed * measure.lasts(from, to, demand));
         }
         if months == 12 {
             self.exceeded.iter_mut().zip(LIMITS).for_each(|(years, (limit, _))| *years += crossed(limit));

@@ -9,8 +9,8 @@ mod ways;
 
 use super::engine::{Chance, Law};
 use crate::scenario::model::Overload;
-use crate::scenario::value::{Hours, Load};
-use graph::{Graph, UserGroupId};
+use crate::scenario::value::Load;
+use graph::Graph;
 pub use group::{Detect, GroupIs, How, Node, NodeIs, Replication, Shared, Who};
 pub use runbook::{Command, Condition, PersonIs, RunbookIs, StepIs, When};
 use std::collections::BTreeMap;
@@ -395,16 +395,6 @@ impl System {
         let (wait, steps) = (if silent { self.client.0 } else { 0.0 }, &self.graph.retry.steps);
         let [least, most] = [steps.first(), steps.last()].map(|step| step.map_or(0.0, |step| step.delay));
         (wait + least, wait + most)
-    }
-
-    /// The demand of a user group from `from` to `to`, within `hours` if given, in seconds of its mean demand. Without a
-    /// demand profile this is the elapsed time.
-    #[inline]
-    pub(crate) fn demand_between(&self, kind: Kind, from: f64, to: f64, hours: Option<Hours>) -> f64 {
-        match &self.graph.groups[UserGroupId(kind)].profile {
-            Some(profile) => profile.integral(from, to, hours),
-            None => hours.map_or(to - from, |hours| hours.between(from, to)),
-        }
     }
 
     /// How many instances fit on a host.

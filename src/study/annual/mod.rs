@@ -65,7 +65,7 @@ pub(super) fn run(context: &Context, settings: &Year, baseline: Option<&Baseline
     let from = if settings.start == Start::Settled { warm_up(system) } else { 0.0 };
     let window = Window { from, to: from + settings.horizon.0 };
     let (counted, classes) = (Goal::counted(&context.goals, system), Classes::new(system, window.to));
-    let measures = Measures::new(&counted);
+    let measures = Measures::new(&counted, system);
     let sampler = Sampler { context, classes: &classes, measures: &measures, window, seed: context.seed ^ STREAM };
     let baseline = baseline.filter(|Baseline { strategy, .. }| {
         strategy.fingerprint == classes.fingerprint() && strategy.survey.totals.len() == measures.len()

@@ -44,7 +44,10 @@ fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
     let episodes = |shape| if shape == Shape::Lasting { 2.0 } else { 40.0 };
     let rates = shapes.iter().map(|&shape| (Proposal { set: set.clone(), shape }, episodes(shape) / window.to));
     let plan = Plan::new(rates.collect(), &classes);
-    test(Sampler { context: &context, classes: &classes, measures: &Measures::new(&counted), window, seed: 1 }, &plan);
+    test(
+        Sampler { context: &context, classes: &classes, measures: &Measures::new(&counted, &system), window, seed: 1 },
+        &plan,
+    );
 }
 
 /// Each mode is an alternating renewal process that is up 20 hours in 21. Two half-widths are four standard errors.

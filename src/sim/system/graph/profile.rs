@@ -45,6 +45,10 @@ impl Profile {
         self.segment(time).level
     }
 
+    pub fn relative_to_mean(&self, time: f64) -> f64 {
+        self.level(time) / self.mean
+    }
+
     /// The end of the step that contains `time`.
     pub fn next_step(&self, time: f64) -> f64 {
         time - time % WEEK + self.segment(time).end
