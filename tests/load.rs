@@ -227,7 +227,7 @@ fn a_cascade_appears_in_order() {
     let report = pool("instances: 3, capacity_each: 1100 users, overload: crash", "");
     let at = |words: &str| report.timelines[0].moments.iter().find(|(_, text)| text.contains(words)).unwrap().0;
     assert_eq!(["1,000 users of staff", "overload", "3,000 users of staff"].map(at), [0.0, 26.0, 26.0]);
-    assert_eq!(report.redistribution[0].pools[0].stages.peak.load_per_server, 1500.0);
+    assert!(report.redistribution[0].pools[0].series.iter().any(|own| (own.at, own.load_per_server) == (26.0, 1500.0)));
 }
 
 #[test]

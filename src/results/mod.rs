@@ -33,6 +33,7 @@ pub use load::{
 pub use row::{ALWAYS, Drawn, FULL_SERVICE, Metric, Row};
 use serde::{Deserialize, Deserializer, Serialize};
 use spread::Spread;
+pub(crate) use spread::student;
 use std::collections::BTreeSet;
 use std::fmt;
 pub use version::FormatVersion;

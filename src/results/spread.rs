@@ -160,7 +160,7 @@ fn wilson(share: f64, all: f64, z: f64) -> (f64, f64) {
 
 /// The 97.5 % quantile of Student's t: from a table, then by the expansion of Cornish and Fisher (Abramowitz and
 /// Stegun, 26.7.5).
-fn student(free: f64) -> f64 {
+pub(crate) fn student(free: f64) -> f64 {
     const FEW: [f64; 10] = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228];
     const Z: f64 = 1.959_963_984_540_054;
     FEW.get(free as usize - 1).copied().unwrap_or_else(|| {

@@ -1,5 +1,6 @@
 //! Designs beside each other: a table of what users go without, and what each design changes most.
 
+use super::alike::together;
 use super::sampling::warnings;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
@@ -149,8 +150,9 @@ pub fn headline(comparison: &Comparison) -> String {
 /// The pool and the failure behind the peak utilization of the first so many designs.
 pub fn busiest(comparison: &Comparison, designs: usize) -> Option<String> {
     let peaks = comparison.rows.iter().filter(|one| one.row.metric == Metric::PeakLoad).take(designs);
-    let peaks: Vec<&Compared> = peaks.filter(|one| one.row.value > 0.0).collect();
-    let places = peaks.chunk_by(|a, b| (&a.row.of, &a.row.when) == (&b.row.of, &b.row.when)).map(|same| {
+    let peaks = peaks.filter(|one| one.row.value > 0.0);
+    let peaks = together(peaks.collect::<Vec<_>>(), |a, b| (&a.row.of, &a.row.when) == (&b.row.of, &b.row.when));
+    let places = peaks.iter().map(|same| {
         let titles: Vec<&str> = same.iter().map(|one| &*one.design).collect();
         let titles =
             if same.len() < comparison.designs.len() { format!(" ({})", titles.join("; ")) } else { String::new() };

@@ -39,7 +39,7 @@ pub(super) fn table(load: &Redistribution) -> Table {
     table
 }
 
-/// The first pools and the largest move, for the first screen. The peak appears only where no other column shows it.
+/// The first pools and the first move, for the first screen. The peak appears only where no other column shows it.
 pub(super) fn brief(load: &Redistribution, pools: usize) -> Table {
     let (mut table, shown) = (empty(), &load.pools[..pools.min(load.pools.len())]);
     let has_peak = shown
@@ -49,10 +49,9 @@ pub(super) fn brief(load: &Redistribution, pools: usize) -> Table {
     for pool in shown {
         table.row(cells(format!("  {}", pool.pool), &pool.stages, has_peak));
     }
-    let largest = load.moves.iter().find(|own| shown.iter().any(|pool| own.to.split('/').next() == Some(&pool.pool)));
     let rest = load.pools.len() - shown.len();
     let rest = (rest > 0).then(|| format!("{}: --timeline", plural(rest, "more pool")));
-    let notes: Vec<String> = largest.or(load.moves.first()).map(sentence).into_iter().chain(rest).collect();
+    let notes: Vec<String> = load.moves.first().map(sentence).into_iter().chain(rest).collect();
     if !notes.is_empty() {
         table.row(vec![cut(&format!("  {}", notes.join("; ")), WIDTH).into()]);
     }

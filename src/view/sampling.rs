@@ -50,7 +50,8 @@ fn sentence(run: &SamplingSummary, caveat: &Caveat, others: usize) -> String {
 
 /// The caveats as lines of a screen.
 pub(super) fn warnings(report: &Report, color: bool) -> String {
-    let lines = caveats(report).into_iter().flat_map(|text| wrap(&format!("! {text}"), WIDTH, 2));
+    let text = Some(caveats(report).join(" ")).filter(|text| !text.is_empty());
+    let lines = text.into_iter().flat_map(|text| wrap(&format!("! {text}"), WIDTH, 2));
     lines.map(|line| Ink::Doubtful.paint(&line, color) + "\n").collect()
 }
 

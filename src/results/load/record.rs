@@ -14,7 +14,7 @@ pub struct Redistribution {
     pub repaired_at: Option<f64>,
     /// The most relevant first.
     pub pools: Vec<PoolRedistribution>,
-    /// The largest first.
+    /// The most relevant first.
     pub moves: Vec<LoadMove>,
     pub phases: Vec<RecoveryPhase>,
     /// The recovery time objectives that cover this failure.

@@ -5,12 +5,18 @@ use super::record::{InstanceLoad, LoadPoint, LoadStages, PoolRedistribution, Rec
 use super::recorder::{Recorder, Sample, index_before};
 use super::servers::{self, ROUNDING, Servers};
 use crate::results::Loss;
+use crate::sim::Why;
 use crate::sim::system::System;
+use crate::sim::system::graph::PoolId;
+use std::cmp::Reverse;
+
+/// In seconds: allows for the rounding of event times.
+const MARGIN: f64 = 1e-3;
 
 /// `down` has the start and end of each component's failure.
 pub(crate) fn summarize(recorder: &Recorder, loss: &Loss, down: &[(f64, f64)], system: &System) -> Redistribution {
     let last_repair = down.iter().map(|(_, to)| *to).reduce(f64::max);
-    let is_repaired = loss.lasts.is_finite() && last_repair.is_none_or(|at| at <= recorder.now + 1e-3);
+    let is_repaired = loss.lasts.is_finite() && last_repair.is_none_or(|at| at <= recorder.now + MARGIN);
     let during = recorder.last_comparable(if is_repaired { failed_over_at(recorder, down) } else { f64::INFINITY });
     let mut moves = moves::between_pools(recorder, during, system);
     let mut pools = Vec::new();
@@ -24,7 +30,7 @@ pub(crate) fn summarize(recorder: &Recorder, loss: &Loss, down: &[(f64, f64)], s
         // A demand profile changes the load of unrelated pools too.
         let is_affected = |own: &Servers| {
             let (before, is_comparable) =
-                (own.series[0], |at: f64| [at, at + 1e-3].iter().all(|&at| recorder.last_comparable(at) == at));
+                (own.series[0], |at: f64| [at, at + MARGIN].iter().all(|&at| recorder.last_comparable(at) == at));
             own.series.iter().any(|point| {
                 point.servers_up != before.servers_up
                     || is_comparable(point.at)
@@ -47,30 +53,34 @@ pub(crate) fn summarize(recorder: &Recorder, loss: &Loss, down: &[(f64, f64)], s
             series: without_repeats(series),
         });
     }
-    // Of equal moves, the one nearest to the users comes first.
-    let depth = |own: &moves::Move| system.services[own.pools[0].0 as usize].depth;
-    moves.sort_by(|a, b| (b.record.amount as f32).total_cmp(&(a.record.amount as f32)).then(depth(b).cmp(&depth(a))));
-    let ends: Vec<&str> =
-        moves.iter().flat_map(|own| own.pools).map(|pool| &*system.services[pool.0 as usize].name).collect();
-    pools.sort_by_cached_key(|own| {
-        let rank = ends.iter().position(|name| *name == own.pool).unwrap_or(usize::MAX);
-        let peak = own.stages.peak;
-        (
-            peak.utilization.is_none(),
-            rank > 1,
-            peak.utilization.is_none_or(|share| share <= 1.0 + ROUNDING),
-            rank,
-            peak.load == 0.0,
-        )
-    });
+    rank(&mut pools, &mut moves, system);
     Redistribution {
         when: loss.name.clone(),
         repaired_at: last_repair.filter(|_| is_repaired),
         pools,
         moves: moves.into_iter().map(|own| own.record).collect(),
-        phases: phases(recorder),
+        phases: phases(recorder, down),
         rto: Vec::new(),
     }
+}
+
+/// Overloaded pools come first, then those with a capacity; among these, the ends of the largest moves.
+fn rank(pools: &mut [PoolRedistribution], moves: &mut [moves::Move], system: &System) {
+    let urgency = |own: &PoolRedistribution| own.stages.peak.utilization.map(|share| share > 1.0 + ROUNDING);
+    let name = |pool: PoolId| &system.services[pool.0 as usize].name;
+    let target = |own: &moves::Move| pools.iter().find(|pool| pool.pool == *name(own.pools[1])).and_then(urgency);
+    // Of equal moves, the one nearest to the users comes first.
+    let depth = |own: &moves::Move| system.services[own.pools[0].0 as usize].depth;
+    moves.sort_by_cached_key(|own| Reverse((target(own), (own.record.amount as f32).to_bits(), depth(own))));
+    let ends: Vec<_> = moves.iter().flat_map(|own| own.pools.map(|pool| (name(pool), target(own)))).collect();
+    pools.sort_by_cached_key(|own| {
+        let rank = ends.iter().position(|(name, _)| **name == own.pool);
+        (
+            Reverse(urgency(own).max(rank.and_then(|rank| ends[rank].1))),
+            rank.unwrap_or(usize::MAX),
+            own.stages.peak.load == 0.0,
+        )
+    });
 }
 
 /// The end of the longest time in which the same components are down, when the failover has had the most time. If
@@ -86,8 +96,7 @@ fn failed_over_at(recorder: &Recorder, down: &[(f64, f64)]) -> f64 {
         differing.map(|((from, _), to)| (*from, to)).collect::<Vec<_>>()
     };
     let spans = spans.chain(recorder.pools.values().filter(|_| down.is_empty()).flat_map(unusual));
-    // The margin allows for the rounding of event times.
-    spans.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))).map_or(f64::INFINITY, |(_, to)| to - 1e-3)
+    spans.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))).map_or(f64::INFINITY, |(_, to)| to - MARGIN)
 }
 
 fn stages(series: &[LoadPoint], during: usize, is_repaired: bool) -> LoadStages {
@@ -120,8 +129,15 @@ fn without_repeats(series: Vec<LoadPoint>) -> Vec<LoadPoint> {
     kept
 }
 
-fn phases(recorder: &Recorder) -> Vec<RecoveryPhase> {
+fn phases(recorder: &Recorder, down: &[(f64, f64)]) -> Vec<RecoveryPhase> {
+    let first_repair = down.iter().map(|(_, to)| *to).reduce(f64::min).unwrap_or(0.0);
     let ends = recorder.reasons.iter().skip(1).map(|(at, _)| *at).chain([f64::INFINITY]);
     let spans = recorder.reasons.iter().zip(ends).filter(|((from, _), to)| from < to);
-    spans.filter_map(|(&(from, reason), to)| Some(RecoveryPhase { reason: reason?.word().into(), from, to })).collect()
+    let phases = spans.filter_map(|(&(from, reason), to)| {
+        // Users who leave a failed entry before its repair were only waiting for that to be detected.
+        let reason =
+            if reason? == Why::Repair && from == 0.0 && to < first_repair - MARGIN { Why::Undetected } else { reason? };
+        Some(RecoveryPhase { reason: reason.word().into(), from, to })
+    });
+    phases.collect()
 }

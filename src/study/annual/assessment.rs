@@ -3,6 +3,7 @@
 use super::sampler::{Block, Sampler};
 use super::strategy::Strategy;
 use crate::results::annual::{Caveat, CaveatKind, SamplingSummary, label};
+use crate::results::student;
 use crate::scenario::model::Sampling;
 
 /// Student's interval is unreliable if one outage makes up more of an estimate.
@@ -19,6 +20,8 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
         let unexplored = if own.downtime > 0.0 { strategy.survey.unexplored[column].min(unseen) } else { unseen };
         own.untried = unsampled[column] + unexplored;
     }
+    // With very few trials, Student's factor shrinks too as more are added.
+    let narrowing = (student(11.0) / student(f64::from(estimates.trials.max(2) - 1))).min(1.0);
     // `factor` is by how much the number of trials should grow.
     let (mut caveats, mut precision, mut factor) = (Vec::new(), 0.0_f64, 0.0_f64);
     for own in estimates.reported(system) {
@@ -30,7 +33,7 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
         };
         precision = precision.max(own.precision());
         if own.precision() > target {
-            flag(CaveatKind::PrecisionMissed, own.precision(), (own.precision() / target).powi(2));
+            flag(CaveatKind::PrecisionMissed, own.precision(), (narrowing * own.precision() / target).powi(2).max(1.0));
         }
         if own.largest_share() > LARGEST_SHARE && own.precision() > 0.0 {
             flag(CaveatKind::FewOutages, own.largest_share(), own.largest_share() / LARGEST_SHARE);

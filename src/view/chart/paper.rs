@@ -5,8 +5,8 @@ use super::letters::{Letters, pixels};
 use plotters::backend::DrawingBackend;
 use plotters::coord::Shift;
 use plotters::prelude::{
-    BitMapBackend, DrawingArea, FontFamily, FontStyle, IntoDrawingArea, PathElement, Polygon, RGBColor, SVGBackend,
-    Text,
+    BitMapBackend, Circle, DrawingArea, FontFamily, FontStyle, IntoDrawingArea, PathElement, Polygon, RGBColor,
+    SVGBackend, Text,
 };
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{Color, FontTransform, TextStyle};
@@ -86,6 +86,14 @@ impl Paper {
             let drawn = match shape {
                 Shape::Area(points, color) => {
                     area.draw(&Polygon::new(points.iter().map(at).collect::<Vec<_>>(), color.filled()))
+                }
+                // The bitmap backend leaves holes where a thick line overlaps itself, so each segment is drawn alone.
+                Shape::Line(points, width, color) if scale > 1.0 && points.len() > 2 => {
+                    points.windows(2).try_for_each(|ends| {
+                        let stroke = (width * scale).round() as u32;
+                        area.draw(&Circle::new(at(&ends[0]), stroke / 2, color.filled()))?;
+                        area.draw(&PathElement::new([at(&ends[0]), at(&ends[1])], color.stroke_width(stroke)))
+                    })
                 }
                 Shape::Line(points, width, color) => {
                     let style = color.stroke_width((width * scale).round() as u32);
