@@ -17,3 +17,6 @@ incidents:
 
 what_if:
   load shedding: {services: {web: {overload: refuse}}}
+
+objectives:
+  headroom: {utilization: {at_most: 100 %, of: web, after: instance}}

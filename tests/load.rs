@@ -141,8 +141,10 @@ fn series_agree_with_the_rows() {
             report.rows.iter().find(|row| (&*row.when, &*row.of, row.metric) == (when, of, metric)).map(|row| row.value)
         };
         assert!(report.redistribution.iter().any(|load| !load.moves.is_empty()), "{name}");
-        for (load, pool) in
-            report.redistribution.iter().flat_map(|load| load.pools.iter().map(move |pool| (load, pool)))
+        for (load, pool) in report
+            .redistribution
+            .iter()
+            .flat_map(|load| load.pools.iter().filter(|pool| pool.unit != "instances").map(move |pool| (load, pool)))
         {
             let peak = value(&load.when, &pool.pool, Metric::PeakLoad).unwrap_or(0.0)
                 / value("always", &pool.pool, Metric::Capacity).unwrap_or(1.0);
@@ -258,4 +260,55 @@ fn the_load_chart_is_to_scale() {
         })
         .collect();
     assert!(heights[0] > 50 && (heights[1] - 2 * heights[0]).abs() <= 2, "{heights:?}");
+}
+
+#[test]
+fn each_step_of_an_incident_has_its_own_move() {
+    let timeline = view::timeline(&shipped("sticky-sessions"), Some("one after"), false, false).unwrap();
+    assert_says(
+        &timeline,
+        &[
+            "500 users moved from gateway/1 to gateway/2 within 76 s",
+            "at 59 min, 1,000 users moved from gateway/2 to gateway/1 within 2.1 min",
+        ],
+    );
+}
+
+#[test]
+fn the_load_of_a_host_is_its_guests() {
+    let report = shipped("unequal-sizes");
+    assert_says(
+        &view::timeline(&report, Some("host/1"), false, false).unwrap(),
+        &["host/2-3 2 8 (67 %) 12 (100 %)", "8 instances moved from host/1 to host/2-3"],
+    );
+    assert_says(&view::answer(&report, false), &["LOAD REDISTRIBUTION: instance web/1"]);
+}
+
+/// The staff are busy on Saturday only, and a larger group elsewhere on weekdays.
+#[test]
+fn a_site_fails_at_the_peak_that_is_worst_for_it() {
+    let text = STANDBY
+        .replace("count: 1200,", "count: 1200, demand: {base: 10 %, periods: [{hours: Sat 08:00-18:00}]},")
+        .replace("services:", "services:\n  other: {in: west}")
+        + "  others: {count: 5000, enter: other, demand: {base: 10 %, periods: [{hours: Mon-Fri 08:00-18:00}]}}\n"
+        + "incidents: {early: {at: Sat 07:59, outage: east, for: 5 h}}";
+    let report = run(&text, &[]);
+    for when in ["site east", "early"] {
+        let own = load(&report, when);
+        assert_eq!((stages(&own.pools[1].stages)[2], own.moves[0].amount.round()), ((2, 600), 1200.0), "{when}");
+    }
+}
+
+/// Each morning 1,000 users meet the two servers of the night.
+#[test]
+fn the_delay_of_autoscaling_counts_in_normal_operation() {
+    let text = "
+        hadr: 1
+        services: {web: {instances: 2, capacity_each: 400 users, autoscale: {max: 8}}}
+        users: {staff: {count: 1000, enter: web, demand: {base: 20 %, periods: [{hours: 08:00-18:00}]}}}
+        objectives: {headroom: {utilization: 90 %}}";
+    assert_says(
+        &view::answer(&run(text, &[]), false),
+        &["1 of 1 objectives missed. Overload: web at 125 % in normal operation."],
+    );
 }

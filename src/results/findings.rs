@@ -46,7 +46,14 @@ fn left_out(report: &Report) -> Vec<Candidate> {
         all.retain(|(_, out)| out.when == *when);
         let (many, kinds) =
             (count(all.iter().map(|(_, out)| lasting(report, out)).sum()), more(all.len(), "other group"));
-        let text = format!("{when}{losses}: {many} {unit} of {of}{kinds} are out until the repair");
+        // Demand can fall below the remaining capacity first.
+        let back =
+            report.rows.iter().find(|row| row.metric == Metric::TimeToRecover && (&row.when, &row.of) == (when, of));
+        let is_earlier =
+            |back: &&Row| report.losses.iter().any(|loss| loss.name == *when && back.value < 0.9 * loss.lasts);
+        let until =
+            back.filter(is_earlier).map_or("until the repair".into(), |back| format!("for {}", time(back.value)));
+        let text = format!("{when}{losses}: {many} {unit} of {of}{kinds} are out {until}");
         (all.iter().map(|(waited, _)| waited).sum(), format!("users.{of}"), text)
     };
     alike.into_values().map(candidate).collect()
@@ -55,7 +62,10 @@ fn left_out(report: &Report) -> Vec<Candidate> {
 /// How many of the users in an `out` row stay down the longest.
 fn lasting(report: &Report, out: &Row) -> f64 {
     let curves = report.courses.iter().filter(|course| course.when == out.when).flat_map(|course| &course.users);
-    stages(&curves.filter(|curve| curve.of == out.of).collect::<Vec<_>>()).last().map_or(out.value, |(users, _)| *users)
+    let stages = stages(&curves.filter(|curve| curve.of == out.of).collect::<Vec<_>>());
+    // Those who are refused in normal operation too do not wait for this repair.
+    let is_repaired = report.losses.iter().any(|loss| loss.name == out.when && loss.lasts.is_finite());
+    stages.iter().rfind(|(_, seconds)| seconds.is_finite() || !is_repaired).map_or(out.value, |(users, _)| *users)
 }
 
 /// Who is out until a repair, after which loss, and how long they wait for it all together.
@@ -90,8 +100,8 @@ fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
         let text = format!("{when}: one {} carries {load} {}, and can carry {can}", peak.of, peak.unit);
         // Where one leads, or somebody else runs it, more instances carry no more.
         let is_one = |is: &Service| is.sla.is_some() || is.failover.is_some();
-        let word =
-            if design.scenario.services.get(&peak.of).is_some_and(is_one) { "capacity_each" } else { "instances" };
+        let sized = design.scenario.services.get(&peak.of).filter(|own| is_one(own) || !own.capacities.is_empty());
+        let word = sized.map_or("instances", Service::capacity_key);
         // Where the places differ in size, each states its own, and the shared value has no effect.
         let size = |name: &str| design.scenario.services.get(name).map(|service| service.count(&design.scenario));
         let differ = design

@@ -3,6 +3,7 @@
 use super::amount::{availability, beside, count};
 use super::annual::{Estimate, Estimates, PERIODS};
 use super::binomial::BinomialTest;
+use super::row::ALWAYS;
 use super::{Counted, Held, History, Key, Kind, Loss, Metric, Outcome, Row, RtoMark, Verdict, Went, Years};
 use crate::scenario::model::{Availability, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
 use crate::scenario::value::Share;
@@ -268,7 +269,7 @@ impl<'s> Goal<'s> {
                 }
                 None => {
                     (verdict.verdict, verdict.note) =
-                        (Held::Untested, Some("no `capacity_each` limits its load".into()))
+                        (Held::Untested, Some("no covered pool has a capacity for traffic".into()))
                 }
             }
         }
@@ -283,6 +284,23 @@ impl<'s> Goal<'s> {
         verdict
     }
 
+    /// A utilization objective without `after` also covers normal operation.
+    pub(crate) fn judge_normal_load(&self, verdict: &mut Verdict, normal: &History, system: &System) {
+        let covers = matches!(self.objective, Objective::Utilization(own) if own.after.is_none());
+        let Some((pool, value)) = self.busiest(normal, system).filter(|(_, value)| covers && *value > verdict.value)
+        else {
+            return;
+        };
+        if value > verdict.limit + 1e-9 {
+            verdict.verdict = Held::Missed;
+        } else if verdict.verdict == Held::Untested {
+            verdict.verdict = Held::Met;
+        }
+        (verdict.value, verdict.when) = (value, Some(ALWAYS.into()));
+        let (pool, value) = (&system.services[pool as usize].name, beside(verdict.metric, "1", value, verdict.limit));
+        verdict.note = Some(format!("{pool} at {value} ({})", verdict.asks));
+    }
+
     /// The estimates of the user groups that an availability objective covers.
     fn covered<'e>(&self, estimates: &'e Estimates, system: &System) -> impl Iterator<Item = &'e Estimate> {
         estimates.all.iter().filter(|own| self.counts(own.group as usize, system) == Some(own.measure))
@@ -295,6 +313,10 @@ impl<'s> Goal<'s> {
     /// An availability is met if the intervals of all its user groups are within the limit.
     pub(crate) fn judge_availability(&self, verdict: &mut Verdict, estimates: &Estimates, system: &System) {
         let Some(worst) = self.worst(estimates, system) else { return };
+        if worst.unavailability.weight() == 0.0 {
+            verdict.note = Some("its hours lie outside `study.year.horizon`".into());
+            return;
+        }
         let intervals = self.covered(estimates, system).map(Estimate::interval);
         let (low, high) = intervals.fold((0.0, 0.0), |(low, high), own| (own.0.max(low), own.1.max(high)));
         verdict.value = worst.value();

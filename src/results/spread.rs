@@ -70,6 +70,11 @@ impl Mean {
         self.squares += off * weight * (value - self.mean);
     }
 
+    /// The sum of the weights.
+    pub(crate) fn weight(&self) -> f64 {
+        self.weight
+    }
+
     /// Combines two samples (Chan, Golub and LeVeque, 1979).
     pub(crate) fn merge(&mut self, other: Self) {
         if other.count > 0.0 {

@@ -88,7 +88,7 @@ impl Years {
         let (mut tallies, mut downtime, mut users) = (year.ledger.tallies(), 0.0, 0.0);
         for ((group, known), spec) in (0..).zip(&mut self.known).zip(&system.kinds) {
             (downtime, users) = (downtime + tallies[0].downtime * spec.count, users + spec.count);
-            for (set, seconds) in tallies[0].causes.iter() {
+            for (set, seconds) in tallies[0].causes.iter().filter(|(set, _)| !set.is_empty()) {
                 *self.causes.entry((group, set.to_vec())).or_default() += seconds;
             }
             for (known, tally) in known.iter_mut().zip(tallies) {

@@ -1,18 +1,14 @@
 //! One of everything is lost in turn, and then what the file's own incidents say.
 
-use crate::results::{History, Kind, Loss};
+use super::peaks::Peaks;
+use crate::results::{Kind, Loss};
 use crate::scenario::model::{Event, Scenario};
-use crate::sim::engine::Chance;
-use crate::sim::system::graph::{PoolId, Profile, UserGroupId};
+use crate::sim::Deed;
+use crate::sim::system::graph::PoolId;
 use crate::sim::system::runbook::commands;
 use crate::sim::system::{Command, Instance, Part, Service, ServiceIs, System, Thing};
-use crate::sim::{Begin, Deed, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use std::sync::atomic::AtomicBool;
-
-/// Monday at 10:00, in seconds.
-const MORNING: f64 = 36_000.0;
 
 /// A loss, and what happens when.
 pub struct Case {
@@ -55,40 +51,6 @@ pub fn drill(system: &System) -> Vec<Case> {
     };
     let lost = services.chain(places).chain(links).filter_map(case);
     lost.chain(gray(system).map(|part| fails(part, &peaks, system))).collect()
-}
-
-/// When single failures are tried, in seconds since Monday 00:00.
-struct Peaks {
-    overall: f64,
-    /// The peak of each service whose normal load varies.
-    services: BTreeMap<Service, f64>,
-}
-
-impl Peaks {
-    fn new(system: &System) -> Self {
-        if system.graph.profiled.is_empty() {
-            return Self { overall: MORNING, services: BTreeMap::new() };
-        }
-        let peak = |loads: Vec<(u32, f64)>| {
-            let term = |(group, load)| Some((load, system.graph.groups[UserGroupId(group)].profile.as_ref()?));
-            Profile::sum(&loads.into_iter().filter_map(term).collect::<Vec<_>>()).peak_time()
-        };
-        let (mut trial, stop) = (Trial::new(system), &AtomicBool::new(false));
-        let begin = Begin { chance: Chance::Expected, start: 0.0, failures: false, script: &[], story: false, stop };
-        // A system that does not stabilize is reported when its failures are simulated.
-        _ = trial.run(&begin, 0.0, &mut History::new(system, &[]));
-        let of_service =
-            |service| Some((service, peak(trial.traffic.pool_load(service, system, &trial.rooms()).groups)?));
-        Self {
-            overall: peak((0..).zip(system.kinds.iter().map(|users| users.count)).collect()).unwrap_or(MORNING),
-            services: (0..system.services.len() as Service).filter_map(of_service).collect(),
-        }
-    }
-
-    fn time_for(&self, what: Thing, system: &System) -> f64 {
-        let Thing::Instance(instance) = what else { return self.overall };
-        self.services.get(&system.service_of(instance)).copied().unwrap_or(self.overall)
-    }
 }
 
 /// The ways in which instances fail in part, one instance of each service, and the releases that turn out bad.

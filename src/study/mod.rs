@@ -5,6 +5,7 @@ mod context;
 mod failures;
 pub mod losses;
 mod options;
+mod peaks;
 mod progress;
 mod timeline;
 mod work;
@@ -117,15 +118,16 @@ impl<'a> Runner<'a> {
             cases.filter(|case| asked.only.as_ref().is_none_or(|only| *only == case.loss.name)).collect();
         let (outcomes, redistribution) =
             FailureStudy { context: &context, cases: &cases, settings: &scenario.study.incidents }.run(asked);
-        // With demand profiles, failures begin at different levels. The normal load is the highest.
-        let normal = outcomes.iter().map(|outcome| outcome.history.normal.clone());
-        let normal = normal.reduce(|a, b| a.into_iter().zip(b).map(|(a, b)| a.max(b)).collect());
-        report.rows = given(&system, &normal.unwrap_or_default());
+        let normal = peaks::normal_operation(&system);
+        report.rows = given(&system, &normal.peaks);
         for (outcome, case) in outcomes.iter().zip(&cases) {
             outcome.tell(case, &system, report);
         }
         report.objectives =
             (0..).zip(&context.goals).map(|(number, goal)| goal.judge(number, &outcomes, None, &system)).collect();
+        for (goal, verdict) in context.goals.iter().zip(&mut report.objectives) {
+            goal.judge_normal_load(verdict, &normal, &system);
+        }
         report.redistribution = redistribution;
         drop(outcomes);
         (self.on_failures)(report);

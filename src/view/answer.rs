@@ -9,7 +9,7 @@ use super::{load, sampling, year};
 use crate::phrase::{cut, length, one_line, plural};
 use crate::results::amount::{beside, data, percent, time};
 use crate::results::overload::{occasion, overloads};
-use crate::results::{Finding, Held, Kind, Metric, Report, Verdict};
+use crate::results::{ALWAYS, Finding, Held, Kind, Metric, Report, Verdict};
 use std::collections::BTreeSet;
 
 /// The lines of a screen.
@@ -89,6 +89,7 @@ fn objectives(objectives: &[Verdict]) -> (Ink, String, String) {
     let (name, figure) = (one_line(&told.name), judged(told));
     let after = match told.when.as_deref() {
         None | Some("year") => String::new(),
+        Some(ALWAYS) => " in normal operation".into(),
         Some(when) => format!(" after {}", one_line(when)),
     };
     let room = WIDTH.saturating_sub(length(&counts) + length(word) + length(&figure) + 5);

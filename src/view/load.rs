@@ -11,9 +11,9 @@ pub(super) fn find<'a>(report: &'a Report, when: &str) -> Option<&'a Redistribut
     report.redistribution.iter().find(|own| own.when == when && !own.pools.is_empty())
 }
 
-/// That of the worst failure that changes any load.
+/// That of the worst failure that overloads a pool, or else of the worst that changes any load.
 pub(super) fn worst<'a>(report: &'a Report, costs: &[Cost]) -> Option<&'a Redistribution> {
-    costs.iter().find_map(|cost| find(report, &cost.loss.name))
+    costs.iter().filter(|cost| cost.is_overloaded()).chain(costs).find_map(|cost| find(report, &cost.loss.name))
 }
 
 pub(super) fn heading(load: &Redistribution) -> String {
@@ -34,7 +34,10 @@ pub(super) fn table(load: &Redistribution) -> Table {
     }
     for own in &load.moves {
         let users = if own.users.len() > 3 { plural(own.users.len(), "user group") } else { own.users.join(", ") };
-        table.row(vec![format!("  {} ({users})", sentence(own)).into()]);
+        table.row(vec![
+            if users.is_empty() { format!("  {}", sentence(own)) } else { format!("  {} ({users})", sentence(own)) }
+                .into(),
+        ]);
     }
     table
 }
@@ -49,8 +52,7 @@ pub(super) fn brief(load: &Redistribution, pools: usize) -> Table {
     for pool in shown {
         table.row(cells(format!("  {}", pool.pool), &pool.stages, has_peak));
     }
-    let rest = load.pools.len() - shown.len();
-    let rest = (rest > 0).then(|| format!("{}: --timeline", plural(rest, "more pool")));
+    let rest = (load.pools.len() > shown.len() || load.moves.len() > 1).then(|| "more: --timeline".to_owned());
     let notes: Vec<String> = load.moves.first().map(sentence).into_iter().chain(rest).collect();
     if !notes.is_empty() {
         table.row(vec![cut(&format!("  {}", notes.join("; ")), WIDTH).into()]);
@@ -58,9 +60,10 @@ pub(super) fn brief(load: &Redistribution, pools: usize) -> Table {
     table
 }
 
-pub(super) fn sentence(LoadMove { from, to, amount, unit, within, .. }: &LoadMove) -> String {
+pub(super) fn sentence(LoadMove { from, to, amount, unit, at, within, .. }: &LoadMove) -> String {
     let when = if *within > 0.0 { format!("within {}", time(*within)) } else { "at once".into() };
-    format!("{} {unit} moved from {from} to {to} {when}", count(*amount))
+    let step = if *at > 0.0 { format!("at {}, ", time(*at)) } else { String::new() };
+    format!("{step}{} {unit} moved from {from} to {to} {when}", count(*amount))
 }
 
 fn empty() -> Table {
@@ -70,6 +73,10 @@ fn empty() -> Table {
 fn cells(name: String, stages: &LoadStages, with_peak: bool) -> Vec<Cell> {
     let points = [Some(stages.before), Some(stages.during), stages.after];
     let mut servers: Vec<String> = points.iter().flatten().map(|point| count(point.servers_up.into())).collect();
+    if stages.fewest_up < stages.before.servers_up.min(stages.during.servers_up) {
+        servers.insert(1, count(stages.fewest_up.into()));
+        servers.dedup();
+    }
     if servers.iter().all(|up| *up == servers[0]) {
         servers.truncate(1);
     }

@@ -233,3 +233,48 @@ fn a_result_from_a_newer_format_is_refused() {
     let newer = view::json(&Report::default()).replace("\"format_version\": 3", "\"format_version\": 4");
     assert!(serde_json::from_str::<Report>(&newer).unwrap_err().to_string().contains("needs a newer hadr"));
 }
+
+/// Frequent tiny outages of `web` add 1e-8, and make a run that misses the rest look precise.
+#[test]
+fn rare_causes_are_found_behind_frequent_ones() {
+    let cases = [
+        // Each guest is down by itself or with its host: (2e-4)².
+        ("store", "{instances: 2, runs_on: host}, host: {instances: 2}", 4e-8),
+        // Without both large servers, 60 of 100 users are refused.
+        ("store", "{capacities: [10 users, 10 users, 100 users], instances: 6, overload: refuse}", 0.6e-8),
+        // The mean excess of the repair time over 168 h is 0.677 h.
+        ("{store: {tolerate: 7 days}}", "{failures: {crash: {mttr: {lognormal: {median: 1 h, mean: 6 h}}}}}", 6.77e-6),
+        // A common cause every 1e7 h, until the first of three repairs ends. Shape 1 is the exponential.
+        (
+            "store",
+            "{instances: 3, failures: {crash: {mtbf: {weibull: {mean: 100000 h, shape: 1}}, beta: 1 %}}}",
+            1e-6 / 3.0,
+        ),
+    ];
+    for (need, store, exact) in cases {
+        let text = format!(
+            "
+            hadr: 1
+            assume: {{server: {{mtbf: 100000 h, mttr: 10 h}}, health_check: {{noticed_after: 0 s}}}}
+            places: {{hall: {{failures: {{}}}}}}
+            users: {{all: {{count: 100, enter: web}}}}
+            services: {{web: {{needs: {need}, failures: {{crash: {{mtbf: 1000 h, mttr: 36 ms}}}}}}, store: {store}}}"
+        );
+        assert_estimates(totals(&run(&text, 1, &[]), Metric::Unavailability)[0], exact + 1e-8);
+    }
+}
+
+#[test]
+fn service_hours_outside_the_horizon_are_untested() {
+    let objective = "objectives: {night: {availability: {at_least: 99 %, hours: Sun 02:00-03:00}}}";
+    let report = run(&(model("two-nines") + objective), 1, &["study.year.horizon=5 days", "study.year.trials=50"]);
+    assert_eq!(report.objectives[0].verdict, Held::Untested);
+}
+
+#[test]
+fn a_pool_that_is_too_small_is_its_own_cause() {
+    let text = "{hadr: 1, services: {web: {instances: 4, capacity_each: 20 users, overload: refuse}}, users: {all: {count: 100, enter: web}}}";
+    let report = run(text, 1, &[]);
+    let (cause, share) = cut_sets(&report, "all", None)[0];
+    assert!(cause == "no failed component" && (share - 0.2).abs() < 0.01, "{cause}: {share}");
+}

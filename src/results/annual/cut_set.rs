@@ -93,6 +93,9 @@ fn coincidence(set: &[Thing], system: &System) -> f64 {
 
 /// `site lisbon`; `sql and witness`; `web and another web`; `3 × web`.
 pub(super) fn name(set: &[Thing], system: &System) -> String {
+    if set.is_empty() {
+        return "no failed component".into();
+    }
     let names = set.chunk_by(PartialEq::eq).map(|same| {
         let name = match same[0] {
             Thing::Instance(one) => service(one, system).name.clone(),

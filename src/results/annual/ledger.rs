@@ -28,6 +28,8 @@ struct Account {
     /// Whether the cause is the only failure on the users' path. Then recovery alone cannot change it.
     is_sole_cause: bool,
     is_planned: bool,
+    /// The share that was unserved before any component failed, as in a pool that is too small.
+    baseline: f64,
 }
 
 /// A time in which some users of a group lack service or a feature.
@@ -180,7 +182,7 @@ impl<'c> Ledger<'c> {
         let mut down_for_all: Option<Vec<Thing>> = None;
         for (column, &share) in shares.iter().enumerate().filter(|(_, share)| **share > 0.0) {
             let account = &mut outage.accounts[column];
-            if is_quiet && account.is_sole_cause && share <= account.share {
+            if is_quiet && account.is_sole_cause && account.baseline == 0.0 && share <= account.share {
                 continue;
             }
             let measures = self.books.measures.of(outage.group);
@@ -194,10 +196,17 @@ impl<'c> Ledger<'c> {
             if is_new || !down.is_empty() {
                 account.is_planned = down.iter().any(|thing| matches!(thing, Thing::Work(_)));
             }
-            if is_new || !account.cause.persists(down, share.total_cmp(&account.share)) {
+            let is_baseline = down.is_empty() && share <= account.baseline + ROUNDING;
+            if is_baseline {
+                self.books.book(outage.group, column, outage.month, account);
+                account.cause = Cause::default();
+            } else if is_new || !account.cause.persists(down, share.total_cmp(&account.share)) {
                 self.books.book(outage.group, column, outage.month, account);
                 account.cause =
                     Cause::new(if down.is_empty() { self.recent.latest(outage.group) } else { down }, system);
+                if account.cause.failed.is_empty() {
+                    account.baseline = share;
+                }
                 // Only roles and entries fail back.
                 let fails_back = || system.kinds[outage.group as usize].doors.iter().any(|door| door.options.len() > 1);
                 if !down.is_empty() && (!system.groups.is_empty() || fails_back()) {
@@ -285,7 +294,7 @@ impl Books<'_> {
             tally.outages += weight * outages;
             account.weighted += weight * downtime;
             account.unweighted += downtime;
-            if !account.cause.cut_set.is_empty() {
+            if measure.is_total() {
                 tally.causes.add(&account.cause.cut_set, weight * downtime);
             }
         }

@@ -3,12 +3,13 @@
 //! Users are a fluid, so a move is a net change: what one pool lost, spread over the alternatives that gained.
 
 use super::record::LoadMove;
-use super::recorder::{Recorder, Sample, index_before};
+use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, ROUNDING, Servers};
 use crate::sim::system::System;
 use crate::sim::system::graph::{PoolId, UserGroupId};
-use crate::sim::traffic::PoolLoad;
+use crate::sim::traffic::{MIN_LEVEL, PoolLoad};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 pub(super) struct Move {
     /// Source and target.
@@ -16,13 +17,14 @@ pub(super) struct Move {
     pub record: LoadMove,
 }
 
-/// Moves between the state before the failure and that at `during`.
-pub(super) fn between_pools(recorder: &Recorder, during: f64, system: &System) -> Vec<Move> {
+/// Moves between the states just before two times, beyond what demand has changed.
+pub(super) fn between_pools(recorder: &Recorder, span @ [start, during]: [f64; 2], system: &System) -> Vec<Move> {
     // In users, because pools can have different units.
     let mut changes: BTreeMap<UserGroupId, BTreeMap<PoolId, f64>> = BTreeMap::new();
     for (&pool, samples) in recorder.pools.iter().filter(|(_, samples)| samples.len() > 1) {
-        for (sign, (_, load)) in [(-1.0, &samples[0]), (1.0, &samples[index_before(samples, during)])] {
-            for &(group, load) in &load.groups {
+        for (sign, time) in [(-1.0, start), (1.0, during)] {
+            for &(group, load) in &samples[index_before(samples, time)].1.groups {
+                let load = load * recorder.growth(group, [time, during], system);
                 *changes.entry(UserGroupId(group)).or_default().entry(pool).or_default() +=
                     sign * load / system.load(pool.0, 1.0);
             }
@@ -32,7 +34,7 @@ pub(super) fn between_pools(recorder: &Recorder, during: f64, system: &System) -
     let mut moves: BTreeMap<[PoolId; 2], LoadMove> = BTreeMap::new();
     let mut choices = None;
     for (group, changes) in changes {
-        let least = ROUNDING * system.graph.groups[group].peak;
+        let least = 1.5 * MIN_LEVEL * system.graph.groups[group].peak;
         let mut gains: Vec<(PoolId, f64)> =
             changes.iter().map(|(&pool, &change)| (pool, change)).filter(|(_, change)| *change > least).collect();
         for (&from, change) in changes.iter().filter(|(_, change)| **change < -least) {
@@ -52,14 +54,14 @@ pub(super) fn between_pools(recorder: &Recorder, during: f64, system: &System) -
                     amount: 0.0,
                     unit: system.unit_of(to.0),
                     users: Vec::new(),
+                    at: start,
                     within: 0.0,
                 });
                 let samples = &recorder.pools[to];
-                let loads =
-                    samples[..=index_before(samples, during)].iter().map(|(at, load)| (*at, load_of(group, load)));
+                let loads = samples[indices(samples, span)].iter().map(|(at, load)| (*at, load_of(group, load)));
                 record.amount += system.load(to.0, share * *gain);
                 record.users.push(system.kinds[group.0 as usize].name.clone());
-                record.within = record.within.max(arrival(loads));
+                record.within = record.within.max(arrival(loads) - start);
                 *gain *= 1.0 - share;
             }
         }
@@ -67,15 +69,19 @@ pub(super) fn between_pools(recorder: &Recorder, during: f64, system: &System) -
     moves.into_iter().map(|(pools, record)| Move { pools, record }).collect()
 }
 
-/// The move from the instances that lost load by sample `during` to those that gained.
+/// The move from the instances that lost load between two times to those that gained.
 pub(super) fn within_pool(
     pool: PoolId,
     alike: &[Servers],
-    samples: &[Sample],
-    during: usize,
+    recorder: &Recorder,
+    span: [f64; 2],
     system: &System,
 ) -> Option<Move> {
-    let (before, change) = (&samples[0].1, |own: &Servers| own.series[during].load - own.series[0].load);
+    let range = indices(&recorder.pools[&pool], span);
+    let before = &recorder.pools[&pool][*range.start()].1;
+    let grown: f64 = before.groups.iter().map(|&(group, load)| load * recorder.growth(group, span, system)).sum();
+    let growth = if grown > 0.0 { grown / before.load } else { 1.0 };
+    let change = |own: &Servers| own.series[*range.end()].load - growth * own.series[*range.start()].load;
     let sides = [-1.0, 1.0]
         .map(|sign| alike.iter().filter(|own| sign * change(own) > ROUNDING * before.load).collect::<Vec<_>>());
     if sides.iter().any(Vec::is_empty) {
@@ -86,10 +92,18 @@ pub(super) fn within_pool(
         instances.sort_unstable();
         (servers::name(&instances, system), side.iter().map(|own| change(own).abs()).sum::<f64>())
     });
-    let arrivals = sides[1].iter().map(|own| arrival(own.series[..=during].iter().map(|point| (point.at, point.load))));
+    let arrivals =
+        sides[1].iter().map(|own| arrival(own.series[range.clone()].iter().map(|point| (point.at, point.load))));
     let users = before.groups.iter().map(|&(group, _)| system.kinds[group as usize].name.clone()).collect();
-    let (amount, within) = (lost.min(gained), arrivals.fold(0.0, f64::max));
-    Some(Move { pools: [pool; 2], record: LoadMove { from, to, amount, unit: system.unit_of(pool.0), users, within } })
+    let (amount, within) = (lost.min(gained), arrivals.fold(span[0], f64::max) - span[0]);
+    Some(Move {
+        pools: [pool; 2],
+        record: LoadMove { from, to, amount, unit: unit(pool, system), users, at: span[0], within },
+    })
+}
+
+fn indices(samples: &[Sample], [from, to]: [f64; 2]) -> RangeInclusive<usize> {
+    index_before(samples, from)..=index_before(samples, to)
 }
 
 fn load_of(group: UserGroupId, pool: &PoolLoad) -> f64 {

@@ -54,6 +54,8 @@ pub struct LoadStages {
     pub during: LoadPoint,
     /// After the repair and any failback; none without a repair.
     pub after: Option<LoadPoint>,
+    /// The fewest servers that are up at any time.
+    pub fewest_up: u32,
     /// Seconds in which some server is above its capacity; infinite if that never ends.
     #[serde(deserialize_with = "endless")]
     pub time_over_capacity: f64,
@@ -84,7 +86,9 @@ pub struct LoadMove {
     pub unit: String,
     /// The user groups that the load belongs to.
     pub users: Vec<String>,
-    /// When all of it has arrived.
+    /// When the failure behind it occurs: 0 except in an incident with several steps.
+    pub at: f64,
+    /// Seconds from then until all of it has arrived.
     pub within: f64,
 }
 

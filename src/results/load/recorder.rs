@@ -1,8 +1,8 @@
 //! Records the load of every pool, and what users wait for, through one trial.
 
 use crate::sim::system::graph::PoolId;
-use crate::sim::system::{Kind, Service};
-use crate::sim::traffic::PoolLoad;
+use crate::sim::system::{Kind, Service, System};
+use crate::sim::traffic::{ClassLoad, InstanceState, MIN_LEVEL, PoolLoad};
 use crate::sim::{Observer, Trial, Why};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -30,10 +30,24 @@ impl Recorder {
         Self { start, ..Self::default() }
     }
 
-    /// The latest time up to `time` just before which demand is what it was at the failure.
-    pub(super) fn last_comparable(&self, time: f64) -> f64 {
-        let same = self.demand.iter().rposition(|(from, sizes)| *from < time && *sizes == self.demand[0].1);
-        same.and_then(|same| self.demand.get(same + 1)).map_or(time, |(end, _)| end.min(time))
+    /// The sizes of the groups with a demand profile just before a time.
+    pub(super) fn demand_at(&self, time: f64) -> &[f64] {
+        &self.demand[self.demand.partition_point(|(from, _)| *from < time).max(1) - 1].1
+    }
+
+    /// The end of the last stretch between two times in which demand is highest. Stretches of under a tenth of the time
+    /// are too short for a failover.
+    pub(super) fn busiest_until(&self, from: f64, to: f64) -> f64 {
+        let ends = self.demand.iter().map(|(at, _)| *at).filter(|at| from + 0.1 * (to - from) < *at && *at < to);
+        let total = |time: &f64| self.demand_at(*time).iter().sum::<f64>();
+        ends.chain([to]).max_by(|a, b| total(a).total_cmp(&total(b))).unwrap_or(to)
+    }
+
+    /// By which factor a group's demand changes between two times.
+    pub(super) fn growth(&self, group: Kind, [from, to]: [f64; 2], system: &System) -> f64 {
+        let least = MIN_LEVEL * system.kinds[group as usize].count;
+        let position = system.graph.profiled.iter().position(|own| own.0 == group);
+        position.map_or(1.0, |own| self.demand_at(to)[own].max(least) / self.demand_at(from)[own].max(least))
     }
 
     /// Records a state that was reached linearly from `since` on, or in a step if that is now.
@@ -71,7 +85,7 @@ impl Observer for Recorder {
         let filling =
             self.pools.iter().filter(|(_, samples)| samples.last().is_some_and(|(_, last)| last.load < last.demand));
         for pool in filling.map(|(&pool, _)| pool).collect::<Vec<_>>() {
-            self.record(pool, since, trial.traffic.pool_load(pool.0, trial.system, &trial.rooms()));
+            self.record(pool, since, snapshot(pool.0, trial));
         }
     }
 
@@ -87,8 +101,12 @@ impl Observer for Recorder {
         } else {
             trial.traffic.changed_pools(system, &rooms)
         };
-        for service in changed.into_iter().filter(|&service| system.services[service as usize].members.is_empty()) {
-            self.record(PoolId(service), self.now, trial.traffic.pool_load(service, system, &rooms));
+        for service in changed
+            .into_iter()
+            .chain(system.hosts.keys().copied())
+            .filter(|&service| system.services[service as usize].members.is_empty())
+        {
+            self.record(PoolId(service), self.now, snapshot(service, trial));
         }
         let sizes = system.graph.profiled.iter().map(|group| trial.traffic.active_users(group.0, system)).collect();
         if self.now <= 0.0 {
@@ -99,6 +117,35 @@ impl Observer for Recorder {
         }
         self.record_reason(trial);
     }
+}
+
+/// The load of a host is its number of guests.
+fn snapshot(service: Service, trial: &Trial) -> PoolLoad {
+    let system = trial.system;
+    let mut pool = trial.traffic.pool_load(service, system, &trial.rooms());
+    // A profile at zero is simulated with a token demand.
+    if pool.groups.iter().all(|&(group, _)| trial.traffic.active_users(group, system) == 0.0) {
+        pool.classes.iter_mut().for_each(|class| class.load = 0.0);
+    }
+    if system.hosts.contains_key(&service) {
+        let mut hosts: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for host in system.services[service as usize].instances.clone() {
+            let guests = trial.health.guests_of(host).iter().filter(|&&guest| trial.health.up(guest)).count();
+            hosts.entry((trial.health.up(host), guests, system.slots_of(host))).or_default().push(host);
+        }
+        let classes = hosts.into_iter().map(|((is_up, guests, slots), instances)| ClassLoad {
+            instances,
+            state: if is_up { InstanceState::Serving } else { InstanceState::Down },
+            load: guests as f64,
+            capacity: if slots < usize::MAX { slots as f64 } else { f64::INFINITY },
+        });
+        pool = PoolLoad { classes: classes.collect(), groups: Vec::new(), ..pool };
+    }
+    pool
+}
+
+pub(super) fn unit(pool: PoolId, system: &System) -> String {
+    if system.hosts.contains_key(&pool.0) { "instances".into() } else { system.unit_of(pool.0) }
 }
 
 /// The last sample before a time, or else the first.

@@ -2,13 +2,14 @@
 
 use super::moves;
 use super::record::{InstanceLoad, LoadPoint, LoadStages, PoolRedistribution, RecoveryPhase, Redistribution};
-use super::recorder::{Recorder, Sample, index_before};
+use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, ROUNDING, Servers};
 use crate::results::Loss;
 use crate::sim::Why;
 use crate::sim::system::System;
 use crate::sim::system::graph::PoolId;
 use std::cmp::Reverse;
+use std::ops::Range;
 
 /// In seconds: allows for the rounding of event times.
 const MARGIN: f64 = 1e-3;
@@ -17,8 +18,19 @@ const MARGIN: f64 = 1e-3;
 pub(crate) fn summarize(recorder: &Recorder, loss: &Loss, down: &[(f64, f64)], system: &System) -> Redistribution {
     let last_repair = down.iter().map(|(_, to)| *to).reduce(f64::max);
     let is_repaired = loss.lasts.is_finite() && last_repair.is_none_or(|at| at <= recorder.now + MARGIN);
-    let during = recorder.last_comparable(if is_repaired { failed_over_at(recorder, down) } else { f64::INFINITY });
-    let mut moves = moves::between_pools(recorder, during, system);
+    let end = |from: f64, to: f64| {
+        recorder.busiest_until(
+            from,
+            if is_repaired || to.is_finite() { failed_over_at(recorder, down, from..to) } else { to },
+        )
+    };
+    let during = end(0.0, f64::INFINITY);
+    // Each step of an incident has its own moves.
+    let mut starts: Vec<f64> = down.iter().map(|(from, _)| *from).chain([0.0, f64::INFINITY]).collect();
+    starts.sort_by(f64::total_cmp);
+    starts.dedup();
+    let spans: Vec<[f64; 2]> = starts.windows(2).map(|step| [step[0], end(step[0], step[1]).max(step[0])]).collect();
+    let mut moves: Vec<_> = spans.iter().flat_map(|&span| moves::between_pools(recorder, span, system)).collect();
     let mut pools = Vec::new();
     for (&pool, samples) in recorder.pools.iter().filter(|(_, samples)| samples.len() > 1) {
         let index = index_before(samples, during);
@@ -29,25 +41,26 @@ pub(crate) fn summarize(recorder: &Recorder, loss: &Loss, down: &[(f64, f64)], s
         let alike = servers::alike(samples);
         // A demand profile changes the load of unrelated pools too.
         let is_affected = |own: &Servers| {
-            let (before, is_comparable) =
-                (own.series[0], |at: f64| [at, at + MARGIN].iter().all(|&at| recorder.last_comparable(at) == at));
+            let (before, is_comparable) = (own.series[0], |at: f64| {
+                [at, at + MARGIN].iter().all(|&at| recorder.demand_at(at) == recorder.demand_at(0.0))
+            });
             own.series.iter().any(|point| {
                 point.servers_up != before.servers_up
                     || is_comparable(point.at)
                         && (point.load - before.load).abs() > ROUNDING * point.load.max(before.load)
             })
         };
-        if !alike.iter().any(is_affected) {
+        if !alike.iter().any(is_affected) && !moves.iter().any(|own| own.pools.contains(&pool)) {
             continue;
         }
-        moves.extend(moves::within_pool(pool, &alike, samples, index, system));
+        moves.extend(spans.iter().filter_map(|&span| moves::within_pool(pool, &alike, recorder, span, system)));
         let instances = alike.iter().filter(|_| alike.len() > 1).map(|own| InstanceLoad {
             instances: servers::name(&own.instances, system),
             stages: stages(&own.series, index, is_repaired),
         });
         pools.push(PoolRedistribution {
             pool: system.services[pool.0 as usize].name.clone(),
-            unit: system.unit_of(pool.0),
+            unit: unit(pool, system),
             stages: stages(&series, index, is_repaired),
             instances: instances.collect(),
             series: without_repeats(series),
@@ -85,18 +98,19 @@ fn rank(pools: &mut [PoolRedistribution], moves: &mut [moves::Move], system: &Sy
 
 /// The end of the longest time in which the same components are down, when the failover has had the most time. If
 /// nothing fails, as in maintenance or a planned failover, the end of the longest state that differs from the first.
-fn failed_over_at(recorder: &Recorder, down: &[(f64, f64)]) -> f64 {
+fn failed_over_at(recorder: &Recorder, down: &[(f64, f64)], within: Range<f64>) -> f64 {
     let mut times: Vec<f64> = down.iter().flat_map(|&(from, to)| [from, to]).collect();
     times.sort_by(f64::total_cmp);
     let spans = times.windows(2).map(|ends| (ends[0], ends[1]));
-    let spans = spans.filter(|span| down.iter().any(|&(from, to)| from <= span.0 && span.1 <= to));
+    let spans =
+        spans.filter(|span| within.contains(&span.0) && down.iter().any(|&(from, to)| from <= span.0 && span.1 <= to));
     let unusual = |samples: &Vec<Sample>| {
         let ends = samples.iter().skip(1).map(|(at, _)| *at).chain([f64::INFINITY]);
         let differing = samples.iter().zip(ends).filter(|((_, load), _)| *load != samples[0].1);
         differing.map(|((from, _), to)| (*from, to)).collect::<Vec<_>>()
     };
     let spans = spans.chain(recorder.pools.values().filter(|_| down.is_empty()).flat_map(unusual));
-    spans.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))).map_or(f64::INFINITY, |(_, to)| to - MARGIN)
+    spans.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))).map_or(within.end, |(_, to)| to - MARGIN)
 }
 
 fn stages(series: &[LoadPoint], during: usize, is_repaired: bool) -> LoadStages {
@@ -112,7 +126,15 @@ fn stages(series: &[LoadPoint], during: usize, is_repaired: bool) -> LoadStages 
         sum + part * (ends[1].at - ends[0].at)
     });
     let time_over_capacity = if excess(last) > 0.0 { f64::INFINITY } else { over };
-    LoadStages { before, peak, during: series[during], after: is_repaired.then_some(last), time_over_capacity }
+    let fewest_up = series.iter().map(|point| point.servers_up).fold(before.servers_up, u32::min);
+    LoadStages {
+        fewest_up,
+        before,
+        peak,
+        during: series[during],
+        after: is_repaired.then_some(last),
+        time_over_capacity,
+    }
 }
 
 /// Drops the points that do not change the curve.

@@ -4,6 +4,7 @@ use super::Checker;
 use crate::phrase::{instead, plural, quote};
 use crate::scenario::find::each;
 use crate::scenario::model::{Event, InstanceName, Objective};
+use std::collections::BTreeSet;
 
 pub fn check(checker: &mut Checker<'_>) {
     for (name, events) in &checker.scenario.incidents {
@@ -58,7 +59,7 @@ fn aim(checker: &mut Checker<'_>, name: &str, objective: &Objective) {
     let scenario = checker.scenario;
     let services = scenario.services.keys().flat_map(|name| [name.split('@').next().unwrap_or_default(), name]);
     let others = scenario.users.keys().chain(scenario.features.keys()).map(String::as_str);
-    let (word, of, known): (_, _, Vec<&str>) = match objective {
+    let (word, of, known): (_, _, BTreeSet<&str>) = match objective {
         Objective::Rto(rto) => ("rto", &rto.of, services.chain(others).collect()),
         Objective::Rpo(rpo) => ("rpo", &rpo.of, services.collect()),
         Objective::Utilization(utilization) => ("utilization", &utilization.of, services.collect()),

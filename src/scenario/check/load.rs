@@ -110,7 +110,16 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, name: &str, service: &S
 }
 
 fn capacities(checker: &mut Checker<'_>, path: &str, service: &Service) {
-    let Some(first) = service.capacities.first() else { return };
+    let Some(first) = service.capacities.first() else {
+        if !checker.is_broken(&format!("{path}.capacities")) {
+            checker.without_effect(
+                path,
+                "capacities",
+                "list the capacity of each instance: `[4000 users, 2000 users]`",
+            );
+        }
+        return;
+    };
     replaces(checker, path, "capacities", "capacity_each");
     for (number, capacity) in (1..).zip(&service.capacities) {
         let path = format!("{path}.capacities.{number}");

@@ -21,6 +21,17 @@ pub fn check(checker: &mut Checker<'_>) {
             }
             _ => {}
         }
+        let via = format!("users.{name}.via");
+        let mut entries = users.needs.keys().map(String::as_str).chain([&*users.enter]);
+        let has_choice =
+            !users.fallback.is_empty() || !users.split.is_empty() || entries.any(|entry| entry.ends_with("@any"));
+        if !has_choice && checker.notes.places.contains_key(&via) {
+            checker.warn(
+                &via,
+                format!("{} has no other entry to be sent to", quote(name)),
+                "add `fallback` or `split`; users `in` a place also go down with it",
+            );
+        }
         if matches!(&users.via, Via::Dns(dns) if dns.decided_by.is_some()) {
             let help = "who is in `decided_by` notices it; take one of them out";
             checker.without_effect(&format!("users.{name}.via.dns"), "health_check", help);

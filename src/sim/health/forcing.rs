@@ -1,6 +1,6 @@
 //! Forced failures, and the log of random failures that importance sampling needs to weight them.
 
-use super::{Aging, Health};
+use super::{Aging, Health, await_common};
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::{Part, System};
 
@@ -31,7 +31,7 @@ pub(crate) struct Occurrence {
     pub speed: f64,
 }
 
-/// Empty unless forcing is enabled.
+/// `pending` and `repairs` are empty unless forcing is enabled.
 #[derive(Clone, Default)]
 pub(super) struct Forcing {
     /// The next one is last.
@@ -40,6 +40,8 @@ pub(super) struct Forcing {
     pub log: Vec<Occurrence>,
     /// By part. Drawn at the failure rather than when the crew hears of it, because the weight depends on it.
     pub repairs: Vec<f64>,
+    /// By common cause: when it last occurred, and when it is due. Kept also without forcing.
+    pub commons: Vec<(f64, f64)>,
 }
 
 impl Health {
@@ -87,6 +89,13 @@ impl Health {
         }
     }
 
+    /// Handles the scheduled occurrence of a common cause, unless a forced one has replaced it.
+    pub(in crate::sim) fn common_cause_due(&mut self, cause: u32, at: &mut Moment, system: &System) {
+        if self.forcing.commons[cause as usize].1 == at.now {
+            self.strike(cause, at, system);
+        }
+    }
+
     pub(in crate::sim) fn next_forced(&mut self, at: &mut Moment, system: &System) {
         let failure = self.forcing.pending.pop().expect("each forced failure has one event");
         self.occur(failure, at, system);
@@ -96,7 +105,9 @@ impl Health {
     pub(super) fn occur(&mut self, failure: Failure, at: &mut Moment, system: &System) {
         match failure.source {
             Source::CommonCause(cause) => {
-                self.forcing.log.push(Occurrence { failure, age: 0.0, speed: 1.0 });
+                let (last, _) =
+                    std::mem::replace(&mut self.forcing.commons[cause as usize], await_common(cause, at, system));
+                self.forcing.log.push(Occurrence { failure, age: at.now - last, speed: 1.0 });
                 system.commons[cause as usize].parts.iter().for_each(|&part| self.fail(part, at, system));
             }
             Source::Part(part) if self.failed[part as usize] => {}

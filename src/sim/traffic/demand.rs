@@ -8,7 +8,7 @@ use crate::sim::order::{Event, Moment};
 use crate::sim::system::graph::{Graph, Table, UserGroupId};
 
 /// The least simulated level, which keeps the served share defined while a profile is at zero.
-const MIN_LEVEL: f64 = 1e-4;
+pub(crate) const MIN_LEVEL: f64 = 1e-4;
 
 /// Which part of the demand profiles a trial sees.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -15,16 +15,22 @@ const MARGIN: f64 = 1.15;
 pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, target: f64) -> SamplingSummary {
     let (system, estimates) = (sampler.context.system, &mut total.estimates);
     let (unseen, unsampled) = (estimates.unseen_bound(system), strategy.unsampled(sampler, estimates.simulated));
+    let simulated = estimates.simulated;
     for own in estimates.all.iter_mut().filter(|own| own.measure.planned != Some(true)) {
         let column = sampler.measures.total(own.group, own.measure.column).0;
-        let unexplored = if own.downtime > 0.0 { strategy.survey.unexplored[column].min(unseen) } else { unseen };
+        let unexplored = if own.downtime > 0.0 {
+            strategy.survey.unexplored[column].min(unseen)
+        } else {
+            (unseen * simulated / own.unavailability.weight()).min(1.0)
+        };
         own.untried = unsampled[column] + unexplored;
     }
     // With very few trials, Student's factor shrinks too as more are added.
     let narrowing = (student(11.0) / student(f64::from(estimates.trials.max(2) - 1))).min(1.0);
     // `factor` is by how much the number of trials should grow.
     let (mut caveats, mut precision, mut factor) = (Vec::new(), 0.0_f64, 0.0_f64);
-    for own in estimates.reported(system) {
+    // An objective without any outage has its bound in the verdict.
+    for own in estimates.reported(system).filter(|own| own.measure.is_total() || own.downtime > 0.0) {
         let column = sampler.measures.total(own.group, own.measure.column).0;
         let mut flag = |kind: CaveatKind, value: f64, growth: f64| {
             let (of, feature) = label(own, system);

@@ -198,9 +198,7 @@ impl Classes {
             let effect = if mode.gray.is_some() { Effect::Gray { mode: spec.mode } } else { Effect::Down };
             (Source::Part(part), part, effect, mode.fails, spec.key)
         });
-        // A common cause has no age, so only a constant hazard rate is known.
-        let commons = (0..).zip(&system.commons).filter(|(_, spec)| matches!(spec.fails, Law::Exponential(_)));
-        let commons = commons.filter_map(|(cause, spec)| {
+        let commons = (0..).zip(&system.commons).filter_map(|(cause, spec)| {
             Some((Source::CommonCause(cause), *spec.parts.first()?, Effect::Common { cause }, spec.fails, spec.key))
         });
         type Components = BTreeMap<Thing, Vec<Process>>;
@@ -300,6 +298,14 @@ impl Classes {
             }
         }
         probability
+    }
+
+    /// Roughly which share of a set's overlap comes after the first `delay` seconds.
+    pub fn share_after(&self, set: &FailureSet, delay: f64) -> f64 {
+        let is_heavy_tailed =
+            |class: ClassId| self[class].components[0].iter().any(|own| own.square > 2.5 * own.mean * own.mean);
+        let lengths = delay / self.overlap(set);
+        if set.members().all(is_heavy_tailed) { (1.0 + lengths).powi(-2) } else { (-lengths).exp() }
     }
 
     /// Roughly how many seconds all failures of a set overlap.

@@ -24,6 +24,8 @@ const NATURAL: (f64, f64) = (0.3, 0.8);
 /// Plain Monte Carlo must also be cheap, in work times relative variance: ±10 % for 200,000 units. Beyond that, the
 /// pilot sees too few outages to compare the methods.
 const PLAIN_COST: f64 = 500.0;
+/// Plain Monte Carlo is chosen only if this much work leaves nothing of weight unseen.
+pub(super) const PLAIN_WORK: f64 = 100_000.0;
 
 pub(super) struct Allocation {
     pub plan: Plan,
@@ -244,11 +246,13 @@ impl Pilot<'_> {
         }
         let work = round.natural_work + round.yields.values().map(|own| own.work).sum::<f64>();
         let widest = total.iter().chain(&forced).copied().fold(0.0, f64::max);
+        // What plain trials could overlook, by the rule of three, must not matter either.
+        let classes = self.sampler.classes;
+        let unseen =
+            3.0 * self.work_rate / PLAIN_WORK * classes.ids().map(|class| classes[class].duration).fold(0.0, f64::max);
         (0..all.len()).all(|measure| {
-            let is_seen = all[measure].downtime > 0.0 || self.survey.totals[measure] == 0.0;
-            is_seen
-                && relative(measure, round.plain_squares[measure]) * round.natural_work
-                    < (widest * work).min(PLAIN_COST)
+            let cost = relative(measure, round.plain_squares[measure]) * round.natural_work;
+            cost < (widest * work).min(PLAIN_COST) && unseen <= 0.02 * all[measure].value()
         })
     }
 }

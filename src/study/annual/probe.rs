@@ -6,8 +6,10 @@ use super::sampler::{Sampler, copy_work};
 use super::weights::Weighted;
 use crate::results::annual::{Ledger, MeasureId, Window};
 use crate::sim::engine::Chance;
+use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Instance, System, Thing};
 use crate::sim::{Begin, Failure, Source, Trial};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -19,7 +21,7 @@ const IMMEDIATE: f64 = 2.0 * HOUR;
 pub(super) const DAY: f64 = 24.0 * HOUR;
 const WEEK: f64 = 7.0 * DAY;
 /// The most ways to pick the components of a class that are probed.
-const VARIANTS: usize = 4;
+const VARIANTS: usize = 8;
 
 /// The effect of a probe on one measure, beyond what is unserved anyway.
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -55,7 +57,7 @@ pub(super) struct Prober<'a> {
     baseline: Vec<f64>,
     /// By class: the components at which the probed runs of consecutive components start.
     offsets: Vec<Vec<usize>>,
-    /// How many seconds `hold` waits: longer than most repairs take.
+    /// How many seconds `hold` waits: longer than most repairs and any `tolerate`.
     pub patience: f64,
     held: BTreeMap<FailureSet, Rc<Impact>>,
     /// The work that is left.
@@ -71,8 +73,11 @@ impl<'a> Prober<'a> {
         // Probes only guide the plan. The trials report whatever does not settle.
         let _ = healthy.run(&begin(&sampler), START, &mut ledger);
         let offsets = classes.ids().map(|class| offsets(&classes[class], system)).collect();
+        let tolerances = system.spots.iter().flat_map(|spot| &spot.needs).map(|need| need.tolerate);
+        let tolerance = tolerances.filter(|time| *time < sampler.window.to).fold(0.0, f64::max);
         let patience =
-            classes.ids().map(|class| 10.0 * classes[class].duration).fold(4.0 * DAY, f64::max).min(90.0 * DAY);
+            classes.ids().map(|class| 10.0 * classes[class].duration).fold(4.0 * DAY, f64::max).min(90.0 * DAY)
+                + 2.0 * tolerance;
         Self {
             sampler,
             healthy,
@@ -128,9 +133,13 @@ impl<'a> Prober<'a> {
                 let site =
                     |component| instance(class, component, system).map(|one| self.healthy.health.site_of(one, system));
                 let home = site(order[0]);
-                // The worst pick empties one site first, and wastes nothing on a place that is down.
+                // The worst pick takes large instances and one site first, and wastes nothing on a place that is down.
                 order.sort_by_cached_key(|&component| {
-                    (self.is_displaced(class, component, set), site(component) != home)
+                    (
+                        self.is_displaced(class, component, set),
+                        Reverse(size(class, component, system)),
+                        site(component) != home,
+                    )
                 });
                 let votes =
                     instance(class, 0, system).is_some_and(|one| !system.led(system.service_of(one)).is_empty());
@@ -248,7 +257,18 @@ fn instance(class: &Class, component: usize, system: &System) -> Option<Instance
     if let Thing::Instance(instance) = system.parts[part as usize].what { Some(instance) } else { None }
 }
 
-/// One component for each site, role and set of guests: these differ in their effect.
+/// Orders the components of a class by capacity.
+fn size(class: &Class, component: usize, system: &System) -> Option<u64> {
+    let one = instance(class, component, system)?;
+    let service = system.service_of(one);
+    Some(if system.hosts.contains_key(&service) {
+        system.slots_of(one) as u64
+    } else {
+        system.graph.pools[PoolId(service)].size_of(one).to_bits()
+    })
+}
+
+/// One component for each site, size, role and set of guests: these differ in their effect.
 fn offsets(class: &Class, system: &System) -> Vec<usize> {
     let role = |component: usize| {
         let one = instance(class, component, system)?;
@@ -258,6 +278,7 @@ fn offsets(class: &Class, system: &System) -> Vec<usize> {
         Some((
             system.spots[system.first_spot_of(one) as usize].site,
             is_primary,
+            size(class, component, system),
             guests.map(|(&guest, _)| guest).collect::<Vec<_>>(),
         ))
     };

@@ -19,8 +19,6 @@ const BLOCK_WORK: f64 = 5_000.0;
 const CALIBRATION_FAILURES: f64 = 2_000.0;
 /// A set that is expected to occur less often in a run counts as untried.
 const TRIED: f64 = 3.0;
-/// Plain Monte Carlo is chosen only if this much work meets nearly all harmful sets.
-const PLAIN_WORK: f64 = 100_000.0;
 
 #[derive(Clone)]
 pub(super) struct Strategy {
@@ -51,7 +49,7 @@ impl Strategy {
             return plain;
         }
         let pilot::Allocation { plan, overhead, plain_is_faster } = pilot::allocate(sampler, &plain.survey, work_rate);
-        let missed = plain.unsampled(sampler, PLAIN_WORK / work_rate);
+        let missed = plain.unsampled(sampler, pilot::PLAIN_WORK / work_rate);
         let meets_all = missed.iter().zip(&plain.survey.totals).all(|(missed, total)| *missed <= 0.001 * total)
             && plain.survey.lasting.is_empty();
         if sampling == Sampling::Auto && plain_is_faster && meets_all {

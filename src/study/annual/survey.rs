@@ -2,7 +2,7 @@
 //!
 //! The guesses decide what is forced and what is flagged as untried. They never enter an estimate.
 
-use super::classes::{Classes, FailureSet, MAX_COUNT};
+use super::classes::{ClassId, Classes, FailureSet, MAX_COUNT};
 use super::cut_search::{CutSearch, Severity};
 use super::lasting;
 use super::probe::{DAY, Effect, Impact, Prober};
@@ -197,22 +197,46 @@ impl Surveyor<'_> {
         let overlap = self.classes.overlap(set);
         // Downtime that begins late in the probe needs a failure that lasts so long.
         let delay = if effect.immediate > 0.0 { 0.0 } else { (DAY - effect.total).max(0.0) };
-        let delayed = effect.total.min(overlap) * (-delay / overlap).exp();
+        let delayed = effect.total.min(overlap) * self.classes.share_after(set, delay);
         // Nothing ends an outage that survives the repair, except perhaps the next failure.
         let permanent = effect.remaining * (self.sampler.window.to / 2.0).min(self.classes.rate().recip());
         let downtime = delayed.max(effect.immediate.min(overlap)) + permanent;
         self.survey.record(set, measure, (self.classes.probability(set) * downtime / overlap).min(1.0));
     }
 
+    /// Any guests in a cut set can be down with their hosts instead. Probes would rarely pick the right hosts.
+    fn record_with_hosts(&mut self, set: &FailureSet, measure: MeasureId, unavailability: f64) {
+        let (classes, system) = (self.classes, self.sampler.context.system);
+        let host_of = |class: ClassId| {
+            let Thing::Instance(guest) = classes[class].thing else { return None };
+            let host = system.service_of(*system.guests.get(&system.service_of(guest))?.on.first()?);
+            classes.set_of(&[Thing::Instance(system.services[host as usize].instances.start)]).members().next()
+        };
+        let down = |class: ClassId| classes[class].rate * classes[class].duration / classes[class].size() as f64;
+        self.survey.record(set, measure, unavailability);
+        for (guest, count, host) in set.iter().filter_map(|(class, count)| Some((class, count, host_of(class)?))) {
+            let hosts = set.count(host) + 1;
+            let mixed = set.clone().with(guest, count - 1).with(host, hosts);
+            let is_new = self.survey.harmful.get(&mixed).is_none_or(|known| !known.contains_key(&measure));
+            if is_new && classes[host].tail(hosts) > 0.0 {
+                self.record_with_hosts(
+                    &mixed,
+                    measure,
+                    unavailability * count as f64 / hosts as f64 * down(host) / down(guest),
+                );
+            }
+        }
+    }
+
     fn record_held(&mut self, set: &FailureSet, measure: MeasureId) {
         let (effect, overlap) = (self.prober.hold(set).on(measure), self.classes.overlap(set));
         let share = if Severity::Sustained.is_reached(effect) {
             let delay = (self.prober.patience - effect.total / effect.remaining).max(0.0);
-            (effect.remaining * (-delay / overlap).exp()).max(effect.immediate / overlap)
+            (effect.remaining * self.classes.share_after(set, delay)).max(effect.immediate / overlap)
         } else {
             effect.total / overlap
         };
-        self.survey.record(set, measure, self.classes.probability(set) * share.min(1.0));
+        self.record_with_hosts(set, measure, self.classes.probability(set) * share.min(1.0));
         self.held.insert(set.clone());
     }
 }

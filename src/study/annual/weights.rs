@@ -120,6 +120,22 @@ impl<'a> Weighted<'a> {
         self.ledger.set_weight(if self.counts() { 1.0 / (1.0 + exposure) } else { 0.0 }, self.now);
     }
 
+    #[inline(never)]
+    fn update(&mut self, trial: &Trial) {
+        let (now, system) = (trial.at.now, trial.system);
+        self.work += 0.02 * self.clusters.len() as f64;
+        self.advance(now);
+        trial.health.occurrences().iter().for_each(|occurrence| self.open(occurrence, trial));
+        for cluster in &mut self.clusters {
+            if cluster.unrepaired.iter().any(|&source| !trial.health.has_failed(source, system)) {
+                cluster.unrepaired.retain(|source| trial.health.has_failed(*source, system));
+                if cluster.unrepaired.is_empty() {
+                    cluster.cooled_at = now + COOLDOWN + (now - cluster.began) / 4.0;
+                }
+            }
+        }
+    }
+
     /// Opens the clusters that a failure completes.
     fn open(&mut self, &Occurrence { failure, age, speed }: &Occurrence, trial: &Trial) {
         let Some(process) = self.classes.process(failure.source) else { return };
@@ -180,27 +196,18 @@ impl Observer for Weighted<'_> {
         self.ledger.before(trial);
     }
 
+    #[inline]
     fn after(&mut self, trial: &Trial) {
-        let (now, system) = (trial.at.now, trial.system);
-        let partitions: usize = trial.serve.changed().iter().map(|&service| system.led(service).len()).sum();
-        self.work +=
-            0.25 + 0.25 * trial.health.changed().len() as f64 + (trial.traffic.changed().len() + 2 * partitions) as f64;
-        self.work += 0.02 * self.clusters.len() as f64;
-        self.advance(now);
+        let partitions: usize = trial.serve.changed().iter().map(|&service| trial.system.led(service).len()).sum();
+        let quarters = 1 + trial.health.changed().len() + 4 * trial.traffic.changed().len() + 8 * partitions;
+        self.work += f64::from(quarters as u32) / 4.0;
         if !self.plan.is_empty() {
-            trial.health.occurrences().iter().for_each(|occurrence| self.open(occurrence, trial));
-        }
-        for cluster in &mut self.clusters {
-            if cluster.unrepaired.iter().any(|&source| !trial.health.has_failed(source, system)) {
-                cluster.unrepaired.retain(|source| trial.health.has_failed(*source, system));
-                if cluster.unrepaired.is_empty() {
-                    cluster.cooled_at = now + COOLDOWN + (now - cluster.began) / 4.0;
-                }
-            }
+            self.update(trial);
         }
         self.ledger.after(trial);
     }
 
+    #[inline]
     fn deadline(&self) -> f64 {
         match self.episode {
             Some((_, [.., last])) if last.at <= self.now => {

@@ -107,7 +107,8 @@ impl<'a> Content<'a> {
                 .filter(|at| *at <= STRETCH * length)
                 .fold(length, f64::max)
         };
-        let end = last_before(f64::INFINITY);
+        // A crash loop has no end, and its first cycles say enough.
+        let end = last_before(self.load.repaired_at.map_or(f64::INFINITY, |repair| 2.0 * repair + 43_200.0));
         match self.load.repaired_at.map(|repair| (repair, last_before(repair))) {
             Some((repair, failover)) if failover > 0.0 && 3.0 * with_rto(failover) < repair => vec![
                 Window::new(0.0, with_rto(failover), "the failure"),

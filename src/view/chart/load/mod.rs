@@ -8,10 +8,10 @@ use super::letters::{INK, Letters, SOFT};
 use super::paper::Paper;
 use crate::phrase::{one_line, plural};
 use crate::results::amount::{count, percent, time};
-use crate::results::{Held, PoolRedistribution, RecoveryPhase, Report};
+use crate::results::{Held, PoolRedistribution, Report};
 use crate::sim::Why;
 use crate::view::cost::costs;
-use crate::view::load::sentence;
+use crate::view::load::{sentence, worst};
 use crate::view::which::which;
 use content::{Content, POOLS, Window};
 use plotters::coord::Shift;
@@ -54,7 +54,11 @@ const LABELS: i32 = 84;
 
 /// The failure `when`, or the worst one.
 pub fn load(report: &Report, when: Option<&str>, format: Format) -> Result<Vec<u8>, String> {
-    let (name, costs) = (which(report, when)?, costs(report));
+    let costs = costs(report);
+    let name = match worst(report, &costs) {
+        Some(worst) if when.is_none() => &worst.when,
+        _ => which(report, when)?,
+    };
     let found =
         report.redistribution.iter().find(|own| own.when == name).zip(costs.iter().find(|cost| cost.loss.name == name));
     let (load, cost) =
@@ -235,14 +239,12 @@ fn label(chart: &mut Chart, text: &str, at: (f64, f64), anchor: HPos, letters: L
     chart.draw_series([EmptyElement::at(at) + text]).map(drop)
 }
 
-/// Each phase with its length in the first outage that has it, because short ones have no room for a label.
+/// Each phase with its longest stretch, because short ones have no room for a label.
 fn phase_legend(content: &Content, area: &Area) -> Drawn {
     let mut x = LABELS;
     for (why, name, color) in PHASES {
-        let length = |phases: &[RecoveryPhase]| {
-            phases.iter().filter(|own| own.reason == why.word()).map(|own| own.to - own.from).reduce(|a, b| a + b)
-        };
-        let Some(length) = content.load.phases.chunk_by(|a, b| a.to == b.from).find_map(length) else { continue };
+        let own = content.load.phases.iter().filter(|phase| phase.reason == why.word());
+        let Some(length) = own.map(|phase| phase.to - phase.from).reduce(f64::max) else { continue };
         let text = format!("{name} {}", time(length));
         area.draw(&Rectangle::new([(x, 78), (x + 14, 92)], color.mix(0.55).filled()))?;
         area.draw_text(&text, &font(TEXT), (x + 20, 78))?;
