@@ -58,7 +58,7 @@ fn a_figure_says_whose_it_is_and_differs_from_the_other_one() {
     let names: Vec<String> = comparison.lines().into_iter().map(|line| line.name).collect();
     assert!(["staff, full service", "guests, full service"].iter().all(|name| names.iter().any(|own| own == name)));
     let says: Vec<&str> = comparison.designs.iter().map(|design| &*design.says).collect();
-    let four = "one web carries 80 % of what it can, not 120 %, after instance web/1";
+    let four = "web peaks at 80 %, not 120 %, after instance web/1";
     assert_eq!(says[1..], [four, "nothing is different beyond chance"]);
 }
 

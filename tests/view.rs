@@ -190,7 +190,7 @@ fn users_who_go_without_about_as_much_are_one_line() {
 #[test]
 fn an_objective_missed_by_little_is_told_with_more_digits() {
     let text = view::answer(&report("web-shop"), false);
-    assert!(line(&text, "1 of 2 objectives missed").contains("shop open again, 15.1 min (at most 15 min)"));
+    assert!(line(&text, "Worst:").contains("shop open again, 15.1 min (at most 15 min)"));
 }
 
 #[test]

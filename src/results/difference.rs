@@ -23,7 +23,13 @@ impl Uncertainty {
         // Saved results have no batches. The sum of the half-widths holds for any correlation.
         let half_width =
             if batches == 0 { margins[0].0 + margins[1].0 } else { half_width(&baseline.each, &other.each) };
-        Self { half_width, batches, untried: margins.map(|(below, above)| (above - below).max(0.0)) }
+        // Designs that agree in every batch and bound have the same blind spots.
+        let is_same = baseline.value > 0.0 && (&baseline.each, baseline.interval) == (&other.each, other.interval);
+        Self {
+            half_width,
+            batches,
+            untried: margins.map(|(below, above)| if is_same { 0.0 } else { (above - below).max(0.0) }),
+        }
     }
 
     /// The 95 % interval of the other design's figure less the baseline's.

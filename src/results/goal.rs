@@ -185,6 +185,10 @@ impl<'s> Goal<'s> {
         }
     }
 
+    pub(crate) fn limits_load(&self) -> bool {
+        matches!(self.objective, Objective::Utilization(_))
+    }
+
     /// An empty test of an objective that is judged for each failure.
     pub(crate) fn test(&self) -> Option<BinomialTest> {
         match self.objective {

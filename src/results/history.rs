@@ -64,6 +64,8 @@ pub struct History {
     pub repaired: Vec<(Thing, f64)>,
     pub story: Vec<(f64, String)>,
     pub end: f64,
+    /// Leaves out loads and wait reasons, which no RTO or RPO needs.
+    pub(crate) is_brief: bool,
     /// Services that are watched, and from when on they had which level.
     watched: Vec<(Service, Vec<(f64, Level)>)>,
 }
@@ -166,7 +168,9 @@ impl Observer for History {
             }
         }
         let rooms = trial.rooms();
-        for (service, load) in trial.traffic.loads(trial.system, &rooms) {
+        for (service, load) in
+            trial.traffic.loads(trial.system, &rooms).take(if self.is_brief { 0 } else { usize::MAX })
+        {
             let peak = &mut self.peaks[service as usize];
             *peak = peak.max(load);
         }
@@ -184,7 +188,8 @@ impl Observer for History {
             let count = trial.traffic.active_users(kind, system);
             self.count(kind, trial.at.now, Some(lacking(count, served.some, served.full)));
             let went = &mut self.kinds[kind as usize];
-            went.why = if went.is_out() { trial.traffic.why(kind, system, &rooms) } else { Vec::new() };
+            went.why =
+                if went.is_out() && !self.is_brief { trial.traffic.why(kind, system, &rooms) } else { Vec::new() };
             let least = features.iter().copied().fold(served.full, f64::min);
             went.degraded_now = lacking(count, served.some, least)[1];
             for (lack, share) in went.features.iter_mut().zip(features) {

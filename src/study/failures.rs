@@ -51,7 +51,7 @@ impl<'a> FailureStudy<'a> {
         let mut loads = Vec::new();
         let simulate = |trial: &mut Trial, case: &'a Case| {
             let mut recorder = Recorder::new(case.at);
-            let history = self.simulate(trial, case, chance, Some(&mut recorder));
+            let history = self.simulate(trial, case, chance, Detail::Timeline(&mut recorder));
             let down: Vec<_> =
                 timeline::down(case, &history, context.system).into_iter().map(|(_, from, to)| (from, to)).collect();
             (case, history, summarize(&recorder, &case.loss, &down, context.system))
@@ -135,7 +135,8 @@ impl<'a> FailureStudy<'a> {
         let run = |trial: &mut Trial, (index, numbers): (usize, Range<u32>)| {
             let case = &self.cases[index];
             let results = numbers.map_while(|number| {
-                let history = self.simulate(trial, case, Chance::trial(context.seed, number + 1), None);
+                let detail = if number < reported[index] { Detail::Figures } else { Detail::Verdicts };
+                let history = self.simulate(trial, case, Chance::trial(context.seed, number + 1), detail);
                 // An interrupted trial has not seen its recovery.
                 (!context.is_stopped()).then(|| (number, self.figures(case, &history)))
             });
@@ -163,11 +164,12 @@ impl<'a> FailureStudy<'a> {
         );
     }
 
-    /// With a recorder, the timeline is kept too.
-    fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, recorder: Option<&mut Recorder>) -> History {
+    fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, detail: Detail) -> History {
         let context = self.context;
         let watched: Vec<Service> = context.goals.iter().flat_map(Goal::watches).copied().collect();
         let mut history = History::new(context.system, &watched);
+        history.is_brief = matches!(detail, Detail::Verdicts) && !context.goals.iter().any(Goal::limits_load);
+        let recorder = if let Detail::Timeline(recorder) = detail { Some(recorder) } else { None };
         let begin = Begin {
             chance,
             start: 0.0,
@@ -194,6 +196,13 @@ impl<'a> FailureStudy<'a> {
         all.extend(goals.map(|(number, goal)| (Key::objective(number), goal.measure(history, system))));
         all
     }
+}
+
+/// What a trial is run for.
+enum Detail<'a> {
+    Verdicts,
+    Figures,
+    Timeline(&'a mut Recorder),
 }
 
 struct Observers<'a>(&'a mut History, Option<&'a mut Recorder>);

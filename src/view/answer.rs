@@ -56,7 +56,7 @@ pub fn verdict(report: &Report) -> (Ink, String, String) {
     let ((ink, counts, told), overloads) = (objectives(&report.objectives), overloads(report));
     let Some(&(utilization, peak)) = overloads.first() else { return (ink, counts, told) };
     let others = overloads.iter().map(|(_, row)| &row.of).collect::<BTreeSet<_>>().len() - 1;
-    let others = if others > 0 { format!(", and {}", plural(others, "more pool")) } else { String::new() };
+    let others = if others > 0 { format!(" (+{})", plural(others, "pool")) } else { String::new() };
     let [pool, occasion] =
         [(peak.of.clone(), 24), (occasion(peak), 40)].map(|(text, most)| cut(&one_line(&text), most));
     let overload = format!(

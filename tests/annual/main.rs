@@ -239,7 +239,7 @@ fn a_result_from_a_newer_format_is_refused() {
 fn rare_causes_are_found_behind_frequent_ones() {
     let cases = [
         // Each guest is down by itself or with its host: (2e-4)².
-        ("store", "{instances: 2, runs_on: host}, host: {instances: 2}", 4e-8),
+        ("store", "{instances: 2, runs_on: host, failures: {crash: {mttr: 10 h}}}, host: {instances: 2}", 4e-8),
         // Without both large servers, 60 of 100 users are refused.
         ("store", "{capacities: [10 users, 10 users, 100 users], instances: 6, overload: refuse}", 0.6e-8),
         // The mean excess of the repair time over 168 h is 0.677 h.

@@ -300,12 +300,15 @@ impl Classes {
         probability
     }
 
+    /// Whether all repair times of a set vary clearly more than exponential ones, whose ratio of moments is 2.
+    pub fn is_heavy_tailed(&self, set: &FailureSet) -> bool {
+        set.members().all(|class| self[class].components[0].iter().any(|own| own.square > 2.5 * own.mean * own.mean))
+    }
+
     /// Roughly which share of a set's overlap comes after the first `delay` seconds.
     pub fn share_after(&self, set: &FailureSet, delay: f64) -> f64 {
-        let is_heavy_tailed =
-            |class: ClassId| self[class].components[0].iter().any(|own| own.square > 2.5 * own.mean * own.mean);
         let lengths = delay / self.overlap(set);
-        if set.members().all(is_heavy_tailed) { (1.0 + lengths).powi(-2) } else { (-lengths).exp() }
+        if self.is_heavy_tailed(set) { (1.0 + lengths).powi(-2) } else { (-lengths).exp() }
     }
 
     /// Roughly how many seconds all failures of a set overlap.

@@ -237,6 +237,13 @@ impl Pilot<'_> {
                 candidate.episodes += own.episodes;
                 candidate.work += own.work;
             }
+            // A very long repair gives the other shapes their outliers, and a pilot is too short to meet one.
+            if let Some(guard) =
+                self.candidates.get_mut(&Proposal { set: proposal.set.clone(), shape: Shape::LongRepair })
+                && self.sampler.classes.is_heavy_tailed(&proposal.set)
+            {
+                guard.learned += merit(own) / merits;
+            }
         }
         // Cut sets that the survey missed and the pilot met.
         for estimate in all {
