@@ -9,7 +9,7 @@ use crate::sim::system::{Kind, System, Thing};
 use std::cmp::Ordering;
 
 /// How long after its repair a failure can still explain a failback, in seconds: a weekend.
-const AFTERMATH: f64 = 3.0 * 86_400.0;
+pub(super) const AFTERMATH: f64 = 3.0 * 86_400.0;
 
 /// The cause of an ongoing outage.
 #[derive(Clone, Default)]

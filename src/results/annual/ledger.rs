@@ -1,6 +1,6 @@
 //! Observes a trial and books each user group's downtime with the current weight.
 
-use super::attribution::{Cause, RecentCauses};
+use super::attribution::{AFTERMATH, Cause, RecentCauses};
 use super::measure::{Counted, Measures, PERIODS, Window};
 use super::tally::{Period, Tally};
 use crate::sim::system::{Kind, Thing};
@@ -30,6 +30,8 @@ struct Account {
     is_planned: bool,
     /// The share that was unserved before any component failed, as in a pool that is too small.
     baseline: f64,
+    /// Since when the outage has continued without a failed component.
+    repaired_at: Option<f64>,
 }
 
 /// A time in which some users of a group lack service or a feature.
@@ -196,6 +198,13 @@ impl<'c> Ledger<'c> {
             if is_new || !down.is_empty() {
                 account.is_planned = down.iter().any(|thing| matches!(thing, Thing::Work(_)));
             }
+            // An outage that no repair ends keeps its cause, whatever else fails meanwhile.
+            account.repaired_at =
+                account.repaired_at.filter(|_| share == account.share).or(down.is_empty().then_some(trial.at.now));
+            if account.repaired_at.is_some_and(|at| trial.at.now > at + AFTERMATH) {
+                continue;
+            }
+            account.repaired_at.take_if(|_| !down.is_empty());
             let is_baseline = down.is_empty() && share <= account.baseline + ROUNDING;
             if is_baseline {
                 self.books.book(outage.group, column, outage.month, account);
