@@ -214,6 +214,11 @@ fn each_design_has_its_own_busiest_pool() {
 #[test]
 fn an_outage_in_stages_gives_each_number_its_own_time() {
     let report = run(STANDBY, &["services.app.overload=refuse"]);
+    #[cfg(feature = "charts")]
+    assert_says(
+        &String::from_utf8(view::chart::losses(&report, view::chart::Format::Svg).unwrap()).unwrap(),
+        &["400 users down for 14 h", "1,200 → 400 users, out 14 h"],
+    );
     assert_says(
         &view::answer(&report, false),
         &["! site east 1,200 → 400 14 h", "site east: 400 users of staff are out until the repair"],

@@ -63,7 +63,7 @@ fn left_out(report: &Report) -> Vec<Candidate> {
 fn lasting(report: &Report, out: &Row) -> f64 {
     let curves = report.courses.iter().filter(|course| course.when == out.when).flat_map(|course| &course.users);
     let stages = stages(&curves.filter(|curve| curve.of == out.of).collect::<Vec<_>>());
-    // Those who are refused in normal operation too do not wait for this repair.
+    // A stage that never ends is a baseline capacity shortfall, which this repair does not fix.
     let is_repaired = report.losses.iter().any(|loss| loss.name == out.when && loss.lasts.is_finite());
     stages.iter().rfind(|(_, seconds)| seconds.is_finite() || !is_repaired).map_or(out.value, |(users, _)| *users)
 }

@@ -1,4 +1,4 @@
-//! An outage in stages: the most users who are down at once are not those who are down longest.
+//! Partial recovery: splits an outage into stages, each with its number of affected users and its duration.
 
 use super::Curve;
 

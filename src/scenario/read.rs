@@ -30,7 +30,7 @@ pub struct Design {
     lines: HashMap<String, usize>,
     /// The same with other values of what is only known to lie between two.
     pub guesses: Vec<Scenario>,
-    /// How many designs the file has.
+    /// How many designs the file has. Kept for callers; it does not affect a study.
     pub among: usize,
 }
 

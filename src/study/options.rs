@@ -1,17 +1,17 @@
 //! Run options that override the scenario.
 
-/// What the caller wants different from the file.
+/// Overrides of the scenario's study settings.
 #[derive(Clone, Debug, Default)]
 pub struct Asked {
     pub seed: Option<u64>,
-    /// How many histories of each loss.
+    /// Random trials of each failure.
     pub trials: Option<u32>,
     /// 0: as many as there are cores.
     pub threads: usize,
-    /// One drawn history instead of the expected one.
+    /// One random trial instead of the trial with mean times.
     pub trial: Option<u32>,
-    /// Only the loss of this name.
+    /// Only the failure or incident of this name.
     pub only: Option<String>,
-    /// Draw only the losses that an objective speaks of: enough for a design that is only compared.
+    /// Run random trials only for failures that an objective covers: enough for a design that is only compared.
     pub verdicts_only: bool,
 }

@@ -54,6 +54,14 @@ impl Alike<'_> {
         if self.0.iter().all(|cost| cost.hit_text() == most) { most } else { format!("≤ {most}") }
     }
 
+    /// The affected users, and how many stay down for the whole recovery time if that is fewer: `1,200 → 400 users`.
+    pub fn affected(&self) -> String {
+        let (hit, worst) = (self.hit(), &self.0[0]);
+        let Some(lasting) = worst.lasting_text() else { return hit };
+        let only_unit = worst.hit.keys().next().filter(|_| worst.hit.len() == 1);
+        format!("{} → {lasting}", only_unit.and_then(|unit| hit.strip_suffix(unit)).unwrap_or(&hit).trim_end())
+    }
+
     /// What is lost, as one would say it, if it can be said in so many letters.
     pub fn name(&self, room: usize) -> String {
         let (first, others) = (&self.0[0].loss, self.0.len() - 1);

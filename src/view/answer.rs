@@ -164,13 +164,7 @@ fn cells(line: &Alike, before: Option<&Cost>) -> Vec<Cell> {
         worst.because.join(", ")
     };
     // The heading says what is counted, if that is only one thing.
-    let hit = match (line.hit(), worst.lasting_text()) {
-        (hit, Some(lasting)) if worst.hit.len() == 1 => {
-            format!("{} → {lasting}", worst.hit.keys().fold(&*hit, |hit, unit| hit.trim_end_matches(unit)).trim_end())
-        }
-        (hit, Some(lasting)) => format!("{hit} → {lasting}"),
-        (hit, None) => hit,
-    };
+    let hit = line.affected();
     vec![
         Cell::new(format!("{mark} {}", line.name(NAMES)), ink),
         if hit.contains('+') { hit } else { hit.replace(" users", "") }.into(),

@@ -78,7 +78,7 @@ impl<'a> Cost<'a> {
         stages.chain(degraded).collect::<Vec<_>>().join(", ")
     }
 
-    /// Those who are down for the whole recovery time, where they are fewer than the affected: `800 users`.
+    /// The users in the last stage of a partial recovery: `800 users`.
     pub fn lasting_text(&self) -> Option<String> {
         let last = self.stages.iter().filter_map(|(unit, stages)| Some((unit, *stages.last()?)));
         last.max_by(|a, b| a.1.1.total_cmp(&b.1.1)).map(|(unit, (users, _))| format!("{} {unit}", count(users)))

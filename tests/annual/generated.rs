@@ -76,6 +76,7 @@ fn forced_and_plain_sampling_agree() {
         let plain = run(&text, !seed, &["study.year.sampling=plain", "study.year.trials=900"]);
         assert!(forced.sampling[0].episodes > 0 && plain.sampling[0].episodes == 0);
         for metric in [Metric::Unavailability, Metric::OutagesPerYear, Metric::Breach] {
+            assert!(!totals(&forced, metric).is_empty() && !totals(&plain, metric).is_empty(), "no {metric}");
             for (forced, plain) in totals(&forced, metric).into_iter().zip(totals(&plain, metric)) {
                 let score = (forced.value - plain.value) / error(forced).hypot(error(plain));
                 assert!(score.abs() < 4.5, "{text}\n{forced:?}\n{plain:?}");

@@ -31,7 +31,7 @@ fn cut_sets<'a>(report: &'a Report, of: &str, feature: Option<&str>) -> Vec<(&'a
         .collect()
 }
 
-/// Of 40 honest intervals, more than 7 miss in under 0.1 % of all runs. The benchmark has 200 seeds for each model.
+/// Of 42 honest intervals, more than 7 miss in about 0.1 % of all runs. The benchmark has 200 seeds for each model.
 #[test]
 fn intervals_cover_the_exact_values() {
     let mut missed = 0;

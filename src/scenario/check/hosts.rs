@@ -81,8 +81,8 @@ pub fn fit(checker: &mut Checker<'_>) {
     }
     for hosts in hosting.hosts.chunk_by(|a, b| a.service == b.service) {
         let is = &scenario.services[hosts[0].service];
-        let fullest = hosts.iter().max_by_key(|host| (is.slots_of(host.number), host.movable));
-        let Some(lost) = fullest.filter(|_| is.reschedule.is_some() && room(is) < usize::MAX) else { continue };
+        let largest = hosts.iter().max_by_key(|host| (is.slots_of(host.number), host.movable));
+        let Some(lost) = largest.filter(|_| is.reschedule.is_some() && room(is) < usize::MAX) else { continue };
         let left = left_over(checker, &hosting, lost);
         if left > 0 {
             let message = format!("after the loss of one {}, {} no room", quote(lost.service), finds(left));

@@ -22,14 +22,18 @@ pub fn losses(report: &Report, format: Format) -> Result<Vec<u8>, String> {
     let lines = fold(&felt, ROWS);
     let shown = &lines[..lines.len().min(ROWS)];
     let title = lines.first().map_or("No loss hits any users".into(), |worst| {
-        let told = told(&worst.hit(), worst.most(|cost| cost.out), worst.most(|cost| cost.less));
+        let told = if worst.0[0].stages.is_empty() {
+            told(&worst.hit(), worst.most(|cost| cost.out), worst.most(|cost| cost.less))
+        } else {
+            worst.0[0].told()
+        };
         format!("{}: {told}", cut(&worst.name(NAMES), NAMES))
     });
     let row = |line: &Alike| {
         let times = [(line.most(|cost| cost.out), "out"), (line.most(|cost| cost.less), "limited")];
         let times =
             times.into_iter().filter(|(time, _)| *time > 0.0).map(|(lasts, what)| format!("{what} {}", time(lasts)));
-        let figure = std::iter::once(line.hit()).chain(times).collect::<Vec<_>>().join(", ");
+        let figure = std::iter::once(line.affected()).chain(times).collect::<Vec<_>>().join(", ");
         Row { name: line.name(40), bold: false, figure, height: 30.0, drawn: true }
     };
     let rows: Vec<Row> = shown.iter().map(row).collect();

@@ -1,7 +1,7 @@
 //! Admission to a pool of limited capacity.
 //!
 //! Existing sessions keep their place. Free capacity goes to the waiting flows in proportion to their claims, so the
-//! result does not depend on their order. Users whom one instance refuses try the others that they can reach.
+//! result does not depend on their order. Refused load overflows to the other reachable instances.
 
 use super::Pools;
 use crate::scenario::model::Overload;

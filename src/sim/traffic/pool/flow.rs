@@ -76,7 +76,7 @@ impl Flow {
         }
     }
 
-    /// The users who are not down. If demand has fallen, those who wait have left first, then those who were down.
+    /// Served and waiting users. A drop in demand removes waiting users first, then disconnected ones.
     #[inline]
     pub fn admissible(&mut self) -> f64 {
         if self.down.is_empty() {
