@@ -8,6 +8,8 @@
 //! figure it is, what is right, and why. Times are in seconds, `a to b` are the least and the most.
 //!
 //! A figure that the report omits matches only `none`, never a number. Subjects and features must exist in the scenario.
+//!
+//! `HADR_ONLY=kafka,galera` selects the tables whose names contain one of these words.
 
 use hadr::results::{FULL_SERVICE, Metric, Report, Row};
 use hadr::scenario::{self, Design};
@@ -19,8 +21,13 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 #[test]
-fn every_answer_is_right() {
-    none_wrong(tables("tests/answers").iter().flat_map(|table| wrong_in(table)).collect());
+fn answers_with_mean_times_are_right() {
+    none_wrong(tables("tests/answers").iter().flat_map(|table| wrong_in(table, false)).collect());
+}
+
+#[test]
+fn sampled_answers_are_right() {
+    none_wrong(tables("tests/answers").iter().flat_map(|table| wrong_in(table, true)).collect());
 }
 
 #[test]
@@ -58,6 +65,9 @@ fn tables(folder: &str) -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     let files = fs::read_dir(folder).expect("the folder is there").map(|file| file.expect("it can be read").path());
     let mut tables: Vec<_> = files.filter(|file| file.extension().is_some_and(|suffix| suffix == "txt")).collect();
+    if let Ok(only) = std::env::var("HADR_ONLY") {
+        tables.retain(|table| only.split(',').any(|part| table.file_name().unwrap().to_string_lossy().contains(part)));
+    }
     tables.sort();
     tables
 }
@@ -73,14 +83,14 @@ fn read(table: &Path) -> (Vec<Design>, String) {
 }
 
 /// The lines of a table that are wrong, each with the figure that came out.
-fn wrong_in(path: &Path) -> Vec<String> {
+fn wrong_in(path: &Path, sampled: bool) -> Vec<String> {
     let name = path.file_stem().expect("it has a name").to_string_lossy();
     let (mut designs, table) = read(path);
     // A verdict or a year takes as many histories as the file says; for the rest the expected one is enough.
     let asks = |word| table.lines().any(|line| line.starts_with(word));
-    let asked = Asked { trials: (!asks("objective")).then_some(1), ..Asked::default() };
-    if !asks("year") && !asks("objective") {
-        designs.iter_mut().for_each(|design| design.scenario.study.year.trials = Some(1));
+    let asked = Asked { trials: (!sampled || !asks("objective")).then_some(1), ..Asked::default() };
+    if !sampled {
+        designs.iter_mut().for_each(|design| design.scenario.study.year.trials = Some(0));
     }
     // Files with a fixed number of long trials test the simulator. `tests/annual` holds importance sampling against it.
     for year in designs.iter_mut().map(|design| &mut design.scenario.study.year).filter(|year| year.trials.is_some()) {
@@ -88,7 +98,8 @@ fn wrong_in(path: &Path) -> Vec<String> {
     }
     let mut reports: BTreeMap<&str, (Report, System)> = BTreeMap::new();
     let mut wrong = Vec::new();
-    for line in table.lines().skip(1) {
+    let is_sampled = |line: &str| ["year", "month", "objective"].iter().any(|word| line.starts_with(word));
+    for line in table.lines().skip(1).filter(|line| is_sampled(line) == sampled) {
         let [when, of, figure, right, _] = columns(line).unwrap_or_else(|| panic!("{name}: five columns in `{line}`"));
         let (when, variant) = when.split_once(" / ").unwrap_or((when, ""));
         let (report, system) = reports.entry(variant).or_insert_with(|| play(&designs, variant, &asked));
