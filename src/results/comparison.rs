@@ -6,7 +6,7 @@ use super::amount::{YEAR, beside, percent, time, times_beside};
 use super::difference::Uncertainty;
 use super::findings::until_repaired;
 use super::overload::FULL;
-use super::{ALWAYS, FULL_SERVICE, Held, Kind, Loss, Metric, Report, Row};
+use super::{ALWAYS, FULL_SERVICE, Held, Kind, Loss, Metric, Report, Row, Scorecard};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +39,9 @@ pub struct Summary {
     /// Single points of failure: what leaves users out until it is repaired, if nothing else is lost.
     #[serde(default)]
     pub single_points: Vec<String>,
+    /// The headline figures; none in results saved by 0.2.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scorecard: Option<Scorecard>,
 }
 
 /// A figure of one design.
@@ -111,6 +114,15 @@ impl Comparison {
             comparison.changes.extend(changes.into_iter().filter(count));
         }
         comparison
+    }
+
+    /// The cheapest design that passes; without prices, the one with the fewest servers.
+    pub fn cheapest_passing(&self) -> Option<&Summary> {
+        let ranked = self.designs.iter().filter_map(|design| {
+            let scorecard = design.scorecard.as_ref().filter(|scorecard| scorecard.passes())?;
+            Some((scorecard.inventory.as_ref()?.rank(), design))
+        });
+        ranked.min_by_key(|(rank, _)| *rank).map(|(_, design)| design)
     }
 
     /// The table of designs: what users do, what they go without most first.
@@ -264,7 +276,14 @@ impl<'a> Found<'a> {
         let left_out: BTreeSet<&str> = until_repaired(self.report).map(|(_, out)| &*out.when).collect();
         let single = self.lost.iter().filter(|(_, loss)| loss.kind != Kind::Incident && left_out.contains(&*loss.name));
         let single_points = single.map(|(thing, _)| (*thing).to_owned()).collect();
-        Summary { title: self.title.to_owned(), says, missed, single_points, settings: Vec::new() }
+        Summary {
+            title: self.title.to_owned(),
+            says,
+            missed,
+            single_points,
+            settings: Vec::new(),
+            scorecard: Some(Scorecard::of(self.report)),
+        }
     }
 
     /// The figure of an average year, or of the loss after which it is worst.

@@ -12,9 +12,12 @@ mod figures;
 pub mod findings;
 mod goal;
 mod history;
+mod inventory;
 pub(crate) mod load;
+mod optimization;
 pub(crate) mod overload;
 mod row;
+mod scorecard;
 mod spread;
 pub(crate) mod stages;
 mod version;
@@ -27,10 +30,13 @@ pub use comparison::{Change, Compared, Comparison, Effect, Judged, Line, Summary
 pub use figures::{Figures, Key, Of, Outcome, acts, figures, given};
 pub use goal::Goal;
 pub use history::{History, Went};
+pub use inventory::{Cost, Inventory};
 pub use load::{
     InstanceLoad, LoadMove, LoadPoint, LoadStages, PoolRedistribution, RecoveryPhase, Redistribution, RtoMark,
 };
+pub use optimization::{Candidate, Evaluation, Optimization};
 pub use row::{ALWAYS, Drawn, FULL_SERVICE, Metric, Row};
+pub use scorecard::Scorecard;
 use serde::{Deserialize, Deserializer, Serialize};
 use spread::Spread;
 pub(crate) use spread::student;
@@ -78,6 +84,12 @@ pub struct Report {
     /// This design, and others beside it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub comparison: Option<Comparison>,
+    /// The size and cost of this design.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inventory: Option<Inventory>,
+    /// The search that chose this design.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub optimization: Option<Optimization>,
 }
 
 impl Report {

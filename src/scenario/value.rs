@@ -91,6 +91,16 @@ pub struct Load {
     pub unit: String,
 }
 
+/// Money per time: `$400/month`, `5000 EUR/year`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+#[non_exhaustive]
+pub struct Price {
+    pub per_year: f64,
+    /// A symbol or a code, as written; may be empty.
+    pub currency: String,
+}
+
 /// The share of the users who are back: `all users`, `99 % of users`, or the first one, for whom the `service` works.
 #[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
 #[serde(try_from = "String")]
@@ -218,6 +228,8 @@ quantities! {
     DataRate "a rate of data" ["1 Gbit/s", "2 MB/s"] format!(r"{NUMBER}\s*[kMG]?(bit|B)/s");
     Load "a load" ["60 calls per 1000 users"]
         format!(r"{NUMBER}\s*{0}(/({1}))? per {NUMBER}\s*{0}(/({1}))?", counted(), times());
+    Price "a price with its period" ["$400/month", "5000 EUR/year"]
+        format!(r"[^\d/]*{NUMBER}[^\d/]*(/|\sper\s)\s*({})", times());
     Until "the end of an outage" ["service", "all users", "99 % of users"] format!(r"(service|all users|{NUMBER}\s*% of users)");
 }
 
@@ -370,6 +382,19 @@ impl Load {
         let (load, users) = (Amount::read(load.trim_end())?, Amount::read(users.trim_start())?);
         let each = load.value / users.value;
         (each > 0.0 && each.is_finite()).then_some(Self { each, unit: load.unit })
+    }
+}
+
+impl Price {
+    fn read(text: &str) -> Option<Self> {
+        let (money, period) = text.split_once('/').or_else(|| text.split_once(" per "))?;
+        let (before, digits) = money.split_at(money.find(|c: char| c.is_ascii_digit())?);
+        let (value, after) = number(digits)?;
+        let (("", currency) | (currency, "")) = (before.trim(), after.trim()) else { return None };
+        let is_code = currency.len() == 3 && currency.bytes().all(|letter| letter.is_ascii_alphabetic());
+        let is_known = is_code || ["", "$", "€", "£", "¥", "₹"].contains(&currency);
+        let per_year = value * unit("year")? / unit(period.trim())?;
+        (is_known && per_year.is_finite()).then(|| Self { per_year, currency: currency.to_uppercase() })
     }
 }
 

@@ -10,7 +10,7 @@ mod progress;
 mod timeline;
 mod work;
 
-use crate::results::{self, Goal, Report, findings, given};
+use crate::results::{self, Goal, Inventory, Report, findings, given};
 use crate::scenario::{Design, Scenario};
 use crate::sim::system::System;
 use annual::Baseline;
@@ -140,6 +140,7 @@ impl<'a> Runner<'a> {
             report.sampling.push(annual.summary);
             annual.baseline
         });
+        report.inventory.insert(Inventory::new(scenario, &system)).add_downtime(scenario, &report.rows);
         report.interrupted = context.is_stopped();
         report.unsettled = context.unsettled.into_inner().unwrap_or_default().into_iter().collect();
         baseline

@@ -1,0 +1,92 @@
+//! What a design consists of, and what it costs.
+
+use super::amount::count;
+use super::row::{Metric, Row};
+use crate::scenario::Scenario;
+use crate::scenario::value::Price;
+use crate::sim::system::System;
+use serde::{Deserialize, Serialize};
+
+/// The size and cost of a design.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Inventory {
+    /// Instances and replicas with a server of their own: no guests, no managed services.
+    pub servers: u32,
+    /// Instances that run on other services' servers.
+    pub guests: u32,
+    /// None if the scenario states no price.
+    pub cost: Option<Cost>,
+}
+
+/// Money per year.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Cost {
+    /// A symbol or a code; may be empty.
+    pub currency: String,
+    /// Instances, backups, sites and links.
+    pub infrastructure: f64,
+    /// The expected cost of downtime. None if it has no price, or no year was estimated.
+    pub downtime: Option<f64>,
+    /// Services whose servers have no price, and count as free.
+    pub unpriced: Vec<String>,
+}
+
+impl Inventory {
+    /// An autoscaled pool counts with its minimum size.
+    pub(crate) fn new(scenario: &Scenario, system: &System) -> Self {
+        let (mut inventory, mut unpriced) = (Self::default(), Vec::new());
+        let mut items: Vec<(&Price, u32)> = Vec::new();
+        for built in &system.services {
+            let Some(service) = scenario.services.get(&built.name) else { continue };
+            let instances = match (&service.autoscale, service.instances) {
+                (Some(_), Some(crate::scenario::model::Instances::Count(minimum))) => minimum,
+                (Some(_), None) => 1,
+                _ => built.instances.len() as u32,
+            } + built.copies.len() as u32;
+            if service.runs_on.is_some() {
+                inventory.guests += instances;
+            } else if !built.is_managed && instances > 0 {
+                inventory.servers += instances;
+                unpriced.extend(service.cost_each.is_none().then(|| built.name.clone()));
+            }
+            items.extend(service.cost_each.iter().map(|price| (price, instances)));
+            items.extend(service.backups.values().flat_map(|backup| &backup.cost).map(|price| (price, 1)));
+        }
+        items.extend(scenario.places.values().flat_map(|place| &place.cost).map(|price| (price, 1)));
+        items.extend(scenario.links.values().flat_map(|link| &link.cost).map(|price| (price, 1)));
+        items.extend(scenario.users.values().flat_map(|users| &users.downtime_cost).map(|price| (price, 0)));
+        let infrastructure = items.iter().map(|(price, many)| price.per_year * f64::from(*many)).sum();
+        // The checker allows one currency, and prices without any.
+        let currency = items.iter().map(|(price, _)| price.currency.clone()).max();
+        Self { cost: currency.map(|currency| Cost { currency, infrastructure, downtime: None, unpriced }), ..inventory }
+    }
+
+    /// Prices the annual downtime of each user group. Degraded service costs nothing.
+    pub(crate) fn add_downtime(&mut self, scenario: &Scenario, rows: &[Row]) {
+        let is_total =
+            |row: &&Row| row.metric == Metric::Unavailability && row.because.is_none() && row.feature.is_none();
+        let cost = |row: &Row| Some(row.value * scenario.users.get(&row.of)?.downtime_cost.as_ref()?.per_year);
+        if let Some(total) = &mut self.cost {
+            total.downtime = rows.iter().filter(is_total).filter_map(cost).reduce(|sum, next| sum + next);
+        }
+    }
+
+    /// Designs are ordered by total cost in cents, then by servers, then by guests.
+    pub(crate) fn rank(&self) -> (u128, u32, u32) {
+        (self.cost.as_ref().map_or(0, |cost| (100.0 * cost.total()).round() as u128), self.servers, self.guests)
+    }
+}
+
+impl Cost {
+    pub fn total(&self) -> f64 {
+        self.infrastructure + self.downtime.unwrap_or(0.0)
+    }
+
+    /// An amount in this currency: `$148,000`, `9,600 EUR`.
+    pub fn format(&self, amount: f64) -> String {
+        let (amount, currency) = (count(amount.round()), &self.currency);
+        if currency.chars().count() > 1 { format!("{amount} {currency}") } else { format!("{currency}{amount}") }
+    }
+}

@@ -1,0 +1,69 @@
+//! The headline figures of a design: one line of a design table.
+
+use super::overload::FULL;
+use super::{FULL_SERVICE, Held, Inventory, Metric, Report, Row, Verdict};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The worst figure of each kind. Its row names the subject (`of`) and the failure (`when`).
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Scorecard {
+    /// None in results saved by 0.2.
+    pub inventory: Option<Inventory>,
+    /// Of the user group or feature with the most downtime. None if no year was estimated.
+    pub unavailability: Option<Row>,
+    /// None if no failure affects users.
+    pub recovery: Option<Row>,
+    /// None if no failure loses data.
+    pub data_loss: Option<Row>,
+    /// Data loss if a site is destroyed. None if no service holds data.
+    pub disaster_data_loss: Option<Row>,
+    /// Load over capacity. None if no pool has a capacity.
+    pub utilization: Option<Row>,
+    pub objectives: Vec<Verdict>,
+}
+
+impl Scorecard {
+    pub fn of(report: &Report) -> Self {
+        let rows = |metric| report.rows.iter().filter(move |row| row.metric == metric && row.because.is_none());
+        let outages = |metric| rows(metric).filter(|row| row.feature.as_deref() != Some(FULL_SERVICE)).cloned();
+        let capacity: BTreeMap<&str, f64> = rows(Metric::Capacity).map(|row| (&*row.of, row.value)).collect();
+        let utilizations = rows(Metric::PeakLoad).filter_map(|row| {
+            Some(Row::new(&row.when, &row.of, Metric::Utilization, row.value / capacity.get(&*row.of)?, "1"))
+        });
+        Self {
+            inventory: report.inventory.clone(),
+            unavailability: worst(outages(Metric::Unavailability)),
+            recovery: worst(outages(Metric::TimeToRecover)),
+            data_loss: worst(rows(Metric::DataLost).cloned()),
+            disaster_data_loss: None,
+            utilization: worst(utilizations),
+            objectives: report.objectives.clone(),
+        }
+    }
+
+    /// The worst verdict of any objective; none without objectives.
+    pub fn verdict(&self) -> Option<Held> {
+        let occurs = |held: &Held| self.objectives.iter().any(|objective| objective.verdict == *held);
+        [Held::Missed, Held::Undecided, Held::Untested, Held::Met].into_iter().find(occurs)
+    }
+
+    /// Whether some pool exceeds its capacity. Its verdicts then assume that overloaded servers keep serving.
+    pub fn is_overloaded(&self) -> bool {
+        self.utilization.as_ref().is_some_and(|row| row.value > FULL)
+    }
+
+    /// Whether the design can be recommended: it meets every objective, and any overload is one that the scenario's own
+    /// utilization objectives leave out.
+    pub fn passes(&self) -> bool {
+        let limits_load = self.objectives.iter().any(|objective| objective.metric == Metric::Utilization);
+        self.verdict() == Some(Held::Met) && (limits_load || !self.is_overloaded())
+    }
+}
+
+/// The first of the highest.
+fn worst(rows: impl Iterator<Item = Row>) -> Option<Row> {
+    let worst = rows.reduce(|worst, next| if next.value > worst.value { next } else { worst })?;
+    Some(Row { each: Vec::new(), drawn: None, ..worst })
+}

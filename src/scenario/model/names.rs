@@ -1,0 +1,50 @@
+//! Names that refer to other parts of a scenario.
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// Names with what they stand for, sorted by name: order in the file means nothing.
+pub type Map<T> = BTreeMap<String, T>;
+
+macro_rules! names {
+    ($($(#[$about:meta])* $name:ident)*) => {$(
+        $(#[$about])*
+        #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, JsonSchema)]
+        pub struct $name(pub String);
+        impl std::ops::Deref for $name {
+            type Target = str;
+            fn deref(&self) -> &str {
+                &self.0
+            }
+        }
+    )*};
+}
+names! {
+    /// The name of a place: a site or a zone.
+    PlaceName
+    /// The name of a link.
+    LinkName
+    /// The name of a service: `web`, `web@lisbon`, `web@any`.
+    ServiceName
+    /// The name of an instance: `web/2`, `web@lisbon/2`; a service stands for all its instances.
+    InstanceName
+    /// The name of a feature.
+    FeatureName
+    /// The name of a person.
+    PersonName
+    /// The name of a runbook.
+    RunbookName
+    /// Who decides: a person, or a runbook.
+    DeciderName
+    /// The name of a person, or `nobody`.
+    PromoterName
+    /// The name of planned work.
+    MaintenanceName
+    /// The name of a release that turns out bad.
+    ReleaseName
+    /// The name of spare parts.
+    SparesName
+    /// What can be asked for by name: users, a feature or a service.
+    AnyName
+}
