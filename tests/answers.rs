@@ -88,7 +88,7 @@ fn wrong_in(path: &Path, sampled: bool) -> Vec<String> {
     let (mut designs, table) = read(path);
     // A verdict or a year takes as many histories as the file says; for the rest the expected one is enough.
     let asks = |word| table.lines().any(|line| line.starts_with(word));
-    let asked = Asked { trials: (!sampled || !asks("objective")).then_some(1), ..Asked::default() };
+    let asked = Asked { trials: (!sampled || !asks("objective")).then_some(sampled.into()), ..Asked::default() };
     if !sampled {
         designs.iter_mut().for_each(|design| design.scenario.study.year.trials = Some(0));
     }
