@@ -5,4 +5,5 @@ pub mod results;
 pub mod scenario;
 pub mod sim;
 pub mod study;
+pub mod text;
 pub mod view;

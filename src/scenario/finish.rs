@@ -5,7 +5,7 @@
 
 use super::data;
 use super::lay::merge;
-use super::problem::{File, Place, Problems};
+use super::problem::{File, Place, Problems, Severity};
 use super::shape::{Field, Object, Shape};
 use super::tree::{Entry, Kind, Node};
 use super::value::Law;
@@ -141,6 +141,7 @@ impl Finisher<'_> {
 
     /// Completes an object: first by the product that it is like, then by the defaults for its kind.
     fn object(&mut self, name: &str, place: Place, node: &mut Node<'_>, object: &'static Object) -> bool {
+        self.take_guesses(node);
         let lost = self.take_broken(node);
         let defaults = data::defaults(&object.name).map(Node::entries).unwrap_or_default();
         if object.like.as_deref() == Some(&object.name) {
@@ -200,6 +201,25 @@ impl Finisher<'_> {
             self.problems.error(place, format!("{} needs {names}", quote(name)), first.help());
         }
         complete
+    }
+
+    /// Turns the values that `guessed` names into assumptions.
+    fn take_guesses(&mut self, node: &mut Node<'_>) {
+        let Some(guessed) = node.take("guessed") else { return };
+        for Entry { name, place, value: guess } in guessed.value.entries() {
+            let Some(value) = node.at(name) else {
+                // A variant may have removed it.
+                if self.problems.variant.is_empty() {
+                    let message = format!("{} is marked as guessed but is not set here", quote(name));
+                    self.problems.push(Severity::Warning, *place, message, "remove it from `guessed`".into());
+                }
+                continue;
+            };
+            let path = without_places(&format!("{}.{name}", self.path)).trim_start_matches('.').to_owned();
+            let source = guess.get("source").and_then(Node::text).unwrap_or("marked as guessed").to_owned();
+            let assumption = Assumption { path, value: value.to_string(), source, assumed: true, decides: false };
+            self.notes.assumed.insert(assumption.path.clone(), assumption);
+        }
     }
 
     /// Takes out what could not be read, and what says nothing; gives the names of the first.

@@ -6,6 +6,7 @@ use crate::phrase::{plural, quote};
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet, normalize_untrusted_str};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+use std::fmt;
 
 /// A range of bytes of a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -145,6 +146,14 @@ impl Problems {
         self.iter().map(one).collect()
     }
 }
+
+impl fmt::Display for Problems {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.render(false).trim_end())
+    }
+}
+
+impl std::error::Error for Problems {}
 
 /// Where the lines of a text start.
 pub struct Lines<'t> {

@@ -9,6 +9,7 @@ use super::spell::Speller;
 use super::tree::{Entry, Kind, Node};
 use super::{check::check, json, lay, shape, yaml};
 use crate::phrase::{nearest, quote};
+use crate::text::decode;
 use std::borrow::Cow;
 use std::collections::HashMap;
 use std::ffi::OsStr;
@@ -59,7 +60,7 @@ pub fn read_with(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Docum
         && let Some(at) = text.find(char::REPLACEMENT_CHARACTER)
     {
         let place = Place { start: at as u32, end: at as u32 + 1, ..Place::default() };
-        problems.error(place, "this is not encoded in UTF-8", "save the file as UTF-8");
+        problems.error(place, "this character is not valid in the encoding of the file", "save the file as UTF-8");
     }
     let mut designs = if problems.errors() == 0 { designs(name, &text, settings, &mut problems) } else { Vec::new() };
     if designs.is_empty() && problems.errors() == 0 {
@@ -73,18 +74,6 @@ pub fn read_with(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Docum
     }
     let problems = problems.about(&text);
     if problems.errors() > 0 { Err(problems) } else { Ok(Document { designs, warnings: problems }) }
-}
-
-/// Files come as editors and shells save them: UTF-8, or UTF-16 with or without a mark.
-fn decode(bytes: &[u8]) -> Cow<'_, str> {
-    let unit = match bytes {
-        // Each scenario begins with a plain letter, a bracket or a space.
-        [0xff, 0xfe, ..] | [1..=255, 0, ..] => u16::from_le_bytes,
-        [0xfe, 0xff, ..] | [0, 1..=255, ..] => u16::from_be_bytes,
-        _ => return String::from_utf8_lossy(bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)),
-    };
-    let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]])).collect();
-    String::from_utf16_lossy(units.strip_prefix(&[0xfeff]).unwrap_or(&units)).into()
 }
 
 /// In bytes. 10,000 services take about one million.

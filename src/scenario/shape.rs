@@ -6,7 +6,7 @@
 
 use super::model::Scenario;
 use crate::phrase::{either, quote};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -177,7 +177,24 @@ fn object(name: &str, schema: &Value, all: &Value) -> Object {
         let about = "The same as that one, except for what is said here.";
         fields.push(Field::optional("like", about, text("Like", &Value::Null)));
     }
+    if ["Scenario", "Place", "Link", "Service", "Users", "Feature", "Person", "Maintenance"].contains(&name) {
+        fields.push(guessed());
+    }
     Object { name: word(name), about: sentence(schema), fields, bare, like, any_of: texts(&schema["x-any-of"]) }
+}
+
+/// The key that marks values as guessed. It becomes assumptions, so no type has a field for it.
+fn guessed() -> Field {
+    let guess = Object {
+        name: "guess".into(),
+        about: "A value that was guessed.".into(),
+        fields: vec![Field::optional("source", "What the guess is based on.", text("", &json!({})))],
+        bare: Some("source".into()),
+        like: None,
+        any_of: Vec::new(),
+    };
+    let about = "Keys or paths below this one whose values are guesses. They are listed as assumptions.";
+    Field::optional("guessed", about, Shape::Names(Box::new(Shape::Object(guess))))
 }
 
 fn texts(list: &Value) -> Vec<String> {

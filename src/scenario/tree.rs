@@ -102,6 +102,21 @@ impl<'t> Node<'t> {
         self.find(name).ok().map(|at| &self.entries()[at].value)
     }
 
+    /// The value at a dotted path. Names may contain dots, and list items are numbered from 1.
+    pub fn at(&self, path: &str) -> Option<&Node<'t>> {
+        let below = |(dot, _)| self.child(&path[..dot])?.at(&path[dot + 1..]);
+        self.child(path).or_else(|| path.rmatch_indices('.').find_map(below))
+    }
+
+    /// The entry, list item or alternative with this name.
+    pub fn child(&self, name: &str) -> Option<&Node<'t>> {
+        match &self.kind {
+            Kind::List(items) => items.get(name.parse::<usize>().ok()?.checked_sub(1)?),
+            Kind::Choice(only) => (only.name == name).then_some(&only.value),
+            _ => self.get(name),
+        }
+    }
+
     pub fn get_mut(&mut self, name: &str) -> Option<&mut Entry<'t>> {
         self.find(name).ok().map(|at| &mut self.entries_mut()[at])
     }

@@ -15,6 +15,7 @@ mod full;
 mod load;
 mod markdown;
 mod markup;
+mod measured;
 mod outages;
 #[cfg(feature = "charts")]
 mod page;
@@ -34,9 +35,10 @@ pub use csv::csv;
 pub use designs::designs;
 pub use full::full;
 pub use markdown::markdown;
+pub use measured::measured;
 #[cfg(feature = "charts")]
 pub use page::page;
-pub use plan::{drill, measured, plan};
+pub use plan::{drill, plan};
 pub use sampling::caveats;
 pub use story::timeline;
 pub use sweep::{sensitivity, sweep};

@@ -2,6 +2,7 @@
 
 use super::cost::costs;
 use super::markup::markdown as plain;
+use super::measured::Measured;
 use super::story::{story, summary};
 use super::table::{Cell, Ink, Table};
 use super::title::doubts;
@@ -9,13 +10,9 @@ use super::which::which;
 use crate::phrase::{instead, one_line};
 use crate::results::amount::{count, figure, lasting, time};
 use crate::results::{Curve, Metric, Report, Row};
-use crate::scenario::value::Span;
 
 /// People read clocks by the minute: nobody is late or early by fewer seconds.
 const NEAR: f64 = 60.0;
-
-/// A step in the words of the plan, and how many seconds after the loss it was done in a drill, if that was measured.
-pub type Measured = (String, Option<f64>);
 
 /// The plan in Markdown, with blanks for the times of a drill, or with its times.
 pub fn plan(report: &Report, when: Option<&str>, drill: &[Measured]) -> Result<String, String> {
@@ -171,54 +168,4 @@ fn clock(seconds: f64) -> String {
     }
     let all = seconds.round() as u64;
     format!("{}:{:02}:{:02}", all / 3_600, all / 60 % 60, all % 60)
-}
-
-/// Reads the CSV of a plan whose last column was filled in; steps without a time are left out.
-pub fn measured(text: &str) -> Result<Vec<Measured>, String> {
-    let mut lines = text.trim_start_matches('\u{feff}').lines().zip(1..);
-    let head = lines.next().map(|(head, _)| head).unwrap_or_default();
-    // Spreadsheets write what their country is used to.
-    let separator = if head.contains(';') { ';' } else { ',' };
-    let names = fields(head, separator);
-    let column = |name: &str| {
-        let missing = || format!("line 1 has no column `{name}`: write the file with `hadr plan FILE -o drill.csv`");
-        names.iter().position(|own| own.trim() == name).ok_or_else(missing)
-    };
-    let (what, measured) = (column("what")?, column("measured")?);
-    let mut drill = Vec::new();
-    for (line, number) in lines {
-        let fields = fields(line, separator);
-        let (Some(what), Some(time)) = (fields.get(what), fields.get(measured).map(|time| time.trim())) else {
-            continue;
-        };
-        let wrong = || format!("line {number}: `{}` is no time: write `0:14:30` or `14 min`", one_line(time));
-        drill.push((what.clone(), if time.is_empty() { None } else { Some(seconds(time).ok_or_else(wrong)?) }));
-    }
-    Ok(drill)
-}
-
-/// `0:14:30`, or a time as scenarios have it.
-fn seconds(text: &str) -> Option<f64> {
-    if !text.contains(':') {
-        return text.parse::<Span>().ok().map(|span| span.0);
-    }
-    let parts: Vec<u32> = text.split(':').map(|part| part.parse().ok()).collect::<Option<_>>()?;
-    let [hours, minutes, seconds] = parts[..] else { return None };
-    Some(3_600.0 * f64::from(hours) + 60.0 * f64::from(minutes) + f64::from(seconds))
-}
-
-/// The fields of a line; two quotes inside quotes are one.
-fn fields(line: &str, separator: char) -> Vec<String> {
-    let (mut fields, mut field, mut quoted) = (Vec::new(), String::new(), false);
-    let mut letters = line.chars().peekable();
-    while let Some(letter) = letters.next() {
-        match letter {
-            '"' if quoted && letters.next_if_eq(&'"').is_some() => field.push('"'),
-            '"' => quoted = !quoted,
-            _ if letter == separator && !quoted => fields.push(std::mem::take(&mut field)),
-            _ => field.push(letter),
-        }
-    }
-    fields.push(field);
-    fields
 }

@@ -1,3 +1,0 @@
-hadr: 1
-title: São João
-services: {web: {}}
