@@ -28,6 +28,7 @@ mod yaml;
 pub use finish::Assumption;
 pub use model::Scenario;
 pub use problem::{Problem, Problems, Severity};
+pub(crate) use read::read_design;
 pub use read::{Design, Document, read, read_with, stated};
 pub use schema::schema;
 pub use setting::Setting;

@@ -50,6 +50,16 @@ pub fn read(name: &str, bytes: &[u8]) -> Result<Document, Problems> {
 
 /// The same with some values changed, in all designs.
 pub fn read_with(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Document, Problems> {
+    document(name, bytes, settings, None)
+}
+
+/// Builds and checks one design: a variant, or the baseline if `variant` is empty. Settings need not affect it.
+pub(crate) fn read_design(name: &str, bytes: &[u8], settings: &[Setting], variant: &str) -> Result<Design, Problems> {
+    // A document has at least one design.
+    document(name, bytes, settings, Some(variant)).map(|mut document| document.designs.swap_remove(0))
+}
+
+fn document(name: &str, bytes: &[u8], settings: &[Setting], only: Option<&str>) -> Result<Document, Problems> {
     let mut problems = Problems::of(name);
     let is_small = bytes.len() <= LARGEST;
     let text = decode(if is_small { bytes } else { &[] });
@@ -62,7 +72,8 @@ pub fn read_with(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Docum
         let place = Place { start: at as u32, end: at as u32 + 1, ..Place::default() };
         problems.error(place, "this character is not valid in the encoding of the file", "save the file as UTF-8");
     }
-    let mut designs = if problems.errors() == 0 { designs(name, &text, settings, &mut problems) } else { Vec::new() };
+    let mut designs =
+        if problems.errors() == 0 { designs(name, &text, settings, only, &mut problems) } else { Vec::new() };
     if designs.is_empty() && problems.errors() == 0 {
         problems.error(Place::default(), "this cannot be read", "check where the file ends");
     }
@@ -107,7 +118,7 @@ fn plain<'t>(name: &str, text: &'t str) -> Cow<'t, str> {
     if is_json { json::without_comments(text).into() } else { Cow::Borrowed(text) }
 }
 
-fn designs(name: &str, text: &str, settings: &[Setting], problems: &mut Problems) -> Vec<Design> {
+fn designs(name: &str, text: &str, settings: &[Setting], only: Option<&str>, problems: &mut Problems) -> Vec<Design> {
     let plain = plain(name, text);
     let tree = yaml::read(File::Own, &plain, problems);
     let Some(tree) = tree.and_then(|tree| known_language(tree, problems)) else {
@@ -122,9 +133,15 @@ fn designs(name: &str, text: &str, settings: &[Setting], problems: &mut Problems
         file = setting.lay(file, problems);
     }
     let lines = Lines::of(text);
-    let mut designs: Vec<Design> = design(String::new(), file.clone(), &lines, problems).into_iter().collect();
+    let is_wanted = |name: &str| only.is_none_or(|only| only == name);
+    let mut designs = Vec::new();
+    if is_wanted("") {
+        designs.extend(design(String::new(), file.clone(), &lines, problems));
+    }
     let variants = variants.iter().flat_map(|entry| entry.value.entries());
-    for Entry { name, place, value } in variants.filter(|entry| entry.value.kind != Kind::Broken) {
+    for Entry { name, place, value } in
+        variants.filter(|entry| entry.value.kind != Kind::Broken && is_wanted(&entry.name))
+    {
         if designs.iter().map(|design| design.scenario.services.len()).sum::<usize>() > MOST {
             let message = "all variants together have more than 50,000 services";
             problems.error(*place, message, "move some to a file of their own");
