@@ -1,0 +1,168 @@
+//! Failure and repair clocks: one for each failure mode of each component.
+
+use super::{Damage, Failure, Health, Source};
+use crate::sim::engine::Law;
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::{Found, Instance, Part, System, Thing};
+
+impl Health {
+    /// A part fails or is repaired, as it was due. Every failure takes this way, so all of it is one function in the end.
+    #[inline(never)]
+    pub fn flip(&mut self, part: Part, at: &mut Moment, system: &System) {
+        if let Some(aging) = self.aging.get(part as usize) {
+            if aging.due != at.now {
+                return;
+            }
+            if system.mode_of(part).gray.is_some() {
+                return self.turn_gray(part, at, system);
+            }
+        }
+        let failed = !self.failed[part as usize];
+        self.failed[part as usize] = failed;
+        let what = system.parts[part as usize].what;
+        self.wind(part, failed, at, system);
+        at.say(|| format!("{} {}", system.name_of(what), if failed { "fails" } else { "is repaired" }));
+        self.turn(what, failed, false, at, system);
+    }
+
+    /// A test finds a hidden failure, or somebody who was told of it.
+    pub fn found(&mut self, part: Part, at: &mut Moment, system: &System) {
+        if self.aging[part as usize].due == at.now && self.hidden.contains(&part) {
+            self.hidden.retain(|own| *own != part);
+            self.aging[part as usize].due = f64::INFINITY;
+            self.broken.push(Damage { part, by_chance: true });
+            at.say(|| format!("it is found that {} fails", system.name_of(system.parts[part as usize].what)));
+        }
+    }
+
+    /// Users lack something: after a while somebody looks at it.
+    pub fn report(&mut self, what: Thing, after: &Law, at: &mut Moment, system: &System) {
+        let is_tested = |part: Part| matches!(system.mode_of(part).found, Some(Found::Tested(_)));
+        let own = |part: &&Part| system.parts[**part as usize].what == what && is_tested(**part);
+        for &part in self.hidden.iter().filter(own) {
+            let due = at.now + at.takes(after, system.parts[part as usize].key ^ 2);
+            let aging = &mut self.aging[part as usize];
+            if due < aging.due {
+                aging.due = at.at(due, Event::Found(part));
+            }
+        }
+    }
+
+    /// All instances of a service that still work fail at once. Each is repaired by itself.
+    pub fn strike(&mut self, cause: u32, at: &mut Moment, system: &System) {
+        self.occur(Failure { source: Source::CommonCause(cause), at: at.now, repair: 0.0 }, at, system);
+    }
+
+    /// A part fails now, unless it has failed already.
+    pub fn fail(&mut self, part: Part, at: &mut Moment, system: &System) {
+        if !self.failed[part as usize] {
+            if let Some(repair) = self.forcing.repairs.get_mut(part as usize) {
+                *repair = at.takes(&system.mode_of(part).repair, system.parts[part as usize].key);
+            }
+            self.aging[part as usize].due = at.now;
+            self.flip(part, at, system);
+        }
+    }
+
+    /// Draws how long a part goes on as it is: failed, or not.
+    #[inline(always)]
+    pub(super) fn wind(&mut self, part: Part, failed: bool, at: &mut Moment, system: &System) {
+        let is = &system.parts[part as usize];
+        let mode = &system.modes[is.mode as usize];
+        let lasts = at.takes(if failed { &mode.repair } else { &mode.fails }, is.key);
+        let Some(aging) = self.aging.get_mut(part as usize) else {
+            at.after(lasts, Event::Flip(part));
+            return;
+        };
+        if !failed && !self.by_chance {
+            aging.due = f64::INFINITY;
+            return;
+        }
+        if failed && mode.crew.is_some() {
+            // People repair it, when it is found.
+            let found = match &mode.found {
+                None => {
+                    aging.due = f64::INFINITY;
+                    return self.broken.push(Damage { part, by_chance: true });
+                }
+                Some(Found::Tested(f64::INFINITY)) => f64::INFINITY,
+                Some(Found::Tested(every)) => {
+                    let first = at.chance.phase(is.key ^ 1, 0.0) * every;
+                    first + (((at.now - first) / every).floor() + 1.0) * every
+                }
+                Some(Found::After(law)) => at.now + at.takes(law, is.key ^ 1),
+            };
+            self.hidden.push(part);
+            aging.due = at.at(found, Event::Found(part));
+            return;
+        }
+        let lasts = self.forcing.repairs.get(part as usize).copied().filter(|_| failed).unwrap_or(lasts);
+        (aging.left, aging.life) = (lasts, lasts);
+        aging.due = at.after(if failed { lasts } else { lasts / aging.speed }, Event::Flip(part));
+    }
+
+    /// From now on the parts of an instance age at this speed.
+    pub fn age(&mut self, instance: Instance, speed: f64, at: &mut Moment, system: &System) {
+        for part in system.parts_of(instance) {
+            let Some(aging) = self.aging.get_mut(part as usize) else { return };
+            let before = std::mem::replace(&mut aging.speed, speed);
+            // Nothing is left where nothing fails by chance.
+            if before == speed || self.failed[part as usize] || aging.left == 0.0 {
+                continue;
+            }
+            if before != 0.0 {
+                aging.left = (aging.due - at.now) * before;
+            }
+            aging.due = at.after(aging.left / speed, Event::Flip(part));
+        }
+    }
+
+    /// People have repaired something. `renews`: with a new part, and all of the instance is new.
+    pub fn mend(&mut self, damage: Damage, renews: bool, at: &mut Moment, system: &System) {
+        let what = system.parts[damage.part as usize].what;
+        if !damage.by_chance {
+            at.say(|| format!("{} is repaired", system.name_of(what)));
+            self.turn(what, false, false, at, system);
+        }
+        match what {
+            Thing::Instance(instance) if renews => self.renew(instance, at, system),
+            _ if damage.by_chance => self.end(damage.part, at, system),
+            _ => {}
+        }
+    }
+
+    /// A part that has failed works again.
+    pub(super) fn end(&mut self, part: Part, at: &mut Moment, system: &System) {
+        if self.failed[part as usize] {
+            self.hidden.retain(|own| *own != part);
+            self.aging[part as usize].due = at.now;
+            self.flip(part, at, system);
+        }
+    }
+
+    /// All parts of an instance are new.
+    pub(super) fn renew(&mut self, instance: Instance, at: &mut Moment, system: &System) {
+        for part in system.parts_of(instance) {
+            if self.failed[part as usize] {
+                self.end(part, at, system);
+            } else if self.aging[part as usize].left > 0.0 {
+                self.wind(part, false, at, system);
+            }
+        }
+    }
+
+    /// An instance fails above its capacity, and is repaired as after any failure.
+    pub fn stop(&mut self, instance: Instance, at: &mut Moment, system: &System) {
+        self.turn(Thing::Instance(instance), true, false, at, system);
+        let part = system.parts_of(instance).next();
+        if let Some(part) = system.waits_for_repair(Thing::Instance(instance)) {
+            return self.broken.push(Damage { part, by_chance: false });
+        }
+        let (law, key) = part.map_or((&Law::Fixed(f64::INFINITY), 0), |part| {
+            let is = &system.parts[part as usize];
+            (&system.modes[is.mode as usize].repair, is.key)
+        });
+        let lasts = at.takes(law, key);
+        at.after(lasts, Event::Repaired(instance));
+    }
+}

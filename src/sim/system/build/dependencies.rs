@@ -1,0 +1,100 @@
+//! Dependencies between services, and the order in which services are evaluated.
+
+use super::Build;
+use crate::scenario::find::{self, carriers, find};
+use crate::scenario::model;
+use crate::sim::system::*;
+
+impl Build<'_> {
+    pub(super) fn find(&self, name: &str, here: Option<&str>) -> Vec<Service> {
+        let found = find(self.scenario, name, here).unwrap_or_default();
+        found.into_iter().filter_map(|name| self.services.get(name).copied()).collect()
+    }
+
+    /// The services that can satisfy a dependency. Records the load per user that it puts on them.
+    pub(super) fn resolve(&mut self, name: &str, need: &model::Need, here: Option<&str>) -> Vec<Service> {
+        let options = self.find(name, here);
+        for &option in options.iter().filter(|_| need.load.is_some()) {
+            self.system.services[option as usize].load.clone_from(&need.load);
+        }
+        options
+    }
+
+    /// A service that no dependency names, such as the target of a `repoint`, takes the load of its counterpart in another
+    /// place, unless its capacity is in another unit.
+    pub(super) fn share_loads(&mut self) {
+        let services = &mut self.system.services;
+        let loads: BTreeMap<_, _> =
+            services.iter().filter_map(|service| Some((service.base.clone(), service.load.clone()?))).collect();
+        for (service, stated) in services.iter_mut().zip(self.scenario.services.values()) {
+            if let (None, Some(capacity)) = (&service.load, &stated.capacity_each) {
+                let is_converted = self.system.kinds.iter().all(|users| users.unit != capacity.unit);
+                service.load =
+                    loads.get(&service.base).filter(|load| is_converted && load.unit == capacity.unit).cloned();
+            }
+        }
+    }
+
+    /// Who needs whom, and who is made of whom.
+    pub(super) fn relations(&mut self, at: Service, service: &model::Service) {
+        let scenario = self.scenario;
+        let may_run = if service.runs_on.is_some() { find::spots(scenario, service) } else { Vec::new() };
+        for spot in self.system.services[at as usize].spots.clone() {
+            let place = self.system.spots[spot as usize].place;
+            let here = self.system.places[place as usize].name.clone();
+            // A copy has a server of its own.
+            let stands = |host: &&str| may_run.contains(&here) && self.spot_in(self.services[*host], place).is_some();
+            let host = carriers(scenario, service, Some(&here)).into_iter().find(stands);
+            self.system.spots[spot as usize].hosts = host.and_then(|host| self.spot_in(self.services[host], place));
+            // What its host cannot do without is needed by what runs on it, too.
+            let inherited = host.iter().flat_map(|host| &scenario.services[*host].needs);
+            let inherited = inherited.filter(|(_, need)| need.only.is_none());
+            for (name, need) in service.needs.iter().chain(inherited) {
+                let options = self.resolve(name, need, Some(&here));
+                for &option in &options {
+                    self.system.services[option as usize].callers.push(spot);
+                }
+                let is = NeedIs { options, others: Vec::new(), tolerate: need.tolerate.0, limits: need.then.is_some() };
+                let about = &mut self.system.spots[spot as usize];
+                if need.only.is_some() { &mut about.to_start } else { &mut about.needs }.push(is);
+            }
+        }
+        let here = service.in_each.keys().next().map(String::as_str);
+        let members: Vec<Service> = service.members.iter().flat_map(|member| self.find(member, here)).collect();
+        for &member in &members {
+            self.system.services[member as usize].owners.push(at);
+        }
+        self.system.services[at as usize].members = members;
+    }
+
+    /// Numbers services so that each comes after what it needs. Without recursion: a chain may be long.
+    pub(super) fn order(&mut self) {
+        let many = self.system.services.len();
+        let below: Vec<Vec<Service>> = (self.system.services.iter())
+            .map(|is| {
+                let spots = &self.system.spots[is.spots.start as usize..is.spots.end as usize];
+                let needs = spots.iter().flat_map(|spot| &spot.needs).flat_map(NeedIs::all);
+                needs.chain(is.members.iter().copied()).collect()
+            })
+            .collect();
+        let mut seen = vec![false; many];
+        let mut path: Vec<(Service, usize)> = Vec::new();
+        for start in 0..many as Service {
+            if !std::mem::replace(&mut seen[start as usize], true) {
+                path.push((start, 0));
+            }
+            while let Some((at, next)) = path.last_mut() {
+                if let Some(&below) = below[*at as usize].get(*next) {
+                    *next += 1;
+                    if !std::mem::replace(&mut seen[below as usize], true) {
+                        path.push((below, 0));
+                    }
+                } else {
+                    self.system.services[*at as usize].depth = self.system.order.len() as u32;
+                    self.system.order.push(*at);
+                    path.pop();
+                }
+            }
+        }
+    }
+}

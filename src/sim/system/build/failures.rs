@@ -1,0 +1,94 @@
+//! Failure modes, common causes and repair crews.
+
+use super::Build;
+use crate::scenario::model::{self, OrNever, Rates, Repair};
+use crate::sim::engine::owner;
+use crate::sim::system::*;
+
+impl Build<'_> {
+    /// Makes a part of each way in which a thing fails; tells how long it is lost in the drill.
+    pub(super) fn parts(&mut self, what: Thing, key: u64, modes: &[u32]) -> Option<f64> {
+        for &mode in modes {
+            let key = key.wrapping_add(owner(&self.system.modes[mode as usize].name));
+            self.system.parts.push(PartIs { what, mode, key });
+        }
+        let mut losses = modes.iter().map(|&mode| &self.system.modes[mode as usize]).filter(|mode| mode.gray.is_none());
+        losses.next().map(|mode| mode.repair.mean())
+    }
+
+    /// The ways in which something fails: its own, or the usual one. `repair`: who repairs it, unless they say it.
+    pub(super) fn modes(
+        &mut self,
+        own: Option<&model::Map<Rates>>,
+        usual: &str,
+        rates: &Rates,
+        repair: &[&Option<Repair>],
+    ) -> Vec<u32> {
+        match own {
+            None => vec![self.mode(usual, rates, rates, repair)],
+            Some(own) => own.iter().map(|(name, own)| self.mode(name, own, rates, repair)).collect(),
+        }
+    }
+
+    fn mode(&mut self, name: &str, own: &Rates, usual: &Rates, said: &[&Option<Repair>]) -> u32 {
+        let law = |own: &Option<_>, usual: &Option<_>| {
+            own.as_ref().or(usual.as_ref()).map_or(Law::Fixed(f64::INFINITY), Law::rate)
+        };
+        let beta = own.beta.map_or(0.0, |beta| beta.0);
+        let alone =
+            own.mtbf.as_ref().or(usual.mtbf.as_ref()).filter(|_| beta > 0.0).map(|law| law * (1.0 - beta).recip());
+        let (fails, repair) = (law(&alone.or(own.mtbf.clone()), &usual.mtbf), law(&own.mttr, &usual.mttr));
+        let gray = own.fails.map(|share| share.0);
+        // What looks healthy is not seen either.
+        let found = own
+            .tested
+            .or(gray.map(|_| OrNever::Never))
+            .map(|tested| Found::Tested(if let OrNever::After(time) = tested { time.0 } else { f64::INFINITY }));
+        let said = [&own.repair].into_iter().chain(said.iter().copied()).flatten();
+        let crew = self.crew(said, found.is_some());
+        self.shared(ModeIs { name: name.to_owned(), fails, repair, crew, found, gray })
+    }
+
+    /// Who repairs something, by what is said of it: the nearest first. `waits`: even if nobody is named.
+    pub(super) fn crew<'r>(&mut self, said: impl Iterator<Item = &'r Repair> + Clone, waits: bool) -> Option<Crew> {
+        let by = said.clone().map(|repair| &repair.by).find(|by| !by.is_empty()).into_iter().flatten();
+        let by = by.filter_map(|name| self.scenario.people.keys().position(|known| *known == **name));
+        let spares = said.clone().find_map(|repair| repair.spares.as_ref());
+        let spares = spares.and_then(|name| self.scenario.spares.keys().position(|known| *known == **name));
+        let priority = said.clone().find_map(|repair| repair.priority).unwrap_or(u32::MAX);
+        let by = by.map(|person| person as Person).collect();
+        let crew = CrewIs { by, spares: spares.map(|spares| spares as Spares), priority };
+        if crew.by.is_empty() && crew.spares.is_none() && !waits {
+            return None;
+        }
+        let crews = &mut self.system.crews;
+        let known = crews.iter().position(|known| *known == crew).unwrap_or(crews.len());
+        crews.extend((known == crews.len()).then_some(crew));
+        Some(known as Crew)
+    }
+
+    /// Many things fail alike: together they take less room in the cache.
+    pub(super) fn shared(&mut self, mode: ModeIs) -> u32 {
+        let next = self.system.modes.len() as u32;
+        let means = [&mode.fails, &mode.repair].map(|law| law.mean().to_bits());
+        let known = *self.modes.entry((mode.name.clone(), means)).or_insert(next);
+        if self.system.modes.get(known as usize) == Some(&mode) {
+            return known;
+        }
+        self.system.modes.push(mode);
+        next
+    }
+
+    /// What hits all instances at once, of each way in which they fail.
+    pub(super) fn commons(&mut self, service: &model::Service, first: Part, modes: &[u32], key: u64) {
+        let usual = &self.scenario.assume.server;
+        let own = service.failures.as_ref().map_or(vec![usual], |own| own.values().collect());
+        for (number, rates) in (0..).zip(own) {
+            let mtbf = rates.mtbf.as_ref().or(usual.mtbf.as_ref());
+            let Some((mtbf, beta)) = mtbf.zip(rates.beta.filter(|beta| beta.0 > 0.0)) else { continue };
+            let parts = (first + number..self.system.parts.len() as Part).step_by(modes.len()).collect();
+            let key = key ^ owner(&self.system.modes[modes[number as usize] as usize].name);
+            self.system.commons.push(CommonIs { parts, fails: Law::rate(&(mtbf * beta.0.recip())), key });
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! Sites, zones and the links between sites.
+
+use super::Build;
+use crate::scenario::find::{self, zones};
+use crate::scenario::model::{self, Rates};
+use crate::sim::engine::owner;
+use crate::sim::system::*;
+
+impl Build<'_> {
+    pub(super) fn places(&mut self) {
+        for (name, place) in &self.scenario.places {
+            let site = self.system.sites.len() as Site;
+            let at = self.place(name, site, false, place.failures.as_ref(), &self.scenario.assume.site);
+            self.system.sites.push(at);
+            for zone in zones(name, place) {
+                self.place(&zone, site, true, None, &self.scenario.assume.zone);
+            }
+        }
+        if self.system.sites.len() > 1 {
+            self.place(find::OUTSIDE, self.system.anywhere(), true, Some(&BTreeMap::new()), &self.scenario.assume.site);
+        }
+    }
+
+    fn place(
+        &mut self,
+        name: &str,
+        site: Site,
+        is_zone: bool,
+        own: Option<&model::Map<Rates>>,
+        rates: &Rates,
+    ) -> Place {
+        let place = self.system.places.len() as Place;
+        let modes = self.modes(own, "outage", rates, &[]);
+        let repair = self.parts(Thing::Place(place), owner(name), &modes);
+        self.system.places.push(PlaceIs {
+            name: name.to_owned(),
+            site,
+            is_zone,
+            spots: Vec::new(),
+            keeps: false,
+            repair,
+        });
+        self.places.insert(name.to_owned(), place);
+        place
+    }
+
+    pub(super) fn links(&mut self) {
+        let site = |name: &str| Some(self.system.places[*self.places.get(name)? as usize].site);
+        let mut links = Vec::new();
+        for (name, link) in &self.scenario.links {
+            if let [a, b] = &link.between[..]
+                && let (Some(a), Some(b)) = (site(a), site(b))
+            {
+                let bandwidth = link.bandwidth.map_or(f64::INFINITY, |rate| rate.0);
+                links.push((name.clone(), [a, b], link.latency.0, bandwidth, link.transit, link.failures.as_ref()));
+            }
+        }
+        // A site that no link names has a link of its own to each other one, which carries nothing for others.
+        let named: Vec<Site> = links.iter().flat_map(|link| link.1).collect();
+        let name = |site: usize| &self.system.places[self.system.sites[site] as usize].name;
+        let alone: Vec<bool> = (0..self.system.sites.len()).map(|site| !named.contains(&(site as Site))).collect();
+        for b in 0..alone.len() {
+            for a in (0..b).filter(|&a| alone[a] || alone[b]) {
+                links.push((
+                    format!("{} to {}", name(a), name(b)),
+                    [a as Site, b as Site],
+                    0.0,
+                    f64::INFINITY,
+                    false,
+                    None,
+                ));
+            }
+        }
+        for (name, ends, latency, bandwidth, transit, own) in links {
+            let link = self.system.links.len() as Link;
+            let modes = self.modes(own, "cut", &self.scenario.assume.link, &[]);
+            let repair = self.parts(Thing::Link(link), owner(&name), &modes);
+            self.system.links.push(LinkIs { name, ends, latency, bandwidth, transit, repair });
+        }
+    }
+}

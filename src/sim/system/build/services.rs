@@ -1,0 +1,147 @@
+//! Services, their instances and the places that these are in.
+
+use super::Build;
+use crate::scenario::find::{self, ground, grounds, place_of, stand};
+use crate::scenario::model;
+use crate::scenario::value::Share;
+use crate::sim::engine::owner;
+use crate::sim::system::data::DataIs;
+use crate::sim::system::*;
+
+impl Build<'_> {
+    /// The instances of a service and where they stand.
+    pub(super) fn service(&mut self, name: &str, service: &model::Service) {
+        let at = self.system.services.len() as Service;
+        let (start, first_spot) = (self.system.instances.len() as Instance, self.system.spots.len() as Spot);
+        let mut stands: Vec<Place> = Vec::new();
+        let place = |name: &String| self.places.get(name).copied().unwrap_or(0);
+        if let Some(guests) = self.hosting.guests.get(name) {
+            stands = guests.iter().map(|&host| place(&self.hosting.hosts[host].place)).collect();
+        } else if service.members.is_empty() {
+            let grounds = grounds(self.scenario, service);
+            let grounds: Vec<Vec<Place>> = grounds.iter().map(|zones| zones.iter().map(place).collect()).collect();
+            stands = (0..service.stated()).map(|instance| *stand(&grounds, instance)).collect();
+        }
+        let members = stands.len();
+        let copies = service.copies.iter().map(|(name, copy)| place_of(self.scenario, name, copy));
+        stands.extend(copies.map(|name| place(&ground(self.scenario, name)[0])));
+        let key = owner(name);
+        for (number, &place) in (0u64..).zip(&stands) {
+            let spot = self.spot(at, place, first_spot);
+            self.system.spots[spot as usize].instances.push(self.system.instances.len() as Instance);
+            let key = key.wrapping_add(number.wrapping_mul(0xA24B_AED4_963E_E407));
+            self.system.instances.push(InstanceIs { service: at, spot, key });
+        }
+        // What runs on others may come to stand where they do.
+        for name in if service.runs_on.is_some() { find::spots(self.scenario, service) } else { Vec::new() } {
+            self.spot(at, self.places.get(&name).copied().unwrap_or(0), first_spot);
+        }
+        let middle = start + members as Instance;
+        let amount =
+            |amount: &Option<crate::scenario::value::Amount>| amount.as_ref().map_or(f64::INFINITY, |a| a.value);
+        let base = name.split('@').next().unwrap_or_default();
+
+        let partitions = service.failover.as_ref().map_or(0, |failover| {
+            let many = members.max(service.members.len());
+            model::by_size(&failover.partitions.count, many).unwrap_or(1)
+        });
+        self.system.services.push(ServiceIs {
+            name: name.to_owned(),
+            base: base.to_owned(),
+            key,
+            instances: start..middle,
+            copies: middle..start + stands.len() as Instance,
+            spots: first_spot..self.system.spots.len() as Spot,
+            is_managed: service.sla.is_some(),
+            members: Vec::new(),
+            min_available: service.min_available,
+            capacity: service.smallest_capacity().unwrap_or(f64::INFINITY),
+            load: None,
+            sign_in_rate: amount(&service.sign_in_rate_each),
+            overload: service.overload,
+            retries: service.retries,
+            fails_in_part: false,
+            fails_to_start: service.fails_to_start.0,
+            reported_after: service.reported_after.as_ref().map_or(Law::ZERO, Law::new),
+            check: service.health_check.as_ref().map(CheckIs::new),
+            // Where several members serve, there is none to be found.
+            check_finds_leader: service.health_check_is_stated
+                && partitions < 2
+                && service.failover.as_ref().is_none_or(|failover| failover.writers == model::Writers::One),
+            partitions: self.groups..self.groups + partitions,
+            start: service.start.as_ref().map_or(Law::ZERO, Law::new),
+            parts: 0..0,
+            repair: None,
+            callers: Vec::new(),
+            owners: Vec::new(),
+            each_counts: false,
+            groups: Vec::new(),
+            runbooks: Vec::new(),
+            data: None,
+            views: 0..0,
+            splits: (!service.needs.is_empty() || service.runs_on.is_some())
+                && self.system.spots.len() > first_spot as usize + 1,
+            together: service.sign_in_rate_each.is_some() || service.overload == Overload::Refuse,
+            depth: 0,
+        });
+        self.groups += partitions;
+        let assume = &self.scenario.assume;
+        let modes = match service.sla {
+            Some(Share(share)) if service.failures.is_none() => {
+                let repair = assume.sla.mttr.as_ref().map_or(Law::ZERO, Law::rate);
+                // So often that the promise is just kept.
+                let fails = Law::Exponential(repair.mean() * share / (1.0 - share));
+                vec![self.shared(ModeIs {
+                    name: "outage".to_owned(),
+                    fails,
+                    repair,
+                    crew: None,
+                    found: None,
+                    gray: None,
+                })]
+            }
+            // What runs on others fails with them, if it does not say more.
+            _ if service.runs_on.is_some() && service.failures.is_none() => Vec::new(),
+            _ => {
+                let said = [&service.repair, &assume.server.repair, &assume.repair];
+                self.modes(service.failures.as_ref(), "crash", &assume.server, &said)
+            }
+        };
+        let first = self.system.parts.len() as Part;
+        let mut repair = None;
+        for instance in start..start + stands.len() as Instance {
+            repair = self.parts(Thing::Instance(instance), self.system.key_of(instance), &modes);
+        }
+        let places = |name: &str| self.places.get(name).copied().unwrap_or(0);
+        let data = DataIs::new(service, at, places, self.scenario, &self.system);
+        for source in data.iter().flat_map(|data| &data.sources) {
+            self.system.places[source.place as usize].keeps |= source.copy.is_none();
+        }
+        self.commons(service, first, &modes, key);
+        let is_gray = modes.iter().any(|&mode| self.system.modes[mode as usize].gray.is_some());
+        let is = &mut self.system.services[at as usize];
+        is.fails_in_part = is_gray || is.retries > 0;
+        is.data = data;
+        (is.parts, is.repair) = (first..self.system.parts.len() as Part, repair);
+    }
+
+    /// Where instances of a service stand that are in a place; `first`: the first of its spots.
+    fn spot(&mut self, service: Service, place: Place, first: Spot) -> Spot {
+        let system = &mut self.system;
+        let own = &system.spots[first as usize..];
+        if let Some(known) = own.iter().position(|spot| spot.place == place) {
+            return first + known as Spot;
+        }
+        let (next, site) = (system.spots.len() as Spot, system.places[place as usize].site);
+        system.places[place as usize].spots.push(next);
+        let (instances, needs, to_start) = (Vec::new(), Vec::new(), Vec::new());
+        system.spots.push(SpotIs { service, place, site, instances, needs, to_start, hosts: None });
+        next
+    }
+
+    /// Where a service stands in a place, if it does.
+    pub(super) fn spot_in(&self, service: Service, place: Place) -> Option<Spot> {
+        let mut spots = self.system.services[service as usize].spots.clone();
+        spots.find(|&spot| self.system.spots[spot as usize].place == place)
+    }
+}
