@@ -14,7 +14,7 @@ pub enum Unclear<'s> {
 
 /// The services that a name means from a place, best first; `here: None` is nowhere.
 ///
-/// `web` is the one in the same zone, else in the same site. `web@any` is that one first, then the others by name.
+/// `web` is the one in the same zone, else in the same site. `web@any` is that one first, then the others in file order.
 /// An instance such as `web/2` is found by its service.
 pub fn find<'s>(scenario: &'s Scenario, name: &str, here: Option<&str>) -> Result<Vec<&'s str>, Unclear<'s>> {
     let name = name.split('/').next().unwrap_or_default();
@@ -27,7 +27,7 @@ pub fn find<'s>(scenario: &'s Scenario, name: &str, here: Option<&str>) -> Resul
     let all = each(scenario, base).into_iter();
     let mut all: Vec<(u8, &str, &str)> =
         all.map(|(name, place)| (distance(scenario, from, place), name, place)).collect();
-    all.sort_unstable();
+    all.sort_by_key(|(distance, ..)| *distance);
     let Some((nearest, name, _)) = all.first().copied() else { return Err(Unclear::Unknown) };
     let as_near = all.iter().filter(|(far, ..)| *far == nearest).count();
     match at {
@@ -38,11 +38,13 @@ pub fn find<'s>(scenario: &'s Scenario, name: &str, here: Option<&str>) -> Resul
     }
 }
 
-/// What `in_each` made of one service: the names, each with its place.
+/// What `in_each` made of one service: the names in file order, each with its place.
 pub fn each<'s>(scenario: &'s Scenario, base: &str) -> Vec<(&'s str, &'s str)> {
     let start = format!("{base}@");
     let from = scenario.services.range(start.clone()..);
-    from.map_while(|(name, _)| Some((name.as_str(), name.strip_prefix(&start)?))).collect()
+    let mut all: Vec<_> = from.map_while(|(name, _)| Some((name.as_str(), name.strip_prefix(&start)?))).collect();
+    all.sort_by_cached_key(|(name, _)| scenario.order.service(name));
+    all
 }
 
 /// What calls for a runbook: `web` means all that `in_each` has made of it.
@@ -170,22 +172,27 @@ pub fn spots(scenario: &Scenario, service: &Service) -> Vec<String> {
     if service.runs_on.is_none() {
         return own_spots(scenario, service);
     }
-    let mut spots = BTreeSet::new();
+    let mut spots = Vec::new();
     for place in said(service) {
         for carrier in carriers(scenario, service, place) {
             let all = own_spots(scenario, &scenario.services[carrier]);
             spots.extend(all.into_iter().filter(|spot| is_within(scenario, spot, place)));
         }
     }
-    spots.into_iter().collect()
+    distinct(spots.iter())
+}
+
+/// The first occurrence of each place.
+fn distinct<'p>(places: impl Iterator<Item = &'p String>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    places.filter(|place| seen.insert(*place)).cloned().collect()
 }
 
 /// The same of a service with servers of its own.
 fn own_spots(scenario: &Scenario, service: &Service) -> Vec<String> {
     let grounds = grounds(scenario, service);
     let most = grounds.len() * grounds.iter().map(Vec::len).max().unwrap_or_default();
-    let spots: BTreeSet<&String> = (0..service.stated().min(most)).map(|instance| stand(&grounds, instance)).collect();
-    spots.into_iter().cloned().collect()
+    distinct((0..service.stated().min(most)).map(|instance| stand(&grounds, instance)))
 }
 
 /// How many instances there are that those of a service may run on.

@@ -14,6 +14,7 @@ mod json;
 mod lay;
 mod load;
 pub mod model;
+mod order;
 mod problem;
 mod read;
 mod schema;
@@ -27,6 +28,7 @@ mod yaml;
 
 pub use finish::Assumption;
 pub use model::Scenario;
+pub use order::FileOrder;
 pub use problem::{Problem, Problems, Severity};
 pub(crate) use read::read_design;
 pub use read::{Design, Document, read, read_with, stated};

@@ -3,6 +3,7 @@
 use super::finish::{Assumption, Notes, finish};
 use super::guess::guesses;
 use super::model::Scenario;
+use super::order::FileOrder;
 use super::problem::{File, Lines, Place, Problems, Severity};
 use super::setting::{self, Setting};
 use super::spell::Speller;
@@ -129,6 +130,7 @@ fn designs(name: &str, text: &str, settings: &[Setting], only: Option<&str>, pro
         return Vec::new();
     }
     let variants = file.take("what_if");
+    let order = FileOrder::of(&file);
     for setting in settings {
         file = setting.lay(file, problems);
     }
@@ -136,7 +138,7 @@ fn designs(name: &str, text: &str, settings: &[Setting], only: Option<&str>, pro
     let is_wanted = |name: &str| only.is_none_or(|only| only == name);
     let mut designs = Vec::new();
     if is_wanted("") {
-        designs.extend(design(String::new(), file.clone(), &lines, problems));
+        designs.extend(design(String::new(), file.clone(), &order, &lines, problems));
     }
     let variants = variants.iter().flat_map(|entry| entry.value.entries());
     for Entry { name, place, value } in
@@ -151,7 +153,7 @@ fn designs(name: &str, text: &str, settings: &[Setting], only: Option<&str>, pro
         newcomers(&file, value, problems);
         let mut over = value.clone();
         over.take("hadr");
-        designs.extend(design(name.to_string(), lay::lay(&file, over), &lines, problems));
+        designs.extend(design(name.to_string(), lay::lay(&file, over), &order, &lines, problems));
     }
     designs
 }
@@ -191,14 +193,22 @@ fn newcomers(file: &Node<'_>, variant: &Node<'_>, problems: &mut Problems) {
     }
 }
 
-fn design(name: String, mut tree: Node<'_>, lines: &Lines<'_>, problems: &mut Problems) -> Option<Design> {
+fn design(
+    name: String,
+    mut tree: Node<'_>,
+    order: &FileOrder,
+    lines: &Lines<'_>,
+    problems: &mut Problems,
+) -> Option<Design> {
     tree.entries_mut().iter_mut().for_each(|section| lay::resolve_likes(&mut section.value, problems));
     tree.get_mut("services").into_iter().for_each(|services| lay::spread(&mut services.value));
     lay::imply(&mut tree);
+    let order = order.extended(&tree);
     let notes = finish(&mut tree, shape::file(), problems);
     // What is missing has been told.
     let scenario = |tree: &Node| {
         let mut scenario: Scenario = tree.read().ok()?;
+        scenario.order = order.clone();
         for (name, service) in &mut scenario.services {
             service.health_check_is_stated = notes.places.contains_key(&format!("services.{name}.health_check"));
         }

@@ -17,6 +17,7 @@ mod service;
 mod study;
 mod users;
 
+use crate::scenario::order::FileOrder;
 use crate::scenario::value::Law;
 pub use detection::*;
 pub use failover::*;
@@ -73,6 +74,9 @@ pub struct Scenario {
     pub objectives: Map<Objective>,
     /// How long and how often to simulate.
     pub study: Study,
+    /// The order of declaration, which breaks ties.
+    #[serde(skip)]
+    pub order: FileOrder,
 }
 
 /// Defaults: what is taken where the file says nothing.

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// Names with what they stand for, sorted by name: order in the file means nothing.
+/// Names with what they stand for, sorted by name: `Scenario::order` has their order in the file.
 pub type Map<T> = BTreeMap<String, T>;
 
 macro_rules! names {

@@ -1,0 +1,96 @@
+//! The order in which a file declares its names.
+//!
+//! The maps of a scenario are sorted by name, but a name must never decide a result. Where equal candidates cannot
+//! share, the one that the file declares first wins.
+
+use super::model::Map;
+use super::problem::Place;
+use super::tree::Node;
+use std::collections::BTreeMap;
+use std::fmt;
+
+/// Names are at most this deep: `services.web.copies.dr`.
+const DEPTH: usize = 4;
+const SERVICES: &str = "services";
+
+/// Where each name was first declared.
+#[derive(Clone, Default)]
+#[non_exhaustive]
+pub struct FileOrder {
+    position: Position,
+    children: BTreeMap<String, FileOrder>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Position {
+    File(Place),
+    /// By a variant, a setting, `like` or a default.
+    Added(Place),
+    /// By a program that changed the scenario after it was read.
+    #[default]
+    Unknown,
+}
+
+impl FileOrder {
+    /// The order of a file, before settings and variants: changing a value must not move its owner.
+    pub(super) fn of(file: &Node<'_>) -> Self {
+        let mut order = Self::default();
+        order.record(file, Position::File, DEPTH);
+        order
+    }
+
+    /// The same order, followed by the names that only this design has.
+    pub(super) fn extended(&self, design: &Node<'_>) -> Self {
+        let mut order = self.clone();
+        order.record(design, Position::Added, DEPTH);
+        order
+    }
+
+    fn record(&mut self, node: &Node<'_>, position: fn(Place) -> Position, depth: usize) {
+        for entry in node.entries().iter().filter(|_| depth > 0) {
+            let name = if depth == DEPTH - 1 { base(&entry.name) } else { &entry.name };
+            let child = self.children.entry(name.to_owned()).or_default();
+            child.position = child.position.min(position(entry.place));
+            child.record(&entry.value, position, depth - 1);
+        }
+    }
+
+    /// The entries of the map at a path, such as `["links"]` or `["services", "db", "copies"]`, in file order.
+    pub(crate) fn sorted<'m, T>(&self, path: &[&str], map: &'m Map<T>) -> Vec<(&'m String, &'m T)> {
+        let mut entries: Vec<_> = map.iter().collect();
+        if path == [SERVICES] {
+            entries.sort_by_cached_key(|(name, _)| self.service(name));
+        } else if let Some(parent) = self.at(path) {
+            entries.sort_by_cached_key(|(name, _)| parent.position_of(name));
+        }
+        entries
+    }
+
+    /// The sort key of a service. Those that `in_each` makes follow its list.
+    pub(crate) fn service(&self, name: &str) -> impl Ord + use<> {
+        let position = |path: &[&str]| self.at(path).map_or(Position::Unknown, |own| own.position);
+        let place = name.split_once('@').map(|(_, place)| position(&[SERVICES, name, "in_each", place]));
+        (position(&[SERVICES, name]), place)
+    }
+
+    fn at(&self, path: &[&str]) -> Option<&Self> {
+        path.iter().try_fold(self, |parent, name| parent.children.get(base(name)))
+    }
+
+    fn position_of(&self, name: &str) -> Position {
+        let child = self.children.get(name).or_else(|| self.children.get(base(name)));
+        child.map_or(Position::Unknown, |child| child.position)
+    }
+}
+
+/// `web` of `web@lisbon`.
+fn base(name: &str) -> &str {
+    name.split_once('@').map_or(name, |(base, _)| base)
+}
+
+/// Byte offsets are left out, because they differ between files with the same meaning.
+impl fmt::Debug for FileOrder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("FileOrder").finish_non_exhaustive()
+    }
+}
