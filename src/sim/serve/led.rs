@@ -19,6 +19,11 @@ pub fn each(mut set: Nodes) -> impl Iterator<Item = Node> {
     })
 }
 
+/// The nodes of a set that satisfy a condition.
+pub fn subset(set: Nodes, keep: impl Fn(Node) -> bool) -> Nodes {
+    each(set).filter(|&node| keep(node)).fold(0, |kept, node| kept | bit(node))
+}
+
 /// Of an even number of votes the last one that does not lead is left out, a witness before a member.
 fn odd(votes: Nodes, leader: Node) -> Nodes {
     let last = (votes & !bit(leader)).checked_ilog2().filter(|_| votes.count_ones().is_multiple_of(2));

@@ -293,6 +293,11 @@ impl GroupIs {
         }
     }
 
+    /// The nodes that can become primary without an operator, one bit each.
+    pub(crate) fn member_set(&self) -> u64 {
+        (1 << self.members) - 1
+    }
+
     /// How many votes of all that count somebody needs.
     pub fn votes_needed(&self, counted: u32) -> u32 {
         match self.quorum {

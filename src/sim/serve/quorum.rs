@@ -1,0 +1,63 @@
+//! Changes to the set of votes that count toward quorum.
+
+use super::Serve;
+use super::led::bit;
+use crate::phrase::plural;
+use crate::sim::order::Moment;
+use crate::sim::system::{Group, Node, System};
+
+impl Serve {
+    pub(super) fn update_votes(&mut self, group: Group, system: &System) {
+        let (is, led) = (&system.groups[group as usize], &mut self.groups[group as usize]);
+        // After a forced quorum, excluded voters count again once the primary, or else the chosen member, reaches them.
+        let leader = led.leaders().max_by_key(|&node| led.members[usize::from(node)].term);
+        let by = leader.or(Some(led.chosen).filter(|&chosen| led.awake & bit(chosen) != 0));
+        let back = led.left_out & by.map_or(led.awake, |node| led.reach[usize::from(node)]);
+        (led.counted, led.left_out) = (led.counted | back, led.left_out & !back);
+        if let Some(shared) = &is.votes {
+            self.share_votes(group, shared, system);
+        } else if is.start_with > 0 {
+            self.note_stop(group, system);
+        }
+    }
+
+    /// Forces quorum: only the votes that a member reaches count.
+    pub fn count_only(&mut self, group: Group, node: Node, system: &System) {
+        let (group, node) = system.voting(group, node);
+        let led = &mut self.groups[group as usize];
+        let left = led.counted & led.reach[usize::from(node)] & led.awake;
+        (led.left_out, led.counted, led.chosen) = (led.counted & !left, left, node);
+        self.turn(group, system);
+    }
+
+    /// Reconfigures the quorum to the voters that the primary reaches.
+    pub fn count_anew(&mut self, of: Group, leader: Node, at: &mut Moment, system: &System) {
+        let (group, leader) = system.voting(of, leader);
+        if group != of && self.groups[group as usize].has_votes(&system.groups[group as usize], leader) {
+            // They have been counted for another partition.
+            return;
+        }
+        let led = &mut self.groups[group as usize];
+        led.counted = led.dynamic(leader);
+        let votes = plural(led.counted.count_ones() as usize, "vote");
+        self.turn(group, system);
+        at.say(|| {
+            format!(
+                "quorum of {} is reconfigured: {votes}",
+                system.services[system.groups[group as usize].service as usize].name
+            )
+        });
+    }
+
+    /// A pair without its witness needs no quorum, and has no automatic failover.
+    pub fn remove_witness(&mut self, group: Group, at: &mut Moment, system: &System) {
+        let (group, _) = system.voting(group, 0);
+        let members = system.groups[group as usize].members;
+        let led = &mut self.groups[group as usize];
+        led.voters &= (1 << members) - 1;
+        led.counted &= if members > 2 { led.voters } else { 0 };
+        let service = system.groups[group as usize].service;
+        self.turn(group, system);
+        at.say(|| format!("the witness of {} is removed", system.services[service as usize].name));
+    }
+}

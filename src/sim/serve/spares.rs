@@ -1,0 +1,142 @@
+//! Cold starts, of spares among `members` and of the cold standbys of a failover group.
+
+use super::Serve;
+use crate::sim::engine::Law;
+use crate::sim::health::Health;
+use crate::sim::order::{Event, Moment, Order};
+use crate::sim::system::graph::PoolId;
+use crate::sim::system::{Level, Service, System, Thing, Who};
+
+/// A member that is off until the members ahead of it are not enough.
+#[derive(Clone, Copy)]
+pub(super) struct Spare {
+    owner: Service,
+    /// Its index in the owner's `members`.
+    position: usize,
+    state: State,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum State {
+    Off,
+    Starting {
+        until: f64,
+    },
+    /// Its start has failed, and its instances are about to go down.
+    Failing,
+    /// It serves whenever it works.
+    On,
+}
+
+impl Spare {
+    pub(super) fn stop(&mut self) {
+        self.state = State::Off;
+    }
+}
+
+/// Surplus members that have a `start`. Members that share traffic by weight or spill-over are always running.
+pub(super) fn all(system: &System) -> Vec<Spare> {
+    let mut spares = Vec::new();
+    for (owner, service) in (0..).zip(&system.services).filter(|(_, service)| service.partitions.is_empty()) {
+        let pool = &system.graph.pools[PoolId(owner)];
+        for (position, &member) in service.members.iter().enumerate() {
+            let is_surplus =
+                pool.weights.get(position).map_or(position >= service.min_available as usize, |weight| *weight == 0.0);
+            if is_surplus && pool.spill_over.is_none() && system.services[member as usize].start != Law::ZERO {
+                spares.push(Spare { owner, position, state: State::Off });
+            }
+        }
+    }
+    spares
+}
+
+impl Serve {
+    /// The members of a service that serve whenever they work, in order of preference.
+    pub fn serving(&self, service: Service, system: &System) -> impl Iterator<Item = Service> {
+        let members = system.services[service as usize].members.iter().enumerate();
+        members.filter(move |(position, _)| self.is_called(service, *position)).map(|(_, &member)| member)
+    }
+
+    /// False for a spare that has not started.
+    pub(crate) fn is_called(&self, service: Service, position: usize) -> bool {
+        let found = self.spares.binary_search_by_key(&(service, position), |spare| (spare.owner, spare.position));
+        found.ok().is_none_or(|index| self.spares[index].state == State::On)
+    }
+
+    /// Starts and stops the spares of a service. Returns whether the serving members changed.
+    pub(super) fn settle_spares(&mut self, owner: Service, at: &mut Moment, system: &System, health: &Health) -> bool {
+        let mut changed = false;
+        let [first, end] = [owner, owner + 1].map(|bound| self.spares.partition_point(|spare| spare.owner < bound));
+        for index in first..end {
+            let spare = self.spares[index];
+            let state =
+                if self.needs_spare(spare, system, health) { self.advance(spare, at, system) } else { State::Off };
+            changed |= (spare.state == State::On) != (state == State::On);
+            self.spares[index].state = state;
+        }
+        changed
+    }
+
+    /// A member that is starting keeps later spares off, but does not yet relieve one that is on.
+    fn needs_spare(&self, spare: Spare, system: &System, health: &Health) -> bool {
+        let (service, weights) =
+            (&system.services[spare.owner as usize], &system.graph.pools[PoolId(spare.owner)].weights);
+        let covers = |&(position, &member): &(usize, &Service)| {
+            (position < spare.position || weights.get(position).is_some_and(|weight| *weight > 0.0))
+                && self.level(member, system.anywhere(), system, health) > Level::Nothing
+                && (spare.state != State::On || self.is_called(spare.owner, position))
+        };
+        let needed = service.min_available as usize;
+        service.members.iter().enumerate().filter(covers).take(needed).count() < needed
+    }
+
+    /// The next state of a spare that is needed.
+    fn advance(&self, spare: Spare, at: &mut Moment, system: &System) -> State {
+        let member = system.services[spare.owner as usize].members[spare.position];
+        let (who, works) = (Who::Service(member), self.level[member as usize] > Level::Nothing);
+        match spare.state {
+            State::Off => {
+                State::Starting { until: at.after(cold_start_time(who, at, system), Event::Called(spare.owner)) }
+            }
+            State::Starting { until } if at.now < until => spare.state,
+            State::Starting { .. } if works && cold_start_fails(who, at, system) => State::Failing,
+            State::Failing if works => State::Failing,
+            _ => State::On,
+        }
+    }
+}
+
+/// Draws the start time, in seconds. A service made of members waits for the slowest of those that it needs.
+pub fn cold_start_time(who: Who, at: &Moment, system: &System) -> f64 {
+    match who {
+        Who::Instance(instance) => at.takes(system.start_of(instance), system.key_of(instance) ^ 3),
+        Who::Service(service) => {
+            let service = &system.services[service as usize];
+            let own = service.instances.clone().next().map_or(&service.start, |first| system.start_of(first));
+            let needed = service.members.iter().take(service.min_available as usize);
+            needed
+                .map(|&member| cold_start_time(Who::Service(member), at, system))
+                .fold(at.takes(own, service.key), f64::max)
+        }
+        Who::Managed => 0.0,
+    }
+}
+
+/// Draws whether a start fails. If so, the instances are ordered down until they are repaired.
+pub fn cold_start_fails(who: Who, at: &mut Moment, system: &System) -> bool {
+    let (service, instances) = match who {
+        Who::Instance(instance) => (system.service_of(instance), instance..instance + 1),
+        Who::Service(service) => (service, system.services[service as usize].instances.clone()),
+        Who::Managed => return false,
+    };
+    let service = &system.services[service as usize];
+    let fails = service.fails_to_start > 0.0 && at.chance.phase(service.key ^ 1, at.now) < service.fails_to_start;
+    if fails {
+        at.say(|| match who {
+            Who::Instance(instance) => format!("{} fails to start", system.name_of(Thing::Instance(instance))),
+            _ => format!("{} fails to start", service.name),
+        });
+        at.orders.extend(instances.map(Order::Stop));
+    }
+    fails
+}
