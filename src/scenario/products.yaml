@@ -67,6 +67,32 @@ failover:
     replication: synchronous
     standby_serves: reads
     source: "Amazon Aurora MySQL, administrator's handbook: typically within 30 s, detection included"
+  aurora-global:
+    decided_by: on-call
+    replication: {asynchronous: {lag: 1 s}}
+    promotion: 1 min
+    source: "Amazon Aurora User Guide, global databases"
+    assumed: [promotion]
+  rds-multi-az:
+    voters: managed
+    detect: {noticed_after: 0 s}
+    promotion: {uniform: [60 s, 120 s]}
+    replication: synchronous
+    source: "Amazon RDS User Guide, Multi-AZ DB instances: typically 60 to 120 s"
+  elasticache:
+    voters: managed
+    detect: {noticed_after: 30 s}
+    promotion: 5 s
+    replication: asynchronous
+    source: "Amazon ElastiCache User Guide, minimizing downtime with Multi-AZ"
+    assumed: [detect, promotion]
+  cloudnative-pg:
+    voters: managed
+    detect: {lease: {ttl: 50 s, renew: 10 s}}
+    promotion: 5 s
+    replication: asynchronous
+    source: "CloudNativePG, automated failover; Kubernetes, node-monitor-grace-period"
+    assumed: [promotion]
   keepalived:
     quorum: 1
     detect: {advertisement: {interval: 1 s}}
