@@ -52,7 +52,7 @@ impl Spread {
 }
 
 /// A mean over histories and its interval (Welford's method).
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub struct Mean {
     count: f64,
     weight: f64,

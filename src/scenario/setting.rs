@@ -11,7 +11,7 @@ use std::fmt;
 use std::str::FromStr;
 
 /// A path as `--assumed` prints it, with numbers for the items of a list, and the value in the words of the language.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Setting {
     pub path: String,
     pub value: String,

@@ -11,7 +11,7 @@ pub(crate) type Components = SmallVec<[Thing; 4]>;
 const BEYOND_COINCIDENCE: f64 = 5.0;
 
 /// Seconds of downtime by cut set, sorted by cut set.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct CutSets(Vec<(Components, f64)>);
 
 impl CutSets {

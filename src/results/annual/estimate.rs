@@ -13,11 +13,13 @@ use crate::sim::system::{Kind, ModeIs, System, Thing};
 /// random numbers without storing every trial.
 const BATCHES: usize = 64;
 
-/// The estimates of one measure.
-#[derive(Clone, Default)]
+/// The estimates of one measure. A saved one is only merged into another, so it omits what is measured.
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Estimate {
     pub group: Kind,
+    #[serde(skip)]
     pub measure: Counted,
+    #[serde(skip)]
     demand: Option<Profile>,
     pub unavailability: Mean,
     /// Interruptions per user and year.
@@ -132,7 +134,7 @@ impl Estimate {
 }
 
 /// The estimates of all measures, from one block of trials or from several.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Estimates {
     pub all: Vec<Estimate>,
     pub trials: u32,

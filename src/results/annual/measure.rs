@@ -63,7 +63,7 @@ impl Counted {
 }
 
 /// The position of a measure among those of all user groups.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub(crate) struct MeasureId(pub usize);
 
 /// The measures of all user groups. Each group's list starts with the totals, in column order.

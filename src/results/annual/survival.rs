@@ -7,7 +7,7 @@ use crate::results::spread::proportion_interval;
 use std::collections::BTreeMap;
 
 /// The leading bits of a downtime in seconds: 64 bins for each doubling.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 struct Bin(u32);
 
 impl Bin {
@@ -41,7 +41,7 @@ impl Crossings {
 }
 
 /// The steps of the sum over trials of their survival functions, and of the sum of their squares.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(super) struct Survival {
     steps: BTreeMap<Bin, [f64; 2]>,
     trials: f64,

@@ -273,7 +273,7 @@ pub struct PartIs {
     pub key: u64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Thing {
     Instance(Instance),
     Place(Place),

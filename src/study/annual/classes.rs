@@ -17,7 +17,7 @@ const WEEKEND: f64 = 64.0 * HOUR;
 /// The most components of one class that are forced together.
 pub(super) const MAX_COUNT: usize = 32;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub(super) struct ClassId(pub usize);
 
 /// One failure mode of one component. Times are in seconds.
@@ -131,7 +131,7 @@ impl Class {
 }
 
 /// How many components of each class fail together, sorted by class.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub(super) struct FailureSet(SmallVec<[(ClassId, usize); 4]>);
 
 impl FailureSet {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// One kind of episode.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub(super) struct Proposal {
     pub set: FailureSet,
     pub shape: Shape,
@@ -21,7 +21,7 @@ impl Proposal {
     }
 }
 
-#[derive(Clone, Default)]
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(super) struct Plan {
     /// Episodes per simulated second, sorted by proposal.
     rates: Vec<(Proposal, f64)>,

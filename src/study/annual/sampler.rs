@@ -45,6 +45,7 @@ pub(super) struct Episode<'a> {
 }
 
 /// Consecutive trials: the unit of parallel work.
+#[derive(serde::Serialize, serde::Deserialize)]
 pub(super) struct Block {
     pub estimates: Estimates,
     pub episodes: u64,

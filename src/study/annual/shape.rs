@@ -12,7 +12,7 @@ use smallvec::{SmallVec, smallvec};
 pub(super) type Failures = SmallVec<[Failure; 4]>;
 
 /// Each shape has the least variance for one kind of outage.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub(super) enum Shape {
     /// Length-biased repairs that cover one moment: an outage while all components are down.
     Overlap,

@@ -20,7 +20,7 @@ const CALIBRATION_FAILURES: f64 = 2_000.0;
 /// A set that is expected to occur less often in a run counts as untried.
 const TRIED: f64 = 3.0;
 
-#[derive(Clone)]
+#[derive(Clone, serde::Serialize, serde::Deserialize)]
 pub(super) struct Strategy {
     pub plan: Plan,
     pub survey: Survey,

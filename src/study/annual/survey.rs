@@ -18,7 +18,7 @@ pub(super) const NEGLIGIBLE: f64 = 1e-4;
 const IMPOSSIBLE: f64 = 1e-100;
 const SEVERITIES: [Severity; 3] = [Severity::Sustained, Severity::Minutes, Severity::Any];
 
-#[derive(Clone, Default)]
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(super) struct Survey {
     /// The guessed unavailability from each harmful set.
     pub harmful: BTreeMap<FailureSet, BTreeMap<MeasureId, f64>>,
