@@ -1,22 +1,37 @@
 //! Pieces of messages: quoted words, lists of them, and the word that was meant.
 
-/// How many columns a text takes, if each letter takes one.
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
+/// The width of a text in terminal columns.
 pub fn length(text: &str) -> usize {
-    text.chars().count()
+    text.width()
 }
 
-/// A text that fits: too long a one ends in `…`.
+/// A text within so many columns; if it was longer, it ends in `…`.
 pub fn cut(text: &str, width: usize) -> String {
     if length(text) <= width {
         return text.into();
     }
-    let kept: String = text.chars().take(width.saturating_sub(1)).collect();
-    format!("{}…", kept.trim_end_matches([' ', ',']))
+    format!("{}…", prefix(text, width.saturating_sub(1)).trim_end_matches([' ', ',']))
 }
 
-/// Names come from a file: what would break a line, or command a terminal, becomes a space.
+/// The start of a text that fits so many columns.
+pub(crate) fn prefix(text: &str, width: usize) -> &str {
+    let mut used = 0;
+    let end = text.find(|letter: char| {
+        // The emoji presentation selector widens the character before it.
+        used += if letter == '\u{fe0f}' { 1 } else { letter.width().unwrap_or(1) };
+        used > width
+    });
+    &text[..end.unwrap_or(text.len())]
+}
+
+/// Names come from a file. Whatever would break or reorder a line, control a terminal or invalidate XML becomes a space.
 pub fn one_line(text: &str) -> String {
-    text.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect()
+    let is_bidi = |letter| matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let is_unprintable =
+        |letter: char| letter.is_control() || matches!(letter, '\u{2028}' | '\u{2029}' | '\u{fffe}' | '\u{ffff}');
+    text.replace(|letter| is_bidi(letter) || is_unprintable(letter), " ")
 }
 
 /// A text of the file in backticks, cut and made harmless.

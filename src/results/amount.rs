@@ -28,9 +28,23 @@ pub fn time(seconds: f64) -> String {
     time_in(seconds, 2)
 }
 
-fn time_in(seconds: f64, digits: i32) -> String {
+/// Times that are read together, in one unit unless they are orders of magnitude apart: `1.7 min`, `2.3 min`.
+pub(crate) fn times<const N: usize>(seconds: [f64; N]) -> [String; N] {
+    let positive = || seconds.into_iter().filter(|value| value.is_normal());
+    let (least, most) = (positive().fold(f64::INFINITY, f64::min), positive().fold(0.0, f64::max));
+    let suits = |(size, _): &(f64, &str)| least < most && least >= *size && most < 1_000.0 * size;
+    // A little more than the least, for the plural of its unit.
+    let shared = [unit(most), unit(least * 1.001)].into_iter().find(suits);
+    seconds.map(|value| match shared {
+        Some((size, name)) if value.is_finite() && value != size => format!("{} {name}", number(value / size, 2)),
+        _ => time(value),
+    })
+}
+
+/// A time with so many significant digits.
+pub(crate) fn time_in(seconds: f64, digits: i32) -> String {
     match seconds {
-        f64::INFINITY => "no end".into(),
+        f64::INFINITY => "forever".into(),
         ..=0.0 => "0 s".into(),
         _ => {
             let (size, name) = unit(seconds);
@@ -39,14 +53,14 @@ fn time_in(seconds: f64, digits: i32) -> String {
     }
 }
 
-/// How long something lasts: `for 14 h`, or `for good`.
+/// How long something lasts: `for 14 h`, or `indefinitely`.
 pub fn lasting(seconds: f64) -> String {
-    if seconds.is_infinite() { "for good".into() } else { format!("for {}", time(seconds)) }
+    if seconds.is_infinite() { "indefinitely".into() } else { format!("for {}", time(seconds)) }
 }
 
-/// When something happened: `at once`, `12.5 s`.
+/// When something happened: `0 s`, `12.5 s`.
 pub fn moment(seconds: f64) -> String {
-    if seconds <= 0.0 { "at once".into() } else { time_in(seconds, 3) }
+    time_in(seconds, 3)
 }
 
 /// `1,250`; what is below ten has a decimal.
@@ -54,12 +68,12 @@ pub fn count(many: f64) -> String {
     number(many, 2)
 }
 
-/// `133 %`.
+/// `133%`.
 pub fn percent(share: f64) -> String {
-    format!("{} %", number(share * 100.0, 2))
+    format!("{}%", number(share * 100.0, 2))
 }
 
-/// The availability that an unavailability leaves: `99.976 %`.
+/// The availability that an unavailability leaves: `99.976%`.
 pub fn availability(unavailability: f64) -> String {
     availability_in(unavailability, 2)
 }
@@ -70,13 +84,13 @@ fn availability_in(unavailability: f64, digits: i32) -> String {
     complement(unavailability, decimals)
 }
 
-/// 100 % less an unavailability, in integers: a float near 100 has too few digits left. Only 0 gives 100 %.
+/// 100% less an unavailability, in integers: a float near 100 has too few digits left. Only 0 gives 100%.
 fn complement(unavailability: f64, decimals: i32) -> String {
     let decimals = decimals.clamp(0, 15) as usize;
     let one = 10_u64.pow(decimals as u32);
     let lacking = (unavailability * 100.0 * one as f64 * (1.0 - 1e-12)).round() as u64;
     let left = (100 * one).saturating_sub(lacking.max(u64::from(unavailability > 0.0)));
-    format!("{} %", short(format!("{}.{:0decimals$}", left / one, left % one)))
+    format!("{}%", short(format!("{}.{:0decimals$}", left / one, left % one)))
 }
 
 /// Events per year: `88`, `0.37`, `6.6e-6`.
@@ -92,25 +106,28 @@ pub fn data(seconds: f64) -> String {
 /// A value of a row, by what it measures.
 pub fn figure(row: &Row, value: f64) -> String {
     match row.metric {
-        Metric::Unavailability => format!("{} a year", time(value * YEAR)),
-        Metric::Exceedance | Metric::Breach => format!("{} of the {}s", percent(value), row.when),
+        Metric::Unavailability => format!("{} per year", time(value * YEAR)),
+        Metric::Exceedance | Metric::Breach => format!("{} of {}s", percent(value), row.when),
         Metric::OutagesPerYear => frequency(value),
         metric => of_metric(metric, &row.unit, value, 2),
     }
 }
 
-/// What else a figure may be, as some values of the file are not well known: `2 min to 3 h by inputs`.
+/// What else a figure may be, as some values of the file are not well known: `2 min to 3 h (input range)`.
 pub fn by_inputs(row: &Row) -> Option<String> {
-    let figure = |value| figure(row, value).trim_end_matches(" a year").to_owned();
-    row.inputs.map(|(least, most)| format!("{} to {} by inputs", figure(least), figure(most)))
+    let figure = |value| figure(row, value).trim_end_matches(" per year").to_owned();
+    row.inputs.map(|(least, most)| format!("{} to {} (input range)", figure(least), figure(most)))
 }
 
 fn of_metric(metric: Metric, unit: &str, value: f64, digits: i32) -> String {
     match (metric, unit) {
         (Metric::DataLost | Metric::DataMissing, _) if value.is_infinite() => "all data".into(),
-        _ if value.is_infinite() => "never".into(),
+        (Metric::TimeToRecover | Metric::DoneAfter, _) if value.is_infinite() => "never".into(),
+        _ if value.is_infinite() => "unbounded".into(),
         (Metric::Unavailability, _) => availability_in(value, digits),
-        (Metric::Utilization, _) => format!("{} %", number(100.0 * value, digits)),
+        (Metric::Utilization, _) => format!("{}%", number(100.0 * value, digits)),
+        (Metric::Waiting, _) => format!("{} user-hours", number(value / 3_600.0, digits)),
+        (_, "%") => format!("{}%", number(value, digits)),
         (_, "s") => time_in(value, digits),
         _ => format!("{} {unit}", number(value, digits)),
     }
@@ -128,17 +145,17 @@ pub fn times_beside(value: f64, other: f64) -> String {
     if value.is_infinite() { time(value) } else { beside(Metric::TimeToRecover, "s", value, other) }
 }
 
-/// What a user goes without in a year.
+/// Downtime per user and year, as text.
 pub struct Yearly {
     /// `2.1 h`, or `under 2 min` where nothing was seen.
     pub time: String,
     /// `1.7 to 2.5 h`.
     pub between: String,
-    /// `99.976 %`.
+    /// `99.976%`.
     pub availability: String,
 }
 
-/// An unavailability and its 95 % interval.
+/// An unavailability and its 95% interval.
 pub fn yearly(value: f64, interval: Option<(f64, f64)>) -> Yearly {
     let Some((low, high)) = interval.filter(|(low, high)| high > low) else {
         return Yearly { time: time(value * YEAR), between: String::new(), availability: availability(value) };
@@ -148,7 +165,7 @@ pub fn yearly(value: f64, interval: Option<(f64, f64)>) -> Yearly {
         return Yearly { time, between: "none seen".into(), availability: format!("over {}", availability(high)) };
     }
     if high - low >= 1.0 {
-        let between = "not known".into();
+        let between = "unknown".into();
         return Yearly { time: time(value * YEAR), between, availability: availability(value) };
     }
     let (size, name) = unit(value * YEAR);
@@ -222,17 +239,17 @@ mod tests {
             let Yearly { time, between, availability } = yearly(2.5e-4, Some((2.5e-4 - known, 2.5e-4 + known)));
             [time, between, availability]
         };
-        assert_eq!(told(5e-5), ["2.2 h", "1.8 to 2.6 h", "99.975 %"]);
-        assert_eq!(told(5e-7), ["2.192 h", "2.187 to 2.196 h", "99.975 %"]);
+        assert_eq!(told(5e-5), ["2.2 h", "1.8 to 2.6 h", "99.975%"]);
+        assert_eq!(told(5e-7), ["2.192 h", "2.187 to 2.196 h", "99.975%"]);
         // One history says nothing of how well a figure is known.
-        assert_eq!(yearly(2.5e-4, Some((0.0, 1.0))).between, "not known");
+        assert_eq!(yearly(2.5e-4, Some((0.0, 1.0))).between, "unknown");
     }
 
     #[test]
     fn what_can_fail_is_never_fully_available() {
         assert_eq!(
             [1e-12, 4.2e-13, 1.4e-18, 1.0, 0.0].map(availability),
-            ["99.9999999999 %", "99.999999999958 %", "99.999999999999999 %", "0 %", "100 %"]
+            ["99.9999999999%", "99.999999999958%", "99.999999999999999%", "0%", "100%"]
         );
         for value in (3..300).map(|power| 0.7 * 10_f64.powi(-power)) {
             assert!(yearly(value, Some((0.9 * value, 1.1 * value))).availability.starts_with("99.9"), "{value}");
@@ -243,6 +260,6 @@ mod tests {
     fn a_figure_differs_from_the_limit_that_it_misses() {
         assert_eq!(beside(Metric::TimeToRecover, "s", 900.5, 900.0), "15.01 min");
         assert_eq!(beside(Metric::TimeToRecover, "s", 900.0, 900.0), "15 min");
-        assert_eq!(beside(Metric::Unavailability, "1", 1.004e-3, 1e-3), "99.8996 %");
+        assert_eq!(beside(Metric::Unavailability, "1", 1.004e-3, 1e-3), "99.8996%");
     }
 }

@@ -1,9 +1,9 @@
 //! What to look at first: taken from the rows, each with the line of the file that changes it.
 
-use super::amount::{YEAR, count, time};
-use super::overload;
+use super::amount::{YEAR, count, percent, time};
 use super::stages::stages;
 use super::{ALWAYS, Assumption, Finding, Held, Metric, Report, Row};
+use super::{label, overload};
 use crate::phrase::plural;
 use crate::scenario::Design;
 use crate::scenario::model::Service;
@@ -42,7 +42,7 @@ fn left_out(report: &Report) -> Vec<Candidate> {
     let more = |many: usize, what| if many > 1 { format!(" and {}", plural(many - 1, what)) } else { String::new() };
     let candidate = |mut all: Vec<(f64, &Row)>| {
         let Row { when, of, unit, .. } = all[0].1;
-        let losses = more(all.iter().map(|(_, out)| &out.when).collect::<BTreeSet<_>>().len(), "other");
+        let losses = more(all.iter().map(|(_, out)| &out.when).collect::<BTreeSet<_>>().len(), "other failure");
         all.retain(|(_, out)| out.when == *when);
         let (many, kinds) =
             (count(all.iter().map(|(_, out)| lasting(report, out)).sum()), more(all.len(), "other group"));
@@ -53,7 +53,7 @@ fn left_out(report: &Report) -> Vec<Candidate> {
             |back: &&Row| report.losses.iter().any(|loss| loss.name == *when && back.value < 0.9 * loss.lasts);
         let until =
             back.filter(is_earlier).map_or("until the repair".into(), |back| format!("for {}", time(back.value)));
-        let text = format!("{when}{losses}: {many} {unit} of {of}{kinds} are out {until}");
+        let text = format!("{}{losses}: {many} {unit} ({of}{kinds}) down {until}", label::failure(report, when));
         (all.iter().map(|(waited, _)| waited).sum(), format!("users.{of}"), text)
     };
     alike.into_values().map(candidate).collect()
@@ -94,10 +94,10 @@ fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
             worst.insert(base, (is_normal, over, peak));
         }
     }
-    let candidate = |(base, (is_normal, over, peak)): (&str, (bool, f64, &Row))| {
+    let candidate = |(base, (_, over, peak)): (&str, (bool, f64, &Row))| {
         let [load, can] = [peak.value, peak.value / over].map(count);
-        let when = if is_normal { "while nothing is lost" } else { &peak.when };
-        let text = format!("{when}: one {} carries {load} {}, and can carry {can}", peak.of, peak.unit);
+        let when = label::occasion(report, &peak.when);
+        let text = format!("{} at {} {when}: {load} {} per server, capacity {can}", peak.of, percent(over), peak.unit);
         // Where one leads, or somebody else runs it, more instances carry no more.
         let is_one = |is: &Service| is.sla.is_some() || is.failover.is_some();
         let sized = design.scenario.services.get(&peak.of).filter(|own| is_one(own) || !own.capacities.is_empty());
@@ -133,8 +133,11 @@ fn second_losses(report: &Report) -> Vec<Candidate> {
     }
     let candidate = |(cause, Row { of, value, .. }): (&str, &Row)| {
         let lasts = value * YEAR;
-        let text =
-            format!("{cause}: alone it hits nobody, but after another loss it costs {of} {} a year", time(lasts));
+        let text = format!(
+            "{}: no impact alone, but {} of downtime per year ({of}) after other failures",
+            label::failure(report, cause),
+            time(lasts)
+        );
         (lasts, format!("users.{of}"), text)
     };
     worst.into_iter().map(candidate).collect()
@@ -180,10 +183,10 @@ fn assumptions(report: &mut Report, design: &Design) -> Vec<Candidate> {
             for assumption in report.assumed.iter_mut().filter(rules).filter(|one| decides(&one.value)) {
                 assumption.decides = true;
                 let text = format!(
-                    "{}: whether it is {} rests on an assumption, {} ({} of {reason})",
+                    "{}: the verdict depends on an assumed {}; the {} phase takes {}",
                     objective.name,
-                    objective.verdict,
                     assumption.value,
+                    label::phase(reason),
                     time(part),
                 );
                 all.push((objective.limit, assumption.path.clone(), text));

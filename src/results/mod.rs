@@ -13,6 +13,7 @@ pub mod findings;
 mod goal;
 mod history;
 mod inventory;
+pub(crate) mod label;
 pub(crate) mod load;
 mod optimization;
 pub(crate) mod overload;

@@ -1,6 +1,6 @@
 //! Pools that carry more than their capacity.
 
-use super::{ALWAYS, Metric, Report, Row};
+use super::{Metric, Report, Row};
 use std::collections::BTreeMap;
 
 /// A utilization above this is an overload, and not rounding error.
@@ -14,9 +14,4 @@ pub(crate) fn overloads(report: &Report) -> Vec<(f64, &Row)> {
     let mut all: Vec<(f64, &Row)> = peaks.filter(|(utilization, _)| *utilization > FULL).collect();
     all.sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)));
     all
-}
-
-/// `after site lisbon`, or `in normal operation`.
-pub(crate) fn occasion(row: &Row) -> String {
-    if row.when == ALWAYS { "in normal operation".into() } else { format!("after {}", row.when) }
 }

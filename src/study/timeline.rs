@@ -41,7 +41,7 @@ fn story(case: &Case, history: &History, system: &System) -> Vec<(f64, String)> 
     for (went, kind) in history.kinds.iter().zip(&system.kinds) {
         let mut told: Vec<(f64, f64)> = Vec::new();
         for (full, out, back) in
-            [(false, "out", "are served again"), (true, "without full service", "have full service again")]
+            [(false, "down", "service restored"), (true, "down or degraded", "full service restored")]
         {
             let lacks = went.interruptions(0.0, full);
             for &(from, to) in &lacks {
@@ -51,11 +51,11 @@ fn story(case: &Case, history: &History, system: &System) -> Vec<(f64, String)> 
                         .filter(|[start, end]| from <= start.0 && start.0 < to && end.0 > from)
                         .collect();
                     for (at, users) in levels(&segments) {
-                        all.push((at, format!("{} {} of {} are {out}", count(users), kind.unit, kind.name)));
+                        all.push((at, format!("{}: {} {} {out}", kind.name, count(users), kind.unit)));
                     }
                 }
                 if to < f64::INFINITY && told.iter().all(|lack| lack.1 != to) {
-                    all.push((to, format!("all of {} {back}", kind.name)));
+                    all.push((to, format!("{}: {back}", kind.name)));
                 }
             }
             told = lacks;

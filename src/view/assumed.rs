@@ -17,7 +17,7 @@ pub fn assumptions(report: &Report, color: bool) -> String {
 /// What the answer rests on, and what else is in force.
 pub fn tables(report: &Report) -> [Option<Table>; 2] {
     let (decisive, others): (Vec<_>, Vec<_>) = report.assumed.iter().partition(|assumption| assumption.decides);
-    [("THE ANSWER RESTS ON", decisive), ("ALSO IN FORCE", others)]
+    [("KEY ASSUMPTIONS", decisive), ("DEFAULTS USED", others)]
         .map(|(heading, assumptions)| (!assumptions.is_empty()).then(|| list(heading, &assumptions)))
 }
 

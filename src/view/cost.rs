@@ -1,5 +1,6 @@
-//! What a loss costs, all users taken together.
+//! The impact of a failure on all users together.
 
+use super::terms;
 use crate::results::amount::{count, lasting, time};
 use crate::results::findings::until_repaired;
 use crate::results::overload::FULL;
@@ -27,10 +28,11 @@ pub struct Cost<'a> {
     pub less: f64,
     /// Seconds of writes lost for good.
     pub data: f64,
-    /// The fullest instance: load against capacity.
+    /// The highest utilization that the failure raises, and its pool.
     pub load: f64,
-    /// What users wait for most, the longest wait first; where none waits, what they lack.
-    pub because: Vec<String>,
+    pub pool: &'a str,
+    /// The longest recovery phase; if nobody is down, what is degraded.
+    pub because: Option<String>,
     /// User-seconds without service.
     pub waited: f64,
     /// Whether somebody is out until the repair, or something is gone for good.
@@ -47,39 +49,49 @@ impl<'a> Cost<'a> {
         self.load > FULL
     }
 
-    /// Whether both mean the same to a reader: the same kind of loss, for the same reason, with figures that differ by
-    /// at most a factor.
-    pub fn is_like(&self, other: &Self, factor: f64) -> bool {
-        let near = |a: f64, b: f64| a == b || a.min(b) > 0.0 && a.max(b) <= factor * a.min(b);
-        (self.loss.kind, self.loss.any_of == 0) == (other.loss.kind, other.loss.any_of == 0)
-            && self.because.first() == other.because.first()
-            && near(self.hit_total(), other.hit_total())
-            && near(self.out, other.out)
-            && near(self.less, other.less)
-            && near(self.data, other.data)
-            && self.is_overloaded() == other.is_overloaded()
-            && self.grave == other.grave
-            && self.stages.is_empty() == other.stages.is_empty()
+    /// Whether this can represent another failure: one of the same kind and phase, whose figures are no higher, and lower
+    /// by at most a factor.
+    pub fn covers(&self, other: &Self, factor: f64) -> bool {
+        let figures = |cost: &Self| [cost.out, cost.less, cost.data, cost.load];
+        let bounds = |(own, other): (f64, f64)| other <= own * FULL && (factor.is_infinite() || own <= factor * other);
+        (self.loss.kind, self.loss.any_of == 0, self.grave) == (other.loss.kind, other.loss.any_of == 0, other.grave)
+            && figures(self).into_iter().zip(figures(other)).all(bounds)
+            && self.because == other.because
+            && self.hit.keys().eq(other.hit.keys())
+            && self.hit.values().copied().zip(other.hit.values().copied()).all(bounds)
     }
 
-    pub fn hit_total(&self) -> f64 {
-        self.hit.values().sum()
-    }
-
-    /// `2,600 users hit, out for up to 5 min`.
+    /// `2,600 users affected, recovery time 5 min`.
     pub fn told(&self) -> String {
+        if self.hit.is_empty() {
+            return "no users affected".into();
+        }
+        let degraded = (self.less > 0.0).then(|| format!("degraded {}", lasting(self.less)));
         if self.stages.is_empty() {
-            return told(&self.hit_text(), self.out, self.less);
+            let recovery = match self.out {
+                f64::INFINITY => Some("no recovery".into()),
+                ..=0.0 => None,
+                seconds => Some(format!("recovery time {}", time(seconds))),
+            };
+            let parts = [Some(format!("{} affected", self.hit_text())), recovery, degraded];
+            return parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
         }
         let stages = self.stages.iter().flat_map(|(unit, stages)| {
             stages.iter().map(move |&(users, seconds)| format!("{} {unit} down {}", count(users), lasting(seconds)))
         });
-        let degraded = (self.less > 0.0).then(|| format!("some degraded {}", lasting(self.less)));
         stages.chain(degraded).collect::<Vec<_>>().join(", ")
     }
 
+    /// The affected users, and how many stay down for the whole recovery time if that is fewer: `1,200 → 400 users`.
+    pub fn affected(&self) -> String {
+        let all = self.hit_text();
+        let Some(lasting) = self.lasting_text() else { return all };
+        let only_unit = self.hit.keys().next().filter(|_| self.hit.len() == 1);
+        format!("{} → {lasting}", only_unit.and_then(|unit| all.strip_suffix(unit)).unwrap_or(&all).trim_end())
+    }
+
     /// The users in the last stage of a partial recovery: `800 users`.
-    pub fn lasting_text(&self) -> Option<String> {
+    fn lasting_text(&self) -> Option<String> {
         let last = self.stages.iter().filter_map(|(unit, stages)| Some((unit, *stages.last()?)));
         last.max_by(|a, b| a.1.1.total_cmp(&b.1.1)).map(|(unit, (users, _))| format!("{} {unit}", count(users)))
     }
@@ -123,7 +135,11 @@ impl<'a> Cost<'a> {
             let is_raised = normal.is_none_or(|normal| row.value > 1.000_001 * normal.value);
             most.filter(|_| is_raised).map_or(0.0, |most| row.value / most.value)
         };
-        let because = [Metric::Waiting, Metric::TimeLacking, Metric::TimeLimited].map(|metric| reasons(of(metric)));
+        let because = [Metric::Waiting, Metric::TimeLacking, Metric::TimeLimited]
+            .into_iter()
+            .find_map(|metric| main_reason(of(metric)));
+        let peaks = of(Metric::PeakLoad).map(|row| (load(row), &*row.of));
+        let (load, pool) = peaks.fold((0.0, ""), |peak, next| if next.0 > peak.0 { next } else { peak });
         let (out, data) = (back().map(|row| row.value).fold(0.0, f64::max), most(Metric::DataLost));
         Self {
             loss,
@@ -133,42 +149,27 @@ impl<'a> Cost<'a> {
             out_worst: back().map(worst).fold(0.0, f64::max),
             less: most(Metric::TimeLimited).max(most(Metric::TimeLacking)),
             data,
-            load: of(Metric::PeakLoad).map(load).fold(0.0, f64::max),
-            because: because.into_iter().find(|reasons| !reasons.is_empty()).unwrap_or_default(),
+            load,
+            pool,
+            because,
             waited: of(Metric::Waiting).map(|row| row.value).sum(),
             grave: is_stuck || out.is_infinite() || data.is_infinite(),
         }
     }
 }
 
-/// How many are hit, and for how long at most: some may be back earlier, or miss nothing but a feature.
-pub fn told(hit: &str, out: f64, less: f64) -> String {
-    if hit.is_empty() {
-        return "no users hit".into();
-    }
-    let lasts = |what, longest| match longest {
-        f64::INFINITY => format!(", some {what} for good"),
-        ..=0.0 => String::new(),
-        _ => format!(", {what} for up to {}", time(longest)),
-    };
-    format!("{hit} hit{}{}", lasts("out", out), lasts("limited", less))
-}
-
-/// What users wait for or lack most.
-fn reasons<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<String> {
+/// What users wait for or lack the longest.
+fn main_reason<'a>(rows: impl Iterator<Item = &'a Row>) -> Option<String> {
     let mut reasons: BTreeMap<String, f64> = BTreeMap::new();
     for row in rows.filter(|row| row.value > NOTHING) {
         let reason = match (&row.because, &row.feature) {
-            (Some(because), _) => because.clone(),
+            (Some(because), _) => terms::phase(because).into(),
             (None, Some(feature)) => format!("no {feature}"),
-            (None, None) => "limited mode".into(),
+            (None, None) => "degraded".into(),
         };
         *reasons.entry(reason).or_default() += row.value;
     }
-    let enough = 0.25 * reasons.values().sum::<f64>();
-    let mut reasons: Vec<_> = reasons.into_iter().filter(|(_, time)| *time >= enough).collect();
-    reasons.sort_by(|a, b| b.1.total_cmp(&a.1));
-    reasons.into_iter().map(|(why, _)| why).collect()
+    reasons.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(reason, _)| reason)
 }
 
 /// What an instance carries every day, and what it can carry.

@@ -1,8 +1,9 @@
 //! All rows as CSV, and a row for each objective. The columns are a promise: new ones come last.
 
+use crate::phrase::one_line;
 use crate::results::{Change, Drawn, Report, Row, Verdict};
 
-const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,inputs_high,before,judged\n";
+const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,inputs_high,before,judged";
 
 /// The figures of compared designs follow the objectives, and load redistribution comes last.
 pub fn csv(report: &Report) -> String {
@@ -12,11 +13,17 @@ pub fn csv(report: &Report) -> String {
     let designs = report.comparison.iter().flat_map(|comparison| &comparison.rows).filter(|one| one.change.is_some());
     let designs = designs.map(|one| fields(&one.design, &one.row, None, one.change));
     let loads = report.redistribution.iter().flat_map(|load| load.rows()).map(|row| fields(variant, &row, None, None));
-    let mut text = COLUMNS.to_owned();
-    for fields in rows.chain(objectives).chain(designs).chain(loads) {
-        text += &(fields.iter().map(|field| quoted(field)).collect::<Vec<_>>().join(",") + "\n");
+    write(COLUMNS, rows.chain(objectives).chain(designs).chain(loads))
+}
+
+/// The header line and the records.
+pub(super) fn write(header: &str, records: impl Iterator<Item = Vec<String>>) -> String {
+    let mut writer = ::csv::Writer::from_writer(Vec::new());
+    for record in records {
+        writer.write_record(record.iter().map(|field| inert(field))).expect("all records have the same length");
     }
-    text
+    let bytes = writer.into_inner().expect("writing to memory cannot fail");
+    format!("{header}\n{}", String::from_utf8_lossy(&bytes))
 }
 
 /// An objective stands in `of`, its worst figure in `value`.
@@ -42,6 +49,9 @@ fn fields(variant: &str, row: &Row, objective: Option<&Verdict>, change: Option<
     first.into_iter().chain(rest).chain(compared.unwrap_or_default()).collect()
 }
 
-fn quoted(field: &str) -> String {
-    if field.contains([',', '"', '\n', '\r']) { format!("\"{}\"", field.replace('"', "\"\"")) } else { field.into() }
+/// A leading apostrophe makes a spreadsheet read as text what it would run as a formula.
+fn inert(field: &str) -> String {
+    let field = one_line(field);
+    let is_formula = field.trim_start().starts_with(['=', '+', '-', '@']) && !field.parse().is_ok_and(f64::is_finite);
+    if is_formula { format!("'{field}") } else { field }
 }

@@ -2,10 +2,14 @@
 
 use super::cost::Cost;
 use super::table::{Cell, Ink, Table, WIDTH};
+use super::terms;
 use crate::phrase::{cut, one_line, plural};
 use crate::results::amount::{count, percent, time};
 use crate::results::overload::FULL;
 use crate::results::{LoadMove, LoadPoint, LoadStages, Redistribution, Report};
+
+/// The most pools in a summary.
+pub(super) const POOLS: usize = 4;
 
 pub(super) fn find<'a>(report: &'a Report, when: &str) -> Option<&'a Redistribution> {
     report.redistribution.iter().find(|own| own.when == when && !own.pools.is_empty())
@@ -16,13 +20,13 @@ pub(super) fn worst<'a>(report: &'a Report, costs: &[Cost]) -> Option<&'a Redist
     costs.iter().filter(|cost| cost.is_overloaded()).chain(costs).find_map(|cost| find(report, &cost.loss.name))
 }
 
-pub(super) fn heading(load: &Redistribution) -> String {
-    format!("LOAD REDISTRIBUTION: {}", one_line(&load.when))
+pub(super) fn heading(report: &Report, load: &Redistribution) -> String {
+    format!("LOAD REDISTRIBUTION: {}", one_line(&terms::failure(report, &load.when)))
 }
 
 /// The heading and a table, after a blank line.
-pub(super) fn print(load: &Redistribution, table: &Table, width: usize, color: bool) -> String {
-    format!("\n{}\n{}", Ink::Heading.paint(&cut(&heading(load), width), color), table.print(width, color))
+pub(super) fn print(report: &Report, load: &Redistribution, table: &Table, width: usize, color: bool) -> String {
+    format!("\n{}\n{}", Ink::Heading.paint(&cut(&heading(report, load), width), color), table.print(width, color))
 }
 
 /// All pools, instances and moves.
@@ -61,7 +65,7 @@ pub(super) fn brief(load: &Redistribution, pools: usize) -> Table {
 }
 
 pub(super) fn sentence(LoadMove { from, to, amount, unit, at, within, .. }: &LoadMove) -> String {
-    let when = if *within > 0.0 { format!("within {}", time(*within)) } else { "at once".into() };
+    let when = if *within > 0.0 { format!("within {}", time(*within)) } else { "immediately".into() };
     let step = if *at > 0.0 { format!("at {}, ", time(*at)) } else { String::new() };
     format!("{step}{} {unit} moved from {from} to {to} {when}", count(*amount))
 }

@@ -1,39 +1,42 @@
 //! The answer in Markdown, for a pull request or a wiki.
 
-use super::answer::{FINDINGS, INCIDENTS, LOSSES, POOLS, found, losses, verdict, year};
 use super::cost::costs;
 use super::designs::{beside, differences, rule};
-use super::full::objectives;
-use super::load;
 use super::markup::markdown as plain;
 use super::sampling::caveats;
-use super::title::doubts;
+use super::title::{doubts, inventory};
+use super::{findings, impact, load, objectives, year};
 use crate::phrase::one_line;
 use crate::results::{Comparison, Judged, Report};
 
 pub fn markdown(report: &Report) -> String {
-    let (_, counts, told) = verdict(report);
+    let (_, counts, told) = objectives::headline(report);
     let counts = plain(&counts);
     let mut text = format!("## {}\n\n**{counts}** {}\n", plain(&one_line(&report.title)), plain(&told));
+    text = text.trim_end().to_owned() + "\n";
+    text.extend(inventory(report).map(|size| format!("\n{}.\n", plain(&size))));
     text += &doubts(report).map(|(_, text)| format!("\n{}\n", plain(&text))).collect::<String>();
     text += &caveats(report).iter().map(|text| format!("\n{}\n", plain(text))).collect::<String>();
-    text += &objectives(report).map(|table| format!("\n{}", table.markdown())).unwrap_or_default();
-    let all = [Some(losses(&costs(report), [LOSSES, INCIDENTS], "see --full")), year(report, usize::MAX)];
+    text += &objectives::table(report).map(|table| format!("\n{}", table.markdown())).unwrap_or_default();
+    let all = [Some(impact::table(&costs(report), impact::ROWS, "see --full")), year::table(report, usize::MAX)];
     let mut all: String = all.iter().flatten().map(|table| format!("\n{}", table.markdown())).collect();
-    all.extend(
-        load::worst(report, &costs(report))
-            .map(|own| format!("\n**{}**\n\n{}", plain(&load::heading(own)), load::brief(own, POOLS).markdown())),
-    );
+    all.extend(load::worst(report, &costs(report)).map(|own| {
+        format!("\n**{}**\n\n{}", plain(&load::heading(report, own)), load::brief(own, load::POOLS).markdown())
+    }));
     text += &match &report.comparison {
         Some(comparison) => {
-            let heading = "What each loss costs, and an average year";
+            let heading = "Failure impact and availability";
             changes(comparison) + &format!("\n<details><summary>{heading}</summary>\n{all}\n</details>\n")
         }
         None => all,
     };
     if !report.findings.is_empty() {
-        let findings = report.findings.iter().take(FINDINGS).map(|finding| format!("- {}\n", plain(&found(finding))));
-        text += &format!("\n**Look first**\n\n{}", findings.collect::<String>());
+        let findings = report
+            .findings
+            .iter()
+            .take(findings::ROWS)
+            .map(|finding| format!("- {}\n", plain(&findings::sentence(finding))));
+        text += &format!("\n**Findings**\n\n{}", findings.collect::<String>());
     }
     text
 }

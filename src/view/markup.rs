@@ -14,6 +14,10 @@ pub fn html(text: &str) -> String {
 
 /// A text as Markdown shows it, also in a table.
 pub fn markdown(text: &str) -> String {
-    let is_markup = |letter| matches!(letter, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '|' | '~' | '#');
-    text.chars().flat_map(|letter| is_markup(letter).then_some('\\').into_iter().chain([letter])).collect()
+    let is_markup =
+        |letter| matches!(letter, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '&' | '$' | '|' | '~' | '#');
+    crate::phrase::one_line(text)
+        .chars()
+        .flat_map(|letter| is_markup(letter).then_some('\\').into_iter().chain([letter]))
+        .collect()
 }

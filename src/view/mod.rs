@@ -11,11 +11,14 @@ pub mod chart;
 mod cost;
 mod csv;
 mod designs;
+mod findings;
 mod full;
+mod impact;
 mod load;
 mod markdown;
 mod markup;
 mod measured;
+mod objectives;
 mod outages;
 #[cfg(feature = "charts")]
 mod page;
@@ -24,18 +27,21 @@ mod sampling;
 mod story;
 mod sweep;
 mod table;
+pub(crate) mod terms;
 mod title;
 mod which;
 mod year;
 
 use crate::results::Report;
-pub use answer::{answer, failures};
+pub use answer::answer;
 pub use assumed::assumed;
 pub use csv::csv;
 pub use designs::designs;
 pub use full::full;
+pub use impact::failures;
 pub use markdown::markdown;
 pub use measured::measured;
+pub use objectives::verdict;
 #[cfg(feature = "charts")]
 pub use page::page;
 pub use plan::{drill, plan};

@@ -1,7 +1,8 @@
 //! Why and how often users are down: outage statistics and ranked cut sets.
 
 use super::table::Table;
-use crate::results::amount::{YEAR, frequency, percent, time};
+use super::terms;
+use crate::results::amount::{YEAR, frequency, percent, time, times};
 use crate::results::{Metric, PLANNED, Report, Row};
 use std::collections::BTreeMap;
 
@@ -27,19 +28,20 @@ pub(super) fn tables(report: &Report) -> Vec<Table> {
         Table::new(&["OUTAGES PER USER", "per year", "mean duration", "downtime/year", "median year", "p95 year", ""]);
     let mut causes = Table::new(&["CAUSES OF DOWNTIME", "share", "downtime/year", "minimal cut set"]);
     let mut is_empty = true;
-    for ((group, feature), rows) in by_subject(report) {
+    for rows in by_subject(report).into_values() {
         let value = |metric| rows.iter().find(|row| row.metric == metric && row.because.is_none()).map(|row| row.value);
         let Some((total, per_year)) = value(Metric::Unavailability).zip(value(Metric::OutagesPerYear)) else {
             continue;
         };
-        let mut name = format!("  {group}{}", feature.map(|feature| format!(", {feature}")).unwrap_or_default());
-        let times = [
+        let mut name = format!("  {}", terms::subject(rows[0]));
+        let seconds = [
             value(Metric::MeanOutageDuration),
             Some(total * YEAR),
             value(Metric::MedianDowntime),
             value(Metric::P95Downtime),
         ];
-        let times = times.map(|seconds| seconds.map(time).unwrap_or_default());
+        let texts = times(seconds.map(Option::unwrap_or_default));
+        let times = seconds.iter().zip(texts).map(|(known, text)| known.map(|_| text).unwrap_or_default());
         outages.row([name.clone(), frequency(per_year)].into_iter().chain(times).map(Into::into).collect());
         let ranked = rows.iter().filter(|row| is_cut_set(row) && row.value >= LEAST_SHARE * total);
         let mut ranked: Vec<(&str, f64)> =
@@ -51,7 +53,7 @@ pub(super) fn tables(report: &Report) -> Vec<Table> {
                 std::mem::take(&mut name).into(),
                 percent(value / total).into(),
                 time(value * YEAR).into(),
-                cause.into(),
+                terms::cause(report, cause).into(),
             ]);
         }
         is_empty = false;

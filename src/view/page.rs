@@ -1,7 +1,6 @@
 //! One page for people who decide: the answer first, then each loss; the rest is folded. The file needs nothing beside it.
 
 use super::alike::{Alike, fold};
-use super::answer::{FINDINGS, INCIDENTS, LOSSES, found, losses, verdict, year};
 use super::chart::{Format, availability, timeline};
 use super::cost::{Cost, costs};
 use super::designs::{beside, rule};
@@ -10,6 +9,7 @@ use super::story::{story, summary};
 use super::table::Table;
 use super::title::doubts;
 use super::{assumed, chart, full, load, outages, sampling};
+use super::{findings, impact, objectives, year};
 use crate::phrase::one_line;
 use crate::results::Report;
 
@@ -24,7 +24,7 @@ const SHORT: usize = 40;
 pub fn page(report: &Report) -> String {
     let costs = costs(report);
     let title = html(&one_line(&report.title));
-    let objectives = full::objectives(report).map(|table| table.html()).unwrap_or_default();
+    let objectives = objectives::table(report).map(|table| table.html()).unwrap_or_default();
     let body =
         [answer(report, &costs), objectives, each_loss(report, &costs), folded(report), grounds(report)].concat();
     format!(
@@ -41,7 +41,7 @@ pub fn page(report: &Report) -> String {
 
 /// The first screen, and the first sheet of paper.
 fn answer(report: &Report, costs: &[Cost]) -> String {
-    let (ink, counts, told) = verdict(report);
+    let (ink, counts, told) = objectives::headline(report);
     let variant = report.variant.iter().map(|name| format!(" | variant: {}", html(name))).collect::<String>();
     let mut text = format!("<section class=\"answer\">\n<h1>{}{variant}</h1>\n", html(&report.title));
     text += &report.question.iter().map(|asked| paragraph("question", asked)).collect::<String>();
@@ -62,7 +62,7 @@ fn answer(report: &Report, costs: &[Cost]) -> String {
             .or_else(|_| availability(report, false, Format::Svg)),
     );
     if !report.findings.is_empty() {
-        let findings = report.findings.iter().take(FINDINGS).map(found);
+        let findings = report.findings.iter().take(findings::ROWS).map(findings::sentence);
         text += &format!("<h2>Look first</h2>\n{}", list("ol", findings));
     }
     text + "</section>\n"
@@ -70,7 +70,7 @@ fn answer(report: &Report, costs: &[Cost]) -> String {
 
 /// The same table as on a terminal.
 fn drill(costs: &[Cost]) -> String {
-    losses(costs, [LOSSES, INCIDENTS], "see “All figures”").html()
+    impact::table(costs, impact::ROWS, "see “All figures”").html()
 }
 
 /// What each loss costs, with its timeline; those that are alike together.
@@ -109,7 +109,7 @@ fn loss(report: &Report, line: &Alike) -> String {
 /// What is there for those who ask.
 fn folded(report: &Report) -> String {
     let outages: String = outages::tables(report).iter().map(Table::html).collect();
-    let year = year(report, usize::MAX)
+    let year = year::table(report, usize::MAX)
         .map(|year| year.html() + &picture(availability(report, false, Format::Svg)) + &outages);
     let figures: String = full::figures(report).iter().map(Table::html).collect();
     let loads = report.redistribution.iter().filter(|own| !own.pools.is_empty());

@@ -1,6 +1,7 @@
 //! How far the annual estimate can be trusted.
 
 use super::table::{Ink, WIDTH, wrap};
+use super::terms;
 use crate::phrase::{cut, one_line, plural};
 use crate::results::amount::{YEAR, count, percent, time};
 use crate::results::{Caveat, CaveatKind, Report, SamplingSummary};
@@ -25,7 +26,10 @@ pub fn caveats(report: &Report) -> Vec<String> {
 
 fn sentence(run: &SamplingSummary, caveat: &Caveat, others: usize) -> String {
     let names: Vec<&str> =
-        [run.design.as_deref(), Some(&*caveat.of), caveat.feature.as_deref()].into_iter().flatten().collect();
+        [run.design.as_deref().map(terms::design), Some(&*caveat.of), caveat.feature.as_deref().map(terms::feature)]
+            .into_iter()
+            .flatten()
+            .collect();
     let more = if others > 0 { format!(" and {others} more") } else { String::new() };
     let subject = cut(&one_line(&names.join("/")), NAME) + &more;
     let target = percent(run.target_precision);
@@ -42,7 +46,7 @@ fn sentence(run: &SamplingSummary, caveat: &Caveat, others: usize) -> String {
             format!("Few outages sampled: one makes up {} of the estimate ({subject}).", percent(value))
         }
         CaveatKind::UntriedCombinations => {
-            format!("Untried failure combinations could add {} a year ({subject}).", time(value * YEAR))
+            format!("Untried failure combinations could add {} per year ({subject}).", time(value * YEAR))
         }
         CaveatKind::NoOutages => format!("No outage was seen, so the figure is an upper bound ({subject})."),
     }
@@ -58,7 +62,8 @@ pub(super) fn warnings(report: &Report, color: bool) -> String {
 /// A line on the method and effort of each design.
 pub(super) fn effort(report: &Report) -> String {
     let line = |run: &SamplingSummary| {
-        let design = run.design.as_ref().map(|title| format!(" ({})", one_line(title))).unwrap_or_default();
+        let design =
+            run.design.as_ref().map(|title| format!(" ({})", one_line(terms::design(title)))).unwrap_or_default();
         let method = match run.method {
             Sampling::Plain => "plain Monte Carlo".to_owned(),
             Sampling::Auto | Sampling::Importance => {

@@ -1,4 +1,4 @@
-//! The story of one loss: what happened when.
+//! The timeline of one failure.
 
 use super::cost::{Cost, costs};
 use super::load;
@@ -6,7 +6,7 @@ use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
 use super::which::which;
 use crate::results::Report;
-use crate::results::amount::moment;
+use crate::results::amount::{lasting, time_in};
 
 /// So many lines are told of the beginning and of the end; the others are counted.
 const BEGINNING: usize = 30;
@@ -20,14 +20,14 @@ pub fn timeline(report: &Report, when: Option<&str>, full: bool, color: bool) ->
     if let Some(cost) = costs(report).into_iter().find(|cost| cost.loss.name == name) {
         text += &(wrap(&summary(&cost), WIDTH, 0).join("\n") + "\n");
     }
-    text.extend(load::find(report, name).map(|own| load::print(own, &load::table(own), usize::MAX, color)));
+    text.extend(load::find(report, name).map(|own| load::print(report, own, &load::table(own), usize::MAX, color)));
     Ok(format!("{text}\n{}", story.print(usize::MAX, color)))
 }
 
 /// What happened when.
 pub fn story(report: &Report, name: &str, full: bool) -> Option<Table> {
     let story = report.timelines.iter().find(|story| story.when == name)?;
-    let (mut table, mut last) = (Table::new(&["WHEN", "what happened"]), None);
+    let (mut table, mut clock) = (Table::new(&["TIME", "event"]), Clock::default());
     let hidden = story.moments.len().saturating_sub(BEGINNING + END);
     let hidden = if full || hidden == 1 { 0 } else { hidden };
     for (place, (at, what)) in story.moments.iter().enumerate() {
@@ -37,15 +37,49 @@ pub fn story(report: &Report, name: &str, full: bool) -> Option<Table> {
         if (BEGINNING..BEGINNING + hidden).contains(&place) {
             continue;
         }
-        let when = if last == Some(at) { String::new() } else { moment(*at) };
-        table.row(vec![format!("  {when}").into(), what.into()]);
-        last = Some(at);
+        table.row(vec![format!("  {}", clock.stamp(*at)).into(), what.into()]);
     }
     Some(table)
 }
 
-/// What the loss costs, in a sentence.
+/// Stamps events. Those that closely follow a late one, such as a repair, count from it: `14 h + 26 s`.
+#[derive(Default)]
+struct Clock {
+    /// The last event with a stamp of its own, in seconds since the failure.
+    origin: f64,
+    previous: Option<f64>,
+}
+
+impl Clock {
+    /// From here on, three digits no longer resolve seconds.
+    const LATE: f64 = 600.0;
+
+    /// Empty for an event at the time of the one before.
+    fn stamp(&mut self, at: f64) -> String {
+        let previous = self.previous.replace(at).unwrap_or(f64::INFINITY);
+        if (at - previous).abs() < 1e-4 {
+            return String::new();
+        }
+        let since = |origin: f64| {
+            let digits = (3..7).find(|&digits| time_in(at - origin, digits) != time_in(previous - origin, digits));
+            time_in(at - origin, digits.unwrap_or(7))
+        };
+        if self.origin >= Self::LATE && at < 1.25 * self.origin {
+            return format!("{} + {}", time_in(self.origin, 3), since(self.origin));
+        }
+        self.origin = at;
+        since(0.0)
+    }
+}
+
+/// The impact of a failure in a sentence.
 pub fn summary(cost: &Cost) -> String {
-    let because = if cost.because.is_empty() { "" } else { ", because: " };
-    format!("{}: {}{because}{}", cost.loss.title(), cost.told(), cost.because.join(", "))
+    let fails = if cost.loss.names_component() { " fails" } else { "," };
+    let lasts = if cost.loss.lasts > 0.0 { format!("{fails} {}", lasting(cost.loss.lasts)) } else { String::new() };
+    let reason = match cost.because.as_deref() {
+        Some(phase) if cost.out > 0.0 => format!("; longest phase: {phase}"),
+        None | Some("degraded") => String::new(),
+        Some(feature) => format!(" ({feature})"),
+    };
+    format!("{}{lasts}: {}{reason}", cost.loss.label(), cost.told())
 }

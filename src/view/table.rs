@@ -1,7 +1,7 @@
 //! Text in columns: for a terminal, a web page or Markdown.
 
 use super::markup;
-use crate::phrase::{cut, length, one_line};
+use crate::phrase::{cut, length, one_line, prefix};
 
 /// The width of a screen.
 pub const WIDTH: usize = 100;
@@ -57,17 +57,10 @@ impl Cell {
         Self { text: one_line(text.as_ref()), ink }
     }
 
-    /// Of a list, as many members as fit.
-    fn first(&self, width: usize) -> Self {
-        let ends = self.text.match_indices(", ").map(|(end, _)| &self.text[..end]);
-        let fits = ends.chain([&*self.text]).take_while(|part| length(part) <= width).last();
-        Self { text: fits.unwrap_or(&self.text).into(), ink: self.ink }
-    }
-
     /// The text in a column of this width, at its left or its right.
     fn fill(&self, width: usize, left: bool, color: bool) -> String {
         let text = cut(&self.text, width);
-        let space = " ".repeat(width - length(&text));
+        let space = " ".repeat(width.saturating_sub(length(&text)));
         let text = self.ink.paint(&text, color);
         if left { text + &space } else { space + &text }
     }
@@ -97,11 +90,37 @@ impl<T: AsRef<str>> From<T> for Cell {
 pub struct Table {
     head: Vec<Cell>,
     rows: Vec<Vec<Cell>>,
+    has_figures: bool,
+    /// A text column that is shortened only as a last resort, like figures.
+    kept: Option<usize>,
 }
 
 impl Table {
     pub fn new(head: &[&str]) -> Self {
-        Self { head: head.iter().map(|text| Cell::new(text, Ink::Heading)).collect(), rows: Vec::new() }
+        let head = head.iter().map(|text| Cell::new(text, Ink::Heading)).collect();
+        Self { head, rows: Vec::new(), has_figures: true, kept: None }
+    }
+
+    /// A table whose columns are all left-aligned. Empty headings take no line.
+    pub fn text(head: &[&str]) -> Self {
+        Self { has_figures: false, ..Self::new(head) }
+    }
+
+    /// Shortens the other text columns before this one.
+    pub fn keeping(self, column: usize) -> Self {
+        Self { kept: Some(column), ..self }
+    }
+
+    /// Counts the rows that were left out, if any, and says where to find them.
+    pub fn more(&mut self, hidden: usize, hint: &str) {
+        if hidden > 0 {
+            self.row(vec![Cell::new(format!("  … {hidden} more: {hint}"), Ink::Faint)]);
+        }
+    }
+
+    /// The width with nothing shortened.
+    pub fn width(&self) -> usize {
+        line_width(&self.widths(usize::MAX))
     }
 
     /// Adds a row; one of a single cell runs across all columns, in as many lines as it takes.
@@ -117,21 +136,19 @@ impl Table {
             cells => {
                 let columns = cells.iter().zip(&widths).enumerate().filter(|(_, (_, width))| **width > 0);
                 columns
-                    .map(|(at, (cell, width))| match at {
-                        0 => cell.fill(*width, true, color),
-                        _ => cell.first(*width).fill(*width, self.is_text(at), color),
-                    })
+                    .map(|(at, (cell, width))| cell.fill(*width, self.is_text(at), color))
                     .collect::<Vec<_>>()
                     .join("  ")
             }
         };
-        let rows = std::iter::once(&self.head).chain(&self.rows);
+        let head = Some(&self.head).filter(|head| head.iter().any(|cell| !cell.text.is_empty()));
+        let rows = head.into_iter().chain(&self.rows);
         rows.map(|row| line(row).trim_end().to_owned() + "\n").collect()
     }
 
     /// Whether a column stands at the left.
     fn is_text(&self, at: usize) -> bool {
-        at == 0 || at + 1 == self.head.len()
+        !self.has_figures || at == 0 || at + 1 == self.head.len()
     }
 
     /// For a web page.
@@ -182,14 +199,21 @@ impl Table {
         for (at, (width, head)) in widths.iter_mut().zip(&self.head).enumerate() {
             *width = if *width == 0 && at > 0 { 0 } else { length(&head.text).max(*width) };
         }
-        let used = |widths: &[usize]| widths.iter().filter(|width| **width > 0).map(|width| width + 2).sum::<usize>();
-        // Who gives way, and how much is left: the last column, then the first.
-        for (at, least) in [(widths.len() - 1, 14), (0, 8)] {
-            let over = used(&widths).saturating_sub(room.saturating_add(2));
-            widths[at] -= over.min(widths[at].saturating_sub(least));
+        // The widest column is shortened first: text while it stays readable, then any.
+        for (only_text, least) in [(true, 18), (false, 2)] {
+            while line_width(&widths) > room {
+                let yields =
+                    |at: &usize| widths[*at] > least && (!only_text || self.is_text(*at) && self.kept != Some(*at));
+                let Some(widest) = (0..widths.len()).filter(yields).max_by_key(|at| widths[*at]) else { break };
+                widths[widest] -= 1;
+            }
         }
         widths
     }
+}
+
+fn line_width(columns: &[usize]) -> usize {
+    columns.iter().filter(|width| **width > 0).map(|width| width + 2).sum::<usize>().saturating_sub(2)
 }
 
 /// A text over the whole width, with its indentation.
@@ -202,7 +226,7 @@ fn across(text: &str, width: usize) -> String {
 /// A paragraph in lines of at most `width`, all but the first indented.
 pub fn wrap(text: &str, width: usize, indent: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
-    for word in one_line(text).split_whitespace() {
+    for word in one_line(text).split_whitespace().flat_map(|word| pieces(word, width.saturating_sub(indent))) {
         let line = lines.last_mut().expect("there is a first line");
         if line.trim().is_empty() || length(line) + 1 + length(word) <= width {
             if !line.trim().is_empty() {
@@ -214,4 +238,14 @@ pub fn wrap(text: &str, width: usize, indent: usize) -> Vec<String> {
         }
     }
     lines
+}
+
+/// Splits a word that is wider than a line.
+fn pieces(mut word: &str, width: usize) -> impl Iterator<Item = &str> {
+    std::iter::from_fn(move || {
+        let end = prefix(word, width).len().max(word.chars().next()?.len_utf8());
+        let (piece, rest) = word.split_at(end);
+        word = rest;
+        Some(piece)
+    })
 }

@@ -1,27 +1,53 @@
-//! Which loss is meant, by a name that somebody typed.
+//! Finds the failure that a typed name means.
 
 use super::cost::costs;
-use crate::phrase::instead;
-use crate::results::Report;
+use crate::phrase::{instead, quote};
+use crate::results::{Kind, Loss, Report};
 
-/// The loss of this name, or the only one whose name has all its words, or parts of them; without a name, the worst.
+/// The stored name of a failure; without `when`, of the worst one.
 ///
-/// If there is none, the answer is what to tell.
+/// `when` is the stored or the displayed name, any instance that the failure represents, or parts of its words.
 pub fn which<'a>(report: &'a Report, when: Option<&str>) -> Result<&'a str, String> {
     let Some(when) = when else {
-        return costs(report).first().map(|cost| &*cost.loss.name).ok_or_else(|| "nothing was lost in this run".into());
+        return costs(report)
+            .first()
+            .map(|cost| &*cost.loss.name)
+            .ok_or_else(|| "this run simulated no failures".into());
     };
-    let is_named = |name: &&str| name.to_lowercase() == when.to_lowercase();
-    let holds = |name: &&str| when.to_lowercase().split_whitespace().all(|word| name.to_lowercase().contains(word));
-    let names = || report.losses.iter().map(|loss| &*loss.name);
-    let alike: Vec<&str> = names().filter(holds).collect();
-    match alike[..] {
-        [name] => Ok(name),
-        [] => Err(format!("no loss is called `{when}`: {}", instead(when, names()))),
-        _ => {
-            let several =
-                || format!("several losses are called like `{when}`: {}", instead(when, alike.iter().copied()));
-            names().find(is_named).ok_or_else(several)
-        }
+    let typed = when.trim().to_lowercase();
+    let names = |loss: &Loss| [loss.name.to_lowercase(), loss.label().to_lowercase()];
+    let matching = |rule: &dyn Fn(&Loss) -> bool| report.losses.iter().filter(|loss| rule(loss)).collect::<Vec<_>>();
+    let by_precedence = [
+        matching(&|loss| loss.name == when),
+        matching(&|loss| names(loss).contains(&typed)),
+        matching(&|loss| {
+            loss.names_component() && loss.name.split_once(' ').is_some_and(|(_, own)| own.to_lowercase() == typed)
+        }),
+        representatives(report, &typed).unwrap_or_default(),
+        matching(&|loss| names(loss).iter().any(|name| typed.split_whitespace().all(|word| name.contains(word)))),
+    ];
+    let (problem, choices) = match by_precedence.into_iter().find(|found| !found.is_empty()) {
+        Some(found) if found.len() == 1 => return Ok(&found[0].name),
+        Some(found) => ("several failures match", found),
+        None => ("no failure is named", report.losses.iter().collect()),
+    };
+    let choices: Vec<String> = choices.into_iter().map(Loss::label).collect();
+    Err(format!("{problem} {}: {}", quote(when), instead(when, choices.iter().map(String::as_str))))
+}
+
+/// The failures that may represent an instance. Of each class of equal instances, only the first is simulated.
+fn representatives<'a>(report: &'a Report, typed: &str) -> Option<Vec<&'a Loss>> {
+    let number_in = |name: &str| name.rsplit_once('/')?.1.parse::<u32>().ok();
+    let (service, number) = (typed.rsplit_once('/')?.0, number_in(typed)?);
+    let is_service =
+        |name: &str| ["", "instance ", "replica "].iter().any(|role| service.strip_prefix(role) == Some(name));
+    let classes = report.losses.iter().filter(|loss| {
+        matches!(loss.kind, Kind::Instance | Kind::Leader) && loss.any_of > 0 && is_service(&loss.of.to_lowercase())
+    });
+    if let Some(own) = classes.clone().find(|loss| number_in(&loss.name) == Some(number)) {
+        return Some(vec![own]);
     }
+    let instances: u64 = classes.clone().map(|loss| u64::from(loss.any_of)).sum();
+    let earlier = classes.filter(|loss| loss.any_of > 1 && number_in(&loss.name) < Some(number));
+    (u64::from(number) <= instances).then(|| earlier.collect())
 }

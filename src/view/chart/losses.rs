@@ -9,7 +9,7 @@ use crate::phrase::cut;
 use crate::results::Report;
 use crate::results::amount::time;
 use crate::view::alike::{Alike, fold};
-use crate::view::cost::{Cost, costs, told};
+use crate::view::cost::{Cost, costs};
 
 /// So many lines fit on a slide.
 const ROWS: usize = 12;
@@ -22,27 +22,23 @@ pub fn losses(report: &Report, format: Format) -> Result<Vec<u8>, String> {
     let lines = fold(&felt, ROWS);
     let shown = &lines[..lines.len().min(ROWS)];
     let title = lines.first().map_or("No loss hits any users".into(), |worst| {
-        let told = if worst.0[0].stages.is_empty() {
-            told(&worst.hit(), worst.most(|cost| cost.out), worst.most(|cost| cost.less))
-        } else {
-            worst.0[0].told()
-        };
+        let told = worst.0[0].told();
         format!("{}: {told}", cut(&worst.name(NAMES), NAMES))
     });
     let row = |line: &Alike| {
-        let times = [(line.most(|cost| cost.out), "out"), (line.most(|cost| cost.less), "limited")];
+        let times = [(line.0[0].out, "out"), (line.0[0].less, "limited")];
         let times =
             times.into_iter().filter(|(time, _)| *time > 0.0).map(|(lasts, what)| format!("{what} {}", time(lasts)));
-        let figure = std::iter::once(line.affected()).chain(times).collect::<Vec<_>>().join(", ");
+        let figure = std::iter::once(line.0[0].affected()).chain(times).collect::<Vec<_>>().join(", ");
         Row { name: line.name(40), bold: false, figure, height: 30.0, drawn: true }
     };
     let rows: Vec<Row> = shown.iter().map(row).collect();
     let about = format!("What each loss costs – {}", report.title);
     let legend =
         [(OUT, "out; the line goes on to the worst drawn history"), (LIMITED, "limited service, or without a feature")];
-    let limited = shown.iter().any(|line| line.most(|cost| cost.less) > 0.0);
+    let limited = shown.iter().any(|line| line.0[0].less > 0.0);
     let mut sheet = Sheet::new(&title, &about, &legend[..if limited { 2 } else { 1 }], &rows);
-    let times = shown.iter().flat_map(|line| [line.most(|cost| cost.out_worst), line.most(|cost| cost.less)]);
+    let times = shown.iter().flat_map(|line| [line.0[0].out_worst, line.0[0].less]);
     let times: Vec<f64> = times.filter(|time| *time > 0.0 && time.is_finite()).collect();
     let (first, end) =
         times.iter().fold((f64::INFINITY, 1.0_f64), |(first, end), &time| (first.min(time), end.max(time)));
@@ -51,13 +47,13 @@ pub fn losses(report: &Report, format: Format) -> Result<Vec<u8>, String> {
     sheet.axis(&axis);
     for (line, (top, bottom)) in shown.iter().zip(sheet.rows.clone()) {
         let middle = (top + bottom) / 2.0;
-        let bars = [(line.most(|cost| cost.out), top + 5.0, OUT), (line.most(|cost| cost.less), middle, LIMITED)];
+        let bars = [(line.0[0].out, top + 5.0, OUT), (line.0[0].less, middle, LIMITED)];
         for (lasts, top, color) in bars.into_iter().filter(|(lasts, ..)| *lasts > 0.0) {
             sheet.paper.rectangle((axis.x(0.0), top), (axis.x(lasts).max(axis.x(0.0) + 2.0), top + 10.0), color);
         }
-        let worst = line.most(|cost| cost.out_worst);
-        if worst > line.most(|cost| cost.out) {
-            let ends = [line.most(|cost| cost.out), worst].map(|time| (axis.x(time), top + 10.0));
+        let worst = line.0[0].out_worst;
+        if worst > line.0[0].out {
+            let ends = [line.0[0].out, worst].map(|time| (axis.x(time), top + 10.0));
             sheet.paper.line(ends.to_vec(), 2.0, INK);
         }
     }

@@ -1,0 +1,61 @@
+//! Standard terms for the stored values that findings and other saved sentences mention.
+
+use super::{ALWAYS, Kind, Loss, Report};
+use crate::sim::Why;
+
+const PHASES: [(Why, &str); 10] = [
+    (Why::Undetected, "detection"),
+    (Why::Deciding, "decision"),
+    (Why::Switching, "failover"),
+    (Why::FindingLeader, "reconnection"),
+    (Why::SigningIn, "sign-in"),
+    (Why::NoRoom, "over capacity"),
+    (Why::Restoring, "restore"),
+    (Why::Repair, "repair"),
+    (Why::PlannedWork, "maintenance"),
+    (Why::OwnPlace, "users' site down"),
+];
+
+impl Loss {
+    /// The name that people read: `primary db/1` for `leader db/1`.
+    pub(crate) fn label(&self) -> String {
+        match self.name.strip_prefix("leader ") {
+            Some(instance) if self.kind == Kind::Leader => format!("primary {instance}"),
+            _ => self.name.clone(),
+        }
+    }
+
+    /// Whether the name is that of a component, rather than of an incident or a failure mode.
+    pub(crate) fn names_component(&self) -> bool {
+        self.any_of > 0
+            && matches!(self.kind, Kind::Instance | Kind::Leader | Kind::Service | Kind::Zone | Kind::Site | Kind::Link)
+    }
+}
+
+/// The `when` of a row or a verdict. An incident keeps its name, whatever that resembles.
+pub(crate) fn failure(report: &Report, name: &str) -> String {
+    match (report.losses.iter().find(|loss| loss.name == name), name) {
+        (Some(loss), _) => loss.label(),
+        (None, ALWAYS) => "normal operation".into(),
+        (None, "any loss") => "any failure".into(),
+        // A failure that only a compared design has.
+        (None, _) => match name.strip_prefix("leader ") {
+            Some(instance) if instance.ends_with("/1") => format!("primary {instance}"),
+            _ => name.into(),
+        },
+    }
+}
+
+/// `after site dc1 fails`, `during "fire"` or `in normal operation`.
+pub(crate) fn occasion(report: &Report, name: &str) -> String {
+    match report.losses.iter().find(|loss| loss.name == name) {
+        Some(loss) if loss.names_component() => format!("after {} fails", loss.label()),
+        None if name == ALWAYS => "in normal operation".into(),
+        _ => format!("during \"{}\"", failure(report, name)),
+    }
+}
+
+/// The recovery phase behind the `because` of a `waiting` row.
+pub(crate) fn phase(reason: &str) -> &str {
+    PHASES.iter().find(|(why, _)| why.word() == reason).map_or(reason, |(_, name)| name)
+}

@@ -1,0 +1,129 @@
+//! The table of failure impact: single failures, then scripted incidents.
+
+use super::alike::{Alike, MERGED, fold};
+use super::cost::{Cost, costs};
+use super::table::{Cell, Ink, Table, WIDTH};
+use crate::phrase::{cut, length};
+use crate::results::amount::{data, percent, time, times};
+use crate::results::{Kind, Report};
+
+/// The most rows for single failures and for incidents in a summary.
+pub(super) const ROWS: [usize; 2] = [10, 6];
+/// The most columns for the name of a failure, and of a pool.
+const NAME: usize = 36;
+const POOL: usize = 20;
+
+/// What a narrow table gives up, each in addition to the ones before.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+enum Layout {
+    Complete,
+    ShortHeadings,
+    NoWorstTrial,
+    NoPoolNames,
+}
+
+/// The table of single failures and incidents, which is complete before the annual estimate is.
+pub fn failures(report: &Report, color: bool) -> String {
+    print(&costs(report), ROWS, color)
+}
+
+/// For a terminal, in the most complete layout that fits.
+pub(super) fn print(costs: &[Cost], rows: [usize; 2], color: bool) -> String {
+    let groups = Groups::new(costs, rows);
+    let table = |layout, name| groups.table(layout, name, "see --full");
+    let layouts = [
+        (Layout::Complete, NAME),
+        (Layout::ShortHeadings, NAME),
+        (Layout::NoWorstTrial, NAME),
+        (Layout::NoWorstTrial, NAME - 6),
+    ];
+    let fitting = layouts.into_iter().map(|(layout, name)| table(layout, name)).find(|table| table.width() <= WIDTH);
+    fitting.unwrap_or_else(|| table(Layout::NoPoolNames, NAME)).print(WIDTH, color)
+}
+
+/// For a document. `rest` says where to find the rows that are left out.
+pub(super) fn table(costs: &[Cost], rows: [usize; 2], rest: &str) -> Table {
+    Groups::new(costs, rows).table(Layout::Complete, usize::MAX, rest)
+}
+
+struct Groups<'a> {
+    failures: Vec<Alike<'a>>,
+    harmless: Vec<String>,
+    incidents: Vec<Alike<'a>>,
+    rows: [usize; 2],
+}
+
+impl<'a> Groups<'a> {
+    fn new(costs: &[Cost<'a>], rows: [usize; 2]) -> Self {
+        let (incidents, single): (Vec<_>, Vec<_>) =
+            costs.iter().cloned().partition(|cost| cost.loss.kind == Kind::Incident);
+        let (harmful, harmless): (Vec<_>, Vec<_>) = single.into_iter().partition(Cost::is_felt);
+        let harmless = harmless.iter().map(|cost| cost.loss.label()).collect();
+        Self { failures: fold(&harmful, rows[0]), harmless, incidents: fold(&incidents, rows[1]), rows }
+    }
+
+    fn table(&self, layout: Layout, name: usize, rest: &str) -> Table {
+        let [peak, phase] =
+            if layout == Layout::Complete { ["peak utilization", "longest phase"] } else { ["utilization", "phase"] };
+        let mut table =
+            Table::new(&["FAILURE IMPACT", "affected", "recovery", "worst", "degraded", "data loss", peak, phase]);
+        let mut is_merged = false;
+        let mut list = |table: &mut Table, lines: &[Alike], most: usize| {
+            for line in lines.iter().take(most) {
+                is_merged |= line.0.len() > 1;
+                table.row(cells(line, layout, name));
+            }
+            table.more(lines.iter().skip(most).map(|line| line.0.len()).sum(), rest);
+        };
+        list(&mut table, &self.failures, self.rows[0]);
+        if !self.harmless.is_empty() {
+            table.row(vec![format!("  no impact: {}", first_names(&self.harmless)).into()]);
+        }
+        if !self.incidents.is_empty() {
+            table.row(vec![Cell::new("SCRIPTED INCIDENTS", Ink::Heading)]);
+            list(&mut table, &self.incidents, self.rows[1]);
+        }
+        if is_merged {
+            table.row(vec![Cell::new(format!("  {MERGED}"), Ink::Faint)]);
+        }
+        table
+    }
+}
+
+/// As many names as fit on a line, and the number of the others.
+fn first_names(names: &[String]) -> String {
+    const ROOM: usize = WIDTH - 27;
+    let shown = (2..=names.len()).take_while(|&many| length(&names[..many].join(", ")) <= ROOM).last().unwrap_or(1);
+    let rest = if shown < names.len() { format!(" and {} more", names.len() - shown) } else { String::new() };
+    cut(&names[..shown].join(", "), ROOM) + &rest
+}
+
+fn cells(line: &Alike, layout: Layout, name: usize) -> Vec<Cell> {
+    let cost = &line.0[0];
+    let (mark, ink) = if cost.grave { ("!", Ink::Bad) } else { (" ", Ink::Plain) };
+    let if_any = |value: f64, text: String| if value > 0.0 { text } else { String::new() };
+    let worst_trial = if layout < Layout::NoWorstTrial { cost.out_worst } else { 0.0 };
+    let [recovery, worst] = times([cost.out, worst_trial]).map(|text| text.replace(&time(f64::INFINITY), "never"));
+    let pool = if layout < Layout::NoPoolNames { cut(cost.pool, POOL) + " " } else { String::new() };
+    let affected = cost.affected();
+    vec![
+        Cell::new(format!("{mark} {}", line.name(name)), ink),
+        affected.strip_suffix(" users").filter(|_| cost.hit.len() == 1).unwrap_or(&affected).into(),
+        Cell::new(if_any(cost.out, recovery), ink),
+        if_any(worst_trial, worst).into(),
+        if_any(cost.less, time(cost.less)).into(),
+        if_any(cost.data, data(cost.data)).into(),
+        Cell::new(
+            if_any(cost.load, pool + &percent(cost.load)),
+            if cost.is_overloaded() { Ink::Bad } else { Ink::Plain },
+        ),
+        Cell::new(
+            if cost.is_felt() {
+                cut(cost.because.as_deref().unwrap_or_default(), name.min(60) / 2)
+            } else {
+                "no impact".into()
+            },
+            ink,
+        ),
+    ]
+}

@@ -1,0 +1,135 @@
+//! The verdict: one line for each objective, and any overload.
+
+use super::table::{Cell, Ink, Table, WIDTH, wrap};
+use super::terms;
+use crate::phrase::{cut, one_line, plural};
+use crate::results::amount::{beside, figure};
+use crate::results::overload::overloads;
+use crate::results::{Held, Metric, Report, Verdict};
+use std::collections::BTreeSet;
+
+/// Verdicts from the worst to the best.
+const SEVERITY: [Held; 4] = [Held::Missed, Held::Undecided, Held::Untested, Held::Met];
+
+/// Every objective with its verdict, and any overload.
+pub fn verdict(report: &Report, color: bool) -> String {
+    print(report, usize::MAX, color)
+}
+
+/// The same for at most so many objectives. If there are more, those that pass are left out first.
+pub(super) fn print(report: &Report, most: usize, color: bool) -> String {
+    let mut all: Vec<&Verdict> = report.objectives.iter().collect();
+    if all.len() > most {
+        all.sort_by_key(|objective| SEVERITY.iter().position(|held| *held == objective.verdict));
+    }
+    let mut table = Table::text(&[""; 4]);
+    for objective in all.iter().take(most) {
+        let (word, ink) = terms::verdict(objective.verdict);
+        let worst = worst_case(report, objective).map(|name| format!("worst case: {name}")).unwrap_or_default();
+        let name = cut(&objective.name, 40);
+        table.row(vec![Cell::new(format!("  {word}"), ink), name.into(), result(objective).into(), worst.into()]);
+        if let Some(note) = note(objective) {
+            table.row(vec![Cell::new(format!("        {}", cut(note, 160)), Ink::Faint)]);
+        }
+    }
+    table.more(all.len().saturating_sub(most), "see --full");
+    let heading = Ink::Heading.paint(&format!("OBJECTIVES: {}", tally(report)), color);
+    let overload = overload(report).into_iter().flat_map(|text| wrap(&format!("! {text}"), WIDTH, 2));
+    let overload: String = overload.map(|line| Ink::Doubtful.paint(&line, color) + "\n").collect();
+    format!("{heading}\n{}{overload}", table.keeping(2).print(WIDTH, color))
+}
+
+/// `1 of 3 met, 1 inconclusive`.
+fn tally(report: &Report) -> String {
+    if report.objectives.is_empty() {
+        return "none defined".into();
+    }
+    let count = |held| report.objectives.iter().filter(|objective| objective.verdict == held).count();
+    let open = [Held::Undecided, Held::Untested].into_iter().filter(|held| count(*held) > 0);
+    let open: String =
+        open.map(|held| format!(", {} {}", count(held), terms::verdict(held).0.to_lowercase())).collect();
+    format!("{} of {} met{open}", count(Held::Met), report.objectives.len())
+}
+
+/// For a banner: its color, the tally, and the overload or an empty text.
+pub(super) fn headline(report: &Report) -> (Ink, String, String) {
+    let worst = SEVERITY.into_iter().find(|held| report.objectives.iter().any(|own| own.verdict == *held));
+    let (ink, overload) = (worst.map_or(Ink::Plain, |held| terms::verdict(held).1), overload(report));
+    let ink = if overload.is_some() && ink != Ink::Bad { Ink::Doubtful } else { ink };
+    (ink, format!("Objectives: {}.", tally(report)), overload.unwrap_or_default())
+}
+
+fn overload(report: &Report) -> Option<String> {
+    let overloads = overloads(report);
+    let &(utilization, peak) = overloads.first()?;
+    let others = overloads.iter().map(|(_, row)| &row.of).collect::<BTreeSet<_>>().len() - 1;
+    let others = if others > 0 { format!(" (+{})", plural(others, "pool")) } else { String::new() };
+    let (pool, occasion) = (cut(&peak.of, 40), cut(&terms::occasion(report, &peak.when), 60));
+    let utilization = beside(Metric::Utilization, "1", utilization, 1.0);
+    Some(one_line(&format!("Overload: {pool} at {utilization} {occasion}{others}.")))
+}
+
+/// `recovery time 15.1 min, target 15 min`.
+pub(super) fn result(objective: &Verdict) -> String {
+    let target = terms::target(objective);
+    let metric = match objective.metric {
+        Metric::Unavailability => "availability".into(),
+        other => terms::metric(other),
+    };
+    let value = beside(objective.metric, &objective.unit, objective.value, objective.limit);
+    match stated_figure(objective) {
+        Some(figure) => format!("{figure}, target {target}"),
+        None if objective.verdict == Held::Untested => format!("{metric} target {target}"),
+        None if objective.value.is_finite() => format!("{metric} {value}, target {target}"),
+        None if objective.metric == Metric::DataLost => format!("all data lost, target {target}"),
+        None => format!("no recovery, target {target}"),
+    }
+}
+
+/// A note that ends with the limit replaces the figure: `web at 125% (at most 80%)`.
+fn stated_figure(objective: &Verdict) -> Option<&str> {
+    objective.note.as_deref()?.strip_suffix(&format!(" ({})", objective.asks))
+}
+
+/// What the figure does not say.
+pub(super) fn note(objective: &Verdict) -> Option<&str> {
+    let standard = match (objective.verdict, objective.metric) {
+        (Held::Untested, Metric::Unavailability) => Some("no year was simulated"),
+        (Held::Untested, _) => Some("it covers none of the simulated failures"),
+        (Held::Undecided, Metric::Unavailability) => Some("the 95% confidence interval includes the target"),
+        _ => None,
+    };
+    objective.note.as_deref().filter(|_| stated_figure(objective).is_none()).or(standard)
+}
+
+fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
+    let when = objective.when.as_deref().filter(|when| *when != "year" && objective.value > 0.0)?;
+    Some(terms::failure(report, when))
+}
+
+/// All objectives with all that is known of them.
+pub(super) fn table(report: &Report) -> Option<Table> {
+    let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
+    for objective in &report.objectives {
+        let (word, ink) = terms::verdict(objective.verdict);
+        table.row(vec![
+            format!("  {}", objective.name).into(),
+            Cell::new(word, ink),
+            result(objective).into(),
+            worst_case(report, objective).unwrap_or_default().into(),
+            breaches(report, &objective.name).into(),
+            note(objective).unwrap_or_default().into(),
+        ]);
+    }
+    (!report.objectives.is_empty()).then_some(table)
+}
+
+/// `2% of months, 9% of years`.
+pub(super) fn breaches(report: &Report, objective: &str) -> String {
+    let rows = report.rows.iter().filter(|row| row.metric == Metric::Breach && row.of == objective);
+    let shares = rows.map(|row| match row.interval {
+        Some((_, high)) if row.value <= 0.0 => format!("under {}", figure(row, high)),
+        _ => figure(row, row.value),
+    });
+    shares.collect::<Vec<_>>().join(", ")
+}
