@@ -3,7 +3,7 @@
 //! The maps of a scenario are sorted by name, but a name must never decide a result. Where equal candidates cannot
 //! share, the one that the file declares first wins.
 
-use super::model::Map;
+use super::model::{Copy, Map, Scenario};
 use super::problem::Place;
 use super::tree::Node;
 use std::collections::BTreeMap;
@@ -80,6 +80,15 @@ impl FileOrder {
     fn position_of(&self, name: &str) -> Position {
         let child = self.children.get(name).or_else(|| self.children.get(base(name)));
         child.map_or(Position::Unknown, |child| child.position)
+    }
+}
+
+impl Scenario {
+    /// The `copies` of a service in file order, which is also the order of their instances.
+    pub(crate) fn copies<'s>(&'s self, service: &str) -> impl Iterator<Item = (&'s String, &'s Copy)> + use<'s> {
+        let sorted =
+            self.services.get(service).map(|own| self.order.sorted(&[SERVICES, service, "copies"], &own.copies));
+        sorted.into_iter().flatten()
     }
 }
 

@@ -5,21 +5,24 @@ use crate::scenario::value::{Law, Share, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// How often something fails, and for how long.
+/// A failure mode: how often it occurs, and how long the repair takes.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["mtbf", "tested", "fails"]))]
 pub struct Rates {
-    /// Mean time between failures; a plain time is the mean of an exponential law.
+    /// Mean time between failures. A plain time is the mean of an exponential distribution.
     pub mtbf: Option<Law>,
-    /// Mean time to repair; a plain time is the mean of an exponential law.
+    /// Mean time to repair. A plain time is the mean of an exponential distribution.
     pub mttr: Option<Law>,
-    /// The share of these failures that hits all instances of a service at once.
+    /// The share of these failures that have a common cause and hit all instances at once.
     pub beta: Option<Share>,
-    /// So much of the work fails, and the instance looks healthy; it is lost if not said.
+    /// A gray failure: this share of requests fails while health checks pass.
     pub fails: Option<Share>,
-    /// Nobody sees it until the next test, or until users lack it.
+    /// A hidden failure: it is detected by a test at this interval, or when users report it.
     pub tested: Option<OrNever>,
-    /// Who repairs it, and with what; as the service says if not said.
+    /// The failure destroys the stored data, so the instance or place returns empty.
+    #[serde(default)]
+    pub destroys: bool,
+    /// The crew and spare parts for the repair; by default, those of the service.
     pub repair: Option<Repair>,
 }
 
@@ -32,25 +35,25 @@ pub enum OrNever {
     Never,
 }
 
-/// What a repair may have to wait for.
+/// The resources that a repair may have to wait for.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "by"))]
 pub struct Repair {
-    /// Who repairs it; always somebody if not said.
+    /// The people who can do the repair; by default, someone is always available.
     pub by: Vec<PersonName>,
-    /// The parts that it takes; none if not said.
+    /// The spare part that the repair consumes; by default, none.
     pub spares: Option<SparesName>,
-    /// A lower number goes first, and interrupts others.
+    /// A lower number goes first, and preempts other repairs.
     #[schemars(range(min = 0))]
     pub priority: Option<u32>,
 }
 
-/// Parts on the shelf.
+/// A stock of spare parts.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Spares {
-    /// How many there are.
+    /// The initial stock.
     #[schemars(range(min = 0))]
     pub count: u32,
-    /// How long it takes until another one comes for one that has failed.
+    /// The lead time for the replacement of a failed part.
     pub turnaround: Law,
 }

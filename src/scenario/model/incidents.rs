@@ -1,29 +1,32 @@
 //! Scripted incidents.
 
-use super::names::{InstanceName, LinkName, PlaceName, ServiceName};
+use super::names::{InstanceName, LinkName, PlaceName, ServiceName, TargetName};
 use super::operations::Orders;
 use crate::scenario::value::{Moment, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// What happens when.
+/// One event of an incident.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
-#[schemars(extend("x-positive" = ["for"], "x-any-of" = ["crash", "kill", "outage", "cut", "corrupt", "fail_over", "fail_back", "remove_witness", "repoint", "maintain", "release", "start"]))]
+#[schemars(extend("x-positive" = ["for"], "x-any-of" = ["crash", "kill", "outage", "destroy", "cut", "corrupt", "fail_over", "fail_back", "remove_witness", "repoint", "maintain", "release", "start"]))]
 pub struct Event {
-    /// When: after the start, or a time of the week.
+    /// The time since the start, or a time of the week.
     pub at: Moment,
-    /// For how long; until it is repaired if not said.
+    /// The duration of the failure; by default, until it is repaired.
     #[serde(rename = "for")]
     pub lasts: Option<Span>,
-    /// A server is lost, without a word.
+    /// A server fails and stops responding.
     pub crash: Vec<InstanceName>,
-    /// A process dies; its server lives.
+    /// A process dies, and its server refuses connections.
     pub kill: Vec<InstanceName>,
-    /// A place is lost.
+    /// A site or zone is down, and returns with its data.
     pub outage: Vec<PlaceName>,
+    /// A site, zone or instance is lost with its data and backups. It returns empty after `for`.
+    #[serde(default)]
+    pub destroy: Vec<TargetName>,
     /// A link is cut.
     pub cut: Vec<LinkName>,
-    /// Data turn bad, and so do their copies.
+    /// The data of a service is corrupted, and replication spreads the corruption.
     pub corrupt: Vec<ServiceName>,
     #[serde(flatten)]
     pub orders: Orders,

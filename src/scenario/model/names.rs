@@ -29,6 +29,8 @@ names! {
     ServiceName
     /// The name of an instance: `web/2`, `web@lisbon/2`; a service stands for all its instances.
     InstanceName
+    /// The name of a place or an instance; a service stands for all its instances.
+    TargetName
     /// The name of a feature.
     FeatureName
     /// The name of a person.

@@ -5,7 +5,7 @@ use crate::scenario::value::{Hours, Share, Span, Until};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What must hold.
+/// A target that the design must meet.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Objective {
@@ -30,53 +30,53 @@ pub struct Utilization {
     pub confidence: Share,
 }
 
-/// Recovery time objective: users are back within.
+/// Recovery time objective (RTO).
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "at_most", "x-positive" = ["confidence"]))]
 pub struct Rto {
-    /// The longest time without service.
+    /// The longest acceptable interruption.
     pub at_most: Span,
-    /// Only after such a loss.
+    /// Only for failures of this kind.
     pub after: Option<Kind>,
-    /// Of these users, this feature or service; all if not said.
+    /// A user group, feature or service; by default, all users.
     pub of: Option<AnyName>,
-    /// Whether limited service is enough.
+    /// Whether degraded service (`limited`) counts as available.
     pub level: ServedAt,
-    /// From when it counts.
+    /// When the clock starts.
     pub since: Since,
-    /// Until when it counts.
+    /// The share of users who must be served for the clock to stop.
     pub until: Until,
-    /// In how many of the drawn histories of each loss it must hold.
+    /// The share of each failure's trials in which it must hold.
     pub confidence: Share,
 }
 
-/// Recovery point objective: data lost at most.
+/// Recovery point objective (RPO).
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "at_most", "x-positive" = ["confidence"]))]
 pub struct Rpo {
-    /// The longest time of which the data may be lost.
+    /// The longest period of acknowledged writes that may be lost.
     pub at_most: Span,
-    /// Only after such a loss.
+    /// Only for failures of this kind.
     pub after: Option<Kind>,
-    /// Of this service; all if not said.
+    /// A service; by default, all that hold data.
     pub of: Option<AnyName>,
-    /// In how many of the drawn histories of each loss it must hold.
+    /// The share of each failure's trials in which it must hold.
     pub confidence: Share,
 }
 
-/// Share of the time.
+/// An availability target.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "at_least"))]
 pub struct Availability {
-    /// The least share.
+    /// The minimum share of the time.
     pub at_least: Share,
-    /// Of these users or this feature; all if not said.
+    /// A user group or feature; by default, all users.
     pub of: Option<AnyName>,
-    /// Whether limited service is enough.
+    /// Whether degraded service (`limited`) counts as available.
     pub level: ServedAt,
-    /// When it counts; always if not said.
+    /// The service hours; by default, around the clock.
     pub hours: Option<Hours>,
-    /// Whether what users go without for planned work counts.
+    /// Whether downtime for planned maintenance counts.
     pub planned: Planned,
 }
 
@@ -87,7 +87,7 @@ pub enum Planned {
     Excluded,
 }
 
-/// What kind of thing is lost.
+/// A kind of failure. `data` is corruption, and `disaster` is destruction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
@@ -101,6 +101,7 @@ pub enum Kind {
     Release,
     Failback,
     Incident,
+    Disaster,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]

@@ -5,49 +5,49 @@ use crate::scenario::value::{Law, Moment, Price, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// A copy of the data that never leads by itself.
+/// A replica for disaster recovery. It is never promoted automatically.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Copy {
-    /// Where it is; where its name says if not said, or at the only site.
+    /// Its place; by default, the place of the same name or the only site.
     #[serde(rename = "in")]
     pub place: Option<PlaceName>,
-    /// How far it is behind.
+    /// The replication lag.
     pub lag: Law,
-    /// It has every change, and applies it so much later: until then bad data can be undone.
+    /// A delayed replica applies changes this much later, so that corruption can be undone.
     pub delay: Span,
-    /// Who has it lead when no member is left; or `nobody`.
+    /// The person who promotes it when all instances are down, or `nobody`.
     pub promoted_by: PromoterName,
-    /// How long it takes to replace bad data by it; as the service's `restore` if not said.
+    /// The time to restore from this replica; by default, the service's `restore.duration`.
     pub restore: Option<Law>,
 }
 
-/// Backups, one after the other. Each holds the data as they were when it began.
+/// A backup schedule. Each backup holds the data as of its start.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["every"]))]
 pub struct Backup {
-    /// From the beginning of one to that of the next.
+    /// The time between the starts of two backups.
     pub every: Span,
-    /// When one of them begins; at any time if not said.
+    /// The start time of one backup; by default, random.
     pub at: Option<Moment>,
-    /// How long it takes until one is complete.
+    /// The time to complete a backup.
     pub duration: Span,
-    /// How long one is kept.
+    /// The retention period.
     pub keep: Span,
     /// The cost of making and storing these backups.
     pub cost: Option<Price>,
-    /// Where they lie; where the data are if not said.
+    /// Where the backups are stored; by default, in the place of the first instance.
     #[serde(rename = "in")]
     pub place: Option<PlaceName>,
 }
 
-/// How bad data are found and replaced.
+/// How corrupt or destroyed data is restored.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "duration"))]
 pub struct Restore {
-    /// Until then service goes on with them.
+    /// The time to detect corruption. The service keeps running until then.
     pub noticed_after: Law,
-    /// Who decides what to do.
+    /// The person who starts the restore.
     pub decided_by: PersonName,
-    /// How long it takes to replace them.
+    /// The time to restore the data onto a working server.
     pub duration: Law,
 }

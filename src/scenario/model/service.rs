@@ -66,6 +66,8 @@ pub struct Service {
     pub backups: Map<Backup>,
     /// How bad data are found and replaced.
     pub restore: Option<Restore>,
+    /// Whether it holds data that a disaster can destroy; by default, if it has replication, backups or an RPO.
+    pub stateful: Option<bool>,
     /// How one instance fails, by name; `{}`: never.
     pub failures: Option<Map<Rates>>,
     /// How often it does not start when it is called in.

@@ -44,14 +44,15 @@ impl DataIs {
         let restore = service.restore.as_ref()?;
         let is = &system.services[of as usize];
         let usual = Law::new(&restore.duration);
-        let copies = is.copies.clone().zip(&service.copies).map(|(instance, (name, copy)): (Instance, _)| SourceIs {
-            name: format!("the copy `{name}`"),
-            copy: Some(instance),
-            place: system.spots[system.first_spot_of(instance) as usize].place,
-            holds: Holds::Delayed(copy.delay.0 + Law::new(&copy.lag).mean()),
-            takes: copy.restore.as_ref().map_or(usual, Law::new),
-            key: system.key_of(instance),
-        });
+        let copies =
+            is.copies.clone().zip(scenario.copies(&is.name)).map(|(instance, (name, copy)): (Instance, _)| SourceIs {
+                name: format!("the copy `{name}`"),
+                copy: Some(instance),
+                place: system.spots[system.first_spot_of(instance) as usize].place,
+                holds: Holds::Delayed(copy.delay.0 + Law::new(&copy.lag).mean()),
+                takes: copy.restore.as_ref().map_or(usual, Law::new),
+                key: system.key_of(instance),
+            });
         let home = is.spots.clone().next().map_or(0, |spot| system.spots[spot as usize].place);
         let backups = service.backups.iter().map(|(name, backup)| SourceIs {
             name: format!("a backup of `{name}`"),

@@ -296,6 +296,8 @@ pub struct ModeIs {
     pub found: Option<Found>,
     /// A gray failure: so much of the work fails, and everything looks healthy.
     pub gray: Option<f64>,
+    /// Whether the stored data is lost as well.
+    pub destroys: bool,
 }
 
 /// How somebody finds a failure that nobody sees.

@@ -281,7 +281,7 @@ fn decisions(scenario: &Scenario, system: &System) -> Vec<RunbookIs> {
             let decides = failover.decided_by.as_deref().or(failover.forced_by.as_deref());
             let decides = decides.and_then(|name| person(scenario, name));
             decide(decides, When::Leaderless(group, false), all(Command::FailOver), led(), is.key);
-            let promotes = service.copies.values().find_map(|copy| person(scenario, &copy.promoted_by));
+            let promotes = scenario.copies(&is.name).find_map(|(_, copy)| person(scenario, &copy.promoted_by));
             decide(promotes, When::Leaderless(group, true), all(Command::FailOver), led(), is.key);
             let reconciles = decides.or(on_call).filter(|_| failover.diverged == Diverged::Manual);
             decide(reconciles, When::Apart(group), all(Command::Reconcile), Vec::new(), is.key);

@@ -180,6 +180,7 @@ impl FromIterator<ClassId> for FailureSet {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Effect {
     Down,
+    Destroyed,
     Gray { mode: u32 },
     Common { cause: u32 },
 }
@@ -195,7 +196,11 @@ impl Classes {
     pub fn new(system: &System, horizon: f64) -> Self {
         let parts = (0..).zip(&system.parts).map(|(part, spec)| {
             let mode = system.mode_of(part);
-            let effect = if mode.gray.is_some() { Effect::Gray { mode: spec.mode } } else { Effect::Down };
+            let effect = match mode.gray {
+                Some(_) => Effect::Gray { mode: spec.mode },
+                None if mode.destroys => Effect::Destroyed,
+                None => Effect::Down,
+            };
             (Source::Part(part), part, effect, mode.fails, spec.key)
         });
         let commons = (0..).zip(&system.commons).filter_map(|(cause, spec)| {

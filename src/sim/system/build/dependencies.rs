@@ -47,9 +47,12 @@ impl Build<'_> {
             let host = carriers(scenario, service, Some(&here)).into_iter().find(stands);
             self.system.spots[spot as usize].hosts = host.and_then(|host| self.spot_in(self.services[host], place));
             // What its host cannot do without is needed by what runs on it, too.
-            let inherited = host.iter().flat_map(|host| &scenario.services[*host].needs);
+            let needs = |name: &str, needs| scenario.order.sorted(&["services", name, "needs"], needs);
+            let inherited = host.iter().flat_map(|host| needs(host, &scenario.services[*host].needs));
             let inherited = inherited.filter(|(_, need)| need.only.is_none());
-            for (name, need) in service.needs.iter().chain(inherited) {
+            for (name, need) in
+                needs(&self.system.services[at as usize].name, &service.needs).into_iter().chain(inherited)
+            {
                 let options = self.resolve(name, need, Some(&here));
                 for &option in &options {
                     self.system.services[option as usize].callers.push(spot);
@@ -79,7 +82,8 @@ impl Build<'_> {
             .collect();
         let mut seen = vec![false; many];
         let mut path: Vec<(Service, usize)> = Vec::new();
-        for start in 0..many as Service {
+        for (name, _) in self.scenario.order.sorted(&["services"], &self.scenario.services) {
+            let start = self.services[name.as_str()];
             if !std::mem::replace(&mut seen[start as usize], true) {
                 path.push((start, 0));
             }

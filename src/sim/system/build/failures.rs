@@ -12,13 +12,14 @@ impl Build<'_> {
             let key = key.wrapping_add(owner(&self.system.modes[mode as usize].name));
             self.system.parts.push(PartIs { what, mode, key });
         }
-        let mut losses = modes.iter().map(|&mode| &self.system.modes[mode as usize]).filter(|mode| mode.gray.is_none());
-        losses.next().map(|mode| mode.repair.mean())
+        let losses = modes.iter().map(|&mode| &self.system.modes[mode as usize]).filter(|mode| mode.gray.is_none());
+        losses.min_by_key(|mode| mode.destroys).map(|mode| mode.repair.mean())
     }
 
     /// The ways in which something fails: its own, or the usual one. `repair`: who repairs it, unless they say it.
     pub(super) fn modes(
         &mut self,
+        [section, owner]: [&str; 2],
         own: Option<&model::Map<Rates>>,
         usual: &str,
         rates: &Rates,
@@ -26,7 +27,10 @@ impl Build<'_> {
     ) -> Vec<u32> {
         match own {
             None => vec![self.mode(usual, rates, rates, repair)],
-            Some(own) => own.iter().map(|(name, own)| self.mode(name, own, rates, repair)).collect(),
+            Some(own) => {
+                let own = self.scenario.order.sorted(&[section, owner, "failures"], own);
+                own.into_iter().map(|(name, own)| self.mode(name, own, rates, repair)).collect()
+            }
         }
     }
 
@@ -46,7 +50,7 @@ impl Build<'_> {
             .map(|tested| Found::Tested(if let OrNever::After(time) = tested { time.0 } else { f64::INFINITY }));
         let said = [&own.repair].into_iter().chain(said.iter().copied()).flatten();
         let crew = self.crew(said, found.is_some());
-        self.shared(ModeIs { name: name.to_owned(), fails, repair, crew, found, gray })
+        self.shared(ModeIs { name: name.to_owned(), fails, repair, crew, found, gray, destroys: own.destroys })
     }
 
     /// Who repairs something, by what is said of it: the nearest first. `waits`: even if nobody is named.
@@ -82,12 +86,13 @@ impl Build<'_> {
     /// What hits all instances at once, of each way in which they fail.
     pub(super) fn commons(&mut self, service: &model::Service, first: Part, modes: &[u32], key: u64) {
         let usual = &self.scenario.assume.server;
-        let own = service.failures.as_ref().map_or(vec![usual], |own| own.values().collect());
-        for (number, rates) in (0..).zip(own) {
+        for (number, &mode) in (0..).zip(modes) {
+            let name = &self.system.modes[mode as usize].name;
+            let rates = service.failures.as_ref().and_then(|own| own.get(name)).unwrap_or(usual);
             let mtbf = rates.mtbf.as_ref().or(usual.mtbf.as_ref());
             let Some((mtbf, beta)) = mtbf.zip(rates.beta.filter(|beta| beta.0 > 0.0)) else { continue };
             let parts = (first + number..self.system.parts.len() as Part).step_by(modes.len()).collect();
-            let key = key ^ owner(&self.system.modes[modes[number as usize] as usize].name);
+            let key = key ^ owner(name);
             self.system.commons.push(CommonIs { parts, fails: Law::rate(&(mtbf * beta.0.recip())), key });
         }
     }

@@ -16,13 +16,14 @@ impl Build<'_> {
         is.members.iter().for_each(|&s| add(Who::Service(s), self.system.services[s as usize].key, Law::ZERO));
         is.copies
             .clone()
-            .zip(service.copies.values())
+            .zip(self.scenario.copies(&is.name).map(|(_, copy)| copy))
             .for_each(|(i, copy)| add(Who::Instance(i), self.system.key_of(i), Law::new(&copy.lag)));
         let inside = group.nodes.len();
         group.copies = service.copies.len() as Node;
         group.members = (inside - service.copies.len()) as Node;
-        let promoted =
-            (group.members..).zip(service.copies.values()).filter(|(_, copy)| *copy.promoted_by != *"nobody");
+        let promoted = (group.members..)
+            .zip(self.scenario.copies(&is.name).map(|(_, copy)| copy))
+            .filter(|(_, copy)| *copy.promoted_by != *"nobody");
         group.promoted = promoted.fold(0, |set, (node, _)| set | 1 << node);
         for name in failover.voters.iter().chain(&failover.witness) {
             // A plain service has a vote for each instance, a failover group has one.

@@ -41,6 +41,7 @@ impl Build<'_> {
                 crew: self.crew(std::iter::empty(), true),
                 found: Some(Found::After(Law::new(&about.noticed_after))),
                 gray: Some(about.fails.0),
+                destroys: false,
             };
             let (part, mode) = (self.system.parts.len() as Part, self.shared(mode));
             let what = Thing::Release(self.system.releases.len() as u32);

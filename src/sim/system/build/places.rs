@@ -30,7 +30,7 @@ impl Build<'_> {
         rates: &Rates,
     ) -> Place {
         let place = self.system.places.len() as Place;
-        let modes = self.modes(own, "outage", rates, &[]);
+        let modes = self.modes(["places", name], own, "outage", rates, &[]);
         let repair = self.parts(Thing::Place(place), owner(name), &modes);
         self.system.places.push(PlaceIs {
             name: name.to_owned(),
@@ -47,7 +47,7 @@ impl Build<'_> {
     pub(super) fn links(&mut self) {
         let site = |name: &str| Some(self.system.places[*self.places.get(name)? as usize].site);
         let mut links = Vec::new();
-        for (name, link) in &self.scenario.links {
+        for (name, link) in self.scenario.order.sorted(&["links"], &self.scenario.links) {
             if let [a, b] = &link.between[..]
                 && let (Some(a), Some(b)) = (site(a), site(b))
             {
@@ -73,7 +73,7 @@ impl Build<'_> {
         }
         for (name, ends, latency, bandwidth, transit, own) in links {
             let link = self.system.links.len() as Link;
-            let modes = self.modes(own, "cut", &self.scenario.assume.link, &[]);
+            let modes = self.modes(["links", &name], own, "cut", &self.scenario.assume.link, &[]);
             let repair = self.parts(Thing::Link(link), owner(&name), &modes);
             self.system.links.push(LinkIs { name, ends, latency, bandwidth, transit, repair });
         }

@@ -23,7 +23,7 @@ impl Build<'_> {
             stands = (0..service.stated()).map(|instance| *stand(&grounds, instance)).collect();
         }
         let members = stands.len();
-        let copies = service.copies.iter().map(|(name, copy)| place_of(self.scenario, name, copy));
+        let copies = self.scenario.copies(name).map(|(name, copy)| place_of(self.scenario, name, copy));
         stands.extend(copies.map(|name| place(&ground(self.scenario, name)[0])));
         let key = owner(name);
         for (number, &place) in (0u64..).zip(&stands) {
@@ -98,13 +98,14 @@ impl Build<'_> {
                     crew: None,
                     found: None,
                     gray: None,
+                    destroys: false,
                 })]
             }
             // What runs on others fails with them, if it does not say more.
             _ if service.runs_on.is_some() && service.failures.is_none() => Vec::new(),
             _ => {
                 let said = [&service.repair, &assume.server.repair, &assume.repair];
-                self.modes(service.failures.as_ref(), "crash", &assume.server, &said)
+                self.modes(["services", name], service.failures.as_ref(), "crash", &assume.server, &said)
             }
         };
         let first = self.system.parts.len() as Part;
