@@ -1,6 +1,6 @@
 //! Places, and what a name means from one of them: `web`, `web@lisbon`, `web@any`.
 
-use super::model::{Copy, Instances, Place, Scenario, Service, ServiceName, Zones};
+use super::model::{Copy, Locality, Place, Scenario, Service, ServiceName, Zones};
 use std::collections::BTreeSet;
 
 /// Why a name means no service here.
@@ -126,15 +126,6 @@ pub fn place_of<'s>(scenario: &'s Scenario, name: &'s str, copy: &'s Copy) -> &'
 }
 
 impl Service {
-    /// How many instances it has.
-    pub fn count(&self, scenario: &Scenario) -> usize {
-        if self.instances == Some(Instances::Each) && self.runs_on.is_some() {
-            hosts(scenario, self)
-        } else {
-            self.stated()
-        }
-    }
-
     /// How many a service has that is on no hosts: if it does not say so, one in each of its places. With
     /// autoscaling, the maximum.
     pub fn stated(&self) -> usize {
@@ -169,17 +160,54 @@ pub fn stand<T>(grounds: &[Vec<T>], instance: usize) -> &T {
 
 /// Where the instances of a service may stand, each place once.
 pub fn spots(scenario: &Scenario, service: &Service) -> Vec<String> {
-    if service.runs_on.is_none() {
-        return own_spots(scenario, service);
+    distinct(stacks(scenario, service).iter().map(|stack| &stack.place))
+}
+
+/// The most layers of hosts below a service. It also ends the recursion in a cycle that the checks have yet to report.
+pub(super) const MAX_NESTING: usize = 4;
+
+/// A place where a service can run, with the host pools below it there, nearest first.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Stack<'s> {
+    pub place: String,
+    pub hosts: Vec<&'s str>,
+}
+
+/// Everywhere that the instances of a service can run, at first or after a move.
+pub(crate) fn stacks<'s>(scenario: &'s Scenario, service: &Service) -> Vec<Stack<'s>> {
+    stacks_within(scenario, service, MAX_NESTING)
+}
+
+fn stacks_within<'s>(scenario: &'s Scenario, service: &Service, layers: usize) -> Vec<Stack<'s>> {
+    if service.runs_on.is_none() || layers == 0 {
+        return own_spots(scenario, service).into_iter().map(|place| Stack { place, hosts: Vec::new() }).collect();
     }
-    let mut spots = Vec::new();
+    let (mut stacks, mut seen) = (Vec::new(), BTreeSet::new());
     for place in said(service) {
-        for carrier in carriers(scenario, service, place) {
-            let all = own_spots(scenario, &scenario.services[carrier]);
-            spots.extend(all.into_iter().filter(|spot| is_within(scenario, spot, place)));
+        for pool in carriers(scenario, service, place) {
+            for mut stack in stacks_within(scenario, &scenario.services[pool], layers - 1) {
+                stack.hosts.insert(0, pool);
+                if is_within(scenario, &stack.place, place) && seen.insert(stack.clone()) {
+                    stacks.push(stack);
+                }
+            }
         }
     }
-    distinct(spots.iter())
+    stacks
+}
+
+/// The layers of hosts below a service, counted up to one more than `MAX_NESTING`.
+pub(super) fn nesting(scenario: &Scenario, service: &Service) -> usize {
+    let below = |layer: &BTreeSet<&str>| {
+        Some(layer.iter().flat_map(|&pool| host_pools(scenario, &scenario.services[pool])).collect())
+    };
+    let layers = std::iter::successors(Some(host_pools(scenario, service)), below);
+    layers.take_while(|layer| !layer.is_empty()).take(MAX_NESTING + 1).count()
+}
+
+/// The services that `runs_on` means from any place of a service.
+pub(super) fn host_pools<'s>(scenario: &'s Scenario, guest: &Service) -> BTreeSet<&'s str> {
+    said(guest).into_iter().flat_map(|place| carriers(scenario, guest, place)).collect()
 }
 
 /// The first occurrence of each place.
@@ -188,27 +216,18 @@ fn distinct<'p>(places: impl Iterator<Item = &'p String>) -> Vec<String> {
     places.filter(|place| seen.insert(*place)).cloned().collect()
 }
 
-/// The same of a service with servers of its own.
+/// The places of a service with its own servers. A replacement may use a zone that has none at first.
 fn own_spots(scenario: &Scenario, service: &Service) -> Vec<String> {
     let grounds = grounds(scenario, service);
     let most = grounds.len() * grounds.iter().map(Vec::len).max().unwrap_or_default();
-    distinct((0..service.stated().min(most)).map(|instance| stand(&grounds, instance)))
-}
-
-/// How many instances there are that those of a service may run on.
-fn hosts(scenario: &Scenario, guest: &Service) -> usize {
-    let within = |place, carrier: &str| {
-        let is = &scenario.services[carrier];
-        let grounds = grounds(scenario, is);
-        (0..is.stated()).filter(|&host| is_within(scenario, stand(&grounds, host).as_str(), place)).count()
-    };
-    let all = |place| carriers(scenario, guest, place).into_iter().map(move |carrier| within(place, carrier));
-    said(guest).into_iter().flat_map(all).sum()
+    let moves = service.replacement_time().is_some() && service.placement.within != Some(Locality::Zone);
+    distinct((0..if moves { most } else { service.stated().min(most) }).map(|instance| stand(&grounds, instance)))
 }
 
 /// The services that `runs_on` means from one of a service's own places.
 pub fn carriers<'s>(scenario: &'s Scenario, guest: &Service, place: Option<&str>) -> Vec<&'s str> {
-    guest.runs_on.as_ref().and_then(|name| find(scenario, name, place).ok()).unwrap_or_default()
+    let (pools, mut seen) = (guest.host_pools().filter_map(|name| find(scenario, name, place).ok()), BTreeSet::new());
+    pools.flatten().filter(|&pool| seen.insert(pool)).collect()
 }
 
 /// The places that a service says; `None` alone: it says none.

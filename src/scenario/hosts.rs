@@ -1,9 +1,11 @@
-//! What runs on what while nothing is lost: `runs_on`.
+//! The initial assignment of guests to hosts. `docs/placement.md` states the rules.
 
-use super::find::{carriers, grounds, is_within, said, stand};
-use super::model::{Instances, Scenario, Service};
+use super::find::{callers, carriers, grounds, is_within, nesting, said, site, stand};
+use super::model::{FailureDomain, Scenario, Service};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::ops::Range;
+use std::rc::Rc;
 
 /// An instance that others run on.
 #[derive(Debug)]
@@ -12,112 +14,205 @@ pub struct Host<'s> {
     /// Its number in the service, from 0.
     pub number: usize,
     pub place: String,
-    /// How many instances run on it, and how many of them may start elsewhere.
+    /// How many guests it has, and how many of them are not one on each host.
     pub carries: usize,
     pub movable: usize,
 }
 
-/// Where everything runs that has no servers of its own.
+/// The initial host of every guest.
 #[derive(Default)]
 pub struct Hosting<'s> {
     pub hosts: Vec<Host<'s>>,
-    /// On which of them each instance of a service runs.
+    /// For each instance of a service, an index into `hosts`.
     pub guests: BTreeMap<&'s str, Vec<usize>>,
-    /// Services with instances for which there is no room.
+    /// Services with an instance that no host can take. Their list in `guests` ends before it.
     pub too_many: BTreeSet<&'s str>,
+    /// The part of `hosts` that each service has.
+    pools: BTreeMap<&'s str, Range<usize>>,
+    /// `apart_from` in both directions.
+    apart: BTreeMap<&'s str, BTreeSet<&'s str>>,
 }
 
-/// Some hosts, by how many instances they carried when they were put here; the one with the fewest comes first.
-type Queue = BinaryHeap<Reverse<(usize, usize)>>;
+/// The hosts that a guest may use in one entry of its `in`, by zone.
+type Candidates = Rc<[Vec<usize>]>;
+
+/// The hosts of one zone while a service is placed, ordered by its instances on each, then by all guests.
+struct Zone {
+    placed: usize,
+    hosts: BinaryHeap<Reverse<(usize, usize, usize)>>,
+}
+
+/// The hosts and places that anti-affinity closes to a service.
+struct Closed {
+    hosts: BTreeSet<usize>,
+    places: BTreeSet<String>,
+}
 
 impl<'s> Hosting<'s> {
-    /// Puts each instance on the host that carries fewest of its service, then fewest at all, then on the first.
+    /// Places hosts before their guests, the most constrained services first, and otherwise in file order.
     pub fn new(scenario: &'s Scenario) -> Self {
         let mut hosting = Self::default();
-        let mut queues = BTreeMap::new();
-        let guests = scenario.services.iter().filter(|(_, service)| service.runs_on.is_some());
-        // What runs on every host is there first.
-        let (each, others): (Vec<_>, Vec<_>) = guests.partition(|(_, guest)| guest.instances == Some(Instances::Each));
-        for (name, guest) in each.into_iter().chain(others) {
-            let mut own: Vec<Queue> = Vec::new();
-            for place in said(guest) {
-                let key = (guest.runs_on.as_deref(), place);
-                let queue = queues.entry(key).or_insert_with(|| hosting.queue(scenario, guest, place));
-                own.push(std::mem::take(queue));
+        let mut guests = scenario.order.sorted(&["services"], &scenario.services);
+        guests.retain(|(_, service)| service.runs_on.is_some());
+        for &(name, guest) in &guests {
+            for other in callers(scenario, &guest.placement.apart_from).into_iter().filter(|other| other != name) {
+                hosting.apart.entry(name).or_default().insert(other);
+                hosting.apart.entry(other).or_default().insert(name);
             }
-            hosting.place(scenario, name, guest, &mut own);
-            for (place, queue) in said(guest).into_iter().zip(own) {
-                queues.insert((guest.runs_on.as_deref(), place), queue);
+        }
+        guests.sort_by_cached_key(|(name, guest)| {
+            let is_free = guest.placement.anti_affinity.is_none() && !hosting.apart.contains_key(name.as_str());
+            (nesting(scenario, guest), !guest.is_on_each_host(), guest.placement.hosts.is_empty(), is_free)
+        });
+        let mut known = BTreeMap::new();
+        for (name, guest) in guests {
+            let candidates = said(guest).into_iter().map(|place| {
+                let entry = known.entry((carriers(scenario, guest, place), place));
+                Rc::clone(entry.or_insert_with_key(|(pools, _)| hosting.candidates(scenario, pools, place)))
+            });
+            let candidates: Vec<Candidates> = candidates.collect();
+            hosting.guests.insert(name, Vec::new());
+            if hosting.place(scenario, name, &candidates).is_none() {
+                hosting.too_many.insert(name);
             }
         }
         hosting
     }
 
-    fn place(&mut self, scenario: &Scenario, name: &'s str, guest: &Service, queues: &mut [Queue]) {
-        let is_each = guest.instances == Some(Instances::Each);
-        // Those that carry one more of this service than the others.
-        let mut aside: Vec<Vec<usize>> = vec![Vec::new(); queues.len()];
-        let mut all = Vec::new();
-        for instance in 0..guest.count(scenario) {
-            let at = if is_each { queues.iter().position(|queue| !queue.is_empty()) } else { None };
-            let at = at.unwrap_or(instance % queues.len());
-            let Some(host) = self.next(scenario, &mut queues[at], &mut aside[at]) else {
-                self.too_many.insert(name);
-                break;
-            };
-            self.hosts[host].carries += 1;
-            self.hosts[host].movable += usize::from(!is_each);
-            all.push(host);
-        }
-        for (queue, aside) in queues.iter_mut().zip(aside) {
-            queue.extend(aside.into_iter().map(|host| Reverse((self.hosts[host].carries, host))));
-        }
-        self.guests.insert(name, all);
+    /// The services that never share a host with this one.
+    pub(crate) fn apart_from(&self, guest: &str) -> impl Iterator<Item = &'s str> {
+        self.apart.get(guest).into_iter().flatten().copied()
     }
 
-    /// The host with the fewest instances that has room for one more.
-    fn next(&self, scenario: &Scenario, queue: &mut Queue, aside: &mut Vec<usize>) -> Option<usize> {
-        loop {
-            let Some(Reverse((known, host))) = queue.pop() else {
-                if aside.is_empty() {
-                    return None;
-                }
-                queue.extend(aside.drain(..).map(|host| Reverse((self.hosts[host].carries, host))));
-                continue;
-            };
-            let is = &self.hosts[host];
-            if is.carries > known {
-                queue.push(Reverse((is.carries, host)));
-            } else if is.carries < scenario.services[is.service].slots_of(is.number) {
-                aside.push(host);
-                return Some(host);
-            }
+    /// A host, the host that it runs on, and so on.
+    pub(crate) fn stack(&self, host: usize) -> impl Iterator<Item = &Host<'s>> {
+        let below = |host: &&Host| self.hosts.get(*self.guests.get(host.service)?.get(host.number)?);
+        std::iter::successors(self.hosts.get(host), below)
+    }
+
+    /// Whether `runs_on` and `in` allow a guest on a host.
+    pub(crate) fn allows(&self, scenario: &Scenario, guest: &Service, host: usize) -> bool {
+        let host = &self.hosts[host];
+        let mut places = said(guest).into_iter().filter(|&place| is_within(scenario, &host.place, place));
+        places.any(|place| carriers(scenario, guest, place).contains(&host.service))
+    }
+
+    /// The host that an entry of `placement.hosts` names, if the guest may run there.
+    pub(crate) fn named(&self, scenario: &Scenario, guest: &Service, name: &str) -> Option<usize> {
+        let (pool, number) = name.split_once('/').map_or((name, None), |(pool, number)| (pool, Some(number)));
+        let pools = said(guest).into_iter().flat_map(|place| carriers(scenario, guest, place));
+        let pools: BTreeSet<&str> = pools.filter(|own| *own == pool || own.split('@').next() == Some(pool)).collect();
+        let mut hosts = self.pools.get(pools.first().filter(|_| pools.len() == 1)?)?.clone();
+        let number = number.map_or((hosts.len() == 1).then_some(1), |number| number.parse::<usize>().ok())?;
+        hosts.nth(number.checked_sub(1)?).filter(|&host| self.allows(scenario, guest, host))
+    }
+
+    fn candidates(&mut self, scenario: &Scenario, pools: &[&'s str], place: Option<&str>) -> Candidates {
+        let hosts: Vec<usize> = pools.iter().flat_map(|pool| self.pool(scenario, pool)).collect();
+        let mut zones: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+        hosts.into_iter().for_each(|host| zones.entry(&self.hosts[host].place).or_default().push(host));
+        zones.into_iter().filter(|(zone, _)| is_within(scenario, zone, place)).map(|(_, hosts)| hosts).collect()
+    }
+
+    /// The hosts of a service, which are added on first use.
+    fn pool(&mut self, scenario: &Scenario, service: &'s str) -> Range<usize> {
+        if let Some(known) = self.pools.get(service) {
+            return known.clone();
+        }
+        let (spec, first) = (&scenario.services[service], self.hosts.len());
+        let places: Vec<String> = if spec.runs_on.is_some() {
+            self.guests.get(service).into_iter().flatten().map(|&host| self.hosts[host].place.clone()).collect()
+        } else {
+            let grounds = grounds(scenario, spec);
+            (0..spec.stated()).map(|number| stand(&grounds, number).clone()).collect()
+        };
+        let host = |(number, place)| Host { service, number, place, carries: 0, movable: 0 };
+        self.hosts.extend(places.into_iter().enumerate().map(host));
+        self.pools.insert(service, first..self.hosts.len());
+        first..self.hosts.len()
+    }
+
+    /// Returns `None` at the first instance that no host can take.
+    fn place(&mut self, scenario: &Scenario, name: &str, candidates: &[Candidates]) -> Option<()> {
+        let guest = &scenario.services[name];
+        let hosts = self.apart_from(name).filter_map(|other| self.guests.get(other)).flatten().copied().collect();
+        let closed = &mut Closed { hosts, places: BTreeSet::new() };
+        if guest.is_on_each_host() {
+            let mut hosts = candidates.iter().flat_map(|zones| BTreeSet::from_iter(zones.iter().flatten()));
+            hosts.try_for_each(|&host| self.assign(scenario, name, host, closed))
+        } else if guest.placement.hosts.is_empty() {
+            self.spread(scenario, name, candidates, closed)
+        } else {
+            let mut hosts = guest.placement.hosts.iter();
+            hosts.try_for_each(|host| self.assign(scenario, name, self.named(scenario, guest, host)?, closed))
         }
     }
 
-    /// The hosts of a service in one of its places.
-    fn queue(&mut self, scenario: &'s Scenario, guest: &Service, place: Option<&str>) -> Queue {
-        let mut queue = Queue::new();
-        for service in carriers(scenario, guest, place) {
-            let first = self.hosts.iter().position(|host| host.service == service).unwrap_or(self.hosts.len());
-            let is = &scenario.services[service];
-            if first == self.hosts.len() {
-                let grounds = grounds(scenario, is);
-                let host = |number| {
-                    let place = stand(&grounds, number).clone();
-                    Host { service, number, place, carries: 0, movable: 0 }
-                };
-                self.hosts.extend((0..is.stated()).map(host));
+    fn spread(
+        &mut self,
+        scenario: &Scenario,
+        name: &str,
+        candidates: &[Candidates],
+        closed: &mut Closed,
+    ) -> Option<()> {
+        let entry = |&host: &usize| Reverse((0, self.hosts[host].carries, host));
+        let zone = |hosts: &Vec<usize>| Zone { placed: 0, hosts: hosts.iter().map(entry).collect() };
+        let mut places: Vec<Vec<Zone>> = candidates.iter().map(|zones| zones.iter().map(zone).collect()).collect();
+        let mut placed = 0;
+        while placed < scenario.services[name].stated() {
+            let zones = places[placed % candidates.len()].iter_mut().filter(|zone| !zone.hosts.is_empty());
+            let zone = zones
+                .min_by_key(|zone| zone.hosts.peek().map(|&Reverse((own, all, host))| (own, zone.placed, all, host)))?;
+            let Reverse((own, all, host)) = zone.hosts.pop()?;
+            if self.assign(scenario, name, host, closed).is_some() {
+                zone.hosts.push(Reverse((own + 1, all + 1, host)));
+                zone.placed += 1;
+                placed += 1;
             }
-            let own = self.hosts.iter().enumerate().skip(first).take(is.stated());
-            let own = own.filter(|(_, host)| is_within(scenario, &host.place, place));
-            queue.extend(own.map(|(number, host)| Reverse((host.carries, number))));
         }
-        queue
+        Some(())
+    }
+
+    /// Puts the next instance of a service on a host, if its capacity and anti-affinity allow that.
+    fn assign(&mut self, scenario: &Scenario, name: &str, index: usize, closed: &mut Closed) -> Option<()> {
+        let (guest, host) = (&scenario.services[name], &mut self.hosts[index]);
+        if host.carries >= scenario.services[host.service].slots_of(host.number) || closed.hosts.contains(&index) {
+            return None;
+        }
+        let is_alone = match guest.placement.anti_affinity {
+            None => true,
+            Some(FailureDomain::Host) => closed.hosts.insert(index),
+            Some(domain) => closed.places.insert(domain_of(scenario, &host.place, domain).to_owned()),
+        };
+        self.guests.get_mut(name).filter(|_| is_alone)?.push(index);
+        host.carries += 1;
+        host.movable += usize::from(!guest.is_on_each_host());
+        Some(())
     }
 }
 
-/// How many instances the largest one has room for.
+/// The zone or the site that a place is in.
+pub(super) fn domain_of<'a>(scenario: &'a Scenario, place: &'a str, domain: FailureDomain) -> &'a str {
+    if domain == FailureDomain::Site { site(scenario, place).unwrap_or(place) } else { place }
+}
+
+/// How many guests fit on the largest host of a service.
 pub fn room(host: &Service) -> usize {
     (1..host.capacities.len()).map(|number| host.slots_of(number)).fold(host.slots_of(0), usize::max)
+}
+
+impl Service {
+    /// How many instances it has.
+    pub fn count(&self, scenario: &Scenario) -> usize {
+        /// The checks count before they have refused a larger scenario, whose placement would exhaust memory.
+        const MAX_INSTANCES: usize = 1_000_000;
+        if !self.is_on_each_host() || scenario.services.values().map(Self::stated).sum::<usize>() > MAX_INSTANCES {
+            return self.stated();
+        }
+        // The places of virtual hosts follow from their own placement.
+        let mut hosting = if nesting(scenario, self) > 1 { Hosting::new(scenario) } else { Hosting::default() };
+        let places = said(self).into_iter();
+        let candidates = places.map(|place| hosting.candidates(scenario, &carriers(scenario, self, place), place));
+        candidates.map(|zones| zones.iter().map(Vec::len).sum::<usize>()).sum()
+    }
 }

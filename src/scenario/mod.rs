@@ -15,6 +15,7 @@ mod lay;
 mod load;
 pub mod model;
 mod order;
+mod placement;
 mod problem;
 mod read;
 mod schema;

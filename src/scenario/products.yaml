@@ -175,12 +175,17 @@ reschedule:
     noticed_after: 50 s
     evict_after: 300 s
     start: 20 s
-    source: "Kubernetes: node-monitor-grace-period 50 s, tolerations of unreachable nodes 300 s"
-    assumed: [start]
+    runs_probes: true
+    moves_stateful: false
+    source: "Kubernetes: node-monitor-grace-period 50 s, tolerations of unreachable nodes 300 s; the kubelet runs the probes; a StatefulSet pod stays until its node is deleted"
+    assumed: [start, moves_stateful]
   vmware-ha:
     noticed_after: 15 s
     evict_after: 0 s
     start: 3 min
+    runs_probes: false
+    moves_stateful: true
+    plain: [runs_probes, moves_stateful]
     source: "VMware vSphere, failure detection and host network isolation: 15 s without heartbeats"
     assumed: [start]
 health_check:
@@ -190,6 +195,8 @@ health_check:
     timeout: 1 s
     unhealthy_threshold: 3
     healthy_threshold: 1
+    on_host: true
+    plain: [on_host]
     source: "Kubernetes, probes"
   haproxy:
     interval: 2 s

@@ -24,6 +24,7 @@ pub struct Document {
 }
 
 /// One design, spelled out.
+#[derive(Clone)]
 pub struct Design {
     pub name: String,
     pub scenario: Scenario,
@@ -210,6 +211,7 @@ fn design(
         let mut scenario: Scenario = tree.read().ok()?;
         scenario.order = order.clone();
         for (name, service) in &mut scenario.services {
+            service.runs_on = service.host_pools.first().cloned();
             service.health_check_is_stated = notes.places.contains_key(&format!("services.{name}.health_check"));
         }
         Some(scenario)

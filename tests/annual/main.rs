@@ -1,6 +1,7 @@
 //! The annual estimate and the statistical verdicts, against closed forms.
 
 mod generated;
+mod placement;
 mod solved;
 
 use hadr::results::{CaveatKind, Comparison, Held, Judged, Metric, Report, Row};

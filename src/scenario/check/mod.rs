@@ -9,6 +9,7 @@ mod hosts;
 mod load;
 mod names;
 mod people;
+mod placement;
 mod places;
 mod reach;
 mod services;

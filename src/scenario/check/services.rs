@@ -118,7 +118,9 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
     }
     let crashes = (service.overload == Overload::Crash, "overload", "fails above its capacity");
     let idle = (service.fails_to_start.0 > 0.0, "fails_to_start", "does not start");
-    for (_, word, what) in [crashes, idle].into_iter().filter(|(is_so, ..)| is_hosted && *is_so) {
+    for (_, word, what) in
+        [crashes, idle].into_iter().filter(|(is_so, ..)| is_hosted && service.restart.is_none() && *is_so)
+    {
         let help = "say how long a repair takes: `failures: {crash: {mtbf: 1 year, mttr: 1 min}}`";
         checker.error(&format!("{path}.{word}"), format!("nothing repairs what {what}"), help);
     }

@@ -12,6 +12,8 @@ pub struct HealthCheck {
     pub interval: Span,
     /// Whether the next interval counts from the start of a check or from its end.
     pub interval_from: From,
+    /// Whether it is a probe that dies with the host of the instance, under a scheduler with `runs_probes`.
+    pub on_host: bool,
     /// Time for an answer.
     pub timeout: Span,
     /// Failed checks in a row until an instance is taken out.

@@ -4,16 +4,16 @@ use crate::scenario::value::Span;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// Databases of a cluster, or parts of a topic. They share the votes.
+/// Shards with a primary each, such as the databases of a cluster. They share one quorum.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "count"))]
 pub struct Partitions {
-    /// How many. A list says it for one member, for two, and so on; its last number also for more.
+    /// The number of partitions. A list gives it for one member, two, and so on; its last number applies to more.
     #[schemars(inner(range(min = 1)))]
     pub count: Vec<u32>,
-    /// How many members have a copy of each; all if not said.
+    /// The replication factor. By default, every member has a copy of each partition.
     #[schemars(range(min = 1))]
     pub copies: Option<u32>,
-    /// After so long another member gets the copy of one that is lost; never if not said.
+    /// The time until a lost copy is rebuilt on another member. By default, it never is.
     pub replaced_after: Option<Span>,
 }

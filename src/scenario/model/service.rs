@@ -4,37 +4,49 @@ use super::detection::HealthCheck;
 use super::failover::Failover;
 use super::failures::{Rates, Repair};
 use super::names::{Map, PlaceName, ServiceName};
+use super::placement::Placement;
 use super::recovery::{Backup, Copy, Restore};
 use crate::scenario::value::{Amount, Law, Load, Price, Share, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// A service: instances that do the same, or a group of other services.
+/// A pool of equivalent instances, or a group of other services.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["capacity_each", "sign_in_rate_each"], "x-like" = "services"))]
 pub struct Service {
-    /// Its instances go to these places, and to their zones, in turn.
+    /// The sites or zones of its instances, which are assigned round-robin.
     #[serde(rename = "in")]
     pub places: Vec<PlaceName>,
-    /// A service of its own in each place. Spelled out: `web@lisbon` has `lisbon` alone here.
+    /// Makes a separate service in each of these places, such as `web@lisbon`.
     pub in_each: Map<serde_json::Value>,
-    /// Each instance runs on one of that service; on a server of its own if not said.
+    /// The first of `host_pools`.
+    #[serde(skip)]
     pub runs_on: Option<ServiceName>,
-    /// What ran on a lost instance starts on the others.
+    /// The host pools that its instances run on. By default, each instance has its own server.
+    #[serde(rename = "runs_on", default)]
+    pub host_pools: Vec<ServiceName>,
+    /// Rules for where its instances run, and for when they move.
+    #[serde(default)]
+    pub placement: Placement,
+    /// The platform replaces a failed instance after this time, in another zone if its own is down.
+    pub replaced_after: Option<Law>,
+    /// A dead process is restarted in place after this time.
+    pub restart: Option<Law>,
+    /// On a host pool: the scheduler that starts the guests of a failed host on other hosts.
     pub reschedule: Option<Reschedule>,
-    /// Made of other services, best first.
+    /// The services that it consists of, in order of priority.
     pub members: Vec<ServiceName>,
     /// Instead of `members`: services that share the traffic by weight.
     #[serde(default)]
     pub split: Map<f64>,
     /// When a member passes part of its traffic to the next one.
     pub spill_over: Option<SpillOver>,
-    /// How many.
+    /// The number of instances.
     pub instances: Option<Instances>,
-    /// With fewer instances, or members, nobody is served.
+    /// The service is down with fewer working instances or members.
     #[schemars(range(min = 1))]
     pub min_available: u32,
-    /// What one instance carries.
+    /// The capacity of one instance.
     pub capacity_each: Option<Amount>,
     /// Instead of `capacity_each`: the capacity of each instance in turn. Load is balanced by capacity.
     #[serde(default)]
@@ -44,41 +56,41 @@ pub struct Service {
     /// Sessions stay on their instance, and are not rebalanced when another one returns.
     #[serde(default)]
     pub sticky: bool,
-    /// How fast one instance lets users back in, in users a second.
+    /// How fast one instance accepts reconnecting users, in users per second.
     pub sign_in_rate_each: Option<Amount>,
-    /// What happens above the capacity.
+    /// What an instance does above its capacity.
     pub overload: Overload,
-    /// Failed requests are tried so often again, on other instances.
+    /// How often a failed request is retried on other instances.
     pub retries: u32,
-    /// What each instance cannot work without.
+    /// The dependencies of each instance.
     pub needs: Map<Need>,
-    /// How callers learn that an instance is lost; none: each client finds out itself.
+    /// How callers detect a failed instance. With `none`, each client waits for its own timeout.
     pub health_check: Option<HealthCheck>,
-    /// Whether the file states a health check: then callers find a new leader by it, too.
+    /// Whether the file states a health check. Callers then also find a new primary through it.
     #[serde(default)]
     #[schemars(skip)]
     pub health_check_is_stated: bool,
-    /// One instance leads, another one takes over.
+    /// One instance is the primary, and another takes over when it fails.
     pub failover: Option<Failover>,
-    /// Copies of the data that never lead by themselves.
+    /// Replicas that are never promoted automatically.
     pub copies: Map<Copy>,
-    /// Copies that are made now and then.
+    /// Periodic backups, by name.
     pub backups: Map<Backup>,
-    /// How bad data are found and replaced.
+    /// How corrupt or destroyed data is detected and restored.
     pub restore: Option<Restore>,
     /// Whether it holds data that a disaster can destroy; by default, if it has replication, backups or an RPO.
     pub stateful: Option<bool>,
-    /// How one instance fails, by name; `{}`: never.
+    /// The failure modes of one instance, by name. With `{}`, it never fails.
     pub failures: Option<Map<Rates>>,
-    /// How often it does not start when it is called in.
+    /// The probability that it fails to start as a cold standby.
     pub fails_to_start: Share,
-    /// How long it takes until users who lack it report a hidden failure.
+    /// The time until affected users report a hidden failure.
     pub reported_after: Option<Law>,
-    /// Who repairs its instances, and with what.
+    /// Who repairs its instances, and with which spares.
     pub repair: Option<Repair>,
-    /// A managed service of which only this share of the time is known.
+    /// The availability of a managed service whose internals are unknown.
     pub sla: Option<Share>,
-    /// How long an instance takes to start.
+    /// The start time of an instance.
     pub start: Option<Law>,
     /// The cost of one instance, and of each of its `copies`.
     pub cost_each: Option<Price>,
@@ -120,53 +132,57 @@ pub enum Instances {
     Each,
 }
 
-/// A scheduler that starts instances on other hosts, where theirs is lost.
+/// A scheduler that starts the guests of a failed host on other hosts.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-like" = "reschedule", "x-bare" = "like"))]
 pub struct Reschedule {
-    /// How long it takes until the loss of a host is noticed.
+    /// The time to detect a host failure.
     pub noticed_after: Law,
-    /// How long after that the host is given up.
+    /// The time from the detection until the guests are evicted.
     pub evict_after: Span,
-    /// How long an instance takes to start, if it does not say so itself.
+    /// The start time of a guest that states none.
     pub start: Law,
-    /// Without these nothing starts elsewhere.
+    /// The dependencies of the scheduler, such as its control plane.
     pub needs: Vec<ServiceName>,
+    /// Whether each host runs the `on_host` health checks of its guests, so that only the scheduler detects its failure.
+    pub runs_probes: bool,
+    /// Whether a guest with `failover` or `stateful: true` leaves a failed host. Otherwise it moves only on a drain.
+    pub moves_stateful: bool,
 }
 
 /// What an instance does above its capacity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Overload {
-    /// It serves all, and that is reported.
+    /// It serves all users, and the overload is reported.
     Serve,
-    /// Who is too many waits.
+    /// It rejects the excess.
     Refuse,
-    /// It fails, and its users go to the others.
+    /// It fails, and its users move to the other instances.
     Crash,
 }
 
-/// How much somebody depends on a service.
+/// A dependency on a service.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Need {
-    /// Needed to start, and not to go on.
+    /// With `start`, a running instance works without it.
     pub only: Option<Only>,
-    /// Works without it for so long.
+    /// How long the caller works without it.
     pub tolerate: Span,
-    /// Works without it in limited mode.
+    /// With `limited`, the caller is degraded without it rather than down.
     pub then: Option<Then>,
-    /// What users put on it, if it does not count them.
+    /// The load per user, if its capacity is not counted in users.
     pub load: Option<Load>,
 }
 
-/// When something is needed.
+/// When a dependency is required.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Only {
     Start,
 }
 
-/// What is left without a need.
+/// The state of a caller whose dependency is down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Then {

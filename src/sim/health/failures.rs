@@ -1,5 +1,6 @@
 //! Failure and repair clocks: one for each failure mode of each component.
 
+use super::recovery::failure_duration;
 use super::{Damage, Failure, Health, Source};
 use crate::sim::engine::Law;
 use crate::sim::order::{Event, Moment};
@@ -97,6 +98,7 @@ impl Health {
             return;
         }
         let lasts = self.forcing.repairs.get(part as usize).copied().filter(|_| failed).unwrap_or(lasts);
+        let lasts = if failed { failure_duration(part, lasts, at, system) } else { lasts };
         (aging.left, aging.life) = (lasts, lasts);
         aging.due = at.after(if failed { lasts } else { lasts / aging.speed }, Event::Flip(part));
     }
@@ -120,9 +122,8 @@ impl Health {
     /// People have repaired something. `renews`: with a new part, and all of the instance is new.
     pub fn mend(&mut self, damage: Damage, renews: bool, at: &mut Moment, system: &System) {
         let what = system.parts[damage.part as usize].what;
-        if !damage.by_chance {
+        if !damage.by_chance && self.repair(what, at, system) {
             at.say(|| format!("{} is repaired", system.name_of(what)));
-            self.turn(what, false, false, at, system);
         }
         match what {
             Thing::Instance(instance) if renews => self.renew(instance, at, system),
@@ -154,6 +155,7 @@ impl Health {
     /// An instance fails above its capacity, and is repaired as after any failure.
     pub fn stop(&mut self, instance: Instance, at: &mut Moment, system: &System) {
         self.turn(Thing::Instance(instance), true, false, at, system);
+        self.await_recovery(Thing::Instance(instance), true, at, system);
         let part = system.parts_of(instance).next();
         if let Some(part) = system.waits_for_repair(Thing::Instance(instance)) {
             return self.broken.push(Damage { part, by_chance: false });

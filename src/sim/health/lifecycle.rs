@@ -36,6 +36,7 @@ impl Health {
                 self.reach_changed |= self.reach.turn_place(place, more, system) | system.places[place as usize].keeps;
                 self.reach_changed |= system.graph.user_places.contains(&place);
                 self.displace(place, at, system, |one| one.displaced = one.displaced.saturating_add_signed(more));
+                self.rebalance_zones(at, system);
             }
             Thing::Link(link) => self.reach_changed |= self.reach.turn_link(link, more, system),
             Thing::Release(_) => {}
@@ -49,9 +50,14 @@ impl Health {
         let within = |other: &Place| *other == place || !is.is_zone && system.places[*other as usize].site == is.site;
         for inner in (0..system.places.len() as Place).filter(within) {
             for &spot in &system.places[inner as usize].spots {
-                // What runs on others is down with them.
-                for &instance in &system.spots[spot as usize].instances {
-                    if self.host_of(instance).is_none() {
+                let spec = &system.spots[spot as usize];
+                // Guests go down with their hosts.
+                if spec.hosts.is_some() {
+                    continue;
+                }
+                let service = &system.services[spec.service as usize];
+                for instance in service.instances.start..service.copies.end {
+                    if self.spot_of(instance, system) == spot {
                         change(&mut self.all[instance as usize]);
                         self.judge(instance, at, system);
                     }

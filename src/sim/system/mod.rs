@@ -4,6 +4,7 @@ mod build;
 pub mod data;
 pub(crate) mod graph;
 mod group;
+mod placement;
 pub mod runbook;
 mod ways;
 
@@ -77,6 +78,9 @@ pub struct System {
     /// How long a client waits for an answer, and then until it tries another instance.
     pub client: (f64, Law),
     pub(crate) graph: Graph,
+    /// By service: its position in the file.
+    ranks: Vec<u32>,
+    pub(crate) placement: placement::Placement,
     /// How many instances fit on each host of a service with unequal hosts.
     host_slots: BTreeMap<Instance, usize>,
 }
@@ -209,7 +213,7 @@ pub struct GuestIs {
     /// On which one each of them runs at first.
     pub on: Vec<Instance>,
     pub start: Law,
-    /// Whether there is one on each host: then none starts elsewhere.
+    /// Whether its instances never move, whatever the scheduler.
     pub stays: bool,
 }
 
@@ -285,7 +289,7 @@ pub enum Thing {
 }
 
 /// One way to fail, of all things that fail alike.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub struct ModeIs {
     pub name: String,
     pub fails: Law,
@@ -397,6 +401,11 @@ impl System {
         let (wait, steps) = (if silent { self.client.0 } else { 0.0 }, &self.graph.retry.steps);
         let [least, most] = [steps.first(), steps.last()].map(|step| step.map_or(0.0, |step| step.delay));
         (wait + least, wait + most)
+    }
+
+    /// The position of a service in the file, which breaks ties between services.
+    pub(crate) fn rank(&self, service: Service) -> u32 {
+        self.ranks[service as usize]
     }
 
     /// How many instances fit on a host.

@@ -192,8 +192,8 @@ impl Traffic {
         for &service in cx.health.gray_changed() {
             self.invalidate_pool(PoolId(service), graph);
         }
-        // An instance that moves to another host uses the dependencies there.
-        for &guest in cx.health.changed().iter().filter(|&&instance| cx.health.host_of(instance).is_some()) {
+        // An instance that moves to another place uses the dependencies there.
+        for &guest in cx.health.changed().iter().filter(|&&instance| cx.system.rules_of(instance).is_some()) {
             self.invalidate_pool(PoolId(cx.system.service_of(guest)), graph);
         }
         if cx.health.reach_changed() {

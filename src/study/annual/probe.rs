@@ -7,7 +7,7 @@ use super::weights::Weighted;
 use crate::results::annual::{Ledger, MeasureId, Window};
 use crate::sim::engine::Chance;
 use crate::sim::system::graph::PoolId;
-use crate::sim::system::{Instance, System, Thing};
+use crate::sim::system::{Instance, Service, System, Thing};
 use crate::sim::{Begin, Failure, Source, Trial};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,7 +72,7 @@ impl<'a> Prober<'a> {
         healthy.health.enable_forcing(system);
         // Probes only guide the plan. The trials report whatever does not settle.
         let _ = healthy.run(&begin(&sampler), START, &mut ledger);
-        let offsets = classes.ids().map(|class| offsets(&classes[class], system)).collect();
+        let offsets = classes.ids().map(|class| offsets(&classes[class], &healthy)).collect();
         let tolerances = system.spots.iter().flat_map(|spot| &spot.needs).map(|need| need.tolerate);
         let tolerance = tolerances.filter(|time| *time < sampler.window.to).fold(0.0, f64::max);
         let patience =
@@ -132,12 +132,14 @@ impl<'a> Prober<'a> {
                 let mut order: Vec<usize> = self.rotation(id, variant).take(4 * count + 64).collect();
                 let site =
                     |component| instance(class, component, system).map(|one| self.healthy.health.site_of(one, system));
-                let home = site(order[0]);
-                // The worst pick takes large instances and one site first, and wastes nothing on a place that is down.
+                let (home, guests) = (site(order[0]), hosted(class, order[0], &self.healthy));
+                // The worst pick takes large instances, hosts of the same guests and one site first,
+                // and wastes nothing on a place that is down.
                 order.sort_by_cached_key(|&component| {
                     (
                         self.is_displaced(class, component, set),
                         Reverse(size(class, component, system)),
+                        Reverse(hosted(class, component, &self.healthy).intersection(&guests).count()),
                         site(component) != home,
                     )
                 });
@@ -268,18 +270,28 @@ fn size(class: &Class, component: usize, system: &System) -> Option<u64> {
     })
 }
 
+/// The services that run on a component, directly or through other hosts.
+fn hosted(class: &Class, component: usize, trial: &Trial) -> BTreeSet<Service> {
+    let (mut open, mut services) = (Vec::from_iter(instance(class, component, trial.system)), BTreeSet::new());
+    while let Some(host) = open.pop() {
+        let guests = trial.health.guests_of(host);
+        services.extend(guests.iter().map(|&guest| trial.system.service_of(guest)));
+        open.extend(guests);
+    }
+    services
+}
+
 /// One component for each site, size, role and set of guests: these differ in their effect.
-fn offsets(class: &Class, system: &System) -> Vec<usize> {
+fn offsets(class: &Class, healthy: &Trial) -> Vec<usize> {
+    let system = healthy.system;
     let role = |component: usize| {
         let one = instance(class, component, system)?;
         let is_primary = component == 0 && !system.led(system.service_of(one)).is_empty();
-        let is_host = system.hosts.contains_key(&system.service_of(one));
-        let guests = system.guests.iter().filter(|(_, spec)| is_host && spec.on.contains(&one));
         Some((
             system.spots[system.first_spot_of(one) as usize].site,
             is_primary,
             size(class, component, system),
-            guests.map(|(&guest, _)| guest).collect::<Vec<_>>(),
+            hosted(class, component, healthy),
         ))
     };
     let mut seen = BTreeSet::new();

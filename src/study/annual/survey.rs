@@ -207,14 +207,17 @@ impl Surveyor<'_> {
     /// Any guests in a cut set can be down with their hosts instead. Probes would rarely pick the right hosts.
     fn record_with_hosts(&mut self, set: &FailureSet, measure: MeasureId, unavailability: f64) {
         let (classes, system) = (self.classes, self.sampler.context.system);
-        let host_of = |class: ClassId| {
-            let Thing::Instance(guest) = classes[class].thing else { return None };
-            let host = system.service_of(*system.guests.get(&system.service_of(guest))?.on.first()?);
-            classes.set_of(&[Thing::Instance(system.services[host as usize].instances.start)]).members().next()
+        let hosts_of = |class: ClassId| {
+            let Thing::Instance(guest) = classes[class].thing else { return Vec::new() };
+            let first = |pool: u32| Thing::Instance(system.services[pool as usize].instances.start);
+            let pools: Vec<Thing> = system.pools_below(system.service_of(guest)).into_iter().map(first).collect();
+            classes.set_of(&pools).members().collect()
         };
+        let pairs =
+            set.iter().flat_map(|(class, count)| hosts_of(class).into_iter().map(move |host| (class, count, host)));
         let down = |class: ClassId| classes[class].rate * classes[class].duration / classes[class].size() as f64;
         self.survey.record(set, measure, unavailability);
-        for (guest, count, host) in set.iter().filter_map(|(class, count)| Some((class, count, host_of(class)?))) {
+        for (guest, count, host) in pairs {
             let hosts = set.count(host) + 1;
             let mixed = set.clone().with(guest, count - 1).with(host, hosts);
             let is_new = self.survey.harmful.get(&mixed).is_none_or(|known| !known.contains_key(&measure));

@@ -1,7 +1,7 @@
 //! Dependencies between services, and the order in which services are evaluated.
 
 use super::Build;
-use crate::scenario::find::{self, carriers, find};
+use crate::scenario::find::find;
 use crate::scenario::model;
 use crate::sim::system::*;
 
@@ -38,17 +38,15 @@ impl Build<'_> {
     /// Who needs whom, and who is made of whom.
     pub(super) fn relations(&mut self, at: Service, service: &model::Service) {
         let scenario = self.scenario;
-        let may_run = if service.runs_on.is_some() { find::spots(scenario, service) } else { Vec::new() };
         for spot in self.system.services[at as usize].spots.clone() {
             let place = self.system.spots[spot as usize].place;
             let here = self.system.places[place as usize].name.clone();
-            // A copy has a server of its own.
-            let stands = |host: &&str| may_run.contains(&here) && self.spot_in(self.services[*host], place).is_some();
-            let host = carriers(scenario, service, Some(&here)).into_iter().find(stands);
-            self.system.spots[spot as usize].hosts = host.and_then(|host| self.spot_in(self.services[host], place));
-            // What its host cannot do without is needed by what runs on it, too.
+            let hosts = self.stacks[spot as usize].clone();
+            self.system.spots[spot as usize].hosts =
+                hosts.split_first().and_then(|(host, below)| self.spot_in(self.services[host], place, below));
+            // A guest inherits the dependencies of all hosts below it.
             let needs = |name: &str, needs| scenario.order.sorted(&["services", name, "needs"], needs);
-            let inherited = host.iter().flat_map(|host| needs(host, &scenario.services[*host].needs));
+            let inherited = hosts.iter().flat_map(|host| needs(host, &scenario.services[*host].needs));
             let inherited = inherited.filter(|(_, need)| need.only.is_none());
             for (name, need) in
                 needs(&self.system.services[at as usize].name, &service.needs).into_iter().chain(inherited)

@@ -1,38 +1,89 @@
 //! Hosts, their guests and their schedulers.
 
 use super::Build;
-use crate::scenario::model::{self, Instances};
+use crate::scenario::model::{self, ReschedulePolicy};
 use crate::scenario::{find, hosts};
+use crate::sim::system::placement::{Rules, Tenancy};
 use crate::sim::system::*;
 
-impl Build<'_> {
-    /// What runs on what, and what becomes of it when a host is lost.
+impl<'s> Build<'s> {
+    /// Where the instances of a service run at first, and where they may move.
     pub(super) fn hosts(&mut self, at: Service, name: &str, service: &model::Service) {
-        let Some(guests) = self.hosting.guests.get(name) else { return };
-        let mut start = service.start.as_ref();
-        let mut on = Vec::new();
-        for host in guests.iter().map(|&host| &self.hosting.hosts[host]) {
-            let carrier = self.services[host.service];
-            on.push(self.system.services[carrier as usize].instances.start + host.number as Instance);
-            let is = &self.scenario.services[host.service];
-            start = start.or(is.reschedule.as_ref().map(|how| &how.start));
-            if !self.system.hosts.contains_key(&carrier) {
-                let here = find::home(self.scenario, host.service);
-                let reschedule = is.reschedule.as_ref().map(|how| RescheduleIs {
-                    noticed_after: Law::new(&how.noticed_after),
-                    evict_after: how.evict_after.0,
-                    needs: how.needs.iter().flat_map(|name| self.find(name, here)).collect(),
-                });
-                self.system.hosts.insert(carrier, HostIs { room: hosts::room(is), reschedule });
-                if !is.capacities.is_empty() {
-                    let hosts = self.system.services[carrier as usize].instances.clone();
-                    self.system.host_slots.extend(hosts.zip((0..).map(|number| is.slots_of(number))));
+        if !service.is_mobile() {
+            return;
+        }
+        let mut rules = Rules {
+            anti_affinity: service.placement.anti_affinity,
+            apart_from: self.hosting.apart_from(name).map(|other| self.services[other]).collect(),
+            within: service.placement.within,
+            pools: Vec::new(),
+            zones: Vec::new(),
+        };
+        for stack in find::stacks(self.scenario, service) {
+            match stack.hosts.first() {
+                None => rules.zones.extend(self.spot_in(at, self.place_named(&stack.place), &[])),
+                Some(pool) if rules.tenancy(self.services[pool]).is_none() => {
+                    self.host_pool(pool);
+                    rules.pools.push(self.tenancy(service, pool));
                 }
-                // It counts what runs on it, not users.
-                self.system.services[carrier as usize].capacity = f64::INFINITY;
+                Some(_) => {}
             }
         }
-        let start = start.map_or(Law::ZERO, Law::new);
-        self.system.guests.insert(at, GuestIs { on, start, stays: service.instances == Some(Instances::Each) });
+        for tenancy in &rules.pools {
+            let timeouts = self.system.placement.eviction_timeouts.entry(tenancy.pool).or_default();
+            timeouts.extend(Some(tenancy.evict_after).filter(|timeout| !timeouts.contains(timeout)));
+        }
+        if let Some(hosts) = self.hosting.guests.get(name) {
+            let hosts = hosts.iter().map(|&host| &self.hosting.hosts[host]);
+            let scheduler = hosts.clone().find_map(|host| self.scenario.services[host.service].reschedule.as_ref());
+            let start = service.start.as_ref().or(scheduler.map(|how| &how.start)).map_or(Law::ZERO, Law::new);
+            let first = |pool: &str| self.system.services[self.services[pool] as usize].instances.start;
+            let on = hosts.map(|host| first(host.service) + host.number as Instance).collect();
+            let stays = service.is_on_each_host() || service.placement.reschedule == Some(ReschedulePolicy::Never);
+            self.system.guests.insert(at, GuestIs { on, start, stays });
+        }
+        self.system.placement.rules.insert(at, rules);
+    }
+
+    fn host_pool(&mut self, name: &str) {
+        let (pool, spec) = (self.services[name], &self.scenario.services[name]);
+        if self.system.hosts.contains_key(&pool) {
+            return;
+        }
+        let here = find::home(self.scenario, name);
+        let reschedule = spec.reschedule.as_ref().map(|how| RescheduleIs {
+            noticed_after: Law::new(&how.noticed_after),
+            evict_after: how.evict_after.0,
+            needs: how.needs.iter().flat_map(|name| self.find(name, here)).collect(),
+        });
+        self.system.hosts.insert(pool, HostIs { room: hosts::room(spec), reschedule });
+        if !spec.capacities.is_empty() {
+            let hosts = self.system.services[pool as usize].instances.clone();
+            self.system.host_slots.extend(hosts.zip((0..).map(|number| spec.slots_of(number))));
+        }
+        // Its capacity counts guests, not users.
+        self.system.services[pool as usize].capacity = f64::INFINITY;
+    }
+
+    fn tenancy(&self, guest: &model::Service, pool: &str) -> Tenancy {
+        let scheduler = self.scenario.services[pool].reschedule.as_ref();
+        let evict_after = guest.placement.evict_after.or(scheduler.map(|how| how.evict_after));
+        let is_probe = guest.health_check.as_ref().is_some_and(|check| check.on_host && check.noticed_after.is_none());
+        Tenancy {
+            pool: self.services[pool],
+            policy: guest.reschedule_policy(scheduler),
+            evict_after: evict_after.map_or(f64::INFINITY, |time| time.0),
+            is_probed_by_host: is_probe && scheduler.is_some_and(|how| how.runs_probes),
+        }
+    }
+
+    /// The host pools below an instance, nearest first. Empty if it has its own server.
+    pub(super) fn stack_of(&self, service: &str, number: usize) -> Vec<&'s str> {
+        let host = self.hosting.guests.get(service).and_then(|hosts| hosts.get(number));
+        host.into_iter().flat_map(|&host| self.hosting.stack(host)).map(|host| host.service).collect()
+    }
+
+    pub(super) fn place_named(&self, name: &str) -> Place {
+        self.places.get(name).copied().unwrap_or(0)
     }
 }

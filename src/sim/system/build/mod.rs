@@ -6,6 +6,7 @@ mod groups;
 mod hosts;
 mod operations;
 mod places;
+mod recovery;
 mod services;
 mod users;
 
@@ -22,6 +23,7 @@ impl System {
             system: System { graph: Graph::new(&client.1), client, ..System::default() },
             places: BTreeMap::new(),
             hosting: Hosting::new(scenario),
+            stacks: Vec::new(),
 
             groups: 0,
             services: scenario.services.keys().zip(0..).map(|(name, at)| (name.as_str(), at)).collect(),
@@ -29,11 +31,13 @@ impl System {
         };
         let spares = scenario.spares.values().map(|spares| (spares.count, Law::new(&spares.turnaround)));
         build.system.spares = spares.collect();
+        build.ranks();
         build.places();
         build.links();
         scenario.services.iter().for_each(|(name, service)| build.service(name, service));
         scenario.services.values().zip(0..).for_each(|(service, at)| build.relations(at, service));
         scenario.services.iter().zip(0..).for_each(|((name, service), at)| build.hosts(at, name, service));
+        scenario.services.values().zip(0..).for_each(|(service, at)| build.recovery(at, service));
         build.maintenance();
         build.releases();
         runbook::write(scenario, &mut build.system);
@@ -50,7 +54,8 @@ impl System {
         system.is_plain = system.crews.is_empty() && system.maintenance.is_empty() && system.commons.is_empty();
         system.is_plain &= system.runbooks.is_empty() && system.graph.autoscalers.is_empty();
         system.is_plain &= system.groups.iter().all(|group| group.standby_ages == 1.0);
-        system.is_plain &= system.guests.is_empty() && system.spots.iter().all(|spot| spot.to_start.is_empty());
+        system.is_plain &= system.placement.rules.is_empty() && system.placement.recovery.is_empty();
+        system.is_plain &= system.spots.iter().all(|spot| spot.to_start.is_empty());
         build.system
     }
 }
@@ -60,6 +65,8 @@ struct Build<'s> {
     system: System,
     places: BTreeMap<String, Place>,
     hosting: Hosting<'s>,
+    /// By spot: the host pools below it, nearest first.
+    stacks: Vec<Vec<&'s str>>,
 
     /// How many groups there are so far.
     groups: Group,

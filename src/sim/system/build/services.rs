@@ -8,7 +8,14 @@ use crate::sim::engine::owner;
 use crate::sim::system::data::DataIs;
 use crate::sim::system::*;
 
-impl Build<'_> {
+impl<'s> Build<'s> {
+    pub(super) fn ranks(&mut self) {
+        self.system.ranks = vec![0; self.services.len()];
+        for (rank, (name, _)) in (0..).zip(self.scenario.order.sorted(&["services"], &self.scenario.services)) {
+            self.system.ranks[self.services[name.as_str()] as usize] = rank;
+        }
+    }
+
     /// The instances of a service and where they stand.
     pub(super) fn service(&mut self, name: &str, service: &model::Service) {
         let at = self.system.services.len() as Service;
@@ -27,14 +34,13 @@ impl Build<'_> {
         stands.extend(copies.map(|name| place(&ground(self.scenario, name)[0])));
         let key = owner(name);
         for (number, &place) in (0u64..).zip(&stands) {
-            let spot = self.spot(at, place, first_spot);
+            let spot = self.spot(at, place, self.stack_of(name, number as usize), first_spot);
             self.system.spots[spot as usize].instances.push(self.system.instances.len() as Instance);
             let key = key.wrapping_add(number.wrapping_mul(0xA24B_AED4_963E_E407));
             self.system.instances.push(InstanceIs { service: at, spot, key });
         }
-        // What runs on others may come to stand where they do.
-        for name in if service.runs_on.is_some() { find::spots(self.scenario, service) } else { Vec::new() } {
-            self.spot(at, self.places.get(&name).copied().unwrap_or(0), first_spot);
+        for stack in if service.is_mobile() { find::stacks(self.scenario, service) } else { Vec::new() } {
+            self.spot(at, self.place_named(&stack.place), stack.hosts, first_spot);
         }
         let middle = start + members as Instance;
         let amount =
@@ -126,13 +132,14 @@ impl Build<'_> {
         (is.parts, is.repair) = (first..self.system.parts.len() as Part, repair);
     }
 
-    /// Where instances of a service stand that are in a place; `first`: the first of its spots.
-    fn spot(&mut self, service: Service, place: Place, first: Spot) -> Spot {
+    /// Finds or adds the spot of a service for a place and its host pools. `first` is its first spot.
+    fn spot(&mut self, service: Service, place: Place, stack: Vec<&'s str>, first: Spot) -> Spot {
         let system = &mut self.system;
-        let own = &system.spots[first as usize..];
-        if let Some(known) = own.iter().position(|spot| spot.place == place) {
+        let mut own = system.spots[first as usize..].iter().zip(&self.stacks[first as usize..]);
+        if let Some(known) = own.position(|(spot, below)| spot.place == place && *below == stack) {
             return first + known as Spot;
         }
+        self.stacks.push(stack);
         let (next, site) = (system.spots.len() as Spot, system.places[place as usize].site);
         system.places[place as usize].spots.push(next);
         let (instances, needs, to_start) = (Vec::new(), Vec::new(), Vec::new());
@@ -140,9 +147,9 @@ impl Build<'_> {
         next
     }
 
-    /// Where a service stands in a place, if it does.
-    pub(super) fn spot_in(&self, service: Service, place: Place) -> Option<Spot> {
+    /// The spot of a service for a place and its host pools.
+    pub(super) fn spot_in(&self, service: Service, place: Place, stack: &[&str]) -> Option<Spot> {
         let mut spots = self.system.services[service as usize].spots.clone();
-        spots.find(|&spot| self.system.spots[spot as usize].place == place)
+        spots.find(|&spot| self.system.spots[spot as usize].place == place && self.stacks[spot as usize] == stack)
     }
 }

@@ -38,7 +38,7 @@ fn describe(stated: &model::Service, service: &ServiceIs, scenario: &Scenario) -
     let smallest = stated.smallest_capacity();
     let size = |number| stated.capacity_of(number).zip(smallest).map_or(1.0, |(own, smallest)| own / smallest);
     let is_unequal = (0..stated.capacities.len()).any(|number| size(number) != 1.0);
-    let migrates = stated.runs_on.is_some() && service.spots.len() > 1;
+    let migrates = stated.is_mobile() && service.spots.len() > 1;
     let per_instance = !instances.is_empty() && (kind != PoolKind::Balanced || stated.sticky || is_unequal || migrates);
     let classes = if per_instance { instances.len() } else { service.spots.len().max(1) };
     PoolSpec {

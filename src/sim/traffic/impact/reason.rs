@@ -109,17 +109,20 @@ fn of_instances(service: Service, cx: &Context) -> Why {
         return Why::Switching;
     }
     let mut instances = instances.filter(|&instance| health.is_provisioned(instance));
-    let needs_manual_start = |one| health.waiting().any(|held| held == one || Some(held) == health.host_of(one));
+    let needs_manual_start =
+        |one| health.waiting().any(|held| held == one || health.hosts_of(one).any(|host| host == held));
     if instances.clone().any(needs_manual_start) {
         return Why::Deciding;
     }
+    let recovers = |one| health.hosts_of(one).chain([one]).any(|own| health.is_recovering(own, cx.system));
     match instances.clone().find_map(|guest| cx.watch.hosts.waits(guest, cx.system, health)) {
         Some(Waits::Undetected) => Why::Undetected,
         Some(Waits::Deciding) => Why::Deciding,
         Some(Waits::Starts) => Why::Switching,
-        None if instances.any(|instance| matches!(health.cause(instance, cx.system), Thing::Work(_))) => {
+        None if instances.clone().any(|instance| matches!(health.cause(instance, cx.system), Thing::Work(_))) => {
             Why::PlannedWork
         }
+        None if instances.any(recovers) => Why::Switching,
         None => Why::Repair,
     }
 }

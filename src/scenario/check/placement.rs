@@ -1,0 +1,116 @@
+//! Placement rules and automatic recovery: that they have an effect, and can be met.
+
+use super::Checker;
+use crate::phrase::{plural, quote};
+use crate::scenario::find::{every, grounds, host_pools, stand};
+use crate::scenario::hosts::{Hosting, domain_of};
+use crate::scenario::model::{FailureDomain, ReschedulePolicy, Service};
+use std::collections::BTreeSet;
+
+pub(super) fn check<'s>(checker: &mut Checker<'s>, name: &'s str, service: &Service) {
+    let path = format!("services.{name}");
+    if checker.is_broken(&path) {
+        return;
+    }
+    without_effect(checker, &path, service);
+    let path = format!("{path}.placement");
+    if service.runs_on.is_none() {
+        return own_servers(checker, &path, service);
+    }
+    let (listed, count) = (service.placement.hosts.len(), service.stated());
+    if listed > 0 && listed != count && !service.is_on_each_host() {
+        let message = format!("`hosts` lists {} for {}", plural(listed, "host"), plural(count, "instance"));
+        checker.error(&format!("{path}.hosts"), message, "list one host for each instance; a host may repeat");
+    }
+    for other in &service.placement.apart_from {
+        apart_from(checker, &format!("{path}.apart_from"), name, other);
+    }
+}
+
+fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
+    let (scenario, placement) = (checker.scenario, &service.placement);
+    let (is_guest, pools) = (service.runs_on.is_some(), host_pools(scenario, service));
+    let is_unscheduled = !pools.is_empty() && pools.iter().all(|&pool| scenario.services[pool].reschedule.is_none());
+    let recovery = &["replaced_after", "restart"];
+    let keys: [(bool, &[&str], &str); 4] = [
+        (!service.members.is_empty(), recovery, "this service has no instances: set it on its members"),
+        (service.sla.is_some(), recovery, "an `sla` already includes the recovery: remove one of them"),
+        (is_guest, &["replaced_after"], "set it or `reschedule` on the hosts, or `restart` here"),
+        (!service.is_mobile(), &["placement"], "add `runs_on` or `replaced_after`, or choose places with `in`"),
+    ];
+    let rules: [(bool, &[&str], &str); 4] = [
+        (
+            service.replacement_time().is_some(),
+            &["hosts", "apart_from", "reschedule", "evict_after"],
+            "it applies to a service with `runs_on`",
+        ),
+        (
+            service.is_on_each_host(),
+            &["hosts", "reschedule", "evict_after", "within"],
+            "with `instances: each`, every host has one instance, which never moves",
+        ),
+        (
+            is_unscheduled && placement.reschedule != Some(ReschedulePolicy::Never),
+            &["reschedule", "evict_after"],
+            "give the hosts a scheduler, such as `reschedule: kubernetes`",
+        ),
+        (
+            placement.reschedule.is_some_and(|policy| policy != ReschedulePolicy::Automatic),
+            &["evict_after"],
+            "it applies only with `reschedule: automatic`",
+        ),
+    ];
+    for (path, rules) in [(path, keys), (&format!("{path}.placement"), rules)] {
+        for (_, keys, help) in rules.into_iter().filter(|(applies, ..)| *applies) {
+            keys.iter().for_each(|key| checker.without_effect(path, key, help));
+        }
+    }
+}
+
+/// Servers go to their places in turn, which must satisfy anti-affinity.
+fn own_servers(checker: &mut Checker<'_>, path: &str, service: &Service) {
+    let Some(domain) = service.placement.anti_affinity.filter(|&domain| domain != FailureDomain::Host) else { return };
+    let (scenario, grounds, mut seen) = (checker.scenario, grounds(checker.scenario, service), BTreeSet::new());
+    let mut domains = (0..service.stated()).map(|number| domain_of(scenario, stand(&grounds, number).as_str(), domain));
+    if let Some(shared) = domains.find(|&domain| !seen.insert(domain)) {
+        let message = format!("two instances are in {}", quote(shared));
+        checker.error(&format!("{path}.anti_affinity"), message, "add places, or lower `instances`");
+    }
+}
+
+fn apart_from<'s>(checker: &mut Checker<'s>, path: &str, name: &'s str, other: &str) {
+    let found = checker.uses(name, path.to_owned(), &every(other), &[]);
+    if found.iter().any(|found| found.of == name) {
+        checker.error(path, "a service cannot be apart from itself", "write `anti_affinity: host`");
+    } else if found.iter().any(|found| checker.scenario.services[found.of].runs_on.is_none()) {
+        checker.error(path, format!("{} has no hosts", quote(other)), "name a service with `runs_on`");
+    }
+}
+
+/// Explains why no host can take the next instance of a service.
+pub(super) fn unplaced(checker: &mut Checker<'_>, hosting: &Hosting<'_>, name: &str) {
+    let (scenario, placed) = (checker.scenario, hosting.guests[name].len());
+    let (guest, instance) = (&scenario.services[name], quote(&format!("{name}/{}", placed + 1)));
+    let has_rules = guest.placement.anti_affinity.is_some() || hosting.apart_from(name).next().is_some();
+    let (message, help) = match guest.placement.hosts.get(placed) {
+        Some(host) if hosting.named(scenario, guest, host).is_none() => {
+            let allowed = (0..hosting.hosts.len()).find(|&host| hosting.allows(scenario, guest, host));
+            let example = allowed.map(|host| &hosting.hosts[host]).map_or_else(String::new, |host| {
+                format!(", such as {}", quote(&format!("{}/{}", host.service, host.number + 1)))
+            });
+            let help = format!("name one instance that `runs_on` and `in` allow{example}");
+            (format!("{} is not a host of {}", quote(host), quote(name)), help)
+        }
+        Some(host) => {
+            let rules = if has_rules { ", or relax `anti_affinity` or `apart_from`" } else { "" };
+            let help = format!("choose another host, or raise its `capacity_each`{rules}");
+            (format!("{} cannot take {instance}", quote(host)), help)
+        }
+        None if has_rules => (
+            format!("no host with free capacity satisfies the anti-affinity of {instance}"),
+            "add hosts or places, relax `anti_affinity` or `apart_from`, or list `placement.hosts`".into(),
+        ),
+        None => (format!("no host has capacity for {instance}"), "add hosts, or raise their `capacity_each`".into()),
+    };
+    checker.error(&format!("services.{name}.placement.hosts.{}", placed + 1), message, help);
+}

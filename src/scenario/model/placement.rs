@@ -1,0 +1,56 @@
+//! Rules for where instances run, and for when they move.
+
+use super::names::{InstanceName, ServiceName};
+use crate::scenario::value::Span;
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// Rules for where the instances of a service run, and for when they move.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Placement {
+    /// The initial host of each instance, such as `[node/1, node/1, node/3]`. By default, instances are spread evenly.
+    pub hosts: Vec<InstanceName>,
+    /// At most one instance runs in each of these failure domains.
+    pub anti_affinity: Option<FailureDomain>,
+    /// Its instances never share a host with those of these services.
+    pub apart_from: Vec<ServiceName>,
+    /// When the scheduler of its hosts moves an instance.
+    pub reschedule: Option<ReschedulePolicy>,
+    /// A rescheduled or replaced instance stays in its zone or site.
+    pub within: Option<Locality>,
+    /// Overrides the `evict_after` of the scheduler for this service.
+    pub evict_after: Option<Span>,
+}
+
+/// Components that fail together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum FailureDomain {
+    Host,
+    Zone,
+    Site,
+}
+
+/// The area that an instance cannot leave.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Locality {
+    Zone,
+    Site,
+}
+
+/// When a scheduler moves an instance to another host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ReschedulePolicy {
+    /// When its host fails, or is drained for maintenance.
+    Automatic,
+    /// Only when its host is drained for maintenance.
+    OnDrain,
+    /// It always waits for its host.
+    Never,
+}

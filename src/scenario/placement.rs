@@ -1,0 +1,33 @@
+//! Values derived from the keys that describe placement and automatic recovery.
+
+use super::model::{Instances, Reschedule, ReschedulePolicy, Service, ServiceName};
+use super::value::Law;
+
+impl Service {
+    /// The names in `runs_on`. The public field takes precedence, since a program may have changed it.
+    pub(crate) fn host_pools(&self) -> impl Iterator<Item = &ServiceName> {
+        self.runs_on.iter().flat_map(|first| std::iter::once(first).chain(self.host_pools.iter().skip(1)))
+    }
+
+    pub(crate) fn is_on_each_host(&self) -> bool {
+        self.instances == Some(Instances::Each) && self.runs_on.is_some()
+    }
+
+    /// When a scheduler moves the instances of this service.
+    pub(crate) fn reschedule_policy(&self, scheduler: Option<&Reschedule>) -> ReschedulePolicy {
+        let Some(scheduler) = scheduler.filter(|_| !self.is_on_each_host()) else { return ReschedulePolicy::Never };
+        let is_stateful = self.stateful.unwrap_or(self.failover.is_some());
+        let moves = scheduler.moves_stateful || !is_stateful || self.placement.evict_after.is_some();
+        self.placement.reschedule.unwrap_or(if moves { ReschedulePolicy::Automatic } else { ReschedulePolicy::OnDrain })
+    }
+
+    /// `replaced_after`, where it applies: only a service with its own servers has any to replace.
+    pub(crate) fn replacement_time(&self) -> Option<&Law> {
+        self.replaced_after.as_ref().filter(|_| self.runs_on.is_none() && self.sla.is_none() && self.members.is_empty())
+    }
+
+    /// Whether its instances can come to run in another place.
+    pub(crate) fn is_mobile(&self) -> bool {
+        self.runs_on.is_some() || self.replacement_time().is_some()
+    }
+}

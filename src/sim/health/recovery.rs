@@ -1,0 +1,143 @@
+//! Recovery without a repair: a supervisor restarts a process, or the platform replaces a server.
+//!
+//! Random failures keep no state here, because their failure mode includes the recovery time.
+
+use super::Health;
+use crate::scenario::model::Locality;
+use crate::sim::engine::{Chance, Law, mix};
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::{Instance, Part, Spot, System, Thing};
+use std::collections::BTreeMap;
+
+/// When each recovery is due, in seconds.
+#[derive(Clone, Default)]
+pub(super) struct Recoveries {
+    /// One entry for each scripted or overload failure that has not ended.
+    failures: Vec<Pending>,
+    /// Instances in a failed zone.
+    evacuations: BTreeMap<Instance, f64>,
+}
+
+#[derive(Clone, Copy)]
+struct Pending {
+    instance: Instance,
+    /// Infinite if only the repair ends it.
+    due: f64,
+    is_restart: bool,
+}
+
+impl Health {
+    /// Whether an instance is down, and will be restarted or replaced.
+    pub(crate) fn is_recovering(&self, instance: Instance, system: &System) -> bool {
+        let Recoveries { failures, evacuations } = &self.recoveries;
+        system.placement.recovery.contains_key(&system.service_of(instance))
+            && (self.starts(instance)
+                || evacuations.contains_key(&instance)
+                || failures.iter().any(|own| own.instance == instance && own.due.is_finite()))
+    }
+
+    /// Starts the recovery from a failure that is not random. `is_process`: the server is unharmed.
+    pub(in crate::sim) fn await_recovery(&mut self, what: Thing, is_process: bool, at: &mut Moment, system: &System) {
+        let Thing::Instance(instance) = what else { return };
+        let Some(recovery) = system.placement.recovery.get(&system.service_of(instance)) else { return };
+        let [restart, replacement] = [recovery.restart.filter(|_| is_process), recovery.replacement]
+            .map(|time| time.map_or(f64::INFINITY, |time| draw(&time, instance, at, system)));
+        let due = at.after(restart.min(replacement), Event::Recovers(instance));
+        let is_restart = restart <= replacement || self.host_of(instance).is_some();
+        self.recoveries.failures.push(Pending { instance, due, is_restart });
+    }
+
+    /// Ends a failure that is not random. Returns false if a restart or replacement has ended it already.
+    pub(in crate::sim) fn repair(&mut self, what: Thing, at: &mut Moment, system: &System) -> bool {
+        if let Thing::Instance(instance) = what
+            && system.placement.recovery.contains_key(&system.service_of(instance))
+        {
+            let own = self.recoveries.failures.iter().enumerate().filter(|(_, own)| own.instance == instance);
+            let Some((last, _)) = own.max_by(|a, b| a.1.due.total_cmp(&b.1.due)) else { return false };
+            self.recoveries.failures.remove(last);
+        }
+        self.turn(what, false, false, at, system);
+        true
+    }
+
+    /// Completes the recoveries of an instance that are due.
+    pub(in crate::sim) fn recover(&mut self, instance: Instance, at: &mut Moment, system: &System) {
+        let (what, now) = (Thing::Instance(instance), at.now);
+        let is_due = |own: &Pending| own.instance == instance && own.due <= now;
+        while let Some(index) = self.recoveries.failures.iter().position(is_due) {
+            let how = if self.recoveries.failures.remove(index).is_restart { "restarted" } else { "replaced" };
+            at.say(|| format!("{} is {how}", system.name_of(what)));
+            self.turn(what, false, false, at, system);
+        }
+        if self.recoveries.evacuations.get(&instance) == Some(&now) {
+            self.recoveries.evacuations.remove(&instance);
+            let Some(zone) = self.replacement_zone(instance, system) else { return };
+            self.replace(instance, zone, at, system);
+        }
+    }
+
+    /// Launches an instance whose place is down on a new server, at a working spot of its service.
+    pub(in crate::sim) fn replace(&mut self, instance: Instance, to: Spot, at: &mut Moment, system: &System) {
+        at.say(|| format!("{} is replaced in {}", system.name_of(Thing::Instance(instance)), place_name(to, system)));
+        self.recoveries.evacuations.remove(&instance);
+        self.relocate(instance, to, system);
+        self.all[instance as usize].displaced = 0;
+        self.judge(instance, at, system);
+    }
+
+    /// After a place has failed or recovered: replaces instances in other zones, and returns them to their own.
+    pub(super) fn rebalance_zones(&mut self, at: &mut Moment, system: &System) {
+        for (&service, recovery) in &system.placement.recovery {
+            let Some(time) = recovery.replacement.filter(|_| !system.guests.contains_key(&service)) else { continue };
+            for instance in system.services[service as usize].instances.clone() {
+                let is_displaced = self.all[instance as usize].displaced > 0;
+                if is_displaced && self.is_provisioned(instance) && self.replacement_zone(instance, system).is_some() {
+                    let schedule = || at.after(draw(&time, instance, at, system), Event::Recovers(instance));
+                    self.recoveries.evacuations.entry(instance).or_insert_with(schedule);
+                    continue;
+                }
+                self.recoveries.evacuations.remove(&instance);
+                let home = system.first_spot_of(instance);
+                if !is_displaced && self.spot_of(instance, system) != home && self.can_host(home, instance, system) {
+                    let name = || system.name_of(Thing::Instance(instance));
+                    at.say(|| format!("{} moves back to {}", name(), place_name(home, system)));
+                    self.relocate(instance, home, system);
+                }
+            }
+        }
+    }
+
+    /// The instance's own zone, or else the working zone of its site with the fewest instances of its service.
+    fn replacement_zone(&self, instance: Instance, system: &System) -> Option<Spot> {
+        let home = system.first_spot_of(instance);
+        let zones = system.rules_of(instance)?.zones.iter().copied();
+        let zones = zones.filter(|&zone| self.can_host(zone, instance, system));
+        zones.min_by_key(|&zone| (zone != home, self.locations.count_at(zone)))
+    }
+
+    fn can_host(&self, zone: Spot, instance: Instance, system: &System) -> bool {
+        let spot = &system.spots[zone as usize];
+        system.share(Locality::Site, zone, self.spot_of(instance, system))
+            && self.stands(spot.place)
+            && self.stands(system.sites[spot.site as usize])
+            && self.may_move(instance, zone, system)
+    }
+}
+
+/// How many seconds a random failure lasts, given the draw from its mode: the faster of repair and recovery wins.
+pub(super) fn failure_duration(part: Part, drawn: f64, at: &Moment, system: &System) -> f64 {
+    let part = &system.parts[part as usize];
+    // With mean times the slower one never wins, and must not end a failure that a probe holds open.
+    let cutoff = system.placement.cutoffs.get(&part.mode).filter(|_| at.chance != Chance::Expected);
+    cutoff.map_or(drawn, |cutoff| drawn.min(at.takes(cutoff, mix(part.key))))
+}
+
+/// Uses the random stream of the instance's repair, so that an overload failure does not draw its replacement twice.
+fn draw(time: &Law, instance: Instance, at: &Moment, system: &System) -> f64 {
+    let part = system.parts_of(instance).next();
+    at.takes(time, part.map_or(mix(system.key_of(instance)), |part| system.parts[part as usize].key))
+}
+
+fn place_name(spot: Spot, system: &System) -> &str {
+    &system.places[system.spots[spot as usize].place as usize].name
+}

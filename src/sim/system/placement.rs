@@ -1,0 +1,86 @@
+//! Placement rules and automatic recovery, with names resolved.
+
+use super::{Instance, Law, Service, Spot, System};
+use crate::scenario::model::{FailureDomain, Locality, ReschedulePolicy};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Default)]
+pub(crate) struct Placement {
+    /// By service, for those whose instances can move.
+    pub rules: BTreeMap<Service, Rules>,
+    /// By host pool: the distinct `evict_after` of its guests, in seconds.
+    pub eviction_timeouts: BTreeMap<Service, Vec<f64>>,
+    /// By service, for those that recover without a repair.
+    pub recovery: BTreeMap<Service, Recovery>,
+    /// By failure mode, where recovery races with repair: the slower of the two. The faster one is the repair time of
+    /// the mode, so that importance sampling biases the time that usually ends the failure.
+    pub cutoffs: BTreeMap<u32, Law>,
+}
+
+/// Where the instances of a service may move.
+pub(crate) struct Rules {
+    pub anti_affinity: Option<FailureDomain>,
+    pub apart_from: Vec<Service>,
+    pub within: Option<Locality>,
+    /// Its host pools, in the order of `runs_on`.
+    pub pools: Vec<Tenancy>,
+    /// Where a replacement server may be launched. Empty for a guest.
+    pub zones: Vec<Spot>,
+}
+
+/// How the scheduler of one host pool treats one guest service.
+pub(crate) struct Tenancy {
+    pub pool: Service,
+    pub policy: ReschedulePolicy,
+    /// Seconds from the detection of a host failure to the eviction.
+    pub evict_after: f64,
+    /// Whether the health check of the guest runs on its host.
+    pub is_probed_by_host: bool,
+}
+
+/// The time until a failed instance starts again without a repair.
+pub(crate) struct Recovery {
+    /// After its process has died.
+    pub restart: Option<Law>,
+    /// After any failure.
+    pub replacement: Option<Law>,
+}
+
+impl Rules {
+    pub fn tenancy(&self, pool: Service) -> Option<&Tenancy> {
+        self.pools.iter().find(|tenancy| tenancy.pool == pool)
+    }
+}
+
+impl System {
+    pub(crate) fn rules_of(&self, instance: Instance) -> Option<&Rules> {
+        self.placement.rules.get(&self.service_of(instance))
+    }
+
+    pub(crate) fn tenancy(&self, guest: Instance, host: Instance) -> Option<&Tenancy> {
+        self.rules_of(guest)?.tenancy(self.service_of(host))
+    }
+
+    /// The host pools that a service can run on, in all layers.
+    pub(crate) fn pools_below(&self, service: Service) -> BTreeSet<Service> {
+        let below = |spot: &Spot| self.spots[*spot as usize].hosts;
+        let spots = self.services[service as usize].spots.clone();
+        let hosts = spots.flat_map(|spot| std::iter::successors(below(&spot), below));
+        hosts.map(|spot| self.spots[spot as usize].service).collect()
+    }
+
+    /// The spot of a guest whose host is at `host`, if `in` allows it there.
+    pub(crate) fn spot_on(&self, guest: Instance, host: Spot) -> Option<Spot> {
+        let mut spots = self.services[self.service_of(guest) as usize].spots.clone();
+        spots.find(|&spot| self.spots[spot as usize].hosts == Some(host))
+    }
+
+    /// Whether two spots are in the same zone or site.
+    pub(crate) fn share(&self, locality: Locality, a: Spot, b: Spot) -> bool {
+        let (a, b) = (&self.spots[a as usize], &self.spots[b as usize]);
+        match locality {
+            Locality::Zone => a.place == b.place,
+            Locality::Site => a.site == b.site,
+        }
+    }
+}
