@@ -1,28 +1,22 @@
-//! How many web servers do 5,000 users need, if one may die? Asks the library for each size of the pool.
+//! How many web servers do 5,000 users need if one may fail?
 //!
 //!     cargo run --release --example how_many_servers
 
-use hadr::results::Metric;
-use hadr::study::{Asked, run};
-use std::sync::atomic::AtomicBool;
+use hadr::{Model, Parameter, Study};
 
-fn main() {
-    for instances in 3..=6 {
-        let text = format!(
-            "
-            hadr: 1
-            services: {{web: {{instances: {instances}, capacity_each: 1500 users}}}}
-            users: {{staff: {{count: 5000, enter: web}}}}
-            "
-        );
-        let document = match hadr::scenario::read("pool.yaml", text.as_bytes()) {
-            Ok(document) => document,
-            Err(problems) => return eprint!("{}", problems.render(false)),
-        };
-        let report = run(&document.designs[0], &Asked::default(), &AtomicBool::new(false));
-        let peak = report.rows.iter().find(|row| row.metric == Metric::PeakLoad && row.when == "instance web/1");
-        let load = peak.map_or(0.0, |row| row.value);
-        let verdict = if load <= 1500.0 { "enough" } else { "too few" };
-        println!("{instances} servers: {load:.0} users on one when another is lost: {verdict}");
+const POOL: &str = "
+hadr: 1
+services: {web: {instances: 3, capacity_each: 1500 users, cost_each: $120/month}}
+users: {staff: {count: 5000, enter: web}}
+objectives: {headroom: {utilization: 90%}}
+";
+
+fn main() -> Result<(), hadr::Error> {
+    let model = Model::parse("pool.yaml", POOL)?;
+    let report = Study::new(&model).optimize(&[Parameter::new("services.web.instances", 3..=8)])?;
+    print!("{}", hadr::view::optimization(&report, false, false));
+    if let Some(load) = report.failure("instance web/1")?.peak_load("web") {
+        println!("When a server fails, each of the others carries {load:.0} users.");
     }
+    Ok(())
 }

@@ -1,72 +1,84 @@
 use super::end::{End, Failure};
-use super::output::{Output, read_result, suffix};
-use clap::{Args, ValueEnum};
-use hadr::view::chart::{self, Format};
-use std::path::PathBuf;
+use super::input::{read, saved_result};
+use super::options::{Grid, Sampling, Selection};
+use super::output::{Output, suffix};
+use super::picture::Kind;
+use super::supervise::analyze;
+use super::target::say_verdict;
+use clap::Args;
+use hadr::view::chart::Format;
+use hadr::{Analysis, Report};
+use std::path::{Path, PathBuf};
 
-/// Draw a chart from a result that `hadr run FILE -o result.json` has written
+/// Draw a 16:9 chart from a scenario or a saved result
 #[derive(Args)]
 pub struct Chart {
-    /// The result, in JSON; `-` is the standard input
-    result: String,
+    /// A scenario, or a result in JSON; `-` is the standard input
+    file: String,
+    /// By default `designs` if there are several, or else `availability`
     #[arg(value_enum)]
-    chart: Kind,
-    /// The picture: .svg or .png
-    #[arg(short, long, value_name = "FILE")]
-    output: PathBuf,
-    /// The loss or incident of a timeline or load chart; the worst, if it is not said
-    #[arg(long, value_name = "WHEN")]
+    chart: Option<Kind>,
+    /// The picture: .svg or .png. May be repeated
+    #[arg(short, long, value_name = "FILE", required = true)]
+    output: Vec<PathBuf>,
+    /// The failure or incident of a timeline or load chart; the worst by default
+    #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
-    /// Show the availability of all users and features, not only of the worst of those who do the same
+    /// Show the availability of every user group and feature, instead of the worst group for each feature
     #[arg(long)]
     full: bool,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Kind {
-    /// What users do in each design, and what is better or worse
-    Designs,
-    /// Users over time, and the parts that were down
-    Timeline,
-    /// Users served and each pool's utilization during a failure
-    Load,
-    /// What users go without in an average year
-    Availability,
-    /// How often a year is worse than that
-    Exceedance,
-    /// Because of what users go without service
-    Causes,
-    /// What each loss costs
-    Losses,
-    /// What users go without with each value of `hadr sweep`
-    Sweep,
-    /// Which rates and times of `hadr sensitivity` matter
-    Tornado,
+    #[command(flatten)]
+    selection: Selection,
+    #[command(flatten)]
+    sampling: Sampling,
 }
 
 impl Chart {
     pub fn run(&self) -> Result<End, Failure> {
-        let format = match suffix(&self.output).as_deref() {
-            Some("svg") => Format::Svg,
-            Some("png") => Format::Png,
-            _ => {
-                return Err(Failure::usage("a chart is written to a file that ends in .svg or .png"));
+        let outputs = self.output.iter().map(|path| Ok((format(path)?, Output::new(Some(path), &[&self.file])?)));
+        let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
+        let bytes = read(&self.file)?;
+        let (report, end) = match saved_result(&self.file, &bytes)? {
+            Some(_) if self.selection.variant.is_some() || !self.selection.settings.is_empty() => {
+                return Err(Failure::usage("`-P` and `--variant` cannot change a saved result: name its scenario"));
+            }
+            Some(report) => (report, End::Fine),
+            None => {
+                let report = self.simulate(&bytes)?;
+                let end = End::without_verdict(&report);
+                (report, end)
             }
         };
-        let output = Output::new(Some(&self.output), &self.result)?;
-        let report = read_result(&self.result)?;
-        let picture = match self.chart {
-            Kind::Timeline => chart::timeline(&report, self.when.as_deref(), format),
-            Kind::Load => chart::load(&report, self.when.as_deref(), format),
-            Kind::Designs => chart::designs(&report, format),
-            Kind::Availability => chart::availability(&report, self.full, format),
-            Kind::Exceedance => chart::exceedance(&report, format),
-            Kind::Causes => chart::causes(&report, format),
-            Kind::Losses => chart::losses(&report, format),
-            Kind::Sweep => chart::sweep(&report, format),
-            Kind::Tornado => chart::tornado(&report, format),
+        let kind = self.chart.unwrap_or(Kind::usual(&report));
+        for (format, output) in outputs {
+            output.write(&kind.draw(&report, self.when.as_deref(), self.full, format)?)?;
+        }
+        Ok(end)
+    }
+
+    /// Runs the study that the chart needs.
+    fn simulate(&self, bytes: &[u8]) -> Result<Report, Failure> {
+        let model = || self.selection.load(&self.file, bytes);
+        let grid = |analysis: fn(_) -> Analysis| {
+            let parameters = self.selection.settings.iter().map(|setting| setting.to_string().parse());
+            let (file, variant) = (self.file.clone(), self.selection.variant.clone());
+            let grid = Grid { file, variant, parameters: parameters.collect::<Result<_, _>>()? };
+            Ok::<_, Failure>((grid.load(bytes)?, analysis(grid.parameters)))
         };
-        output.write(&picture.map_err(Failure::usage)?)?;
-        Ok(End::Fine)
+        let (model, analysis) = match self.chart {
+            Some(Kind::Sweep) => grid(Analysis::Sweep)?,
+            Some(Kind::Tornado) => (model()?, Analysis::Sensitivity),
+            Some(Kind::Designs | Kind::Availability) | None => (model()?, Analysis::Run),
+            Some(_) => (model()?.without_variants(), Analysis::Run),
+        };
+        analyze(self.sampling.study(&model), &analysis).inspect(|report| say_verdict(report, &analysis))
+    }
+}
+
+fn format(path: &Path) -> Result<Format, Failure> {
+    match suffix(path).as_deref() {
+        Some("svg") => Ok(Format::Svg),
+        Some("png") => Ok(Format::Png),
+        _ => Err(Failure::usage("a chart is written to a file that ends in .svg or .png")),
     }
 }

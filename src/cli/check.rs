@@ -1,17 +1,19 @@
 use super::end::{End, Failure};
-use super::output::{Output, read, say};
+use super::input::read;
+use super::output::{Output, say};
 use clap::{Args, ValueEnum};
 use hadr::phrase::plural;
-use hadr::scenario::{self, Problems};
+use hadr::scenario::Problems;
+use hadr::{Error, Model};
 use serde_json::{Value, json};
 
-/// Find the mistakes of a scenario without simulating it
+/// Validate scenarios without simulating them
 #[derive(Args)]
 pub struct Check {
     /// The scenarios; `-` is the standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<String>,
-    /// How to tell them
+    /// The output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
 }
@@ -24,18 +26,22 @@ enum Format {
 
 impl Check {
     pub fn run(&self) -> Result<End, Failure> {
-        let output = Output::new(None, "-")?;
+        let output = Output::STANDARD;
         let (mut text, mut list, mut end) = (String::new(), Vec::new(), End::Fine);
         for file in &self.files {
             let bytes = match read(file) {
                 Ok(bytes) => bytes,
                 Err(failure) => {
-                    say(&format!("error: {}", failure.reason));
+                    say(&failure.render(false));
                     end = failure.end;
                     continue;
                 }
             };
-            let problems = scenario::read(file, &bytes).map_or_else(|problems| problems, |read| read.warnings);
+            let problems = match Model::parse(file, &bytes) {
+                Ok(model) => model.warnings().clone(),
+                Err(Error::Scenario(problems)) => *problems,
+                Err(error) => return Err(error.into()),
+            };
             if problems.errors() > 0 && end == End::Fine {
                 end = End::Invalid;
             }
@@ -55,5 +61,5 @@ impl Check {
 fn count(problems: &Problems) -> String {
     let counts = [(problems.errors(), "error"), (problems.warnings(), "warning")];
     let counts = counts.into_iter().filter(|(many, _)| *many > 0).map(|(many, what)| plural(many, what));
-    counts.reduce(|errors, warnings| format!("{errors}, {warnings}")).unwrap_or_else(|| "fine".into())
+    counts.reduce(|errors, warnings| format!("{errors}, {warnings}")).unwrap_or_else(|| "valid".into())
 }

@@ -1,44 +1,28 @@
-use super::ask::{How, Target, load};
-use super::end::{End, Failure};
-use super::output::read;
+use super::end::Failure;
+use super::input::load;
+use super::job::Job;
+use super::options::Execution;
+use super::target::Target;
 use clap::Args;
-use hadr::scenario::Document;
-use hadr::view;
-use std::collections::BTreeSet;
+use hadr::Analysis;
 
-/// Put designs beside each other: what users go without in each, on the same draws
+/// Compare scenarios side by side, with the same random numbers
 #[derive(Args)]
 pub struct Compare {
-    /// The scenarios, as they are; the others are compared with the first one
+    /// The scenarios; the first is the baseline
     #[arg(required = true, num_args = 2.., value_name = "FILE")]
     files: Vec<String>,
     #[command(flatten)]
     target: Target,
     #[command(flatten)]
-    how: How,
+    execution: Execution,
 }
 
 impl Compare {
-    pub fn run(&self) -> Result<End, Failure> {
-        let documents = self.files.iter().map(|file| load(file, &read(file)?, &[])).collect::<Result<Vec<_>, _>>()?;
-        let titles = self.titles(&documents);
-        let designs: Vec<_> =
-            titles.into_iter().zip(&documents).map(|(title, document)| (title, &document.designs[0])).collect();
-        self.target.compare(&designs, &self.how, &self.files, &[], view::designs)
-    }
-
-    /// The titles of the scenarios; where two have the same, the names of the files, and where these are the same a number.
-    fn titles(&self, documents: &[Document]) -> Vec<String> {
-        let own = |document: &Document| document.designs[0].scenario.title.clone().unwrap_or_default();
-        let titles: Vec<String> = documents.iter().map(own).collect();
-        if titles.iter().collect::<BTreeSet<_>>().len() == titles.len() {
-            return titles;
-        }
-        let file =
-            |(number, file): (usize, &String)| match self.files[..number].iter().filter(|same| *same == file).count() {
-                0 => file.clone(),
-                before => format!("{file} ({})", before + 1),
-            };
-        self.files.iter().enumerate().map(file).collect()
+    pub fn job(&self) -> Result<Job<'_>, Failure> {
+        let Self { files, target, execution } = self;
+        let (sinks, model) = (target.open(files)?, load(&files[0])?);
+        let others = files[1..].iter().map(|file| load(file)).collect::<Result<_, _>>()?;
+        Ok(Job { sinks, model, analysis: Analysis::Compare(others), trial: None, target, execution })
     }
 }

@@ -1,6 +1,8 @@
 //! How the program ends.
 
-use hadr::results::{Held, Report};
+use hadr::results::{Held, Optimization, Report};
+use hadr::scenario::Problems;
+use hadr::{Analysis, Error};
 use std::process::ExitCode;
 
 /// An exit code.
@@ -19,33 +21,69 @@ pub enum End {
 /// The same for `--help`.
 pub const CODES: &str = "\
 Exit codes:
-    0  fine: every objective is met
-    1  something cannot be read or written
-    2  wrong arguments
+    0  success: every objective is met
+    1  a file cannot be read or written, or a work directory is incomplete
+    2  invalid arguments
     3  the scenario has errors
     4  an objective is missed
-    5  an objective is undecided or untested, and none is missed
-    6  a history never settled: do not trust the figures, and report the file
-  130  interrupted: the result holds what there was";
+    5  an objective is inconclusive or untested, and none is missed
+    6  a trial did not stabilize: do not trust the figures, and report the file
+  130  interrupted: the result is partial";
 
 /// Why there is no result.
 #[derive(Debug)]
 pub struct Failure {
     pub end: End,
-    pub reason: String,
+    pub reason: Reason,
+}
+
+#[derive(Debug)]
+pub enum Reason {
+    Message(String),
+    Scenario(Box<Problems>),
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::Scenario(problems) => Self { end: End::Invalid, reason: Reason::Scenario(problems) },
+            Error::UnknownVariant { .. }
+            | Error::UnknownFailure { .. }
+            | Error::Parameters(_)
+            | Error::NoObjectives
+            | Error::NoRound { .. } => Self::usage(error.to_string()),
+            _ => Self::input_output(error.to_string()),
+        }
+    }
 }
 
 impl Failure {
+    pub fn render(&self, color: bool) -> String {
+        match &self.reason {
+            Reason::Message(message) => format!("error: {message}"),
+            Reason::Scenario(problems) => problems.render(color),
+        }
+    }
+
     pub fn usage(reason: impl Into<String>) -> Self {
-        Self { end: End::Usage, reason: reason.into() }
+        Self { end: End::Usage, reason: Reason::Message(reason.into()) }
     }
 
     pub fn input_output(reason: impl Into<String>) -> Self {
-        Self { end: End::InputOutput, reason: reason.into() }
+        Self { end: End::InputOutput, reason: Reason::Message(reason.into()) }
     }
 }
 
 impl End {
+    pub fn of(report: &Report, analysis: &Analysis) -> Self {
+        match (analysis, Self::without_verdict(report), report.optimization.as_ref().map(Optimization::verdict)) {
+            (Analysis::Run | Analysis::Against(_), ..) => report.into(),
+            (_, Self::Fine, Some(Held::Missed)) => Self::Missed,
+            (_, Self::Fine, Some(Held::Undecided)) => Self::Undecided,
+            (_, end, _) => end,
+        }
+    }
+
     /// Of verbs that do not judge objectives.
     pub fn without_verdict(report: &Report) -> Self {
         match Self::from(report) {

@@ -27,6 +27,10 @@ pub fn listen() {
     drop(heard);
 }
 
+pub fn was_received() -> bool {
+    STOP.load(SeqCst)
+}
+
 /// Simulates, and tells `work` when to stop.
 pub fn simulating<T>(work: impl FnOnce(&AtomicBool) -> T) -> T {
     SIMULATING.store(true, SeqCst);

@@ -1,28 +1,44 @@
 //! The command line: each verb has a file of its own.
 
-mod ask;
+mod batch;
 #[cfg(feature = "charts")]
 mod chart;
 mod check;
 mod compare;
 mod end;
+mod input;
 mod interrupt;
+mod job;
+mod merge;
+mod optimize;
+mod options;
 mod output;
+#[cfg(feature = "charts")]
+mod picture;
 mod plan;
 mod progress;
 #[cfg(feature = "charts")]
 mod report;
+mod resume;
 mod run;
 mod schema;
 mod sensitivity;
+mod shard;
+mod studies;
+mod supervise;
 mod sweep;
+mod target;
 
 use clap::{Parser, Subcommand};
 use std::process::ExitCode;
 
-/// If this server, zone or datacenter dies: who is out, for how long, and what is lost?
+const START: &str = "\
+Start with `hadr init`, which writes a commented scenario for `hadr run`.
+The language reference is docs/language.md in the source; `hadr schema` describes every key.";
+
+/// Simulate failures and failover in an HA/DR design: downtime, data loss and load redistribution
 #[derive(Parser)]
-#[command(name = "hadr", version, after_help = end::CODES)]
+#[command(name = "hadr", version, after_help = format!("{START}\n\n{}", end::CODES))]
 struct Args {
     #[command(subcommand)]
     verb: Verb,
@@ -30,10 +46,8 @@ struct Args {
 
 #[derive(Subcommand)]
 enum Verb {
-    Run(run::Run),
-    Compare(compare::Compare),
-    Sweep(sweep::Sweep),
-    Sensitivity(sensitivity::Sensitivity),
+    #[command(flatten)]
+    Study(studies::Studies),
     Plan(plan::Plan),
     Check(check::Check),
     Schema(schema::Schema),
@@ -41,15 +55,18 @@ enum Verb {
     Chart(chart::Chart),
     #[cfg(feature = "charts")]
     Report(report::Report),
+    Batch(batch::Batch),
+    Resume(resume::Resume),
+    Merge(merge::Merge),
 }
 
 pub fn main() -> ExitCode {
     interrupt::listen();
     let end = match Args::parse().verb {
-        Verb::Run(run) => run.run(),
-        Verb::Compare(compare) => compare.run(),
-        Verb::Sweep(sweep) => sweep.run(),
-        Verb::Sensitivity(sensitivity) => sensitivity.run(),
+        Verb::Study(study) => study.job().and_then(job::Job::run),
+        Verb::Batch(batch) => batch.run(),
+        Verb::Resume(resume) => resume.run(),
+        Verb::Merge(merge) => merge.run(),
         Verb::Plan(plan) => plan.run(),
         Verb::Check(check) => check.run(),
         Verb::Schema(schema) => schema.run(),
@@ -59,10 +76,7 @@ pub fn main() -> ExitCode {
         Verb::Report(report) => report.run(),
     };
     end.unwrap_or_else(|failure| {
-        // Mistakes of a scenario have been told at their places.
-        if !failure.reason.is_empty() {
-            output::say(&format!("error: {}", failure.reason));
-        }
+        output::say(&failure.render(output::color(&std::io::stderr())));
         failure.end
     })
     .into()

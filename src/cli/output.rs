@@ -1,10 +1,10 @@
 //! Where results go. A file is either the old one or the new one, never a half.
 
 use super::end::Failure;
-use hadr::results::Report;
+use hadr::SavedStudy;
 use std::ffi::OsStr;
-use std::fs::{self, OpenOptions};
-use std::io::{self, ErrorKind, IsTerminal, Read, Write};
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 /// A file, or the standard output.
@@ -14,16 +14,20 @@ pub struct Output {
 }
 
 impl Output {
-    /// Checked before any work is done: it must be writable, and not the file that is read.
-    pub fn new(path: Option<&Path>, input: &str) -> Result<Self, Failure> {
+    pub const STANDARD: Self = Self { file: None };
+
+    /// Checked before any work is done: it must be writable, and neither an input nor a filled-in drill.
+    pub fn new(path: Option<&Path>, inputs: &[impl AsRef<str>]) -> Result<Self, Failure> {
         let Some(path) = path.filter(|path| *path != Path::new("-")) else {
-            return Ok(Self { file: None });
+            return Ok(Self::STANDARD);
         };
         let told = path.display();
         // A link is written through, not replaced.
         let file = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-        if input != "-" && fs::canonicalize(input).is_ok_and(|input| input == file) {
-            return Err(Failure::usage(format!("`{told}` is the file that is read")));
+        let mut inputs = inputs.iter().map(|input| if input.as_ref() == "-" { "/dev/stdin" } else { input.as_ref() });
+        let is_input = file.is_file() && inputs.any(|input| fs::canonicalize(input).is_ok_and(|input| input == file));
+        if let Some(reason) = is_input.then_some("is an input").or_else(|| protected(&file)) {
+            return Err(Failure::usage(format!("`{told}` {reason}: choose another name for the output")));
         }
         let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
         if file.is_dir() || folder.is_some_and(|folder| !folder.is_dir()) {
@@ -32,7 +36,11 @@ impl Output {
         Ok(Self { file: Some(file) })
     }
 
-    /// Whether to use colours.
+    pub fn is_file(&self) -> bool {
+        self.file.is_some()
+    }
+
+    /// Whether to use colors.
     pub fn color(&self) -> bool {
         self.file.is_none() && color(&io::stdout())
     }
@@ -66,30 +74,33 @@ fn save(file: &Path, bytes: &[u8]) -> io::Result<()> {
         // A device or a pipe cannot be replaced.
         return OpenOptions::new().write(true).open(file)?.write_all(bytes);
     }
-    let mut aside = file.as_os_str().to_owned();
-    aside.push(format!(".{}.tmp", std::process::id()));
-    let permit = || old.map_or(Ok(()), |old| fs::set_permissions(&aside, old.permissions()));
-    let written = fs::write(&aside, bytes).and_then(|()| permit()).and_then(|()| fs::rename(&aside, file));
-    if written.is_err() {
-        // The first error is the one to tell.
-        let _ = fs::remove_file(&aside);
+    let mut aside = tempfile::Builder::new().make_in(file.parent().unwrap_or(file), |path| File::create_new(path))?;
+    old.map_or(Ok(()), |old| aside.as_file().set_permissions(old.permissions()))?;
+    aside.write_all(bytes)?;
+    aside.persist(file)?;
+    Ok(())
+}
+
+/// Why an existing file holds work that no output may replace.
+fn protected(file: &Path) -> Option<&'static str> {
+    let text = || Some(hadr::text::decode(&fs::read(Some(file).filter(|file| file.is_file())?).ok()?).into_owned());
+    if file.ends_with(SavedStudy::FILE) {
+        return file.parent().and_then(|folder| SavedStudy::open(folder).ok()).map(|_| "describes a saved study");
     }
-    written
+    let text = suffix(file).is_none_or(|suffix| suffix == "csv" || suffix == "txt").then(text)??;
+    // A sheet with a mistyped time is filled in too.
+    let has_header =
+        text.lines().take(5).map(str::to_lowercase).any(|line| line.contains("what") && line.contains("measured"));
+    hadr::view::measured(&text)
+        .map_or(has_header, |times| !times.is_empty())
+        .then_some("holds the measured times of a drill")
 }
 
-/// Reads a file, or for `-` the standard input.
-pub fn read(path: &str) -> Result<Vec<u8>, Failure> {
-    let mut bytes = Vec::new();
-    let read = if path == "-" { io::stdin().read_to_end(&mut bytes).map(|_| bytes) } else { fs::read(path) };
-    read.map_err(|error| Failure::input_output(format!("cannot read `{path}`: {error}")))
-}
-
-/// Reads what `hadr run FILE -o result.json` has written.
-pub fn read_result(path: &str) -> Result<Report, Failure> {
-    serde_json::from_slice(&read(path)?).map_err(|error| {
-        let help = "make one with `hadr run FILE -o result.json`";
-        Failure::input_output(format!("`{path}` cannot be read as a result: {error}\n{help}"))
-    })
+/// A path as one shell word that is not taken for an option.
+pub fn quoted(path: &Path) -> String {
+    let text = path.to_string_lossy();
+    let text = if text.starts_with('-') { format!("./{text}") } else { text.into() };
+    shlex::try_quote(&text).expect("arguments hold no NUL").into()
 }
 
 /// Why no file of this suffix is written, and what to do instead.

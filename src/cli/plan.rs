@@ -1,60 +1,72 @@
-use super::ask::{Draws, load, simulate};
 use super::end::{End, Failure};
-use super::output::{Output, read, refused, suffix};
+use super::input::read;
+use super::options::{Sampling, Selection};
+use super::output::{Output, refused, suffix};
+use super::supervise::analyze;
 use clap::Args;
-use hadr::study::Asked;
-use hadr::view;
-use std::path::PathBuf;
+use hadr::{Analysis, view};
+use std::path::{Path, PathBuf};
 
-/// Write the recovery plan for a loss: who does what and when, and what users have meanwhile
+/// Write the recovery plan for a failure: who does what and when, and the impact on users
 #[derive(Args)]
 pub struct Plan {
     /// The scenario, in YAML or JSON; `-` is the standard input
     file: String,
-    /// The loss or incident; the worst, if it is not said
-    #[arg(long, value_name = "WHEN")]
+    /// The failure or incident; the worst by default
+    #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
-    /// The plan: .md; or .csv, only the steps, with a column to fill in at the next drill
-    #[arg(short, long, value_name = "FILE")]
-    output: Option<PathBuf>,
-    /// Hold the times of a drill against the plan: the .csv, filled in
+    /// The plan as .md, or its steps as .csv with a column to fill in at a drill. May be repeated
+    #[arg(short, long, value_name = "FILE", default_value = "-", hide_default_value = true)]
+    output: Vec<PathBuf>,
+    /// Compare drill times with the plan: the .csv, filled in
     #[arg(long, value_name = "FILE")]
     measured: Option<String>,
     #[command(flatten)]
-    draws: Draws,
+    selection: Selection,
+    #[command(flatten)]
+    sampling: Sampling,
+}
+
+enum Format {
+    Plan,
+    DrillSheet,
 }
 
 impl Plan {
     pub fn run(&self) -> Result<End, Failure> {
-        let suffix = self.output.as_deref().map(|output| suffix(output).unwrap_or_default());
-        let steps_alone = match suffix.as_deref() {
-            None | Some("md") => false,
-            Some("csv") => true,
-            Some(other) => return Err(refused(other, ".md or .csv")),
-        };
-        if steps_alone && self.measured.is_some() {
-            return Err(Failure::usage("the times of a drill are held against the whole plan: write a .md file"));
-        }
-        let mut output = Output::new(self.output.as_deref(), &self.file)?;
+        let inputs: Vec<&String> = self.measured.iter().chain([&self.file]).collect();
+        let outputs = self.output.iter().map(|path| Ok((self.format(path)?, Output::new(Some(path), &inputs)?)));
+        let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
         let mut drill = Vec::new();
         if let Some(file) = &self.measured {
-            output = Output::new(self.output.as_deref(), file)?;
             let wrong = |reason| Failure::input_output(format!("`{file}`, {reason}"));
-            drill = view::measured(&String::from_utf8_lossy(&read(file)?)).map_err(wrong)?;
+            drill = view::measured(&hadr::text::decode(&read(file)?)).map_err(wrong)?;
         }
-        let mut document = load(&self.file, &read(&self.file)?, &[])?;
-        let (design, asked) = (&mut document.designs[0], self.draws.asked());
-        // No average year is asked for.
-        design.scenario.study.year.trials = Some(0);
-        // Each loss once tells which one is meant. Then only that one is drawn.
-        let mut report = simulate(design, &Asked { trials: Some(0), ..asked.clone() });
+        let model = self.selection.load(&self.file, &read(&self.file)?)?.without_variants();
+        let study = || self.sampling.study(&model).without_annual_estimate();
+        // Mean times identify the failure. Only that one gets random trials.
+        let mut report = analyze(study().trials(0), &Analysis::Run)?;
         let when = view::which(&report, self.when.as_deref()).map_err(Failure::usage)?.to_owned();
         if !report.interrupted {
-            report = simulate(design, &Asked { only: Some(when.clone()), ..asked });
+            report = analyze(study().only(&when), &Analysis::Run)?;
         }
-        let when = Some(&*when);
-        let text = if steps_alone { view::drill(&report, when) } else { view::plan(&report, when, &drill) };
-        output.write(text.map_err(Failure::usage)?.as_bytes())?;
+        for (format, output) in outputs {
+            let text = match format {
+                Format::Plan => view::plan(&report, Some(&when), &drill),
+                Format::DrillSheet => view::drill(&report, Some(&when)),
+            };
+            output.write(text.map_err(Failure::usage)?.as_bytes())?;
+        }
         Ok(End::without_verdict(&report))
+    }
+
+    fn format(&self, path: &Path) -> Result<Format, Failure> {
+        match &*suffix(path).unwrap_or_default() {
+            _ if path == Path::new("-") => Ok(Format::Plan),
+            "md" => Ok(Format::Plan),
+            "csv" if self.measured.is_none() => Ok(Format::DrillSheet),
+            "csv" => Err(Failure::usage("drill times are compared with the whole plan: write a .md file")),
+            other => Err(refused(other, ".md or .csv")),
+        }
     }
 }

@@ -40,8 +40,14 @@ impl Bar {
     pub fn start_design(&self, title: &str, number: usize, designs: usize) {
         if designs > 1 {
             let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-            (state.design, state.phase) = (format!("{number}/{designs} {}: ", cut(&one_line(title), 16)), None);
+            (state.design, state.phase) =
+                (format!("{number}/{designs} {}: ", cut(&one_line(view::design_title(title)), 16)), None);
         }
+    }
+
+    /// Hides the bar while something else is printed.
+    pub fn suspend(&self, print: impl FnOnce()) {
+        self.bar.suspend(print);
     }
 
     pub fn show_failures(&self, report: &Report) {

@@ -1,15 +1,18 @@
 use super::end::{End, Failure};
-use super::output::{Output, read_result, refused, suffix};
+use super::input::{read, saved_result, select};
+use super::output::{Output, refused, suffix};
+use super::supervise::analyze;
+use super::target::say_verdict;
 use clap::Args;
-use hadr::view;
+use hadr::{Analysis, Model, Study, view};
 use std::path::PathBuf;
 
-/// Make one page for people who decide, from a result that `hadr run FILE -o result.json` has written
+/// Write an HTML report for a design review, from a scenario or a saved result
 #[derive(Args)]
 pub struct Report {
-    /// The result, in JSON; `-` is the standard input
-    result: String,
-    /// The page: .html. It needs no other file
+    /// A scenario, or a result in JSON; `-` is the standard input
+    file: String,
+    /// The report: one self-contained .html file
     #[arg(short, long, value_name = "FILE")]
     output: PathBuf,
 }
@@ -20,8 +23,13 @@ impl Report {
         if suffix != "html" {
             return Err(refused(&suffix, ".html"));
         }
-        let output = Output::new(Some(&self.output), &self.result)?;
-        output.write(view::page(&read_result(&self.result)?).as_bytes())?;
-        Ok(End::Fine)
+        let output = Output::new(Some(&self.output), &[&self.file])?;
+        let bytes = read(&self.file)?;
+        if let Some(report) = saved_result(&self.file, &bytes)? {
+            return output.write(view::page(&report).as_bytes()).map(|()| End::Fine);
+        }
+        let report = analyze(Study::new(&select(Model::parse(&self.file, bytes)?, None)?), &Analysis::Run)?;
+        say_verdict(&report, &Analysis::Run);
+        output.write(view::page(&report).as_bytes()).map(|()| End::without_verdict(&report))
     }
 }

@@ -4,14 +4,14 @@ use clap::Args;
 
 /// Print the JSON Schema of the scenario language
 ///
-/// With it, editors complete words and mark mistakes while you write.
+/// With it, editors complete keys and mark errors while you write.
 #[derive(Args)]
 pub struct Schema {}
 
 impl Schema {
     pub fn run(&self) -> Result<End, Failure> {
         let schema = format!("{:#}\n", hadr::scenario::schema());
-        Output::new(None, "-")?.write(schema.as_bytes())?;
+        Output::STANDARD.write(schema.as_bytes())?;
         Ok(End::Fine)
     }
 }

@@ -5,6 +5,7 @@
 use super::amount::{YEAR, beside, percent, time, times_beside};
 use super::difference::Uncertainty;
 use super::findings::until_repaired;
+use super::label::{failure, occasion};
 use super::overload::FULL;
 use super::{ALWAYS, FULL_SERVICE, Held, Kind, Loss, Metric, Report, Row, Scorecard};
 use serde::{Deserialize, Serialize};
@@ -118,8 +119,13 @@ impl Comparison {
 
     /// The cheapest design that passes; without prices, the one with the fewest servers.
     pub fn cheapest_passing(&self) -> Option<&Summary> {
+        // A design cannot win by dropping one of the baseline's objectives.
+        let required = &self.designs.first()?.scorecard.as_ref()?.objectives;
+        let is_judged = |scorecard: &Scorecard| {
+            required.iter().all(|objective| scorecard.objectives.iter().any(|own| own.name == objective.name))
+        };
         let ranked = self.designs.iter().filter_map(|design| {
-            let scorecard = design.scorecard.as_ref().filter(|scorecard| scorecard.passes())?;
+            let scorecard = design.scorecard.as_ref().filter(|scorecard| scorecard.passes() && is_judged(scorecard))?;
             Some((scorecard.inventory.as_ref()?.rank(), design))
         });
         ranked.min_by_key(|(rank, _)| *rank).map(|(_, design)| design)
@@ -162,11 +168,11 @@ impl Effect<'_> {
         Row { value: before, interval: None, ..any.row.clone() }
     }
 
-    /// `conferences, a year`; `staff, after site lisbon`.
+    /// `conferences: downtime/year`; `staff: recovery time (site lisbon)`.
     pub fn what(&self) -> String {
         let row = &self.any().row;
-        let when = if row.when == "year" { "a year".to_owned() } else { format!("after {}", row.when) };
-        format!("{}, {when}", name(row))
+        let failure = (row.when != "year").then(|| format!(" ({})", failure(&Report::default(), &row.when)));
+        format!("{}: {}{}", row.does(), quantity(row.metric), failure.unwrap_or_default())
     }
 
     /// How many times as much the greatest figure is as the least.
@@ -219,9 +225,19 @@ impl Comparison {
 /// What users do. Data and room belong to all of them.
 fn name(row: &Row) -> String {
     match row.metric {
-        Metric::DataLost => "writes lost".into(),
+        Metric::DataLost => "data loss".into(),
         Metric::PeakLoad => "peak utilization".into(),
         _ => row.does(),
+    }
+}
+
+fn quantity(metric: Metric) -> &'static str {
+    match metric {
+        Metric::Unavailability => "downtime/year",
+        Metric::DataLost => "data loss",
+        Metric::PeakLoad => "peak utilization",
+        Metric::TimeLimited => "time degraded",
+        _ => "recovery time",
     }
 }
 
@@ -332,22 +348,21 @@ impl<'a> Found<'a> {
     /// What this design changes most, and because of what.
     fn sentence(&self, first: &Self, changes: &[Compared], matters: f64) -> String {
         let Some((most, change)) = changes.first().and_then(|most| Some((most, most.change?))) else {
-            return "nothing is different beyond chance".into();
+            return "no significant difference".into();
         };
         let Row { when, of, feature, metric, .. } = &most.row;
-        let without = feature.as_ref().map_or("out".into(), |feature| format!("without {feature}"));
+        let subject = feature.as_ref().map_or(of.clone(), |feature| format!("{of}, {feature}"));
         let [now, before] = most.told();
-        let text = match metric {
-            Metric::Unavailability => {
-                let because = self.because(first, most, changes);
-                format!("{of} {without} for {now} a year, not {before}{because}")
-            }
-            Metric::DataLost => format!("{of} loses the writes of {now}, not {before}, after {when}"),
-            Metric::PeakLoad => format!("{of} peaks at {now}, not {before}, after {when}"),
-            _ => format!("{of} {without} for {now}, not {before}, after {when}"),
+        let cause = match metric {
+            Metric::Unavailability => self.because(first, most, changes),
+            _ => format!(" {}", occasion(self.report, when)),
         };
-        let small = change.is == Judged::Same;
-        if small { format!("nothing by {} or more; the most: {text}", time(matters)) } else { text }
+        let text = format!("{} {before} → {now} ({subject}){cause}", quantity(*metric));
+        if change.is == Judged::Same {
+            format!("no change of {} or more; largest: {text}", time(matters))
+        } else {
+            text
+        }
     }
 
     /// Why a year is different: the cut set that changes most, or else the failure whose recovery time does.
@@ -364,7 +379,10 @@ impl<'a> Found<'a> {
         let by = |cause: &str| sign * (now.get(cause).unwrap_or(&0.0) - before.get(cause).unwrap_or(&0.0));
         let cause = before.keys().chain(now.keys()).max_by(|a, b| by(a).total_cmp(&by(b)));
         if let Some(cause) = cause.filter(|cause| by(cause) > 0.0) {
-            return format!("; due to {cause}");
+            return format!(
+                ", due to {}",
+                cause.replace("planned work on ", "maintenance of ").replace(super::PLANNED, "planned maintenance")
+            );
         }
         let same = |one: &&Compared| {
             one.row.when != "year" && (&one.row.of, &one.row.feature) == (&most.row.of, &most.row.feature)
@@ -372,7 +390,7 @@ impl<'a> Found<'a> {
         let loss = changes.iter().filter(same).find(|one| is_more(one) == is_more(most));
         let told = loss.map(|loss| {
             let [now, before] = loss.told();
-            format!("; after {} for {now}, not {before}", loss.row.when)
+            format!("; {before} → {now} {}", occasion(self.report, &loss.row.when))
         });
         told.unwrap_or_default()
     }

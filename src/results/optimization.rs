@@ -1,6 +1,6 @@
 //! The outcome of a search for the cheapest design.
 
-use super::Scorecard;
+use super::{Held, Inventory, Scorecard};
 use serde::{Deserialize, Serialize};
 
 /// All candidates of a search, and the cheapest that passes.
@@ -13,6 +13,45 @@ pub struct Optimization {
     pub best: Option<usize>,
     /// Combinations that are no valid scenario: each title with its first error.
     pub invalid: Vec<(String, String)>,
+}
+
+impl Optimization {
+    /// The cheapest design that passes.
+    pub fn chosen(&self) -> Option<&Candidate> {
+        self.candidates.get(self.best?)
+    }
+
+    /// The most expensive design that costs less than the chosen one; of several, the closest to passing.
+    pub fn next_cheaper(&self) -> Option<&Candidate> {
+        self.cheaper().rev().max_by_key(|own| (own.rank(), std::cmp::Reverse(own.scorecard.unmet().count())))
+    }
+
+    /// The simulated designs that cost less than the chosen one, or all if none is chosen. None of them passes.
+    pub fn cheaper(&self) -> impl DoubleEndedIterator<Item = &Candidate> + Clone {
+        let limit = self.chosen().map(Candidate::rank);
+        let simulated = self.candidates.iter().filter(|own| own.evaluation != Evaluation::Skipped);
+        simulated.filter(move |own| limit.is_none_or(|limit| own.rank() < limit))
+    }
+
+    /// Met if a design passes, and undecided if none does but one might with more trials.
+    pub fn verdict(&self) -> Held {
+        match self.chosen() {
+            Some(_) => Held::Met,
+            None if self.candidates.iter().any(Candidate::is_inconclusive) => Held::Undecided,
+            None => Held::Missed,
+        }
+    }
+}
+
+impl Candidate {
+    /// Whether only inconclusive objectives keep it from passing.
+    pub fn is_inconclusive(&self) -> bool {
+        self.scorecard.verdict() == Some(Held::Undecided) && !self.scorecard.has_unjudged_overload()
+    }
+
+    fn rank(&self) -> Option<impl Ord + Copy + use<>> {
+        self.scorecard.inventory.as_ref().map(Inventory::rank)
+    }
 }
 
 /// One variant with one value of each parameter.

@@ -54,11 +54,19 @@ impl Scorecard {
         self.utilization.as_ref().is_some_and(|row| row.value > FULL)
     }
 
-    /// Whether the design can be recommended: it meets every objective, and any overload is one that the scenario's own
-    /// utilization objectives leave out.
+    /// Whether a pool is overloaded, and no utilization objective says what is acceptable.
+    pub fn has_unjudged_overload(&self) -> bool {
+        self.is_overloaded() && !self.objectives.iter().any(|objective| objective.metric == Metric::Utilization)
+    }
+
+    /// Whether the design can be recommended: it meets every objective, without relying on overloaded servers.
     pub fn passes(&self) -> bool {
-        let limits_load = self.objectives.iter().any(|objective| objective.metric == Metric::Utilization);
-        self.verdict() == Some(Held::Met) && (limits_load || !self.is_overloaded())
+        self.verdict() == Some(Held::Met) && !self.has_unjudged_overload()
+    }
+
+    /// The objectives that are not met.
+    pub fn unmet(&self) -> impl Iterator<Item = &Verdict> {
+        self.objectives.iter().filter(|objective| objective.verdict != Held::Met)
     }
 }
 

@@ -1,16 +1,20 @@
 //! What all phases of a study share.
 
 use super::progress::Progress;
+use crate::checkpoint::{Checkpoint, Role, Unit};
 use crate::phrase::all;
 use crate::results::Goal;
 use crate::sim::system::{Service, System};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
 pub(super) struct Context<'a> {
     pub system: &'a System,
-    pub goals: Vec<Goal<'a>>,
+    pub goals: &'a [Goal<'a>],
+    pub checkpoint: Option<Checkpoint<'a>>,
     pub seed: u64,
     pub threads: usize,
     pub stop: &'a AtomicBool,
@@ -22,6 +26,26 @@ pub(super) struct Context<'a> {
 impl Context<'_> {
     pub fn is_stopped(&self) -> bool {
         self.stop.load(Relaxed)
+    }
+
+    /// Whether this process runs only its shard's part of the design.
+    pub fn is_stripe(&self) -> bool {
+        self.checkpoint.is_some_and(|checkpoint| matches!(checkpoint.role, Role::Stripe(_)))
+    }
+
+    /// Does a unit of work, or reads it from the work directory. None if it is left to another process.
+    pub fn saved<T: Serialize + DeserializeOwned>(
+        &self,
+        unit: &Unit,
+        compute: impl FnOnce(&Context) -> T,
+    ) -> Option<T> {
+        let Some(checkpoint) = self.checkpoint else { return Some(compute(self)) };
+        let (value, mut unsettled) = checkpoint.get(unit, || {
+            let own = Context { unsettled: Mutex::default(), ..*self };
+            ((compute(&own), own.unsettled.into_inner().unwrap_or_default()), !self.is_stopped())
+        })?;
+        self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);
+        Some(value)
     }
 
     pub fn report(&self, progress: Progress) {

@@ -73,7 +73,7 @@ impl<'a> FailureStudy<'a> {
         }
         for ((load, outcome), case) in loads.iter_mut().zip(&outcomes).zip(self.cases) {
             load.rto = (0..)
-                .zip(&context.goals)
+                .zip(context.goals)
                 .filter_map(|(number, goal)| goal.rto_mark(number, outcome, case.at, context.system))
                 .collect();
         }
@@ -83,7 +83,7 @@ impl<'a> FailureStudy<'a> {
     fn draw_until_decided(&self, outcomes: &mut [Outcome], asked: &Asked) {
         let context = self.context;
         for outcome in outcomes.iter_mut() {
-            let goals = (0..).map(Key::objective).zip(&context.goals);
+            let goals = (0..).map(Key::objective).zip(context.goals);
             let judged = goals.filter(|(key, _)| outcome.expected.contains_key(key));
             outcome.drawn.tests = judged.filter_map(|(key, goal)| Some((key, goal.test()?))).collect();
         }
@@ -192,7 +192,7 @@ impl<'a> FailureStudy<'a> {
         let system = self.context.system;
         let mut all = figures(history, system);
         all.extend(acts(history, case.at));
-        let goals = (0..).zip(&self.context.goals).filter(|(_, goal)| goal.concerns(&case.loss, history));
+        let goals = (0..).zip(self.context.goals).filter(|(_, goal)| goal.concerns(&case.loss, history));
         all.extend(goals.map(|(number, goal)| (Key::objective(number), goal.measure(history, system))));
         all
     }

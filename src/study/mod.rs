@@ -3,6 +3,7 @@
 mod annual;
 mod context;
 mod failures;
+mod impact;
 pub mod losses;
 mod options;
 mod peaks;
@@ -10,13 +11,12 @@ mod progress;
 mod timeline;
 mod work;
 
-use crate::results::{self, Goal, Inventory, Report, findings, given};
+use crate::checkpoint::Checkpoint;
+use crate::results::{self, Goal, Inventory, Report, findings};
 use crate::scenario::{Design, Scenario};
 use crate::sim::system::System;
 use annual::Baseline;
 use context::Context;
-use failures::FailureStudy;
-use losses::Case;
 pub use options::Asked;
 pub use progress::{Phase, Progress};
 use std::sync::Mutex;
@@ -24,6 +24,10 @@ use std::sync::atomic::AtomicBool;
 
 /// What is known of a report before anything is simulated.
 pub fn begin(design: &Design, asked: &Asked) -> Report {
+    describe(Report::default(), design, asked)
+}
+
+fn describe(figures: Report, design: &Design, asked: &Asked) -> Report {
     let scenario = &design.scenario;
     Report {
         hadr: env!("CARGO_PKG_VERSION").into(),
@@ -33,7 +37,7 @@ pub fn begin(design: &Design, asked: &Asked) -> Report {
         variant: Some(design.name.clone()).filter(|name| !name.is_empty()),
         seed: asked.seed.unwrap_or(scenario.study.seed),
         assumed: design.assumed.clone(),
-        ..Report::default()
+        ..figures
     }
 }
 
@@ -50,12 +54,23 @@ pub struct Runner<'a> {
     on_failures: &'a dyn Fn(&Report),
     shares_plan: bool,
     baseline: Option<Baseline>,
+    /// Where the next design's work is saved.
+    pub(crate) checkpoint: Option<Checkpoint<'a>>,
+    pub(crate) skips_year: bool,
 }
 
 impl<'a> Runner<'a> {
     /// Setting `stop` ends a run early.
     pub fn new(stop: &'a AtomicBool) -> Self {
-        Self { stop, on_progress: &|_| {}, on_failures: &|_| {}, shares_plan: false, baseline: None }
+        Self {
+            stop,
+            on_progress: &|_| {},
+            on_failures: &|_| {},
+            shares_plan: false,
+            baseline: None,
+            checkpoint: None,
+            skips_year: false,
+        }
     }
 
     /// Calls back after each block of trials, from any thread.
@@ -76,17 +91,14 @@ impl<'a> Runner<'a> {
 
     /// Simulates a design, and again for other values of its uncertain inputs.
     pub fn run(&mut self, design: &Design, asked: &Asked) -> Report {
-        let mut report = begin(design, asked);
-        let baseline = self.simulate(&design.scenario, asked, &mut report);
-        let alternative = Runner { on_failures: &|_| {}, baseline, ..*self };
+        let (report, baseline) = self.simulate(&design.scenario, asked);
+        let mut report = describe(report, design, asked);
+        let mut alternative = Runner { on_failures: &|_| {}, baseline, ..*self };
+        let briefly = Asked { trials: Some(asked.trials.unwrap_or(1).min(1)), ..asked.clone() };
         let mut guesses = Vec::new();
-        for scenario in design.guesses.iter() {
-            let mut guess = Report::default();
-            alternative.simulate(
-                scenario,
-                &Asked { trials: Some(asked.trials.unwrap_or(1).min(1)), ..asked.clone() },
-                &mut guess,
-            );
+        for scenario in &design.guesses {
+            alternative.checkpoint.iter_mut().for_each(|checkpoint| checkpoint.alternative += 1);
+            let (guess, _) = alternative.simulate(scenario, &briefly);
             if guess.interrupted {
                 report.interrupted = true;
                 break;
@@ -101,48 +113,34 @@ impl<'a> Runner<'a> {
         report
     }
 
-    fn simulate(&self, scenario: &Scenario, asked: &Asked, report: &mut Report) -> Option<Baseline> {
+    fn simulate(&self, scenario: &Scenario, asked: &Asked) -> (Report, Option<Baseline>) {
         let system = System::new(scenario);
         let cores = || std::thread::available_parallelism().map_or(1, usize::from);
         let context = Context {
             system: &system,
-            goals: Goal::all(scenario, &system),
+            goals: &Goal::all(scenario, &system),
+            checkpoint: self.checkpoint,
             seed: asked.seed.unwrap_or(scenario.study.seed),
             threads: if asked.threads == 0 { cores() } else { asked.threads },
             stop: self.stop,
             on_progress: self.on_progress,
             unsettled: Mutex::default(),
         };
-        let cases = failures::cases(scenario, &system).into_iter();
-        let cases: Vec<Case> =
-            cases.filter(|case| asked.only.as_ref().is_none_or(|only| *only == case.loss.name)).collect();
-        let (outcomes, redistribution) =
-            FailureStudy { context: &context, cases: &cases, settings: &scenario.study.incidents }.run(asked);
-        let normal = peaks::normal_operation(&system);
-        report.rows = given(&system, &normal.peaks);
-        for (outcome, case) in outcomes.iter().zip(&cases) {
-            outcome.tell(case, &system, report);
-        }
-        report.objectives =
-            (0..).zip(&context.goals).map(|(number, goal)| goal.judge(number, &outcomes, None, &system)).collect();
-        for (goal, verdict) in context.goals.iter().zip(&mut report.objectives) {
-            goal.judge_normal_load(verdict, &normal, &system);
-        }
-        report.redistribution = redistribution;
-        drop(outcomes);
-        (self.on_failures)(report);
-        let baseline = annual::run(&context, &scenario.study.year, self.baseline.as_ref()).map(|annual| {
-            report.rows.extend(results::annual::rows(&annual.estimates, &system));
+        let mut report = impact::report(&context, scenario, asked).inspect(self.on_failures).unwrap_or_default();
+        let year = Some(&scenario.study.year).filter(|_| !self.skips_year);
+        let annual = year.and_then(|year| annual::run(&context, year, self.baseline.as_ref()));
+        let (result, baseline) = annual.map(|annual| (annual.result, annual.baseline)).unzip();
+        if let Some((estimates, summary)) = result.flatten() {
+            report.rows.extend(results::annual::rows(&estimates, &system));
             for (goal, verdict) in context.goals.iter().zip(&mut report.objectives) {
-                goal.judge_availability(verdict, &annual.estimates, &system);
-                report.rows.extend(goal.breach_rows(&annual.estimates, &system));
+                goal.judge_availability(verdict, &estimates, &system);
+                report.rows.extend(goal.breach_rows(&estimates, &system));
             }
-            report.sampling.push(annual.summary);
-            annual.baseline
-        });
+            report.sampling.push(summary);
+        }
         report.inventory.insert(Inventory::new(scenario, &system)).add_downtime(scenario, &report.rows);
         report.interrupted = context.is_stopped();
         report.unsettled = context.unsettled.into_inner().unwrap_or_default().into_iter().collect();
-        baseline
+        (report, baseline)
     }
 }

@@ -4,8 +4,9 @@ use super::cost::costs;
 use super::designs::{beside, differences, rule};
 use super::markup::markdown as plain;
 use super::sampling::caveats;
+use super::scorecards::{self, Layout};
 use super::title::{doubts, inventory};
-use super::{findings, impact, load, objectives, year};
+use super::{findings, impact, load, objectives, optimization, recommendation, year};
 use crate::phrase::one_line;
 use crate::results::{Comparison, Judged, Report};
 
@@ -17,6 +18,10 @@ pub fn markdown(report: &Report) -> String {
     text.extend(inventory(report).map(|size| format!("\n{}.\n", plain(&size))));
     text += &doubts(report).map(|(_, text)| format!("\n{}\n", plain(&text))).collect::<String>();
     text += &caveats(report).iter().map(|text| format!("\n{}\n", plain(text))).collect::<String>();
+    if let Some(search) = &report.optimization {
+        text.extend(recommendation(report).iter().map(|line| format!("\n{}\n", plain(line.trim_start()))));
+        text += &format!("\n{}", optimization::table(search, optimization::ROWS).markdown());
+    }
     text += &objectives::table(report).map(|table| format!("\n{}", table.markdown())).unwrap_or_default();
     let all = [Some(impact::table(&costs(report), impact::ROWS, "see --full")), year::table(report, usize::MAX)];
     let mut all: String = all.iter().flatten().map(|table| format!("\n{}", table.markdown())).collect();
@@ -44,7 +49,9 @@ pub fn markdown(report: &Report) -> String {
 /// What other designs make worse and better.
 fn changes(comparison: &Comparison) -> String {
     let (rule, says) = rule(comparison);
-    let mut text = format!("\n{}", says.iter().map(|line| format!("- {}\n", plain(line))).collect::<String>());
+    let designs = scorecards::compared(comparison, "DESIGNS", usize::MAX, Layout::Wide);
+    let mut text = designs.map(|table| format!("\n{}", table.markdown())).unwrap_or_default();
+    text += &format!("\n{}", says.iter().map(|line| format!("- {}\n", plain(line))).collect::<String>());
     for (name, which) in [("WORSE", Judged::Worse), ("BETTER", Judged::Better)] {
         let table = differences(comparison, name, |is| is == which).map(|table| format!("\n{}", table.markdown()));
         text += &table.unwrap_or_default();

@@ -19,11 +19,14 @@ mod markdown;
 mod markup;
 mod measured;
 mod objectives;
+mod optimization;
 mod outages;
 #[cfg(feature = "charts")]
 mod page;
 mod plan;
+mod recommendation;
 mod sampling;
+mod scorecards;
 mod story;
 mod sweep;
 mod table;
@@ -42,12 +45,15 @@ pub use impact::failures;
 pub use markdown::markdown;
 pub use measured::measured;
 pub use objectives::verdict;
+pub use optimization::optimization;
 #[cfg(feature = "charts")]
 pub use page::page;
 pub use plan::{drill, plan};
+pub use recommendation::recommendation;
 pub use sampling::caveats;
 pub use story::timeline;
 pub use sweep::{sensitivity, sweep};
+pub use terms::design as design_title;
 pub use title::title;
 pub use which::which;
 

@@ -1,74 +1,36 @@
-//! What users go without with several values of something, and which rates and times matter.
+//! The results of sweeps and sensitivity studies.
 
-use super::designs::{busiest, figure, mark, marks, words};
+use super::designs::{beside, busiest, figure, mark, paragraphs, words};
+use super::recommendation::of_comparison;
 use super::sampling::warnings;
+use super::scorecards::{self, Layout};
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
-use crate::phrase::{cut, length, one_line, plural};
 use crate::results::amount::time;
-use crate::results::{Compared, Effect, Judged, Line, Report};
+use crate::results::{Compared, Effect, Judged, Report};
 
-/// The most letters for what users do.
-const NAMES: usize = 22;
-
-/// A line for each value. What depends on it stands at the left, then what users go without most.
+/// A line for each value, and the cheapest that passes.
 pub fn sweep(report: &Report, color: bool) -> String {
     let Some(comparison) = &report.comparison else { return title(report, color) };
-    let lines = comparison.lines();
-    let figures = lines.iter().flat_map(|line| [0, 1].map(|half| (line, half)));
-    let figures: Vec<(&Line, usize)> =
-        figures.filter(|(line, half)| line.cells.iter().any(|cell| cell[*half].is_some())).collect();
-    let counts = |(line, half): &(&Line, usize)| {
-        let changes = line.cells.iter().filter_map(|cell| cell[*half]?.change);
-        changes.into_iter().any(|change| change.is != Judged::Same)
-    };
-    let (changing, same): (Vec<_>, Vec<_>) = figures.into_iter().partition(counts);
-    let figures: Vec<_> = changing.into_iter().chain(same).collect();
-    let about = comparison.varies().join(", ");
-    let name = |(line, half): &(&Line, usize)| {
-        format!("{} {}", cut(&one_line(&line.name), NAMES), ["a year", "after a loss"][*half])
-    };
-    let missed = if comparison.designs.iter().any(|design| design.missed > 0) { "missed" } else { "" };
-    let mut room = WIDTH.saturating_sub(length(&about).min(40) + length(missed) + 4);
-    let fits = |figure: &&(&Line, usize)| {
-        let wide = length(&name(figure)) + 2;
-        let fits = room >= wide;
-        room = room.saturating_sub(wide);
-        fits
-    };
-    let shown: Vec<_> = figures.iter().take_while(fits).collect();
-    let heads: Vec<String> = shown.iter().map(|figure| name(figure)).collect();
-    let heads: Vec<&str> = std::iter::once(&*about).chain(heads.iter().map(String::as_str)).chain([missed]).collect();
-    let mut table = Table::new(&heads);
-    for (number, design) in comparison.designs.iter().enumerate() {
-        let cells = shown.iter().map(|(line, half)| {
-            let (text, judged) = figure(line.cells[number][*half]);
-            let (sign, ink) = mark(judged);
-            Cell::new(text + sign, ink)
-        });
-        let missed = if design.missed > 0 { design.missed.to_string() } else { String::new() };
-        table.row(std::iter::once(format!("  {}", design.title).into()).chain(cells).chain([missed.into()]).collect());
-    }
-    let mut text = format!("{}\n{}", title(report, color), table.print(WIDTH, color));
-    if figures.len() > shown.len() {
-        let rest = format!("  … {}: see --format csv", plural(figures.len() - shown.len(), "more column"));
-        text += &(Ink::Faint.paint(&rest, color) + "\n");
-    }
-    for line in busiest(comparison, usize::MAX).iter().flat_map(|line| wrap(line, WIDTH - 2, 2)) {
-        text += &format!("  {line}\n");
-    }
-    text + &Ink::Faint.paint(&marks(comparison), color) + "\n" + &warnings(report, color)
+    let table =
+        scorecards::compared(comparison, "VALUE", usize::MAX, Layout::Wide).unwrap_or_else(|| beside(comparison));
+    let heading =
+        Ink::Heading.paint(&crate::phrase::one_line(&format!("SWEEP: {}", comparison.varies().join(", "))), color);
+    format!("{}\n{heading}\n{}", title(report, color), table.print(usize::MAX, color))
+        + &paragraphs(busiest(comparison, usize::MAX).into_iter().chain(of_comparison(comparison)))
+        + &warnings(report, color)
 }
 
-/// Rates and times that change what users go without, the strongest first; those that were assumed stand above.
+/// The rates and times that matter, by origin, the strongest first.
 pub fn sensitivity(report: &Report, color: bool) -> String {
     let Some(comparison) = &report.comparison else { return title(report, color) };
     let (strong, weak) = comparison.effects();
-    let is_assumed = |path: &str| report.assumed.iter().any(|one| one.assumed && one.path == path);
-    let (assumed, known): (Vec<_>, Vec<_>) = strong.into_iter().partition(|effect| is_assumed(effect.path));
+    let is_assumed =
+        |path: &str| report.assumed.iter().find(|default| default.path == path).map(|default| default.assumed);
     let mut text = title(report, color);
-    for (heading, effects) in [("WHAT WAS ASSUMED, AND MATTERS", assumed), ("WHAT IS KNOWN, AND MATTERS", known)] {
-        let mut table = Table::new(&[heading, "if half", "as it is", "if double", "how long users go without"]);
+    for (heading, origin) in [("ASSUMED INPUTS", Some(true)), ("DEFAULTS", Some(false)), ("STATED INPUTS", None)] {
+        let effects: Vec<&Effect> = strong.iter().filter(|effect| is_assumed(effect.path) == origin).collect();
+        let mut table = Table::new(&[heading, "halved", "baseline", "doubled", "largest effect"]);
         for effect in &effects {
             table.row(cells(effect));
         }
@@ -78,7 +40,7 @@ pub fn sensitivity(report: &Report, color: bool) -> String {
     }
     if !weak.is_empty() {
         let least = time(comparison.matters);
-        let rest = format!("Less than {least}, or lost in chance, if halved or doubled: {}", weak.join(", "));
+        let rest = format!("Less than {least}, or within noise, if halved or doubled: {}", weak.join(", "));
         text += &format!("\n{}\n", wrap(&rest, WIDTH, 2).join("\n"));
     }
     text + &warnings(report, color)

@@ -7,7 +7,7 @@ pub(crate) use crate::results::label::{failure, occasion, phase};
 use crate::results::{FULL_SERVICE, Held, Metric, PLANNED, Report, Row, Verdict};
 
 /// The title of a compared design.
-pub(crate) fn design(title: &str) -> &str {
+pub fn design(title: &str) -> &str {
     if title == "as it is" { "baseline" } else { title }
 }
 

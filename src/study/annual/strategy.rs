@@ -10,11 +10,16 @@ use super::survey::Survey;
 use crate::results::annual::Window;
 use crate::scenario::model::Sampling;
 use crate::sim::engine::mix;
+use std::ops::Range;
 
 /// The work for the search for cut sets.
 const SURVEY_WORK: f64 = 400_000.0;
 /// Enough work for a block that merging it costs little.
 const BLOCK_WORK: f64 = 5_000.0;
+/// A few seconds: what a killed process loses on each thread.
+const MAX_BLOCK_WORK: f64 = 4_000_000.0;
+/// A power of two, which keeps blocks aligned with their size.
+const BLOCKS_PER_DOUBLING: u32 = 64;
 /// The cost of a trial is measured over about this many failures.
 const CALIBRATION_FAILURES: f64 = 2_000.0;
 /// A set that is expected to occur less often in a run counts as untried.
@@ -58,9 +63,23 @@ impl Strategy {
         Self { plan, trial_work: trial_work * overhead, ..plain }
     }
 
-    /// Trials per block.
-    pub fn block_size(&self) -> u32 {
-        ((BLOCK_WORK / self.trial_work) as u32).max(1)
+    /// The trials in the block that holds this trial. Blocks double in size as a run gets longer, so that a saved
+    /// study has few files.
+    fn block_size(&self, trial: u32) -> u32 {
+        let [smallest, largest] = [BLOCK_WORK, MAX_BLOCK_WORK].map(|work| ((work / self.trial_work) as u32).max(1));
+        smallest << ((trial / BLOCKS_PER_DOUBLING).clamp(smallest, largest) / smallest).ilog2()
+    }
+
+    /// The blocks of so many trials. Only the last one differs from those of a longer run.
+    pub fn blocks(&self, trials: u32) -> impl Iterator<Item = Range<u32>> {
+        let from =
+            move |first: u32| (first < trials).then(|| first..trials.min(first.saturating_add(self.block_size(first))));
+        std::iter::successors(from(0), move |block| from(block.end))
+    }
+
+    /// Rounds up to an even number of whole blocks.
+    pub fn whole_blocks(&self, trials: u32) -> u32 {
+        trials.next_multiple_of(2 * self.block_size(trials))
     }
 
     /// By measure: the guessed unavailability from the harmful sets that so many simulated seconds probably miss.

@@ -31,7 +31,8 @@ fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
     let (system, stop) = (System::new(&document.designs[0].scenario), AtomicBool::new(false));
     let context = Context {
         system: &system,
-        goals: Vec::new(),
+        goals: &[],
+        checkpoint: None,
         seed: 1,
         threads: 1,
         stop: &stop,

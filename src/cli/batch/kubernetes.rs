@@ -1,0 +1,104 @@
+//! An Indexed Job for the shards, and a Job that merges them.
+
+use crate::cli::end::Failure;
+use crate::cli::input::read;
+use crate::cli::output::quoted;
+use clap::Args;
+use hadr::SavedStudy;
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+/// Kubernetes' limits: the bytes of a ConfigMap, and the parallelism of an Indexed Job.
+const LARGEST_STUDY: usize = 1 << 20;
+const MOST_SHARDS: u32 = 100_000;
+const RETRIES_PER_SHARD: u32 = 3;
+
+#[derive(Args)]
+pub struct Kubernetes {
+    /// A container image with this version of hadr on its PATH
+    #[arg(long)]
+    image: String,
+    /// A ReadWriteMany PersistentVolumeClaim for the work directory
+    #[arg(long, value_name = "NAME")]
+    claim: String,
+}
+
+impl Kubernetes {
+    /// The files by name, and how to submit them. They are JSON and use no shell, so any text stays text.
+    pub fn files(
+        &self,
+        work_dir: &Path,
+        shards: NonZeroU32,
+        cores: usize,
+        outputs: &[PathBuf],
+    ) -> Result<(Vec<(&str, String)>, String), Failure> {
+        let study = read(&work_dir.join(SavedStudy::FILE).to_string_lossy())?;
+        if study.len() > LARGEST_STUDY || shards.get() > MOST_SHARDS {
+            return Err(Failure::usage(
+                "Kubernetes takes at most 1 MB of scenario and 100,000 shards: use less, or Slurm",
+            ));
+        }
+        // A digest is a valid name, and keeps studies on one volume apart.
+        let digest: String = Sha256::digest(&study).iter().take(5).map(|byte| format!("{byte:02x}")).collect();
+        let name = format!("hadr-{digest}");
+        let folder = format!("/work/{name}");
+        let config = json!({
+            "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name},
+            "data": {SavedStudy::FILE: String::from_utf8_lossy(&study)},
+        });
+        let resume = [
+            "resume",
+            &folder,
+            "--from",
+            "/study",
+            "--shard",
+            &format!("auto/{shards}"),
+            "--threads",
+            &cores.to_string(),
+        ]
+        .map(String::from);
+        let array = json!({
+            "apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name},
+            "spec": {
+                "completionMode": "Indexed", "completions": shards, "parallelism": shards,
+                "backoffLimit": RETRIES_PER_SHARD * shards.get(), "template": self.pod(&name, &resume, cores),
+            },
+        });
+        let files = outputs.iter().filter(|path| path.extension().is_some()).filter_map(|path| path.file_name());
+        // Kubernetes expands `$(NAME)` in arguments.
+        let files = files.map(|file| file.to_string_lossy().replace('$', "$$")).chain(["result.json".into()]);
+        let merge = ["merge", &folder, "--output=-"].map(String::from).into_iter();
+        let merge: Vec<String> = merge.chain(files.map(|file| format!("--output={folder}/{file}"))).collect();
+        let merge = json!({
+            "apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": format!("{name}-merge")},
+            "spec": {"backoffLimit": 0, "template": self.pod(&name, &merge, 1)},
+        });
+        let files = [("configmap.json", config), ("shards-job.json", array), ("merge-job.json", merge)];
+        let [config, array, merge] = files.each_ref().map(|(file, _)| quoted(&work_dir.join(file)));
+        let instructions = format!(
+            "Submit the study with:
+  kubectl create -f {config} -f {array}
+  kubectl wait --for=condition=complete --timeout=24h job/{name}
+  kubectl create -f {merge}
+The result will be {name}/result.json on the volume."
+        );
+        Ok((files.map(|(file, manifest)| (file, format!("{manifest:#}\n"))).into(), instructions))
+    }
+
+    fn pod(&self, name: &str, arguments: &[String], cores: usize) -> Value {
+        json!({"spec": {
+            "restartPolicy": "Never",
+            "containers": [{
+                "name": "hadr", "image": self.image, "command": ["hadr"], "args": arguments,
+                "resources": {"requests": {"cpu": cores.to_string()}},
+                "volumeMounts": [{"name": "work", "mountPath": "/work"}, {"name": "study", "mountPath": "/study"}],
+            }],
+            "volumes": [
+                {"name": "work", "persistentVolumeClaim": {"claimName": self.claim}},
+                {"name": "study", "configMap": {"name": name}},
+            ],
+        }})
+    }
+}

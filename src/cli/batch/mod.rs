@@ -1,0 +1,80 @@
+//! Writes the job files that run a study on a scheduler.
+
+mod kubernetes;
+mod slurm;
+
+use super::end::{End, Failure};
+use super::job::Job;
+use super::output::{Output, say};
+use super::studies::Studies;
+use clap::{Args, Subcommand};
+pub use slurm::SUBMIT;
+use std::fs;
+use std::num::NonZeroU32;
+use std::path::Path;
+
+/// Write a Slurm array or a Kubernetes Indexed Job that runs a study in shards
+///
+/// Example: hadr batch slurm --shards 16 sweep shop.yaml -P services.web.instances=2..99 --work-dir study
+#[derive(Args)]
+pub struct Batch {
+    #[command(subcommand)]
+    scheduler: Scheduler,
+}
+
+#[derive(Subcommand)]
+enum Scheduler {
+    /// An sbatch array and its merge job
+    Slurm {
+        #[command(flatten)]
+        slurm: slurm::Slurm,
+        #[command(flatten)]
+        array: Array,
+    },
+    /// An Indexed Job and its merge job
+    #[command(alias = "k8s")]
+    Kubernetes {
+        #[command(flatten)]
+        kubernetes: kubernetes::Kubernetes,
+        #[command(flatten)]
+        array: Array,
+    },
+}
+
+#[derive(Args)]
+struct Array {
+    /// The number of tasks. Each has as many cores as the study's `--threads`, one by default
+    #[arg(long, value_name = "N")]
+    shards: NonZeroU32,
+    #[command(subcommand)]
+    study: Studies,
+}
+
+impl Batch {
+    pub fn run(&self) -> Result<End, Failure> {
+        let (Scheduler::Slurm { array, .. } | Scheduler::Kubernetes { array, .. }) = &self.scheduler;
+        let job @ Job { execution, target, .. } = &array.study.job()?;
+        let (Some(work_dir), None) = (&execution.work_dir, execution.shard) else {
+            return Err(Failure::usage("give the study a `--work-dir DIR`, and no `--shard`"));
+        };
+        job.study().prepare(&job.analysis, work_dir, array.shards)?;
+        let cores = execution.sampling.threads.count().max(1);
+        let (files, instructions) = match &self.scheduler {
+            Scheduler::Slurm { slurm, .. } => slurm.files(work_dir, array.shards, cores, &target.output)?,
+            Scheduler::Kubernetes { kubernetes, .. } => {
+                kubernetes.files(work_dir, array.shards, cores, &target.output)?
+            }
+        };
+        files.iter().try_for_each(|(name, text)| write(&work_dir.join(name), text))?;
+        say(&instructions);
+        Ok(End::Fine)
+    }
+}
+
+/// Users edit job files, so a different one is never replaced.
+fn write(path: &Path, text: &str) -> Result<(), Failure> {
+    if fs::read(path).is_ok_and(|old| old != text.as_bytes()) {
+        return Err(Failure::usage(format!("`{}` exists with other content: move it away first", path.display())));
+    }
+    Output::new(Some(path), &[""; 0])?.write(text.as_bytes())
+}

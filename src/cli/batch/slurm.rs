@@ -1,0 +1,79 @@
+//! A script that submits an array of shards and the job that merges them.
+
+use crate::cli::end::Failure;
+use crate::cli::output::quoted;
+use clap::Args;
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+pub const SUBMIT: &str = "submit.sh";
+
+#[derive(Args)]
+pub struct Slurm {
+    /// An option for sbatch, such as `--sbatch=--time=2:00:00`. May be repeated
+    #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
+    sbatch: Vec<String>,
+    /// The hadr program on the nodes; this one by default
+    #[arg(long, value_name = "PATH")]
+    program: Option<PathBuf>,
+}
+
+impl Slurm {
+    /// The files by name, and how to submit them. Paths appear only as shell words, never in `#SBATCH` lines or file
+    /// name patterns, which have no reliable quoting.
+    pub fn files(
+        &self,
+        work_dir: &Path,
+        shards: NonZeroU32,
+        cores: usize,
+        outputs: &[PathBuf],
+    ) -> Result<(Vec<(&str, String)>, String), Failure> {
+        let unknown = |error| Failure::input_output(format!("cannot find an absolute path: {error}"));
+        let absolute = |path: &Path| std::path::absolute(path).map_err(unknown);
+        let program = match &self.program {
+            Some(name) if name.components().count() == 1 => name.clone(),
+            Some(path) => absolute(path)?,
+            None => std::env::current_exe().map_err(unknown)?,
+        };
+        let outputs = outputs.iter().filter(|path| *path != Path::new("-"));
+        let outputs: String =
+            outputs.map(|path| Ok(format!(" -o {}", quoted(&absolute(path)?)))).collect::<Result<_, Failure>>()?;
+        let options: String =
+            self.sbatch.iter().flat_map(|option| shlex::try_quote(option)).map(|word| format!(" {word}")).collect();
+        let (program, last) = (quoted(&program), shards.get() - 1);
+        let submit = format!(
+            "#!/bin/sh
+# Submits all shards, then the merge. Finished blocks are reused, so submitting again repairs the study.
+# Arguments go to `hadr resume`.
+set -eu
+CDPATH= cd -- \"$(dirname -- \"$0\")\"
+array=$(sbatch --parsable{options} shard.sbatch \"$@\")
+array=${{array%%;*}}
+# With afterany, the merge also runs after a failed shard, and names what is missing.
+merge=$(sbatch --parsable{options} --dependency=\"afterany:$array\" merge.sbatch)
+echo \"array $array merge ${{merge%%;*}}\"
+"
+        );
+        let shard = format!(
+            "#!/bin/sh
+#SBATCH --job-name=hadr
+#SBATCH --array=0-{last}
+#SBATCH --cpus-per-task={cores}
+#SBATCH --requeue
+#SBATCH --output=/dev/null
+exec {program} resume . --shard auto/{shards} --threads {cores} \"$@\" >> \"shard-$SLURM_ARRAY_TASK_ID.log\" 2>&1
+"
+        );
+        let merge = format!(
+            "#!/bin/sh
+#SBATCH --job-name=hadr-merge
+#SBATCH --output=/dev/null
+exec {program} merge \"$PWD\" -o result.json{outputs} > merge.log 2>&1
+"
+        );
+        let script = quoted(&work_dir.join(SUBMIT));
+        let instructions =
+            format!("Submit the study with:\n  sh {script}\nresult.json and merge.log will be beside it.");
+        Ok((vec![("shard.sbatch", shard), ("merge.sbatch", merge), (SUBMIT, submit)], instructions))
+    }
+}

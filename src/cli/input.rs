@@ -1,0 +1,51 @@
+//! Reads scenarios and saved results.
+
+use super::end::Failure;
+use super::output::{color, say};
+use hadr::scenario::Problems;
+use hadr::{Model, Report};
+use std::fs::File;
+use std::io::{self, Read};
+
+/// Bytes. It bounds memory when the input is a device or the wrong file.
+const LARGEST: u64 = 250_000_000;
+
+/// Reads a file, or for `-` the standard input.
+pub fn read(path: &str) -> Result<Vec<u8>, Failure> {
+    let read = || {
+        let source: Box<dyn Read> = if path == "-" { Box::new(io::stdin()) } else { Box::new(File::open(path)?) };
+        let mut bytes = Vec::new();
+        let size = source.take(LARGEST + 1).read_to_end(&mut bytes)?;
+        if size as u64 > LARGEST { Err(io::Error::other("it is larger than 250 MB")) } else { Ok(bytes) }
+    };
+    read().map_err(|error| Failure::input_output(format!("cannot read `{path}`: {error}")))
+}
+
+pub fn load(file: &str) -> Result<Model, Failure> {
+    select(Model::parse(file, read(file)?)?, None)
+}
+
+/// Prints the warnings of a model, and selects a variant.
+pub fn select(model: Model, variant: Option<&str>) -> Result<Model, Failure> {
+    warn(model.warnings());
+    match variant {
+        Some(name) => Ok(model.variant(name)?),
+        None => Ok(model),
+    }
+}
+
+pub fn warn(problems: &Problems) {
+    if problems.iter().next().is_some() {
+        say(&problems.render(color(&io::stderr())));
+    }
+}
+
+/// For commands that take a result or a scenario: the result, or none if the file is meant as a scenario.
+pub fn saved_result(file: &str, bytes: &[u8]) -> Result<Option<Report>, Failure> {
+    hadr::read_report(file, bytes).map(Some).or_else(|error| {
+        let text = hadr::text::decode(bytes);
+        let is_yaml = [".yaml", ".yml"].iter().any(|suffix| file.to_lowercase().ends_with(suffix));
+        let is_scenario = is_yaml || text.contains("services") && !text.contains("\"losses\"");
+        if is_scenario || Model::parse(file, bytes).is_ok() { Ok(None) } else { Err(error.into()) }
+    })
+}

@@ -1,0 +1,73 @@
+use super::batch;
+use super::end::{End, Failure};
+use super::output::{quoted, say};
+use super::supervise::{supervise, warn_unstable};
+use super::target::Target;
+use clap::Args;
+use hadr::{Defect, Error, Merged, SavedStudy, Shard, Study};
+use std::path::PathBuf;
+
+/// Combine the shards in a work directory into the result that one process would give
+#[derive(Args)]
+pub struct Merge {
+    /// The work directory
+    #[arg(value_name = "DIR")]
+    work_dir: PathBuf,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl Merge {
+    pub fn run(&self) -> Result<End, Failure> {
+        let saved = SavedStudy::open(&self.work_dir)?;
+        let sinks = self.target.open(&[saved.model.name()])?;
+        // One thread holds one block at a time.
+        let merged = supervise(Study::resume(&saved).threads(1), |study| study.merge(&self.work_dir));
+        let Merged { report, next_round, .. } = merged.map_err(|error| match &error {
+            Error::Incomplete { absent, defects, shards } => {
+                let (list, command) = (list(defects, *absent), self.command(shards, ""));
+                Failure::input_output(format!("{error}\n{list}To repair it, run this and merge again:\n{command}"))
+            }
+            _ => error.into(),
+        })?;
+        warn_unstable(&report);
+        sinks.write(&report, &saved.analysis)?;
+        let needed = report.sampling.iter().filter_map(|design| design.trials_needed).max();
+        let options = next_round.map(|round| format!(" --round {round}"));
+        if let Some(options) = options.or(needed.map(|trials| format!(" --annual-trials {trials}"))) {
+            let count = saved.shards.map_or(0, u32::from);
+            let shards: Vec<Shard> = (0..count).filter_map(|index| Shard::new(index, count)).collect();
+            let command = self.command(&shards, &options);
+            say(&format!(
+                "More trials are needed for the precision. For another round, run this and merge again:\n{command}"
+            ));
+        }
+        Ok(End::of(&report, &saved.analysis))
+    }
+
+    /// The shell command that runs these shards, or without any the whole study.
+    fn command(&self, shards: &[Shard], options: &str) -> String {
+        let resume = format!("hadr resume {}{options}", quoted(&self.work_dir));
+        let indexes: Vec<String> = shards.iter().map(|shard| shard.index().to_string()).collect();
+        let local = match shards {
+            [] => return format!("  {resume}"),
+            [shard] => format!("{resume} --shard {shard}"),
+            [.., last] if shards.len() == last.count() as usize => {
+                format!("for i in $(seq 0 {}); do {resume} --shard $i/{}; done", last.index(), last.count())
+            }
+            [.., last] => format!("for i in {}; do {resume} --shard $i/{}; done", indexes.join(" "), last.count()),
+        };
+        let script = self.work_dir.join(batch::SUBMIT);
+        let slurm = script.exists().then(|| format!("\nor on Slurm:\n  sh {}{options}", quoted(&script)));
+        format!("  {local}{}", slurm.unwrap_or_default())
+    }
+}
+
+fn list(defects: &[Defect], absent: u64) -> String {
+    let more = Some(absent.saturating_sub(defects.len() as u64)).filter(|more| *more > 0);
+    defects
+        .iter()
+        .map(|defect| format!("  {defect}\n"))
+        .chain(more.map(|more| format!("  and {more} more\n")))
+        .collect()
+}

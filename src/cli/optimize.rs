@@ -1,0 +1,29 @@
+use super::end::Failure;
+use super::input::read;
+use super::job::Job;
+use super::options::{Execution, Grid};
+use super::target::Target;
+use clap::Args;
+use hadr::Analysis;
+
+/// Find the cheapest design that meets all objectives, among all values and `what_if` variants
+///
+/// Without prices, the fewest servers win. An inconclusive objective is not met. An overloaded design passes only if a
+/// utilization objective allows it.
+#[derive(Args)]
+pub struct Optimize {
+    #[command(flatten)]
+    grid: Grid,
+    #[command(flatten)]
+    target: Target,
+    #[command(flatten)]
+    execution: Execution,
+}
+
+impl Optimize {
+    pub fn job(&self) -> Result<Job<'_>, Failure> {
+        let Self { grid, target, execution } = self;
+        let (sinks, model) = (target.open(&[&grid.file])?, grid.load(&read(&grid.file)?)?);
+        Ok(Job { sinks, model, analysis: Analysis::Optimize(grid.parameters.clone()), trial: None, target, execution })
+    }
+}

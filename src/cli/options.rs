@@ -1,0 +1,96 @@
+//! Options that several commands share.
+
+use super::end::Failure;
+use super::{input, shard};
+use clap::Args;
+use hadr::scenario::Setting;
+use hadr::scenario::value::Span;
+use hadr::{Model, Parameter, Shard, Study};
+use std::path::PathBuf;
+
+/// One design of a scenario file.
+#[derive(Args)]
+pub struct Selection {
+    /// Use only this `what_if` variant
+    #[arg(long, value_name = "NAME")]
+    pub variant: Option<String>,
+    /// Change a value of the scenario: `-P services.web.instances=5`
+    #[arg(short = 'P', value_name = "PATH=VALUE")]
+    pub settings: Vec<Setting>,
+}
+
+impl Selection {
+    pub fn load(&self, file: &str, bytes: &[u8]) -> Result<Model, Failure> {
+        input::select(Model::parse_with(file, bytes, &self.settings)?, self.variant.as_deref())
+    }
+}
+
+/// The designs of a sweep or a search.
+#[derive(Args)]
+pub struct Grid {
+    /// The scenario, in YAML or JSON; `-` is the standard input
+    pub file: String,
+    /// Values to try: `-P services.web.instances=3,4,5`, `=2..12` or `="10..60:10 s"`. Repeat for all combinations
+    #[arg(short = 'P', value_name = "PATH=VALUES")]
+    pub parameters: Vec<Parameter>,
+    /// Use only this `what_if` variant
+    #[arg(long, value_name = "NAME")]
+    pub variant: Option<String>,
+}
+
+impl Grid {
+    pub fn load(&self, bytes: &[u8]) -> Result<Model, Failure> {
+        // The file may be valid only with the parameters.
+        let first: Vec<Setting> = self.parameters.iter().filter_map(|parameter| parameter.settings().next()).collect();
+        let model = Model::parse(&self.file, bytes).or_else(|_| Model::parse_with(&self.file, bytes, &first))?;
+        input::select(model, self.variant.as_deref())
+    }
+}
+
+#[derive(Args, Clone, Copy)]
+pub struct Threads {
+    /// The number of threads; all cores by default. It does not affect the result
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    pub threads: Option<u16>,
+}
+
+impl Threads {
+    pub fn count(self) -> usize {
+        self.threads.map_or(0, usize::from)
+    }
+}
+
+/// The Monte Carlo settings.
+#[derive(Args)]
+pub struct Sampling {
+    /// The random seed: the same seed gives the same result
+    #[arg(long)]
+    seed: Option<u64>,
+    /// Monte Carlo trials of each failure; RTO and RPO verdicts run more until they are conclusive. For the annual
+    /// estimate, use `-P study.year.trials=N`
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    trials: Option<u32>,
+    #[command(flatten)]
+    pub threads: Threads,
+}
+
+impl Sampling {
+    pub fn study<'a>(&self, model: &'a Model) -> Study<'a> {
+        Study::new(model).seed(self.seed).trials(self.trials).threads(self.threads.count())
+    }
+}
+
+/// How a study runs.
+#[derive(Args)]
+pub struct Execution {
+    #[command(flatten)]
+    pub sampling: Sampling,
+    /// The smallest difference in downtime or recovery time that marks a design as better or worse
+    #[arg(long, value_name = "TIME", default_value = "1 min")]
+    pub matters: Span,
+    /// Save finished blocks of trials here; the same command resumes from them
+    #[arg(long, value_name = "DIR")]
+    pub work_dir: Option<PathBuf>,
+    #[arg(long, value_name = "I/N", requires = "work_dir", value_parser = shard::parse, help = shard::HELP)]
+    pub shard: Option<Shard>,
+}

@@ -1,0 +1,51 @@
+//! The kinds of chart.
+
+use super::end::Failure;
+use clap::ValueEnum;
+use hadr::Report;
+use hadr::view::chart::{self, Format};
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Kind {
+    /// Downtime, recovery time, data loss, cost and verdict of each design
+    Designs,
+    /// Affected users and the phases of recovery during a failure
+    Timeline,
+    /// Users served and each pool's utilization during a failure
+    Load,
+    /// Downtime per year against the target
+    Availability,
+    /// The probability that a year's downtime exceeds each limit
+    Exceedance,
+    /// Downtime by cause
+    Causes,
+    /// The recovery time of each failure against the RTO
+    #[value(alias = "failures")]
+    Losses,
+    /// The results of `hadr sweep`
+    Sweep,
+    /// The results of `hadr sensitivity`
+    Tornado,
+}
+
+impl Kind {
+    /// The chart that is drawn if none is named.
+    pub fn usual(report: &Report) -> Self {
+        if report.comparison.is_some() { Self::Designs } else { Self::Availability }
+    }
+
+    pub fn draw(self, report: &Report, when: Option<&str>, full: bool, format: Format) -> Result<Vec<u8>, Failure> {
+        let picture = match self {
+            Self::Timeline => chart::timeline(report, when, format),
+            Self::Load => chart::load(report, when, format),
+            Self::Designs => chart::designs(report, format),
+            Self::Availability => chart::availability(report, full, format),
+            Self::Exceedance => chart::exceedance(report, format),
+            Self::Causes => chart::causes(report, format),
+            Self::Losses => chart::losses(report, format),
+            Self::Sweep => chart::sweep(report, format),
+            Self::Tornado => chart::tornado(report, format),
+        };
+        picture.map_err(Failure::usage)
+    }
+}

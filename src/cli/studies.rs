@@ -1,0 +1,27 @@
+//! The commands that run a study, directly or under `hadr batch`.
+
+use super::end::Failure;
+use super::job::Job;
+use super::{compare, optimize, run, sensitivity, sweep};
+use clap::Subcommand;
+
+#[derive(Subcommand)]
+pub enum Studies {
+    Run(run::Run),
+    Compare(compare::Compare),
+    Sweep(sweep::Sweep),
+    Optimize(optimize::Optimize),
+    Sensitivity(sensitivity::Sensitivity),
+}
+
+impl Studies {
+    pub fn job(&self) -> Result<Job<'_>, Failure> {
+        match self {
+            Self::Run(run) => run.job(),
+            Self::Compare(compare) => compare.job(),
+            Self::Sweep(sweep) => sweep.job(),
+            Self::Optimize(optimize) => optimize.job(),
+            Self::Sensitivity(sensitivity) => sensitivity.job(),
+        }
+    }
+}

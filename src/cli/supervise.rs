@@ -1,0 +1,52 @@
+//! Runs studies with a progress bar, warnings and Ctrl-C handling.
+
+use super::end::{End, Failure};
+use super::input::warn;
+use super::interrupt;
+use super::output::{quoted, say};
+use super::progress::Bar;
+use hadr::phrase::plural;
+use hadr::{Analysis, Event, Report, Shard, Study};
+use std::path::Path;
+
+pub fn supervise<T>(study: Study, work: impl FnOnce(&Study) -> T) -> T {
+    let bar = Bar::new();
+    let on_event = |event: Event| match event {
+        Event::Design { title, number, of } => bar.start_design(title, number, of),
+        Event::Progress(progress) => bar.update(progress),
+        Event::Failures(report) => bar.show_failures(report),
+        _ => bar.suspend(|| announce(event)),
+    };
+    interrupt::simulating(|stop| work(&study.cancel_on(stop).on_event(on_event)))
+}
+
+fn announce(event: Event) {
+    match event {
+        Event::Warnings(warnings) => warn(warnings),
+        Event::LeftOut { title, reason } => say(&format!("left out: {title}: {reason}")),
+        Event::Discarded(defect) => say(&format!("warning: not used: {defect}")),
+        Event::Saved { computed, reused } => {
+            say(&format!("{} saved, {reused} reused", plural(computed as usize, "block")))
+        }
+        _ => {}
+    }
+}
+
+pub fn analyze(study: Study, analysis: &Analysis) -> Result<Report, Failure> {
+    Ok(supervise(study, |study| study.analyze(analysis)).inspect(warn_unstable)?)
+}
+
+pub fn warn_unstable(report: &Report) {
+    for what in &report.unsettled {
+        say(&format!("warning: do not trust these figures: a trial did not stabilize in {what}"));
+    }
+}
+
+pub fn run_shard(study: Study, analysis: &Analysis, work_dir: &Path, shard: Shard, round: u32) -> Result<End, Failure> {
+    supervise(study, |study| study.run_shard(analysis, work_dir, shard, round))?;
+    if interrupt::was_received() {
+        return Ok(End::Interrupted);
+    }
+    say(&format!("Shard {shard} is done. When all are, run: hadr merge {} -o result.json", quoted(work_dir)));
+    Ok(End::Fine)
+}

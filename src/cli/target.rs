@@ -1,0 +1,167 @@
+//! Writes a report to each requested file, or to the standard output.
+
+use super::end::Failure;
+use super::output::{Output, color, refused, say, suffix};
+use clap::{Args, ValueEnum};
+#[cfg(feature = "charts")]
+use hadr::view::chart;
+use hadr::{Analysis, Report, view};
+use std::io;
+use std::path::{Path, PathBuf};
+
+/// Where the result goes.
+#[derive(Args)]
+pub struct Target {
+    /// Write a file: .txt, .md, .html (a report for a design review), .json, .csv, or a chart as .svg or .png. May be
+    /// repeated
+    #[arg(short, long, value_name = "FILE")]
+    pub output: Vec<PathBuf>,
+    /// The output format; JSON and CSV always hold everything
+    #[arg(long, value_enum)]
+    format: Option<Format>,
+    /// Print all figures
+    #[arg(long)]
+    pub full: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Format {
+    #[value(alias = "txt")]
+    Text,
+    #[value(alias = "md")]
+    Markdown,
+    #[cfg(feature = "charts")]
+    Html,
+    Json,
+    Csv,
+    #[cfg(feature = "charts")]
+    Svg,
+    #[cfg(feature = "charts")]
+    Png,
+}
+
+/// What the text format shows.
+pub enum Screen {
+    Results,
+    Assumptions,
+    /// Of this failure, or of the worst.
+    Timeline(Option<String>),
+}
+
+/// Checked destinations.
+pub struct Sinks {
+    outputs: Vec<(Format, Output)>,
+    full: bool,
+    pub screen: Screen,
+    /// The beginning of the text that is already on the standard output.
+    printed: String,
+}
+
+impl Target {
+    /// Checks all destinations before any work is done.
+    pub fn open(&self, inputs: &[impl AsRef<str>]) -> Result<Sinks, Failure> {
+        let paths = self.output.iter().map(PathBuf::as_path).chain(self.output.is_empty().then_some(Path::new("-")));
+        let outputs = paths.map(|path| Ok((self.format(path)?, Output::new(Some(path), inputs)?)));
+        let outputs = outputs.collect::<Result<_, Failure>>()?;
+        Ok(Sinks { outputs, full: self.full, screen: Screen::Results, printed: String::new() })
+    }
+
+    fn format(&self, path: &Path) -> Result<Format, Failure> {
+        let Some(suffix) = suffix(path) else { return Ok(self.format.unwrap_or(Format::Text)) };
+        let implied = Format::from_str(&suffix, true)
+            .map_err(|_| refused(&suffix, ".txt, .md, .html, .json, .csv, .svg or .png"))?;
+        let is_for_another = self.output.iter().any(|other| other.extension().is_none());
+        if self.format.is_some_and(|asked| asked != implied && !is_for_another) {
+            return Err(Failure::usage(format!("`--format` contradicts `.{suffix}`: leave it out, or add `-o -`")));
+        }
+        Ok(implied)
+    }
+}
+
+impl Sinks {
+    pub fn has(&self, format: Format) -> bool {
+        self.outputs.iter().any(|(own, _)| *own == format)
+    }
+
+    /// Every text begins with the title, so it can be shown while the study runs.
+    pub fn print_title(&mut self, report: &Report) -> Result<(), Failure> {
+        if let [(Format::Text, output)] = &self.outputs[..]
+            && !output.is_file()
+        {
+            self.printed = view::title(report, output.color());
+            output.write(self.printed.as_bytes())?;
+        }
+        Ok(())
+    }
+
+    /// A format that fails does not keep the others from being written.
+    pub fn write(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
+        let write = |(format, output): &(Format, Output)| {
+            let bytes = self.render(*format, report, analysis, output.color())?;
+            output.write(bytes.strip_prefix(self.printed.as_bytes()).unwrap_or(&bytes))
+        };
+        let written = self.outputs.iter().map(write).collect::<Vec<_>>();
+        let mut printed = self.outputs.iter().filter(|(_, output)| !output.is_file());
+        if printed.clone().next().is_none() {
+            say_verdict(report, analysis);
+        }
+        if !printed.any(|(format, _)| matches!(format, Format::Text | Format::Markdown)) {
+            view::caveats(report).iter().for_each(|caveat| say(&format!("warning: {caveat}")));
+        }
+        written.into_iter().collect()
+    }
+
+    fn render(&self, format: Format, report: &Report, analysis: &Analysis, color: bool) -> Result<Vec<u8>, Failure> {
+        Ok(match format {
+            Format::Text => self.text(report, analysis, color)?.into(),
+            Format::Markdown => view::markdown(report).into(),
+            Format::Json => view::json(report).into(),
+            Format::Csv => view::csv(report).into(),
+            #[cfg(feature = "charts")]
+            Format::Html => view::page(report).into(),
+            #[cfg(feature = "charts")]
+            Format::Svg => self.chart(report, analysis, chart::Format::Svg)?,
+            #[cfg(feature = "charts")]
+            Format::Png => self.chart(report, analysis, chart::Format::Png)?,
+        })
+    }
+
+    fn text(&self, report: &Report, analysis: &Analysis, color: bool) -> Result<String, Failure> {
+        // After Ctrl-C there may be only the first design.
+        let is_compared = report.comparison.is_some();
+        Ok(match (&self.screen, analysis) {
+            (Screen::Timeline(when), _) => {
+                view::timeline(report, when.as_deref(), self.full, color).map_err(Failure::usage)?
+            }
+            (Screen::Assumptions, _) => view::assumed(report, color),
+            (_, Analysis::Optimize(_)) => view::optimization(report, self.full, color),
+            (_, Analysis::Sweep(_)) if is_compared && !self.full => view::sweep(report, color),
+            (_, Analysis::Sensitivity) if is_compared && !self.full => view::sensitivity(report, color),
+            (_, Analysis::Compare(_) | Analysis::Sweep(_) | Analysis::Sensitivity) if is_compared => {
+                view::designs(report, color)
+            }
+            _ if self.full => view::full(report, color),
+            _ => view::answer(report, color),
+        })
+    }
+
+    #[cfg(feature = "charts")]
+    fn chart(&self, report: &Report, analysis: &Analysis, format: chart::Format) -> Result<Vec<u8>, Failure> {
+        use super::picture::Kind;
+        let (kind, when) = match (&self.screen, analysis) {
+            (Screen::Timeline(when), _) => (Kind::Timeline, when.as_deref()),
+            (_, Analysis::Sweep(_)) => (Kind::Sweep, None),
+            (_, Analysis::Sensitivity) => (Kind::Tornado, None),
+            _ => (Kind::usual(report), None),
+        };
+        kind.draw(report, when, self.full, format)
+    }
+}
+
+/// The verdict on the standard error, for results that go to files.
+pub fn say_verdict(report: &Report, analysis: &Analysis) {
+    say(&match analysis {
+        Analysis::Compare(_) | Analysis::Sweep(_) | Analysis::Optimize(_) => view::recommendation(report).join("\n"),
+        _ => view::verdict(report, color(&io::stderr())),
+    });
+}

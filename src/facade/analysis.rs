@@ -1,0 +1,211 @@
+//! The kinds of study, and the designs that each one simulates.
+
+use super::error::Error;
+use super::model::Model;
+use super::parameter::{Parameter, combinations};
+use crate::checkpoint::digest;
+use crate::results::Inventory;
+use crate::scenario::{Design, Problems, Setting, Severity};
+use crate::sim::system::System;
+use serde::{Deserialize, Serialize};
+use std::collections::btree_map::Entry as Slot;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The released title of the baseline in saved results.
+const BASELINE: &str = "as it is";
+
+/// What a study finds out. Each kind has a method on [`Study`](crate::Study).
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Analysis {
+    Run,
+    Against(Model),
+    Compare(Vec<Model>),
+    Sweep(Vec<Parameter>),
+    Sensitivity,
+    Optimize(Vec<Parameter>),
+}
+
+/// One design of a study.
+pub(super) struct Entry {
+    pub title: String,
+    pub design: Design,
+    pub settings: Vec<Setting>,
+}
+
+impl Entry {
+    fn new(title: &str, design: &Design) -> Self {
+        Self { title: title.into(), design: design.clone(), settings: Vec::new() }
+    }
+
+    /// Equal for designs whose trials are equal for the same seed, however many are run.
+    pub fn fingerprint(&self) -> String {
+        let digests =
+            std::iter::once(&self.design.scenario).chain(&self.design.guesses).cloned().map(|mut scenario| {
+                (scenario.title, scenario.question, scenario.sources) = Default::default();
+                let study = &mut scenario.study;
+                (study.seed, study.year.trials, study.year.precision.0, study.incidents.trials) = Default::default();
+                digest(format!("{scenario:?}").as_bytes())
+            });
+        digests.collect()
+    }
+
+    pub fn inventory(&self) -> Inventory {
+        Inventory::new(&self.design.scenario, &System::new(&self.design.scenario))
+    }
+
+    /// The settings as results hold them.
+    pub fn pairs(&self) -> Vec<(String, String)> {
+        self.settings.iter().map(|setting| (setting.path.clone(), setting.value.clone())).collect()
+    }
+}
+
+/// The designs of a study, in the order of their simulation. There is at least one.
+#[derive(Default)]
+pub(super) struct Designs {
+    pub entries: Vec<Entry>,
+    /// The title and the first error of each design that is left out.
+    pub invalid: Vec<(String, String)>,
+    /// Warnings that the model itself does not have.
+    pub warnings: Vec<Problems>,
+}
+
+impl Designs {
+    pub fn new(model: &Model, analysis: &Analysis) -> Result<Self, Error> {
+        let mut designs = Self::default();
+        match analysis {
+            Analysis::Run => {
+                let title =
+                    |design: &Design| if design.name.is_empty() { BASELINE.into() } else { design.name.clone() };
+                designs.entries.extend(model.designs().iter().map(|design| Entry::new(&title(design), design)));
+            }
+            Analysis::Against(old) => {
+                designs
+                    .entries
+                    .extend([Entry::new("with this change", model.design()), Entry::new("before", old.design())]);
+            }
+            Analysis::Compare(others) => designs.add_files(std::iter::once(model).chain(others).collect()),
+            Analysis::Sweep(parameters) => designs.add_sweep(model, parameters)?,
+            Analysis::Sensitivity => designs.add_sensitivity(model),
+            Analysis::Optimize(parameters) => designs.add_candidates(model, parameters)?,
+        }
+        let mut seen: BTreeMap<String, usize> = BTreeMap::new();
+        for Entry { title, .. } in &mut designs.entries {
+            let count =
+                *seen.entry(crate::view::design_title(title).into()).and_modify(|count| *count += 1).or_insert(1);
+            title.extend((count > 1).then(|| format!(" ({count})")));
+        }
+        Ok(designs)
+    }
+
+    /// Under their titles, or under their file names if titles repeat.
+    fn add_files(&mut self, models: Vec<&Model>) {
+        let titles: BTreeSet<_> = models.iter().map(|model| &model.design().scenario.title).collect();
+        self.entries.extend(models.iter().map(|model| {
+            let title = model.design().scenario.title.as_deref().filter(|_| titles.len() == models.len());
+            Entry::new(title.unwrap_or(model.name()), model.design())
+        }));
+    }
+
+    fn add_sweep(&mut self, model: &Model, parameters: &[Parameter]) -> Result<(), Error> {
+        let all = combinations(parameters)?;
+        if all.len() < 2 {
+            return Err(Error::Parameters("a sweep needs several values: `-P services.web.instances=3..6`".into()));
+        }
+        let mut warned: BTreeSet<_> = model.warnings().iter().map(|warning| warning.place).collect();
+        for settings in all {
+            let changed = model.set_all(&settings)?;
+            if changed.warnings().iter().filter(|warning| warned.insert(warning.place)).count() > 0 {
+                self.warnings.push(changed.warnings().clone());
+            }
+            let values: Vec<&str> = varied(&settings, parameters).map(|setting| &*setting.value).collect();
+            self.entries.push(Entry { title: values.join(", "), design: changed.design().clone(), settings });
+        }
+        Ok(())
+    }
+
+    /// The baseline lists all rates and times, assumed ones first. Each is then halved and doubled.
+    fn add_sensitivity(&mut self, model: &Model) {
+        let mut defaults: Vec<_> = model.design().assumed.iter().collect();
+        defaults.sort_by_key(|default| !default.assumed);
+        let defaults =
+            defaults.iter().map(|default| Setting { path: default.path.clone(), value: default.value.clone() });
+        let mut seen = BTreeSet::new();
+        let is_new_rate = |input: &Setting| input.scaled(1.0).is_some() && seen.insert(input.path.clone());
+        let inputs: Vec<Setting> = defaults.chain(model.stated()).filter(is_new_rate).collect();
+        self.entries.push(Entry { settings: inputs.clone(), ..Entry::new(BASELINE, model.design()) });
+        for setting in inputs.iter().flat_map(|input| [0.5, 2.0].map(|factor| input.scaled(factor))).flatten() {
+            let (title, settings) = (setting.to_string(), vec![setting]);
+            match model.derive(&model.design().name, &settings) {
+                Ok(design) => self.entries.push(Entry { title, design, settings }),
+                Err(problems) => self.invalid.push((title, first_error(&problems))),
+            }
+        }
+    }
+
+    /// Every variant with every combination, by increasing infrastructure cost.
+    fn add_candidates(&mut self, model: &Model, parameters: &[Parameter]) -> Result<(), Error> {
+        let (all, mut errors) = (combinations(parameters)?, None);
+        for variant in model.designs().iter().map(|design| &design.name) {
+            let mut distinct: BTreeMap<String, usize> = BTreeMap::new();
+            for settings in all.iter().cloned() {
+                match model.derive(variant, &settings) {
+                    Ok(design) => self.add_distinct(Entry { title: String::new(), design, settings }, &mut distinct),
+                    Err(problems) => {
+                        self.invalid.push((candidate_title(variant, &settings, parameters), first_error(&problems)));
+                        errors.get_or_insert(problems);
+                    }
+                }
+            }
+        }
+        if let Some(problems) = errors.filter(|_| self.entries.is_empty()) {
+            return Err(problems.into());
+        }
+        if self.entries.iter().all(|entry| entry.design.scenario.objectives.is_empty()) {
+            return Err(Error::NoObjectives);
+        }
+        let has_effect = |path: &str| self.entries.iter().flat_map(|entry| &entry.settings).any(|own| own.path == path);
+        if let Some(idle) = parameters.iter().find(|parameter| !has_effect(&parameter.path)) {
+            // The reader's own error names the path that would work.
+            idle.settings().try_for_each(|setting| model.set_all(&[setting]).map(drop))?;
+            return Err(Error::Parameters(format!("all values of `{}` give the same design: leave it out", idle.path)));
+        }
+        for entry in &mut self.entries {
+            entry.title = candidate_title(&entry.design.name, &entry.settings, parameters);
+        }
+        self.entries.sort_by_cached_key(|entry| entry.inventory().rank());
+        Ok(())
+    }
+
+    /// A variant may override a parameter. Its candidates then coincide, and are listed once, without that parameter.
+    fn add_distinct(&mut self, entry: Entry, distinct: &mut BTreeMap<String, usize>) {
+        match distinct.entry(entry.fingerprint()) {
+            Slot::Occupied(same) => self.entries[*same.get()].settings.retain(|own| entry.settings.contains(own)),
+            Slot::Vacant(slot) => {
+                slot.insert(self.entries.len());
+                self.entries.push(entry);
+            }
+        }
+    }
+}
+
+/// The settings that differ between designs.
+fn varied<'s>(settings: &'s [Setting], parameters: &[Parameter]) -> impl Iterator<Item = &'s Setting> {
+    settings.iter().filter(|setting| parameters.iter().any(|own| own.path == setting.path && own.values.len() > 1))
+}
+
+/// `two sites, web=4, db.mttr=2 h`.
+fn candidate_title(variant: &str, settings: &[Setting], parameters: &[Parameter]) -> String {
+    let values = varied(settings, parameters).map(|Setting { path, value }| {
+        let name = path.split_once('.').map_or(&**path, |(_section, rest)| rest);
+        format!("{}={value}", name.strip_suffix(".instances").unwrap_or(name).replace(".in_each.", "@"))
+    });
+    let parts: Vec<String> = (!variant.is_empty()).then(|| variant.into()).into_iter().chain(values).collect();
+    if parts.is_empty() { BASELINE.into() } else { parts.join(", ") }
+}
+
+fn first_error(problems: &Problems) -> String {
+    let error = problems.iter().find(|problem| problem.severity == Severity::Error);
+    error.map(|error| error.message.clone()).unwrap_or_default()
+}

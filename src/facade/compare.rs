@@ -1,0 +1,68 @@
+//! Simulates all designs of a study with the same random numbers, and compares them with the first.
+
+use super::analysis::Analysis;
+use super::session::Session;
+use crate::checkpoint::{Checkpoint, Role, Shard};
+use crate::results::{Comparison, Report};
+use crate::study::Asked;
+
+/// Random trials of the baseline's worst failure, where the comparison is the point.
+const FEWER_TRIALS: u32 = 250;
+
+/// The report of the first design, with the comparison. After an interruption it has the finished designs, and what
+/// there is of the first.
+pub(super) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
+    let mut reports: Vec<(String, Report)> = Vec::new();
+    for (index, entry) in session.entries.iter().enumerate() {
+        let asked = asked(session, analysis, index);
+        // A merge goes on, to name all that is absent.
+        let Some(mut report) = session.simulate(index, session.role(index), &asked) else { continue };
+        if let Some((_, first)) = reports.first_mut() {
+            if report.interrupted {
+                first.interrupted = true;
+                break;
+            }
+            report.sampling.iter_mut().for_each(|summary| summary.design = Some(entry.title.clone()));
+            first.sampling.append(&mut report.sampling);
+            first.unsettled.append(&mut report.unsettled);
+            (report.timelines, report.redistribution, report.assumed) = Default::default();
+        }
+        reports.push((entry.title.clone(), report));
+    }
+    // A change is reported for the new design, with the old one as its baseline.
+    let own = if matches!(analysis, Analysis::Against(_)) { reports.len().checked_sub(1)? } else { 0 };
+    reports.rotate_left(own);
+    let mut comparison = (reports.len() > 1).then(|| Comparison::new(&reports, matters));
+    for (summary, entry) in comparison.iter_mut().flat_map(|comparison| &mut comparison.designs).zip(session.entries) {
+        summary.settings = entry.pairs();
+    }
+    Some(Report { comparison, ..reports.into_iter().nth(own)?.1 })
+}
+
+/// Saves a shard's work. Shards start at different designs, so that few wait for the same sampling plan.
+pub(super) fn run_shard(session: &mut Session, analysis: &Analysis, shard: Shard) {
+    let shares_plan = matches!(analysis, Analysis::Sensitivity);
+    if shares_plan {
+        // Every shard needs the baseline's plan and trial count.
+        let role = if session.role(0) == Role::Peek { Role::Complete } else { session.role(0) };
+        let _lock = session.checkpoint(0, role).filter(|_| role == Role::Complete).map(Checkpoint::lock);
+        session.simulate(0, role, &asked(session, analysis, 0));
+    }
+    let designs = usize::from(shares_plan)..session.entries.len();
+    let start = designs.len() * shard.index() as usize / shard.count() as usize;
+    for index in designs.clone().cycle().skip(start).take(designs.len()) {
+        if session.role(index) != Role::Peek && !session.is_stopped() {
+            session.simulate(index, session.role(index), &asked(session, analysis, index));
+        }
+    }
+}
+
+fn asked(session: &Session, analysis: &Analysis, design: usize) -> Asked {
+    let asked = session.asked.clone();
+    match analysis {
+        // Of the other designs' random failure trials only the verdicts are reported, and those draw their own.
+        _ if design > 0 => Asked { trials: Some(asked.trials.unwrap_or(1).min(1)), verdicts_only: true, ..asked },
+        Analysis::Run | Analysis::Against(_) => asked,
+        _ => Asked { trials: asked.trials.or(Some(FEWER_TRIALS)), ..asked },
+    }
+}

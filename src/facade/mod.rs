@@ -1,0 +1,23 @@
+//! The library's entry points, which the crate root exports.
+
+mod analysis;
+mod compare;
+mod error;
+mod lookup;
+mod model;
+mod optimize;
+mod parameter;
+mod saved_report;
+mod session;
+mod study;
+mod work_dir;
+
+pub use analysis::Analysis;
+pub use error::Error;
+pub use lookup::FailureImpact;
+pub use model::Model;
+pub use parameter::Parameter;
+pub use saved_report::read_report;
+pub use session::Event;
+pub use study::{Merged, Study};
+pub use work_dir::SavedStudy;

@@ -1,0 +1,137 @@
+//! Finds the cheapest design that meets all objectives.
+//!
+//! Candidates are tried by increasing infrastructure cost, which is a lower bound on their total cost. Nothing is
+//! inferred from one candidate about another: a fourth voter can make a quorum worse.
+
+use super::session::Session;
+use crate::checkpoint::Role;
+use crate::results::{Candidate, Evaluation, Goal, Held, Inventory, Metric, Optimization, Report, Scorecard, Verdict};
+use crate::scenario::Scenario;
+use crate::sim::system::System;
+use crate::study::Asked;
+
+/// About this many candidates across the range of costs get an annual estimate in any case, for the chart.
+const CHARTED: usize = 8;
+
+/// The report of the best design, or else of the one closest to passing, with all candidates.
+pub(super) fn run(session: &mut Session, baseline: &Scenario, invalid: &[(String, String)]) -> Option<Report> {
+    let system = System::new(baseline);
+    let required: Vec<Verdict> =
+        Goal::all(baseline, &system).iter().map(|goal| goal.judge(0, &[], None, &system)).collect();
+    let mut search = Search::default();
+    let (entries, mut candidates) = (session.entries, Vec::new());
+    for (index, entry) in entries.iter().enumerate() {
+        let inventory = entry.inventory();
+        let is_charted = index % (entries.len() / CHARTED).max(1) == 0 || index + 1 == entries.len();
+        let is_needed = (is_charted || search.could_improve(&inventory)) && (index == 0 || !session.is_stopped());
+        let mut candidate = Candidate {
+            title: entry.title.clone(),
+            variant: Some(entry.design.name.clone()).filter(|name| !name.is_empty()),
+            settings: entry.pairs(),
+            evaluation: Evaluation::Skipped,
+            scorecard: Scorecard { inventory: Some(inventory), ..Scorecard::default() },
+        };
+        if let Some((evaluation, report)) = is_needed.then(|| evaluate(session, index, is_charted)).flatten() {
+            if !report.interrupted {
+                (candidate.evaluation, candidate.scorecard) = (evaluation, scorecard(&report, evaluation, &required));
+            }
+            search.add(index, &candidate, report);
+        }
+        candidates.push(candidate);
+    }
+    let Leader { index, passes, report, .. } = search.leader?;
+    let optimization = Some(Optimization { candidates, best: passes.then_some(index), invalid: invalid.into() });
+    Some(Report { optimization, interrupted: session.is_stopped(), unsettled: search.unsettled, ..report })
+}
+
+/// None if some of the work is absent.
+fn evaluate(session: &mut Session, design: usize, is_charted: bool) -> Option<(Evaluation, Report)> {
+    let role = session.role(design);
+    // Only a candidate that got this far can pass, and a shard needs no more than that from the others.
+    if !is_charted && role != Role::Peek {
+        let skips_year = std::mem::replace(&mut session.runner.skips_year, true);
+        let screened = screen(session, design);
+        session.runner.skips_year = skips_year;
+        if let Some(rejected) = Some(screened?).filter(|report| is_blocked(report, |_| true)) {
+            return Some((Evaluation::Failures, rejected));
+        }
+    }
+    Some((Evaluation::Full, session.simulate(design, role, &session.asked.clone())?))
+}
+
+/// Simulates single failures and incidents, the cheapest test first, until one rejects the design.
+fn screen(session: &mut Session, design: usize) -> Option<Report> {
+    let mut simulate = |trials: u32, only: Option<String>| {
+        let asked = Asked { trials: Some(trials), only, verdicts_only: true, ..session.asked.clone() };
+        session.simulate(design, session.role(design), &asked)
+    };
+    let mean_times = simulate(0, None)?;
+    if is_blocked(&mean_times, |_| false) {
+        return Some(mean_times);
+    }
+    // A skewed distribution can meet an objective although its mean does not, so random trials must confirm a miss.
+    if let Some(missed) = mean_times.objectives.iter().find(|objective| objective.verdict == Held::Missed)
+        && is_blocked(&simulate(1, missed.when.clone())?, |held| held == Held::Missed)
+    {
+        return Some(mean_times);
+    }
+    simulate(1, None)
+}
+
+/// Whether an overload, or an unmet objective with a verdict that `counts`, rules a design out in any year.
+fn is_blocked(report: &Report, counts: impl Fn(Held) -> bool) -> bool {
+    let scorecard = Scorecard::of(report);
+    scorecard.has_unjudged_overload()
+        || scorecard.unmet().any(|objective| objective.metric != Metric::Unavailability && counts(objective.verdict))
+}
+
+/// A variant cannot win by dropping a required objective: that stays untested.
+fn scorecard(report: &Report, evaluation: Evaluation, required: &[Verdict]) -> Scorecard {
+    let mut scorecard = Scorecard::of(report);
+    let is_dropped = |objective: &&Verdict| report.objectives.iter().all(|own| own.name != objective.name);
+    let note = Some("this variant removes the objective".to_owned());
+    let dropped =
+        required.iter().filter(is_dropped).map(|objective| Verdict { note: note.clone(), ..objective.clone() });
+    scorecard.objectives.extend(dropped);
+    scorecard
+        .objectives
+        .retain(|objective| evaluation == Evaluation::Full || objective.metric != Metric::Unavailability);
+    scorecard
+}
+
+#[derive(Default)]
+struct Search {
+    leader: Option<Leader>,
+    unsettled: Vec<String>,
+}
+
+/// The best candidate so far.
+struct Leader {
+    index: usize,
+    passes: bool,
+    unmet: usize,
+    report: Report,
+}
+
+impl Leader {
+    /// Of equally cheap designs, the first one tried wins.
+    fn order(&self) -> impl Ord + use<> {
+        (!self.passes, self.unmet, self.report.inventory.as_ref().map(Inventory::rank))
+    }
+}
+
+impl Search {
+    fn could_improve(&self, inventory: &Inventory) -> bool {
+        let best =
+            self.leader.as_ref().filter(|leader| leader.passes).and_then(|leader| leader.report.inventory.as_ref());
+        best.is_none_or(|best| inventory.rank() < best.rank())
+    }
+
+    fn add(&mut self, index: usize, Candidate { evaluation, scorecard, .. }: &Candidate, mut report: Report) {
+        self.unsettled.append(&mut report.unsettled);
+        let new = Leader { index, passes: scorecard.passes(), unmet: scorecard.unmet().count(), report };
+        if self.leader.as_ref().is_none_or(|leader| *evaluation == Evaluation::Full && new.order() < leader.order()) {
+            self.leader = Some(new);
+        }
+    }
+}

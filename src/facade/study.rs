@@ -1,0 +1,265 @@
+//! The builder that runs studies.
+
+use super::analysis::{Analysis, Designs};
+use super::error::Error;
+use super::model::Model;
+use super::parameter::Parameter;
+use super::session::{Event, Options, Part, Session};
+use super::work_dir::{SavedStudy, identity};
+use super::{compare, optimize};
+use crate::checkpoint::{Findings, Shard, Store};
+use crate::results::Report;
+use crate::study::{Asked, Progress, Runner};
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
+
+/// Seconds by which designs must differ to be marked.
+const MATTERS: f64 = 60.0;
+
+/// Simulates a [`Model`]. The same model, options and version give the same result at any thread count.
+#[must_use]
+#[non_exhaustive]
+pub struct Study<'a> {
+    model: &'a Model,
+    options: Options,
+    threads: usize,
+    stop: &'a AtomicBool,
+    on_event: Box<dyn Fn(Event) + Sync + 'a>,
+    work_dir: Option<PathBuf>,
+}
+
+/// The result of the shards so far.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Merged {
+    pub report: Report,
+    /// The round that the shards should run next, if a single process would have run more trials.
+    pub next_round: Option<u32>,
+}
+
+impl<'a> Study<'a> {
+    /// A study with the scenario's own settings, on all cores.
+    pub fn new(model: &'a Model) -> Self {
+        static NEVER: AtomicBool = AtomicBool::new(false);
+        Self {
+            model,
+            options: Options::default(),
+            threads: 0,
+            stop: &NEVER,
+            on_event: Box::new(|_| {}),
+            work_dir: None,
+        }
+    }
+
+    /// A study with the model and options of a saved one.
+    pub fn resume(saved: &'a SavedStudy) -> Self {
+        Self { options: saved.options.clone(), ..Self::new(&saved.model) }
+    }
+
+    /// Overrides the scenario's random seed.
+    pub fn seed(mut self, seed: impl Into<Option<u64>>) -> Self {
+        self.options.seed = seed.into();
+        self
+    }
+
+    /// Random trials of each failure; verdicts draw more until they are decided. With 0, only mean times are used.
+    pub fn trials(mut self, trials: impl Into<Option<u32>>) -> Self {
+        self.options.trials = trials.into();
+        self
+    }
+
+    /// Reports this one random trial of each failure, instead of the trial with mean times.
+    pub fn trial(mut self, number: impl Into<Option<u32>>) -> Self {
+        self.options.trial = number.into();
+        self
+    }
+
+    /// Simulates only the failure or incident of this name.
+    pub fn only(mut self, failure: &str) -> Self {
+        self.options.only = Some(failure.into());
+        self
+    }
+
+    /// Skips the annual estimate, which leaves availability objectives untested.
+    pub fn without_annual_estimate(mut self) -> Self {
+        self.options.skips_year = true;
+        self
+    }
+
+    /// The smallest difference that marks a design as better or worse. The default is 60 seconds.
+    pub fn matters(mut self, seconds: f64) -> Self {
+        self.options.matters = Some(seconds);
+        self
+    }
+
+    /// The number of threads; 0 uses all cores.
+    pub fn threads(self, threads: usize) -> Self {
+        Self { threads, ..self }
+    }
+
+    /// Setting the flag ends the study early, with a report that is marked `interrupted`.
+    pub fn cancel_on(self, stop: &'a AtomicBool) -> Self {
+        Self { stop, ..self }
+    }
+
+    /// Adds a callback for every [`Event`]. It may be called from any thread.
+    pub fn on_event(self, callback: impl Fn(Event) + Sync + 'a) -> Self {
+        let earlier = self.on_event;
+        let both = move |event: Event| {
+            earlier(event);
+            callback(event);
+        };
+        Self { on_event: Box::new(both), ..self }
+    }
+
+    /// Adds a callback for each finished block of trials.
+    pub fn on_progress(self, callback: impl Fn(Progress) + Sync + 'a) -> Self {
+        self.on_event(move |event| {
+            if let Event::Progress(progress) = event {
+                callback(progress);
+            }
+        })
+    }
+
+    /// Saves finished blocks in a directory, and resumes from those that are there.
+    pub fn work_dir(self, path: impl Into<PathBuf>) -> Self {
+        Self { work_dir: Some(path.into()), ..self }
+    }
+
+    /// Simulates the model. Its variants, if none is selected, are in [`Report::comparison`].
+    pub fn run(&self) -> Result<Report, Error> {
+        self.analyze(&Analysis::Run)
+    }
+
+    /// Compares other models with this one, using the same random numbers.
+    pub fn compare(&self, others: &[Model]) -> Result<Report, Error> {
+        self.analyze(&Analysis::Compare(others.into()))
+    }
+
+    /// Simulates the model, and compares it with an earlier version as the baseline.
+    pub fn against(&self, earlier: &Model) -> Result<Report, Error> {
+        self.analyze(&Analysis::Against(earlier.clone()))
+    }
+
+    /// Compares several values of one setting. [`Analysis::Sweep`] takes several settings.
+    pub fn sweep(&self, path: &str, values: impl IntoIterator<Item = impl ToString>) -> Result<Report, Error> {
+        self.analyze(&Analysis::Sweep(vec![Parameter::new(path, values)]))
+    }
+
+    /// Halves and doubles each rate and time.
+    pub fn sensitivity(&self) -> Result<Report, Error> {
+        self.analyze(&Analysis::Sensitivity)
+    }
+
+    /// Finds the cheapest combination of variant and values that meets all objectives: see [`Report::optimization`].
+    pub fn optimize(&self, parameters: &[Parameter]) -> Result<Report, Error> {
+        self.analyze(&Analysis::Optimize(parameters.into()))
+    }
+
+    /// Runs any kind of study.
+    pub fn analyze(&self, analysis: &Analysis) -> Result<Report, Error> {
+        let designs = self.designs(analysis)?;
+        let report = match &self.work_dir {
+            Some(work_dir) => {
+                self.checkpointed(self.describe(analysis, &designs, None), &designs, work_dir, Part::All)?
+            }
+            None => self.simulate(analysis, &designs, None, Part::All),
+        };
+        Ok(report.expect("a process that computes all work has a result"))
+    }
+
+    /// Records the study in a directory for so many shards, without simulating.
+    pub fn prepare(&self, analysis: &Analysis, work_dir: &Path, shards: NonZeroU32) -> Result<(), Error> {
+        let designs = self.designs(analysis)?;
+        let mut saved = self.describe(analysis, &designs, Some(shards));
+        saved.open_store(work_dir, designs.entries.len())?;
+        saved.save(work_dir)
+    }
+
+    /// Does one shard's part of a round, and saves it for [`merge`](Self::merge). The first round is 1.
+    pub fn run_shard(&self, analysis: &Analysis, work_dir: &Path, shard: Shard, round: u32) -> Result<(), Error> {
+        let designs = self.designs(analysis)?;
+        let saved = SavedStudy { round, ..self.describe(analysis, &designs, NonZeroU32::new(shard.count())) };
+        self.checkpointed(saved, &designs, work_dir, Part::Shard(shard)).map(drop)
+    }
+
+    /// Builds the result from a work directory, without simulating. The study must be the one that is saved there.
+    pub fn merge(&self, work_dir: &Path) -> Result<Merged, Error> {
+        let SavedStudy { analysis, shards, .. } = SavedStudy::open(work_dir)?;
+        let designs = self.designs(&analysis)?;
+        let mut saved = self.describe(&analysis, &designs, shards);
+        let store = saved.open_store(work_dir, designs.entries.len())?;
+        let report = self.simulate(&analysis, &designs, Some(&store), Part::Merge);
+        let Findings { absent, defects, unfinished, next_round, .. } = std::mem::take(&mut *store.findings());
+        let Some(report) = report.filter(|_| absent == 0) else {
+            let shards = unfinished.into_iter().filter(|_| shards.is_some()).collect();
+            return Err(Error::Incomplete { absent, defects, shards });
+        };
+        store.foreign_files().iter().for_each(|defect| (self.on_event)(Event::Discarded(defect)));
+        let next_round = Some(next_round).filter(|targets| !targets.is_empty() && !report.interrupted);
+        Ok(Merged { next_round: next_round.map(|targets| saved.plan_round(&store, targets)).transpose()?, report })
+    }
+
+    fn designs(&self, analysis: &Analysis) -> Result<Designs, Error> {
+        let designs = Designs::new(self.model, analysis)?;
+        designs.warnings.iter().for_each(|warnings| (self.on_event)(Event::Warnings(warnings)));
+        if matches!(analysis, Analysis::Sensitivity) {
+            designs.invalid.iter().for_each(|(title, reason)| (self.on_event)(Event::LeftOut { title, reason }));
+        }
+        Ok(designs)
+    }
+
+    /// All designs use the seed of the first.
+    fn common_seed(&self, designs: &Designs) -> u64 {
+        self.options.seed.unwrap_or(designs.entries[0].design.scenario.study.seed)
+    }
+
+    fn describe(&self, analysis: &Analysis, designs: &Designs, shards: Option<NonZeroU32>) -> SavedStudy {
+        SavedStudy {
+            identity: identity(&designs.entries, self.common_seed(designs)),
+            shards,
+            round: 1,
+            options: self.options.clone(),
+            analysis: analysis.clone(),
+            model: self.model.clone(),
+        }
+    }
+
+    fn checkpointed(
+        &self,
+        mut saved: SavedStudy,
+        designs: &Designs,
+        work_dir: &Path,
+        part: Part,
+    ) -> Result<Option<Report>, Error> {
+        let store = saved.open_store(work_dir, designs.entries.len())?;
+        saved.save(work_dir)?;
+        let report = self.simulate(&saved.analysis, designs, Some(&store), part);
+        let Findings { computed, reused, defects, write_error, .. } = std::mem::take(&mut *store.findings());
+        defects.iter().for_each(|defect| (self.on_event)(Event::Discarded(defect)));
+        (self.on_event)(Event::Saved { computed, reused });
+        write_error.map_or(Ok(report), |(path, source)| Err(Error::Write { path, source }))
+    }
+
+    fn simulate(&self, analysis: &Analysis, designs: &Designs, store: Option<&Store>, part: Part) -> Option<Report> {
+        let (Options { trials, trial, only, skips_year, matters, .. }, on_event) =
+            (self.options.clone(), &*self.on_event);
+        let on_progress = |progress| on_event(Event::Progress(progress));
+        let on_failures = |report: &Report| on_event(Event::Failures(report));
+        let runner = Runner::new(self.stop).on_progress(&on_progress).on_failures(&on_failures);
+        let mut runner = if matches!(analysis, Analysis::Sensitivity) { runner.share_plan() } else { runner };
+        runner.skips_year = skips_year;
+        let seed = Some(self.common_seed(designs));
+        let asked = Asked { seed, trials, trial, only, threads: self.threads, verdicts_only: false };
+        let session = &mut Session { entries: &designs.entries, asked, runner, store, part, stop: self.stop, on_event };
+        match (analysis, part) {
+            (Analysis::Optimize(_), _) => optimize::run(session, &self.model.design().scenario, &designs.invalid),
+            (_, Part::Shard(shard)) => {
+                compare::run_shard(session, analysis, shard);
+                None
+            }
+            _ => compare::run(session, analysis, matters.unwrap_or(MATTERS)),
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! The description of a study in its work directory, from which any process can continue it.
+
+use super::analysis::{Analysis, Entry};
+use super::error::Error;
+use super::model::Model;
+use super::parameter::Parameter;
+use super::session::Options;
+use crate::checkpoint::{Damage, Identity, Store, Targets, digest, write_atomically};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::fs;
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+/// With so many designs, and two for each shard, shards take whole designs and need no second round.
+const MANY_DESIGNS: usize = 32;
+const ANNUAL_TRIALS: &str = "study.year.trials";
+
+/// A study as its work directory records it. It includes the scenario, so it needs no other file.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SavedStudy {
+    pub(super) identity: Identity,
+    /// None if one process does all the work.
+    pub shards: Option<NonZeroU32>,
+    /// The latest round that a shard has started, from 1.
+    pub round: u32,
+    pub(super) options: Options,
+    pub analysis: Analysis,
+    pub model: Model,
+}
+
+/// The fields that every version writes.
+#[derive(Deserialize)]
+struct Stamp {
+    identity: Identity,
+    round: u32,
+}
+
+impl SavedStudy {
+    /// The name of its file in a work directory.
+    pub const FILE: &str = "study.json";
+
+    /// Reads the study of a work directory.
+    pub fn open(work_dir: &Path) -> Result<Self, Error> {
+        let path = work_dir.join(Self::FILE);
+        let unusable = |damage| Error::NoStudy { path: path.clone(), damage };
+        let Stamp { identity, .. } = read(&path).map_err(unusable)?;
+        check(&Identity { hadr: env!("CARGO_PKG_VERSION").into(), ..identity.clone() }, &identity, work_dir)?;
+        read(&path).map_err(unusable)
+    }
+
+    /// Fixes the number of annual trials, as `-P study.year.trials=N` would have.
+    pub fn set_annual_trials(&mut self, trials: u32) -> Result<(), Error> {
+        let (Analysis::Sweep(parameters) | Analysis::Optimize(parameters)) = &mut self.analysis else {
+            self.model = self.model.set(ANNUAL_TRIALS, trials)?;
+            return Ok(());
+        };
+        let fixed = Parameter::new(ANNUAL_TRIALS, [trials]);
+        match parameters.iter_mut().find(|parameter| parameter.path == ANNUAL_TRIALS) {
+            Some(parameter) => *parameter = fixed,
+            None => parameters.push(fixed),
+        }
+        Ok(())
+    }
+
+    /// Checks that a directory holds no other study, and continues with its latest round.
+    pub(super) fn open_store(&mut self, work_dir: &Path, designs: usize) -> Result<Store, Error> {
+        let path = work_dir.join(Self::FILE);
+        match read::<Stamp>(&path) {
+            Ok(saved) => {
+                check(&self.identity, &saved.identity, work_dir)?;
+                // A later round whose plan is lost is planned again by the next merge.
+                if read::<Targets>(&round_file(work_dir, saved.round)).is_ok() {
+                    self.round = self.round.max(saved.round);
+                }
+            }
+            // A user's own file may have the same name.
+            Err(_) if fs::read(&path).is_ok_and(|bytes| !begins_like_a_study(&bytes)) => {
+                return Err(Error::OtherStudy { path: work_dir.into(), damage: Damage::OtherScenario });
+            }
+            Err(_) => {}
+        }
+        let targets = match self.round {
+            ..=1 => Targets::new(),
+            round => read(&round_file(work_dir, round)).map_err(|_| Error::NoRound { path: work_dir.into(), round })?,
+        };
+        let is_search = matches!(self.analysis, Analysis::Optimize(_));
+        let is_striped = |shards: NonZeroU32| !is_search && designs < MANY_DESIGNS.max(2 * shards.get() as usize);
+        Ok(Store {
+            path: work_dir.into(),
+            identity: self.identity.clone(),
+            shards: self.shards.unwrap_or(NonZeroU32::MIN),
+            striped: self.shards.is_some_and(is_striped).then_some(targets),
+            findings: Default::default(),
+        })
+    }
+
+    pub(super) fn save(&self, work_dir: &Path) -> Result<(), Error> {
+        write(work_dir.join(Self::FILE), self)
+    }
+
+    /// Records the trials of the next round, and returns its number.
+    pub(super) fn plan_round(&self, store: &Store, requested: Targets) -> Result<u32, Error> {
+        let targets: Targets = store.striped.clone().into_iter().flatten().chain(requested).collect();
+        write(round_file(&store.path, self.round + 1), &targets)?;
+        Ok(self.round + 1)
+    }
+}
+
+pub(super) fn identity(entries: &[Entry], seed: u64) -> Identity {
+    let designs: String = entries.iter().map(Entry::fingerprint).collect();
+    Identity { hadr: env!("CARGO_PKG_VERSION").into(), seed, scenario: digest(designs.as_bytes()) }
+}
+
+fn check(own: &Identity, saved: &Identity, work_dir: &Path) -> Result<(), Error> {
+    own.admits(saved).map_err(|damage| Error::OtherStudy { path: work_dir.into(), damage })
+}
+
+/// True also of a truncated study.
+fn begins_like_a_study(bytes: &[u8]) -> bool {
+    bytes.iter().zip(b"{\n  \"identity\"").all(|(own, expected)| own == expected)
+}
+
+fn round_file(work_dir: &Path, round: u32) -> PathBuf {
+    work_dir.join(format!("round-{round}.json"))
+}
+
+fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Damage> {
+    serde_json::from_str(&crate::text::decode(&fs::read(path)?)).map_err(|_| Damage::Corrupt)
+}
+
+/// Leaves an unchanged file alone, since other hosts may be reading it.
+fn write(path: PathBuf, value: &impl Serialize) -> Result<(), Error> {
+    let bytes = serde_json::to_vec_pretty(value).expect("a study is made of text and numbers");
+    if fs::read(&path).is_ok_and(|old| old == bytes) {
+        return Ok(());
+    }
+    write_atomically(&path, &bytes).map_err(|source| Error::Write { path, source })
+}

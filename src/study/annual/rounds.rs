@@ -1,0 +1,98 @@
+//! Runs rounds of trials until every reported mean has the requested precision, or the work limit is reached.
+
+use super::assessment::assess;
+use super::sampler::{Block, Sampler};
+use super::strategy::Strategy;
+use crate::checkpoint::{Unit, digest};
+use crate::results::annual::{Estimate, Estimates, SamplingSummary};
+use crate::scenario::model::Year;
+use crate::study::progress::{Phase, Progress};
+use crate::study::work;
+use std::ops::Range;
+
+/// The least work and the fewest trials before the precision is judged. A smaller sample that looks precise has often
+/// just missed its large values.
+const MIN_WORK: f64 = 200_000.0;
+const MIN_TRIALS: u32 = 12;
+/// The fewest trials of a system so large that they exceed the work limit.
+const MIN_LARGE_TRIALS: u32 = 8;
+/// The work after which a design gives up on ±10%. It grows with a tighter precision, down to ±2%.
+const MAX_WORK: f64 = 10_000_000.0;
+
+#[derive(Clone, Copy)]
+pub(super) struct Rounds<'a> {
+    pub sampler: Sampler<'a>,
+    pub strategy: &'a Strategy,
+    pub settings: &'a Year,
+}
+
+impl Rounds<'_> {
+    /// Returns the number of trials, and their result if this process has all of them. `least` replaces the usual
+    /// size of the first round.
+    pub fn run(self, least: Option<u32>) -> (u32, Option<(Estimates, SamplingSummary)>) {
+        let Self { sampler: sampler @ Sampler { context, .. }, strategy, settings } = self;
+        let mut goal = settings.trials.unwrap_or_else(|| strategy.whole_blocks(least.unwrap_or(self.first_round())));
+        let checkpoint = context.checkpoint.filter(|_| settings.trials.is_none());
+        let limit = checkpoint.and_then(|checkpoint| checkpoint.trial_limit(goal));
+        let (mut total, mut expected) = (Block::empty(sampler.measures), goal);
+        context.report(Progress::new(Phase::Annual, 0, goal.into()));
+        loop {
+            let trials = limit.map_or(goal, |limit| if context.is_stripe() { limit } else { goal.min(limit) });
+            let is_whole = self.extend(&mut total, trials, expected);
+            if !is_whole || context.is_stripe() || total.estimates.trials == 0 {
+                return (trials, None);
+            }
+            let summary = assess(&mut total, sampler, strategy, settings.precision.0);
+            expected =
+                summary.trials_needed.unwrap_or(0).min((f64::from(trials) * self.max_work() / total.work) as u32);
+            if let Some(checkpoint) = checkpoint.filter(|_| trials < goal) {
+                // A margin on the forecast is cheaper than one more round of jobs.
+                checkpoint.request_round(goal.max(strategy.whole_blocks(expected + expected / 8)));
+            }
+            if settings.trials.is_some() || context.is_stopped() || trials < goal || expected <= trials {
+                return (trials, Some((total.estimates, summary)));
+            }
+            // One large value inflates the forecast, so it is renewed on the way.
+            goal = strategy.whole_blocks(expected.min(trials + trials / 2));
+        }
+    }
+
+    fn max_work(self) -> f64 {
+        MAX_WORK * (0.1 / self.settings.precision.0).powi(2).clamp(1.0, 25.0)
+    }
+
+    fn first_round(self) -> u32 {
+        let trials = |work: f64| (work / self.strategy.trial_work) as u32;
+        trials(self.max_work()).clamp(MIN_LARGE_TRIALS, MIN_TRIALS).max(trials(MIN_WORK))
+    }
+
+    /// Adds blocks, in order, up to `goal` trials, and returns whether none was absent. `expected` is the forecast for
+    /// the whole run.
+    fn extend(self, total: &mut Block, goal: u32, expected: u32) -> bool {
+        let (context, done, mut is_whole) = (self.sampler.context, total.estimates.trials, true);
+        let blocks = (0..).zip(self.strategy.blocks(goal)).skip_while(|(_, trials)| trials.start < done);
+        let saved_plan = context.checkpoint.and_then(|_| postcard::to_allocvec(&self.strategy.plan).ok());
+        let basis = &digest(&saved_plan.unwrap_or_default());
+        let run = |(): &mut (), (number, trials): (u32, Range<u32>)| {
+            let unit =
+                Unit { name: format!("trials-{}-{}", trials.start, trials.end - 1), number: Some(number + 1), basis };
+            (
+                trials.end,
+                context.saved(&unit, |context| Sampler { context, ..self.sampler }.block(&self.strategy.plan, trials)),
+            )
+        };
+        let take = |(end, block): (u32, Option<Block>)| {
+            match block {
+                Some(block) => total.merge(block),
+                None => is_whole = false,
+            }
+            let reported = total.estimates.reported(context.system).take_while(|_| is_whole);
+            let precision =
+                Some(reported.map(Estimate::precision).fold(0.0, f64::max)).filter(|widest| widest.is_normal());
+            context
+                .report(Progress { precision, ..Progress::new(Phase::Annual, end.into(), expected.max(goal).into()) });
+        };
+        work::share(context.threads, blocks, context.stop, || (), run, take);
+        is_whole
+    }
+}

@@ -1,0 +1,46 @@
+//! The part of a report that needs no annual estimate: normal operation, single failures and incidents.
+
+use super::context::Context;
+use super::failures::{self, FailureStudy};
+use super::losses::Case;
+use super::options::Asked;
+use super::peaks;
+use crate::checkpoint::{Unit, digest};
+use crate::results::{Report, given};
+use crate::scenario::Scenario;
+
+/// None if the work belongs to another process.
+pub(super) fn report(context: &Context, scenario: &Scenario, asked: &Asked) -> Option<Report> {
+    if context.checkpoint.is_none() {
+        return Some(simulate(context, scenario, asked));
+    }
+    let options = digest(
+        format!("{:?}", (Asked { seed: None, threads: 0, ..asked.clone() }, scenario.study.incidents.trials))
+            .as_bytes(),
+    );
+    let unit = Unit { name: format!("failures-{}", &options[..8]), number: Some(0), basis: &options };
+    // A report omits empty fields, so it needs a self-describing format.
+    let json = context.saved(&unit, |context| {
+        serde_json::to_string(&simulate(context, scenario, asked)).expect("a report is made of text and numbers")
+    })?;
+    Some(serde_json::from_str(&json).expect("this version wrote it, and its checksum holds"))
+}
+
+fn simulate(context: &Context, scenario: &Scenario, asked: &Asked) -> Report {
+    let system = context.system;
+    let is_asked = |case: &Case| asked.only.as_ref().is_none_or(|only| *only == case.loss.name);
+    let cases: Vec<Case> = failures::cases(scenario, system).into_iter().filter(is_asked).collect();
+    let (outcomes, redistribution) =
+        FailureStudy { context, cases: &cases, settings: &scenario.study.incidents }.run(asked);
+    let normal = peaks::normal_operation(system);
+    let mut report = Report { rows: given(system, &normal.peaks), redistribution, ..Report::default() };
+    for (outcome, case) in outcomes.iter().zip(&cases) {
+        outcome.tell(case, system, &mut report);
+    }
+    for (number, goal) in (0..).zip(context.goals) {
+        let mut verdict = goal.judge(number, &outcomes, None, system);
+        goal.judge_normal_load(&mut verdict, &normal, system);
+        report.objectives.push(verdict);
+    }
+    report
+}

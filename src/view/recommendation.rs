@@ -1,0 +1,104 @@
+//! Which design to choose, and what rules out cheaper ones.
+
+use super::objectives::result;
+use super::scorecards::{describe, is_priced};
+use super::terms;
+use crate::phrase::{one_line, plural};
+use crate::results::amount::percent;
+use crate::results::{Comparison, Held, Optimization, Report, Scorecard};
+use std::collections::{BTreeMap, BTreeSet};
+
+const NONE_PASSES: &str = "No design meets all objectives";
+
+/// The conclusion of a search or a comparison, one statement each. Empty if there are no objectives.
+pub fn recommendation(report: &Report) -> Vec<String> {
+    let lines = match (&report.optimization, &report.comparison) {
+        (Some(search), _) => of_search(report, search),
+        (None, comparison) => comparison.iter().flat_map(of_comparison).collect(),
+    };
+    lines.iter().map(|line| one_line(line)).collect()
+}
+
+pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
+    let scorecards = || comparison.designs.iter().flat_map(|design| &design.scorecard);
+    let best = comparison.cheapest_passing().and_then(|best| Some(choice(&best.title, best.scorecard.as_ref()?)));
+    let is_judged = scorecards().any(|own| own.verdict().is_some());
+    best.or_else(|| is_judged.then(|| none_passes(scorecards()))).into_iter().chain(unpriced(scorecards())).collect()
+}
+
+fn of_search(report: &Report, search: &Optimization) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some(best) = search.chosen() {
+        let so_far = if report.interrupted { " (so far)" } else { "" };
+        lines.push(choice(&best.title, &best.scorecard) + so_far);
+        let cheaper = if is_priced(&best.scorecard) { "cheaper" } else { "smaller" };
+        match search.next_cheaper() {
+            Some(next) => {
+                lines.push(format!("Next {cheaper} design: {}", describe(&next.title, &next.scorecard)));
+                lines.extend(obstacles(report, &next.scorecard));
+            }
+            None => lines.push(format!("No {cheaper} design was among the candidates.")),
+        }
+    } else {
+        lines.push(none_passes(search.cheaper().map(|own| &own.scorecard)));
+        lines.extend(tally(search));
+    }
+    let mut open = search.cheaper().filter(|own| own.is_inconclusive());
+    if let Some(first) = open.next() {
+        let (title, designs) = (terms::design(&first.title), plural(open.count() + 1, "design"));
+        lines.push(format!("Inconclusive, which is not a pass: {designs}, starting with {title}. For availability, try a tighter study.year.precision."));
+    }
+    lines.extend(unpriced(search.candidates.iter().map(|own| &own.scorecard)));
+    lines
+}
+
+fn choice(title: &str, scorecard: &Scorecard) -> String {
+    let cheapest = if is_priced(scorecard) { "Cheapest" } else { "Smallest" };
+    format!("{cheapest} design that meets all objectives: {}", describe(title, scorecard))
+}
+
+fn none_passes<'a>(mut scorecards: impl Iterator<Item = &'a Scorecard>) -> String {
+    let is_overload = scorecards.any(|own| own.verdict() == Some(Held::Met) && own.has_unjudged_overload());
+    format!("{NONE_PASSES}{}.", if is_overload { " without overload" } else { "" })
+}
+
+/// Why a design does not pass.
+fn obstacles(report: &Report, scorecard: &Scorecard) -> Vec<String> {
+    let worst = |when: &str| {
+        if when == "year" { String::new() } else { format!("; worst case: {}", terms::failure(report, when)) }
+    };
+    let objectives = scorecard.unmet().map(|objective| {
+        let (word, when) = (terms::verdict(objective.verdict).0, objective.when.as_deref().map(worst));
+        format!("  {word} {}: {}{}", objective.name, result(objective), when.unwrap_or_default())
+    });
+    let overload = scorecard.utilization.iter().filter(|_| scorecard.has_unjudged_overload());
+    objectives
+        .chain(overload.map(|row| format!("  OVERLOAD {} at {}{}", row.of, percent(row.value), worst(&row.when))))
+        .collect()
+}
+
+/// How many designs each objective blocks, with its best result. Those that block every design come first.
+fn tally(search: &Optimization) -> Vec<String> {
+    let mut by_name: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+    for objective in search.cheaper().flat_map(|own| &own.scorecard.objectives) {
+        by_name.entry(&objective.name).or_default().push(objective);
+    }
+    let lines = by_name.iter().filter_map(|(name, judged)| {
+        let blocked = judged.iter().filter(|own| own.verdict != Held::Met).count();
+        let tested = judged.iter().filter(|own| own.verdict != Held::Untested);
+        let best = result(tested.min_by(|a, b| a.value.total_cmp(&b.value)).or(judged.first())?);
+        let designs = plural(judged.len(), "design");
+        (blocked > 0).then(|| {
+            (judged.len() - blocked, format!("  {name}: blocks {blocked} of {designs} judged; at best {best}"))
+        })
+    });
+    let overloaded = search.cheaper().filter(|own| own.scorecard.has_unjudged_overload()).count();
+    let overload = (overloaded > 0).then(|| format!("  overload: blocks {}", plural(overloaded, "design")));
+    lines.collect::<BTreeSet<_>>().into_iter().map(|(_, line)| line).chain(overload).collect()
+}
+
+fn unpriced<'a>(scorecards: impl Iterator<Item = &'a Scorecard>) -> Option<String> {
+    let costs = scorecards.flat_map(|own| &own.inventory).flat_map(|inventory| &inventory.cost);
+    let names: BTreeSet<&str> = costs.flat_map(|cost| &cost.unpriced).map(String::as_str).collect();
+    (!names.is_empty()).then(|| format!("Counted as free, without `cost_each`: {}", Vec::from_iter(names).join(", ")))
+}

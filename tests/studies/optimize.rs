@@ -1,0 +1,170 @@
+use hadr::results::{Evaluation, Held, Optimization, Scorecard};
+use hadr::{Analysis, Error, Model, Parameter, Study, view};
+
+const SHOP: &str = "
+hadr: 1
+places: {east: {zones: 3, failures: {}, cost: $1000/year}}
+assume: {zone: {mtbf: 1000 years}}
+services:
+  web: {instances: 3, capacity_each: 1000 users, needs: db, cost_each: $10/month}
+  db: {instances: 3, failover: {detect: {noticed_after: 5 s}}, cost_each: $500/year}
+users: {staff: {count: 3000, enter: web}}
+objectives: {recovery: {rto: 1 min}, headroom: {utilization: 80%}}
+study: {incidents: {trials: 1}, year: {trials: 1, horizon: 1 year}}
+what_if:
+  large servers: {services: {web: {capacity_each: 2000 users, cost_each: $19/month}}}
+";
+
+/// With n servers the unavailability is 0.1^n.
+const PARALLEL: &str = "
+hadr: 1
+places: {hall: {failures: {}}}
+services:
+  web: {health_check: {noticed_after: 0 s}, failures: {crash: {mtbf: 90 h, mttr: 10 h}}, cost_each: 100 EUR/year}
+users: {staff: {count: 1, enter: web}}
+objectives: {uptime: {availability: 95%}}
+study: {incidents: {trials: 1}, year: {trials: 8, horizon: 2 years, sampling: plain}}
+";
+
+fn model(text: &str) -> Model {
+    Model::parse("test.yaml", text).unwrap_or_else(|error| panic!("{error}"))
+}
+
+fn parse(parameters: &[&str]) -> Vec<Parameter> {
+    parameters.iter().map(|text| text.parse().unwrap()).collect()
+}
+
+fn search(model: &Model, parameters: &[&str]) -> (Optimization, String) {
+    let report = Study::new(model).optimize(&parse(parameters)).unwrap();
+    (report.optimization.clone().unwrap(), view::optimization(&report, false, false))
+}
+
+fn cost(scorecard: &Scorecard) -> f64 {
+    scorecard.inventory.as_ref().unwrap().cost.as_ref().unwrap().total()
+}
+
+#[test]
+fn the_search_agrees_with_an_exhaustive_sweep() {
+    let grid = ["services.web.instances=2..7", "services.db.instances=2..4"];
+    for users in [1500, 3000, 4500, 20_000] {
+        let model = model(SHOP).set("users.staff.count", users).unwrap();
+        let (found, _) = search(&model, &grid);
+        let mut passing = Vec::new();
+        for variant in ["", "large servers"] {
+            let sweep =
+                Study::new(&model.variant(variant).unwrap()).trials(1).analyze(&Analysis::Sweep(parse(&grid))).unwrap();
+            for design in sweep.comparison.unwrap().designs {
+                let mut candidates =
+                    found.candidates.iter().filter(|own| own.variant.as_deref().unwrap_or("") == variant);
+                let (same, swept) =
+                    (candidates.find(|own| own.settings == design.settings).unwrap(), design.scorecard.unwrap());
+                assert!(
+                    same.evaluation == Evaluation::Skipped || same.scorecard.passes() == swept.passes(),
+                    "{}",
+                    same.title
+                );
+                passing.extend(swept.passes().then(|| cost(&swept)));
+            }
+        }
+        assert_eq!(found.chosen().map(|best| cost(&best.scorecard)), passing.into_iter().reduce(f64::min), "{users}");
+        assert_eq!(found.chosen().is_none(), users == 20_000);
+        assert!(found.candidates.iter().filter(|own| own.evaluation == Evaluation::Full).count() <= 11);
+    }
+}
+
+/// Two large servers survive a zone at 75%: 1000 + 3 × 228 + 3 × 500 dollars. Six small ones would cost 36 more.
+#[test]
+fn the_answer_names_the_variant_and_what_blocks_the_next_cheaper_design() {
+    let (_, text) = search(&model(SHOP), &["services.web.instances=2..7"]);
+    assert!(text.contains("objectives: large servers, web=3 (6 servers, $3,184 per year)"), "{text}");
+    assert!(text.contains("--variant 'large servers' -P services.web.instances=3"), "{text}");
+    assert!(
+        text.contains("Next cheaper design: web=5 (8 servers, $3,100 per year)\n  FAIL headroom: web at 100%"),
+        "{text}"
+    );
+}
+
+/// Of four voters in three zones, one zone holds two.
+#[test]
+fn more_is_not_assumed_to_be_better() {
+    let (found, _) = search(&model(SHOP).variant("large servers").unwrap(), &["services.db.instances=5,4,3,2"]);
+    assert_eq!(
+        found.candidates.iter().map(|own| own.scorecard.passes()).collect::<Vec<_>>(),
+        [false, true, false, true]
+    );
+    assert_eq!(found.chosen().unwrap().title, "large servers, db=3");
+}
+
+/// At 5 EUR/h, downtime costs 438, 44 and 4 EUR a year with 2, 3 and 4 servers.
+#[test]
+fn downtime_has_a_price() {
+    let grid = ["services.web.instances=1..4"];
+    assert_eq!(search(&model(PARALLEL), &grid).0.chosen().unwrap().title, "web=2");
+    let (found, _) = search(&model(PARALLEL).set("users.staff.downtime_cost", "5 EUR/h").unwrap(), &grid);
+    let best = found.chosen().unwrap();
+    assert_eq!(best.title, "web=3");
+    let hours = best.scorecard.unavailability.as_ref().unwrap().value * 8766.0;
+    assert!((cost(&best.scorecard) - 300.0 - 5.0 * hours).abs() < 1e-6);
+}
+
+#[test]
+fn inconclusive_is_not_a_pass() {
+    let model = model(&PARALLEL.replace("95%", "99%").replace(", cost_each: 100 EUR/year", ""));
+    let (found, text) = search(&model, &["services.web.instances=1..3"]);
+    assert_eq!(found.candidates[1].scorecard.verdict(), Some(Held::Undecided));
+    assert!(
+        text.contains("Smallest design that meets all objectives: web=3") && text.contains("INCONCLUSIVE uptime"),
+        "{text}"
+    );
+    assert_eq!(search(&model, &["services.web.instances=1,2"]).0.verdict(), Held::Undecided);
+}
+
+#[test]
+fn neither_overload_nor_a_dropped_objective_passes() {
+    let unlimited = model(&SHOP.replace(", headroom: {utilization: 80%}", "")).without_variants();
+    assert_eq!(search(&unlimited, &["services.web.instances=2..6"]).0.chosen().unwrap().title, "web=5");
+    let lax = model(&format!("{SHOP}  lax: {{objectives: {{headroom: null}}}}"));
+    assert_eq!(search(&lax, &["services.web.instances=5,6"]).0.chosen().unwrap().title, "web=6");
+}
+
+#[test]
+fn invalid_and_coinciding_candidates_do_not_hide_others() {
+    let variants = "  strict: {services: {web: {min_available: 3}}}\n  nine: {services: {web: {instances: 9}}}";
+    let (found, _) = search(&model(&format!("{SHOP}{variants}")), &["services.web.instances=2,3"]);
+    assert_eq!((found.candidates.len(), &*found.candidates[5].title), (6, "nine"));
+    assert_eq!(found.invalid.iter().map(|(title, _)| title).collect::<Vec<_>>(), ["strict, web=2"]);
+}
+
+#[test]
+fn everything_with_a_price_is_counted_once() {
+    let model = model(
+        "
+hadr: 1
+places: {a: {cost: $1/year}, b: {cost: $2/year}}
+links: {wan: {between: [a, b], cost: $10/year}}
+services:
+  node: {in_each: [a, b], instances: 2, cost_each: $100/year}
+  app: {in: a, instances: 3, runs_on: node@a, needs: [db, dns, cache]}
+  db: {in: a, failover: {}, copies: {b: {}}, backups: {daily: {every: 1 day, cost: $10000/year}}, cost_each: $1000/year}
+  dns: {in: a, sla: 99.99%, cost_each: $100000/year}
+  cache: {in: a, instances: 2, capacity_each: 9 users, autoscale: {max: 7}}
+users: {staff: {count: 1, enter: app}}",
+    );
+    let inventory = Study::new(&model).trials(0).without_annual_estimate().run().unwrap().inventory.unwrap();
+    let cost = inventory.cost.unwrap();
+    assert_eq!(
+        (inventory.servers, inventory.guests, cost.total(), cost.unpriced),
+        (8, 3, 112_413.0, vec!["cache".into()])
+    );
+}
+
+#[test]
+fn unusable_parameters_are_errors() {
+    for values in ["9..2", "1..5:0", "1..99999999999", "1.5..3", "1 s..2 min", "1,000,2,000"] {
+        assert!(matches!(format!("x={values}").parse::<Parameter>(), Err(Error::Parameters(_))), "{values}");
+    }
+    let optimize = |text: &str, parameters: &[&str]| Study::new(&model(text)).optimize(&parse(parameters));
+    assert!(matches!(optimize(SHOP, &["services.wbe.instances=1..3"]), Err(Error::Scenario(_))));
+    assert!(matches!(optimize(SHOP, &["a=1..999", "b=1..999"]), Err(Error::Parameters(_))));
+    assert!(matches!(optimize(&SHOP.replace("objectives:", "#"), &[]), Err(Error::NoObjectives)));
+}
