@@ -1,5 +1,6 @@
 //! Defaults and products: data in the words of the language, compiled in, each value with its source.
 
+use super::cluster::{ClusterShape, Condition};
 use super::problem::{File, Place, Problems};
 use super::shape;
 use super::spell::Speller;
@@ -36,7 +37,60 @@ pub fn source(place: Place) -> Option<&'static Source> {
     DATA.sources.get(&(place.file, place.start))
 }
 
+/// The part of a failover profile that concerns the shape of the cluster.
+pub(super) struct Profile {
+    pub version: String,
+    pub covers: Condition,
+    pub shapes: Vec<ShapeRule>,
+}
+
+/// Settings and advice for clusters of some shapes.
+pub(super) struct ShapeRule {
+    when: Condition,
+    pub failover: Node<'static>,
+    pub service: Node<'static>,
+    /// A message and its help.
+    pub warning: Option<(String, String)>,
+}
+
+pub(super) fn profile(name: &str) -> Option<&'static Profile> {
+    DATA.profiles.get(name)
+}
+
+impl Profile {
+    /// Removes the keys that are not settings from a product.
+    fn take_from(product: &mut Node<'static>, problems: &mut Problems) -> Self {
+        let mut shapes = take_map(product, "shapes");
+        let rules = shapes.entries_mut().iter_mut().map(|Entry { value: rule, .. }| {
+            let (when, mut service) = (take_condition(rule, "when"), take_map(rule, "service"));
+            let warning = take_text(rule, "warning").zip(take_text(rule, "help"));
+            spell("service", &mut service, problems);
+            spell("failover", rule, problems);
+            ShapeRule { when, failover: rule.clone(), service, warning }
+        });
+        let version = take_text(product, "version").expect("every profile names its version");
+        Self { version, covers: take_condition(product, "covers"), shapes: rules.collect() }
+    }
+
+    pub fn rules_for(&self, shape: ClusterShape) -> impl Iterator<Item = &ShapeRule> {
+        self.shapes.iter().filter(move |rule| rule.when.mismatch(shape).is_none())
+    }
+}
+
+fn take_map(node: &mut Node<'static>, key: &str) -> Node<'static> {
+    node.take(key).map_or(Node::empty(node.place), |entry| entry.value)
+}
+
+fn take_text(node: &mut Node<'static>, key: &str) -> Option<String> {
+    node.take(key)?.value.text().map(str::to_owned)
+}
+
+fn take_condition(node: &mut Node<'static>, key: &str) -> Condition {
+    Condition::parse(&take_map(node, key)).expect("the conditions in products.yaml are well formed")
+}
+
 struct Data {
+    profiles: HashMap<String, Profile>,
     defaults: Node<'static>,
     products: Node<'static>,
     sources: HashMap<(File, u32), Source>,
@@ -56,11 +110,18 @@ static DATA: LazyLock<Data> = LazyLock::new(|| {
         // `failover by election` has settings of a `failover`.
         spell(entry.name.split(' ').next().unwrap_or_default(), &mut entry.value, problems);
     }
+    let mut profiles = HashMap::new();
     for section in products.entries_mut() {
-        section.value.entries_mut().iter_mut().for_each(|entry| spell(&section.name, &mut entry.value, problems));
+        for Entry { name, value, .. } in section.value.entries_mut() {
+            if section.name == "failover" {
+                profiles.insert(name.to_string(), Profile::take_from(value, problems));
+            }
+            value.take("version");
+            spell(&section.name, value, problems);
+        }
     }
     assert!(problems.errors() == 0, "the data files are written in the language: {}", problems.json());
-    Data { defaults, products, sources }
+    Data { profiles, defaults, products, sources }
 });
 
 fn spell(kind: &str, node: &mut Node<'static>, problems: &mut Problems) {
@@ -72,7 +133,10 @@ fn spell(kind: &str, node: &mut Node<'static>, problems: &mut Problems) {
 /// Takes `source`, `assumed` and `plain` out of an object, and notes them for each value below. Gives the values of which
 /// nothing is said yet, by the paths that lead to them from here.
 fn take_sources(node: &mut Node<'static>, sources: &mut HashMap<(File, u32), Source>) -> Vec<(String, Place)> {
-    let text = node.take("source").and_then(|entry| entry.value.text().map(str::to_owned)).unwrap_or_default();
+    let mut text = take_text(node, "source").unwrap_or_default();
+    if let Some(version) = node.get("version").and_then(Node::text) {
+        text = format!("{version}, {text}");
+    }
     let mut paths = |name| match node.take(name).map(|entry| entry.value.kind) {
         Some(Kind::List(paths)) => paths.iter().filter_map(Node::text).map(|path| format!("{path}.")).collect(),
         _ => Vec::new(),

@@ -30,10 +30,10 @@ assume:
 
 scenario: {people: {on-call: {}}}
 link: {latency: 0 s, transit: true}
-service: {min_available: 1, overload: serve, retries: 0, fails_to_start: 0 %, health_check: kubernetes}
+service: {min_available: 1, overload: serve, retries: 0, fails_to_start: 0 %, health_check: {}}
 need: {tolerate: 0 s}
 autoscale: {target: 70 %, delay: 5 min, scale_in_after: 15 min, assumed: [target, delay, scale_in_after]}
-health_check: {like: kubernetes, interval_from: start, on_host: false}
+health_check: {like: kubernetes, interval_from: start, fail_open: true}
 reschedule: {like: kubernetes}
 copy: {lag: 1 s, delay: 0 s, promoted_by: on-call, assumed: [lag]}
 backup: {duration: 0 s, keep: 30 days, assumed: [keep]}

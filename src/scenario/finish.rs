@@ -32,6 +32,8 @@ pub struct Assumption {
 /// What is learnt about a design, by paths such as `services.web.instances`.
 #[derive(Default)]
 pub struct Notes {
+    /// The product profile that each object is `like`.
+    pub products: HashMap<String, String>,
     /// Where things stand in the user's file.
     pub places: HashMap<String, Place>,
     /// What could not be read.
@@ -146,7 +148,11 @@ impl Finisher<'_> {
         let defaults = data::defaults(&object.name).map(Node::entries).unwrap_or_default();
         if object.like.as_deref() == Some(&object.name) {
             let usual = defaults.iter().find(|entry| entry.name == "like");
-            match node.take("like").or(usual.cloned()) {
+            if usual.is_some() && node.get("like").is_none() {
+                // The defaults win over a product that the file does not name.
+                lay_under(defaults, node);
+            }
+            match node.take("like") {
                 Some(like) if !self.product(&like.value, node, &object.name) => {
                     // What an unknown one would have had is unknown, so nothing is missing.
                     usual.into_iter().for_each(|usual| _ = self.product(&usual.value, node, &object.name));
@@ -261,6 +267,7 @@ impl Finisher<'_> {
     /// Lays the settings of a product under those of the file; tells if there is none.
     fn product(&mut self, like: &Node<'_>, node: &mut Node<'_>, section: &str) -> bool {
         let name = like.text().unwrap_or_default();
+        self.notes.products.insert(self.path.clone(), name.to_owned());
         let product = data::product(section, name).map(|product| &product.kind);
         match product {
             Some(Kind::Map(settings)) => lay_under(settings, node),

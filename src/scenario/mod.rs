@@ -5,6 +5,7 @@
 //! the result (`finish`); the derived types read it; and what they cannot say is checked at last (`check`).
 
 mod check;
+mod cluster;
 mod data;
 pub mod find;
 mod finish;
@@ -17,6 +18,7 @@ pub mod model;
 mod order;
 mod placement;
 mod problem;
+mod profile;
 mod read;
 mod schema;
 mod setting;

@@ -1,7 +1,15 @@
-# What `like: NAME`, or the name alone, stands for, in the words of the language.
-# `source` says where the values come from; those in `assumed` are not fixed by the product.
+# Product profiles: the settings that `like: NAME`, or the name alone, stands for. See docs/products.md.
+#
+# version   the release that is modeled
+# source    where the values come from
+# assumed   values that the product does not fix
+# covers    the numbers of members, witnesses and sites outside which `check` warns
+# shapes    rules for clusters that match `when`: settings of the group, of its `service`, or a `warning` with `help`.
+#           Rules that can match together must not set the same key.
 failover:
   patroni:
+    version: Patroni 4
+    covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 30 s, renew: 10 s, poll: 500 ms}}
     step_down: 10 s
@@ -9,149 +17,96 @@ failover:
     replication: asynchronous
     max_lag: 10 s
     promotion: 1 s
-    source: "Patroni, dynamic configuration: ttl, loop_wait, retry_timeout, primary_start_timeout; maximum_lag_on_failover is 1 MiB"
+    source: "dynamic configuration: ttl, loop_wait, retry_timeout, primary_start_timeout; maximum_lag_on_failover is 1 MiB"
     assumed: [max_lag, promotion]
   pg-auto-failover:
+    version: pg_auto_failover 2
+    covers: {members: 2.., witnesses: 0..1}
     witness: managed
+    witness_role: monitor
+    quorum: 2 # A primary continues while it reaches the monitor or any standby.
     detect: {lease: {ttl: 20 s, renew: 1 s}}
     restart_first: 20 s
     replication: synchronous
     promotion: 30 s
-    source: "pg_auto_failover, configuration: unhealthy after 20 s, demote timeout 30 s"
+    source: "configuration: unhealthy after 20 s, demote timeout 30 s"
+    shapes:
+      several standbys:
+        when: {members: 3..}
+        replication: {synchronous: {at_least: 2}}
+        source: "pg_auto_failover 2, multi-node architectures: number_sync_standbys is 1 from the second standby on"
+  cloudnative-pg:
+    version: CloudNativePG 1.27
+    witness: managed # The operator and the Kubernetes API.
+    witness_role: monitor
+    quorum: 2 # The isolation check stops a primary that reaches neither the API nor a replica.
+    detect: {lease: {ttl: 50 s, renew: 10 s}}
+    step_down: 30 s
+    restart_first: 25 s # The mean time for three failed readiness probes, 10 s apart.
+    replication: asynchronous
+    promotion: 5 s
+    source: "automated failover, primary isolation check; Kubernetes, node-monitor-grace-period"
+    assumed: [promotion, step_down]
+    shapes:
+      single instance: {when: {members: 1}, quorum: 1}
   sql-mirroring:
+    version: SQL Server 2012 to 2022
+    covers: {members: 2, witnesses: 0..1}
     detect: {heartbeat: {interval: 1 s, timeout: 10 s, rejoins: false}}
     replication: synchronous
     promotion: 2 s
-    source: "SQL Server, possible failures during database mirroring: 10 s and one ping; how a witness affects database availability"
+    source: "possible failures during database mirroring: 10 s and one ping; how a witness affects database availability"
     assumed: [promotion]
-  lync-pool-pairing:
-    detect: {heartbeat: {interval: 30 s, timeout: 300 s}}
-    standby_serves: limited
-    returns_after: 240 s
-    decided_by: on-call
-    replication: {batches: {every: 2 min, duration: 30 s}}
-    source: "Lync Server 2013, planning for central site voice resiliency; Set-CsBackupServiceConfiguration"
-    assumed: [detect.heartbeat.interval, replication.batches.duration]
-  etcd:
-    detect: {election: {interval: 100 ms, timeout: 1 s, tick: 100 ms}}
-    replication: {synchronous: {wait_for: majority}}
-    source: "etcd, tuning: heartbeat 100 ms, election timeout 1 s"
-  consul:
-    detect: {election: {interval: 500 ms, timeout: 5 s, sticky: true}}
-    step_down: 2.5 s
-    replication: {synchronous: {wait_for: majority}}
-    source: "hashicorp/raft, defaults times raft_multiplier 5"
-  mongodb:
-    detect: {election: {interval: 2 s, timeout: 10 s, spread: 1.5 s}}
-    agree: 1
-    replication: {synchronous: {wait_for: majority}}
-    standby_serves: reads
-    source: "MongoDB, electionTimeoutMillis"
-  redis-sentinel:
-    step_down: never
-    detect: {heartbeat: {interval: 1 s, timeout: 30 s, poll: 100 ms, reset: false}}
-    agree: 2
-    replication: asynchronous
-    promotion: {uniform: [1 s, 1.3 s]}
-    source: "sentinel.conf: down-after-milliseconds 30000, quorum 2"
-  group-replication:
-    detect: {lease: {ttl: 10 s, renew: 1 s}}
-    replication: {synchronous: {wait_for: majority}}
-    promotion: 0 s
-    source: "MySQL, group replication: suspected after 5 s, expelled 5 s later"
-    assumed: [promotion]
-  aurora:
-    voters: managed
-    detect: {noticed_after: 0 s}
-    promotion: 30 s
-    replication: synchronous
-    standby_serves: reads
-    source: "Amazon Aurora MySQL, administrator's handbook: typically within 30 s, detection included"
-  aurora-global:
-    decided_by: on-call
-    replication: {asynchronous: {lag: 1 s}}
-    promotion: 1 min
-    source: "Amazon Aurora User Guide, global databases"
-    assumed: [promotion]
-  rds-multi-az:
-    voters: managed
-    detect: {noticed_after: 0 s}
-    promotion: {uniform: [60 s, 120 s]}
-    replication: synchronous
-    source: "Amazon RDS User Guide, Multi-AZ DB instances: typically 60 to 120 s"
-  elasticache:
-    voters: managed
-    detect: {noticed_after: 30 s}
-    promotion: 5 s
-    replication: asynchronous
-    source: "Amazon ElastiCache User Guide, minimizing downtime with Multi-AZ"
-    assumed: [detect, promotion]
-  cloudnative-pg:
-    voters: managed
-    detect: {lease: {ttl: 50 s, renew: 10 s}}
-    promotion: 5 s
-    replication: asynchronous
-    source: "CloudNativePG, automated failover; Kubernetes, node-monitor-grace-period"
-    assumed: [promotion]
-  keepalived:
-    quorum: 1
-    detect: {advertisement: {interval: 1 s}}
-    failback: immediate
-    source: "keepalived.conf: lost after three advertisements and a skew below 1 s; preempts"
-  pacemaker:
-    quorum: 1
-    detect: {noticed_after: 3 s}
-    fencing: {duration: 5 s, delay: 10 s}
-    restart_first: 20 s
-    replication: synchronous
-    promotion: 5 s
-    source: "corosync.conf: token 3 s, two_node; Pacemaker: start timeout 20 s"
-    assumed: [fencing, promotion]
-  drbd:
-    decided_by: on-call
-    replication: {synchronous: {drop_after: 6 s}}
-    diverged: manual
-    promotion: 5 s
-    source: "drbdsetup: timeout 6 s, after-split-brain disconnect"
-    assumed: [promotion]
-  orchestrator:
-    witness: managed
-    quorum: 2
-    agree: all
-    detect: {health_check: {interval: 5 s, timeout: 1 s}}
-    step_down: never
-    max_failovers: {count: 1, within: 1 h}
-    replication: asynchronous
-    promotion: 5 s
-    source: "orchestrator, failure detection; RecoveryPeriodBlockSeconds 3600"
-    assumed: [promotion]
+    shapes:
+      no witness:
+        when: {members: 2, witnesses: 0}
+        automatic: never
+        source: "SQL Server, database mirroring operating modes: quorum and automatic failover require a witness"
   always-on:
-    detect: {heartbeat: {interval: 1 s, timeout: 10 s}}
+    version: SQL Server 2019 on Windows Server 2019
+    covers: {members: 2..9, witnesses: 0..1}
+    detect: {heartbeat: {interval: 1 s, timeout: 20 s}}
     dynamic_quorum: true
     step_down: 10 s
-    max_failovers: {count: 2, within: 6 h}
-    replication: {synchronous: {wait_for: all}}
-    standby_serves: reads
+    max_failovers: {count: 1, within: 6 h}
+    replication: {synchronous: {wait_for: all, drop_after: 10 s}}
+    standby_serves: nothing
     promotion: 5 s
-    source: "SQL Server, lease, cluster and health check timeouts; Windows Server, understanding quorum"
+    source: "cluster, lease and session timeouts; flexible failover policy: n - 1 failovers in 6 h; readable secondaries"
     assumed: [promotion]
+    shapes:
+      3 nodes: {when: {members: 3}, max_failovers: {count: 2}}
+      4 nodes: {when: {members: 4}, max_failovers: {count: 3}}
+      5 nodes: {when: {members: 5}, max_failovers: {count: 4}}
+      6 nodes: {when: {members: 6}, max_failovers: {count: 5}}
+      7 nodes: {when: {members: 7}, max_failovers: {count: 6}}
+      8 nodes: {when: {members: 8}, max_failovers: {count: 7}}
+      9 nodes: {when: {members: 9..}, max_failovers: {count: 8}}
   exchange-dag:
-    detect: {heartbeat: {interval: 1 s, timeout: 10 s}}
+    version: Exchange Server 2019 on Windows Server 2019
+    covers: {members: 2..16, witnesses: 0..1}
+    detect: {heartbeat: {interval: 1 s, timeout: 20 s}}
     dynamic_quorum: true
     replication: {asynchronous: {lag: 5 s}}
     max_lag: 1 min
     promotion: 5 s
-    source: "Exchange, AutoDatabaseMountDial: at most 6 logs missing; Windows Server, understanding quorum"
+    source: "AutoDatabaseMountDial: at most 6 logs missing; cluster heartbeat thresholds; understanding quorum"
     assumed: [replication, max_lag, promotion]
-  galera:
-    writers: all
-    detect: {heartbeat: {interval: 1 s, timeout: 5 s, reset: false}}
-    replication: {synchronous: {wait_for: all}}
-    promotion: 0 s
-    source: "Galera: evs.keepalive_period 1 s, evs.suspect_timeout 5 s since the last packet, as running servers print them"
-    assumed: [promotion]
+  lync-pool-pairing:
+    version: Lync Server 2013
+    covers: {members: 2, witnesses: 0}
+    detect: {heartbeat: {interval: 30 s, timeout: 300 s, reset: false}}
+    standby_serves: limited
+    returns_after: 240 s # Documented only for Skype for Business, in the registrar settings of Topology Builder.
+    decided_by: on-call
+    replication: {batches: {every: 2 min, duration: 30 s}}
+    source: "planning for central site voice resiliency; Set-CsBackupServiceConfiguration"
+    assumed: [detect.heartbeat.interval, replication.batches.duration, returns_after]
   lync-front-end-pool:
+    version: Lync Server 2013
+    covers: {members: 2..12, witnesses: 0..1}
     detect: {heartbeat: {interval: 5 s, timeout: 30 s}}
+    witness_role: first_instance
     voting_members: [1, 2, 3, 4, 5, 6, 7, 7, 7, 9, 9, 9]
     start_with: [1, 1, 3, 3, 4, 5, 5, 6, 7, 8, 9, 10]
     step_down: 5 min
@@ -159,16 +114,208 @@ failover:
     replication: {synchronous: {wait_for: majority}}
     failback: immediate
     promotion: 0 s
-    source: "Lync Server 2013, topologies and components for front end servers: the servers that it takes to start and to run, three copies of each user's data"
+    source: "topologies and components for front end servers: servers needed to start and to run, three replicas, the primary SQL server's vote"
     assumed: [detect, step_down, partitions.count, partitions.replaced_after, promotion]
+    shapes:
+      stretched:
+        when: {sites: 2..}
+        warning: "Lync Server 2013 does not support a front end pool that spans sites"
+        help: "use one pool per site, paired by `lync-pool-pairing`"
+  etcd:
+    version: etcd 3
+    covers: {members: 2..7, witnesses: 0}
+    detect: {election: {interval: 100 ms, timeout: 1 s, tick: 100 ms}}
+    replication: {synchronous: {wait_for: majority}}
+    source: "tuning: heartbeat 100 ms, election timeout 1 s"
+  consul:
+    version: Consul 1
+    covers: {members: 2..7, witnesses: 0}
+    detect: {election: {interval: 500 ms, timeout: 5 s, sticky: true}}
+    step_down: 2.5 s
+    replication: {synchronous: {wait_for: majority}}
+    source: "hashicorp/raft defaults times raft_multiplier 5"
+  mongodb:
+    version: MongoDB 8
+    covers: {members: 2..7, witnesses: 0..2}
+    detect: {election: {interval: 2 s, timeout: 10 s, spread: 1.5 s, renewed_by_writes: true}}
+    agree: 1
+    replication: {synchronous: {wait_for: majority}}
+    standby_serves: nothing
+    source: "electionTimeoutMillis; implicit default write concern; read preference primary"
+    shapes: # The default is w: 1 unless the data-bearing members outnumber a voting majority.
+      one arbiter: {when: {members: 1..3, witnesses: 1}, replication: asynchronous}
+      two arbiters: {when: {members: 1..4, witnesses: 2..}, replication: asynchronous}
+  redis-sentinel:
+    version: Redis 7.0
+    covers: {members: 2..}
+    step_down: never
+    detect: {heartbeat: {interval: 1 s, timeout: 30 s, poll: 100 ms, reset: false, timeout_from_reset: true}}
+    agree: 2
+    replication: asynchronous
+    promotion: {uniform: [1 s, 1.3 s]}
+    source: "sentinel.conf: down-after-milliseconds 30000, quorum 2"
+  group-replication:
+    version: MySQL 8.0.21 to 8.4
+    covers: {members: 2..9, witnesses: 0}
+    detect: {lease: {ttl: 10 s, renew: 1 s}}
+    membership: shrinking
+    bootstrap: manual
+    replication: {synchronous: {wait_for: majority}}
+    promotion: 0 s
+    source: "Group Replication failure detection: suspected after 5 s, expelled 5 s later; restarting a group"
+    assumed: [promotion]
+  galera:
+    version: Galera 4
+    covers: {members: 2.., witnesses: 0..1}
+    writers: all
+    detect: {heartbeat: {interval: 1 s, timeout: 5 s, reset: false}}
+    membership: shrinking
+    bootstrap: last_members
+    relay: true
+    replication: {synchronous: {wait_for: all}}
+    promotion: 0 s
+    source: "evs.keepalive_period 1 s, evs.suspect_timeout 5 s; weighted quorum; pc.recovery"
+    assumed: [promotion]
+  orchestrator:
+    version: orchestrator 3.2
+    covers: {members: 2..}
+    witness: managed
+    witness_role: monitor
+    quorum: 2
+    agree: all
+    prefer_local: true
+    # Assumes that slave_net_timeout is tuned, so that replicas miss the primary within one poll.
+    detect: {health_check: {interval: 5 s, timeout: 1 s, unhealthy_threshold: 1}}
+    step_down: never
+    max_failovers: {count: 1, within: 1 h}
+    replication: asynchronous
+    promotion: 5 s
+    source: "failure detection: one failed poll, confirmed by the replicas; RecoveryPeriodBlockSeconds 3600"
+    assumed: [promotion, detect.health_check.timeout]
+  aurora:
+    version: Amazon Aurora MySQL 3
+    covers: {members: 1..16, witnesses: 0..1}
+    voters: managed
+    detect: {noticed_after: 0 s}
+    promotion: 30 s
+    shared_storage: true
+    replication: synchronous
+    standby_serves: reads
+    source: "administrator's handbook: typically within 30 s, detection included; User Guide, high availability"
+    assumed: [standby_serves]
+    shapes:
+      several regions:
+        when: {sites: 2..}
+        automatic: within_site
+        replication: asynchronous
+        promotion: {cross_site: 1 min}
+        warning: "an Aurora cluster cannot span sites, so failover between them is modeled as manual"
+        help: "for several regions, write `aurora-global`; for availability zones, give one site `zones`"
+        source: "Amazon Aurora User Guide, global databases: failover across regions must be requested"
+        assumed: [promotion]
+  aurora-global:
+    version: Amazon Aurora MySQL 3 Global Database
+    covers: {sites: 2..6, witnesses: 0..1}
+    voters: managed
+    automatic: within_site
+    detect: {noticed_after: 0 s}
+    promotion: {duration: 30 s, cross_site: 1 min}
+    shared_storage: true
+    replication: {asynchronous: {lag: 1 s}}
+    standby_serves: reads
+    source: "User Guide: lag typically under 1 s; failover across regions must be requested and takes minutes"
+    assumed: [promotion.cross_site, standby_serves]
+  rds-multi-az:
+    version: Amazon RDS Multi-AZ DB instance
+    covers: {members: 1..2, witnesses: 0..1}
+    voters: managed
+    detect: {noticed_after: 0 s}
+    promotion: {uniform: [60 s, 120 s]}
+    replication: {synchronous: {drop_after: 0 s}}
+    source: "User Guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s"
+    assumed: [replication.synchronous.drop_after]
+    shapes:
+      several regions:
+        when: {sites: 2..}
+        warning: "a Multi-AZ DB instance cannot span regions"
+        help: "give one site `zones`, and list cross-region read replicas under `copies`"
+  elasticache:
+    version: Amazon ElastiCache for Redis OSS 5.0.6 to 7
+    covers: {members: 1..6, witnesses: 0..1}
+    voters: managed
+    detect: {noticed_after: 30 s}
+    promotion: 5 s
+    replication: asynchronous
+    source: "minimizing downtime with Multi-AZ: the replica with the least lag is promoted in a few seconds"
+    assumed: [detect, promotion]
+    shapes:
+      several regions:
+        when: {sites: 2..}
+        warning: "an ElastiCache replication group cannot span regions"
+        help: "give one site `zones`, and list cross-region replicas under `copies`"
+  keepalived:
+    version: Keepalived 2
+    covers: {members: 2.., witnesses: 0}
+    quorum: 1
+    detect: {advertisement: {interval: 1 s}}
+    failback: immediate
+    source: "keepalived.conf: failover after three advertisements and a skew below 1 s; preemption"
+  pacemaker:
+    version: Pacemaker 2.1 with Corosync 3.1
+    covers: {members: 2..16, witnesses: 0..1}
+    detect: {noticed_after: 6.6 s}
+    fencing: {duration: 5 s, delay: 10 s}
+    restart_first: 20 s
+    replication: synchronous
+    promotion: 5 s
+    source: "corosync.conf(5): token 3 s plus 0.65 s per node after the second, consensus 1.2 tokens; start timeout 20 s"
+    assumed: [fencing, promotion]
+    shapes:
+      two_node:
+        when: {members: 2, witnesses: 0}
+        quorum: 1
+        start_with: 2
+        source: "Corosync 3.1, votequorum(5): two_node sets the quorum to 1 and enables wait_for_all"
+      3 nodes: {when: {members: 3}, detect: {noticed_after: 8.03 s}}
+      4 nodes: {when: {members: 4}, detect: {noticed_after: 9.46 s}}
+      5 nodes: {when: {members: 5}, detect: {noticed_after: 10.89 s}}
+      6 nodes: {when: {members: 6}, detect: {noticed_after: 12.32 s}}
+      7 nodes: {when: {members: 7}, detect: {noticed_after: 13.75 s}}
+      8 nodes: {when: {members: 8}, detect: {noticed_after: 15.18 s}}
+      9 nodes: {when: {members: 9}, detect: {noticed_after: 16.61 s}}
+      10 nodes: {when: {members: 10}, detect: {noticed_after: 18.04 s}}
+      11 nodes: {when: {members: 11}, detect: {noticed_after: 19.47 s}}
+      12 nodes: {when: {members: 12}, detect: {noticed_after: 20.9 s}}
+      13 nodes: {when: {members: 13}, detect: {noticed_after: 22.33 s}}
+      14 nodes: {when: {members: 14}, detect: {noticed_after: 23.76 s}}
+      15 nodes: {when: {members: 15}, detect: {noticed_after: 25.19 s}}
+      16 nodes: {when: {members: 16..}, detect: {noticed_after: 26.62 s}}
+  drbd:
+    version: DRBD 8.4
+    covers: {members: 2, witnesses: 0}
+    decided_by: on-call
+    replication: {synchronous: {drop_after: 6 s}}
+    diverged: manual
+    promotion: 5 s
+    source: "drbdsetup: timeout 6 s, after-split-brain disconnect"
+    assumed: [promotion]
   kafka:
+    version: Kafka 3.9 with KRaft
+    covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 9 s, renew: 2 s}}
-    replication: {synchronous: {wait_for: all, at_least: 1, drop_after: 9 s}}
+    replication:
+      synchronous:
+        wait_for: all
+        at_least: 1
+        drop_after: 9 s
+        drop_lagging_after: {uniform: [30 s, 45 s]}
+        drop_on_reset: false
     partitions: {count: 12, copies: 3}
     failback: immediate
+    failback_check: 300 s
     promotion: 0 s
-    source: "Kafka: broker.session.timeout.ms, broker.heartbeat.interval.ms, min.insync.replicas, auto.leader.rebalance.enable"
+    source: "broker.session.timeout.ms, broker.heartbeat.interval.ms, replica.lag.time.max.ms, min.insync.replicas, leader.imbalance.check.interval.seconds"
     assumed: [partitions, promotion]
 reschedule:
   kubernetes:
@@ -177,7 +324,8 @@ reschedule:
     start: 20 s
     runs_probes: true
     moves_stateful: false
-    source: "Kubernetes: node-monitor-grace-period 50 s, tolerations of unreachable nodes 300 s; the kubelet runs the probes; a StatefulSet pod stays until its node is deleted"
+    version: Kubernetes 1.32
+    source: "node-monitor-grace-period 50 s, tolerations of unreachable nodes 300 s; the kubelet runs the probes; a StatefulSet pod stays until its node is deleted"
     assumed: [start, moves_stateful]
   vmware-ha:
     noticed_after: 15 s
@@ -186,7 +334,8 @@ reschedule:
     runs_probes: false
     moves_stateful: true
     plain: [runs_probes, moves_stateful]
-    source: "VMware vSphere, failure detection and host network isolation: 15 s without heartbeats"
+    version: VMware vSphere 4.1
+    source: "failure detection and host network isolation: 15 s without heartbeats"
     assumed: [start]
 health_check:
   none: false
@@ -197,23 +346,31 @@ health_check:
     healthy_threshold: 1
     on_host: true
     plain: [on_host]
-    source: "Kubernetes, probes"
+    fail_open: false
+    version: Kubernetes 1.32
+    source: "probes"
   haproxy:
     interval: 2 s
     interval_from: end
     timeout: 2 s
     unhealthy_threshold: 3
     healthy_threshold: 2
-    source: "HAProxy: inter, fall, rise; that inter counts from the end of a check was measured"
+    fail_open: false
+    version: HAProxy 2
+    source: "configuration manual: inter, fall, rise; that inter counts from the end of a check was measured"
   aws-alb:
     interval: 30 s
     timeout: 5 s
     unhealthy_threshold: 2
     healthy_threshold: 5
-    source: "Elastic Load Balancing, target group health checks"
+    fail_open: true
+    version: Elastic Load Balancing API 2015-12-01
+    source: "target group health checks"
   route-53:
     interval: 30 s
     timeout: 4 s
     unhealthy_threshold: 3
     healthy_threshold: 3
-    source: "Amazon Route 53, health checks"
+    fail_open: true
+    version: Amazon Route 53 API 2013-04-01
+    source: "health checks"

@@ -204,6 +204,7 @@ fn design(
     tree.entries_mut().iter_mut().for_each(|section| lay::resolve_likes(&mut section.value, problems));
     tree.get_mut("services").into_iter().for_each(|services| lay::spread(&mut services.value));
     lay::imply(&mut tree);
+    super::profile::apply(&mut tree);
     let order = order.extended(&tree);
     let notes = finish(&mut tree, shape::file(), problems);
     // What is missing has been told.

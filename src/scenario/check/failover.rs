@@ -1,9 +1,11 @@
-//! Failover groups: that somebody can lead, also after a loss, and only one at a time.
+//! Failover groups: quorum, replication, split brain, and the shapes that a product profile covers.
 
 use super::Checker;
 use crate::phrase::{plural, quote};
+use crate::scenario::cluster::{self, ClusterShape};
+use crate::scenario::data;
 use crate::scenario::find::{find, site};
-use crate::scenario::model::{Detect, Enough, Failover, OrNever, Replication, Service, Writers, by_size};
+use crate::scenario::model::{Detect, Enough, Failback, Failover, OrNever, Replication, Service, Writers, by_size};
 use crate::scenario::value::{Law, Span};
 use std::collections::BTreeSet;
 
@@ -23,16 +25,47 @@ pub fn check(checker: &mut Checker<'_>) {
 fn group(checker: &mut Checker<'_>, name: &str, service: &Service, failover: &Failover) {
     let path = format!("services.{name}.failover");
     let base = quote(name.split('@').next().unwrap_or_default());
-    let members = members(checker, service);
-    let outside = failover.voters.iter().chain(&failover.witness).map(|voter| votes_of(checker, voter)).sum::<usize>();
-    if members + service.copies.len() + outside > MOST {
-        let message = format!("more than {MOST} take part in the failover of {base}");
-        checker.error(&path, message, "let one stand for several");
+    let shape = ClusterShape::of(checker.scenario, service, failover);
+    let nodes = shape.members + service.copies.len() + shape.witnesses;
+    if nodes > MOST {
+        let message = format!("{base} has {nodes} members, copies and voters; a failover group can have {MOST}");
+        checker.error(&path, message, "group the servers into services, and list those as `members`");
     }
-    if members < 2 && service.copies.is_empty() {
-        let message = format!("{base} has one member, so no other can take over");
-        checker.warn(&path, message, "add `instances`, or take `failover` out");
+    if checker.notes.products.contains_key(&path) {
+        coverage(checker, &path, service, shape);
+    } else if shape.members < 2 && service.copies.is_empty() {
+        let message = format!("{base} has one member, so it cannot fail over");
+        checker.warn(&path, message, "add `instances`, or remove `failover`");
     }
+    replication(checker, &path, &base, failover, shape.members);
+    if !failover.is_manual() {
+        votes(checker, &path, service, failover, shape.members);
+    }
+    unused_settings(checker, &path, failover);
+    sizes(checker, &path, &base, failover, shape.members);
+    bandwidth(checker, &path, name, &base, failover);
+    two_leaders(checker, &path, failover, sites(checker, name).len() > 1);
+    witness(checker, &path, name, failover);
+    voting_instances(checker, &path, service, failover);
+}
+
+/// Warns if the product profile does not model a cluster of this shape.
+fn coverage(checker: &mut Checker<'_>, path: &str, service: &Service, shape: ClusterShape) {
+    let product = &checker.notes.products[path];
+    let Some(profile) = data::profile(product) else { return };
+    // A lone primary with `copies` still has a standby.
+    let members = shape.members.max(1 + usize::from(!service.copies.is_empty()));
+    if let Some(mismatch) = profile.covers.mismatch(ClusterShape { members, ..shape }) {
+        let message = format!("the profile {} covers {mismatch}", quote(product));
+        let help = format!("results may not match {}: change the cluster, or write its own settings", profile.version);
+        checker.warn(path, message, help);
+    }
+    for (message, help) in profile.rules_for(shape).filter_map(|rule| rule.warning.as_ref()) {
+        checker.warn(path, message, help);
+    }
+}
+
+fn replication(checker: &mut Checker<'_>, path: &str, base: &str, failover: &Failover, members: usize) {
     if let Some(Replication::Synchronous(how)) = &failover.replication {
         let waits = if let Enough::Count(standbys) = how.wait_for { standbys + 1 } else { 1 };
         for (word, copies) in [("wait_for", waits), ("at_least", how.at_least)] {
@@ -47,20 +80,46 @@ fn group(checker: &mut Checker<'_>, name: &str, service: &Service, failover: &Fa
         && let Law::Fixed(lag) = how.lag
         && lag > most
     {
-        let message = format!("no standby ever takes over: all are {lag} behind, and {most} is the most");
+        let message = format!("no replica can be promoted: the lag is {lag}, and the limit is {most}");
         checker.warn(&format!("{path}.max_lag"), message, format!("write at least `{lag}`"));
     }
-    if let Some(decides) = &failover.decided_by {
-        let idle = [("forced_by", failover.forced_by.is_some()), ("max_failovers", failover.max_failovers.is_some())];
-        for (word, _) in idle.iter().filter(|(_, given)| *given) {
-            let message = format!("{} orders each takeover, so {} changes nothing", quote(decides), quote(word));
-            checker.warn(&format!("{path}.{word}"), message, "take it out, or `decided_by`");
+}
+
+fn unused_settings(checker: &mut Checker<'_>, path: &str, failover: &Failover) {
+    let rules = [
+        ("forced_by", failover.decided_by.is_some(), "`decided_by` names who orders a failover"),
+        ("max_failovers", failover.is_manual(), "every failover is manual"),
+        ("prefer_local", matches!(failover.detect, Detect::Election(_)), "an election chooses the primary"),
+        ("failback_check", failover.failback == Failback::Never, "there is no automatic `failback`"),
+        ("witness_role", failover.witness.is_none(), "there is no `witness`"),
+        ("shared_storage", failover.replication.is_none(), "a group without `replication` has no data"),
+    ];
+    for (key, _, reason) in rules.into_iter().filter(|(_, is_unused, _)| *is_unused) {
+        let path = format!("{path}.{key}");
+        if checker.notes.places.contains_key(&path) {
+            checker.warn(&path, format!("{} has no effect: {reason}", quote(key)), "remove it");
         }
-    } else {
-        votes(checker, &path, service, failover, members);
     }
+}
+
+/// A voter such as `sql/3` must exist.
+fn voting_instances(checker: &mut Checker<'_>, path: &str, service: &Service, failover: &Failover) {
+    let scenario = checker.scenario;
+    for (key, name) in [("witness", &failover.witness), ("voters", &failover.voters)] {
+        let Some((owner, number)) = name.as_deref().and_then(|name| name.split_once('/')) else { continue };
+        let count = cluster::voters(scenario, service, owner).map(|voter| cluster::size(scenario, voter)).min();
+        if let Some(count) =
+            count.filter(|&count| !number.parse().is_ok_and(|number: usize| (1..=count).contains(&number)))
+        {
+            let message = format!("{} has no instance {}", quote(owner), quote(number));
+            checker.error(&format!("{path}.{key}"), message, format!("write a number from 1 to {count}"));
+        }
+    }
+}
+
+fn sizes(checker: &mut Checker<'_>, path: &str, base: &str, failover: &Failover, members: usize) {
     if let Some(least) = by_size(&failover.start_with, members).filter(|least| *least as usize > members) {
-        let message = format!("{base} never starts again: it takes {least} members, and there are {members}");
+        let message = format!("{base} can never restart: it needs {least} members and has {members}");
         checker.error(&format!("{path}.start_with"), message, "add `instances`, or lower the number");
     }
     if let Some(copies) = failover.partitions.copies.filter(|copies| *copies as usize > members) {
@@ -71,44 +130,33 @@ fn group(checker: &mut Checker<'_>, name: &str, service: &Service, failover: &Fa
         }
     }
     if failover.writers == Writers::All && by_size(&failover.partitions.count, members) > Some(1) {
-        checker.without_effect(&path, "partitions", "all members serve everything: take it out, or `writers`");
+        checker.without_effect(path, "partitions", "every member accepts all writes: remove `partitions` or `writers`");
     }
+}
+
+fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, failover: &Failover) {
     if let Some(written) = failover.write_rate {
         let here = sites(checker, name);
         let mut links =
             checker.scenario.links.iter().filter(|(_, link)| link.between.iter().all(|end| here.contains(&**end)));
         if links.clone().all(|(_, link)| link.bandwidth.is_none()) {
-            checker.without_effect(&path, "write_rate", "give a link between its sites a `bandwidth`, or take it out");
+            checker.without_effect(
+                path,
+                "write_rate",
+                "give a link between its sites a `bandwidth`, or remove `write_rate`",
+            );
         } else if let Some((link, _)) = links.find(|(_, link)| link.bandwidth.is_some_and(|most| most <= written)) {
-            let message = format!("{} carries no more than {base} writes: who was away never catches up", quote(link));
-            checker.warn(&format!("links.{link}.bandwidth"), message, "write a higher one, or a lower `write_rate`");
+            let message = format!("the writes of {base} saturate {}, so a replica can never catch up", quote(link));
+            checker.warn(&format!("links.{link}.bandwidth"), message, "raise `bandwidth`, or lower `write_rate`");
         }
     }
-    two_leaders(checker, &path, failover, sites(checker, name).len() > 1);
-    witness(checker, &path, name, failover);
-}
-
-/// How many may lead.
-fn members(checker: &Checker<'_>, service: &Service) -> usize {
-    if service.members.is_empty() {
-        return service.count(checker.scenario);
-    }
-    let here = service.in_each.keys().next().map(String::as_str);
-    service.members.iter().map(|member| find(checker.scenario, member, here).map_or(1, |found| found.len())).sum()
-}
-
-/// The votes of a service from outside: one for each instance, one for a failover group or a managed service.
-fn votes_of(checker: &Checker<'_>, voter: &str) -> usize {
-    let found = find(checker.scenario, voter, None).unwrap_or_default();
-    let service = found.first().map(|name| &checker.scenario.services[*name]);
-    service.filter(|service| service.failover.is_none()).map_or(1, |service| members(checker, service))
 }
 
 fn votes(checker: &mut Checker<'_>, path: &str, service: &Service, failover: &Failover, members: usize) {
-    let witness = failover.witness.as_ref().map_or(0, |witness| votes_of(checker, witness));
+    let witness = failover.witness.as_ref().map_or(0, |witness| cluster::votes(checker.scenario, service, witness));
     let (voting, breaks_ties) = failover.voting(members);
     let inside = voting + if breaks_ties { witness } else { 0 };
-    let votes = failover.voters.as_ref().map_or(inside, |voters| votes_of(checker, voters));
+    let votes = failover.voters.as_ref().map_or(inside, |voters| cluster::votes(checker.scenario, service, voters));
     let number = |enough| match enough {
         Enough::Majority => votes / 2 + 1,
         Enough::All => votes,
@@ -117,13 +165,13 @@ fn votes(checker: &mut Checker<'_>, path: &str, service: &Service, failover: &Fa
     let needed = number(failover.quorum);
     for (word, needed) in [("quorum", needed), ("agree", failover.agree.map_or(0, number))] {
         if needed > votes {
-            let message = format!("it takes {}, and there are {votes}", plural(needed, "vote"));
+            let message = format!("this needs {}, and the group has {votes}", plural(needed, "vote"));
             checker.error(&format!("{path}.{word}"), message, "add voters, or lower the number");
             return;
         }
     }
     if votes > 1 && votes - 1 < needed && (members > 1 || !service.copies.is_empty()) {
-        let message = format!("after the loss of one of {votes} votes no quorum is left: it takes {needed}");
+        let message = format!("one crash loses quorum, which needs {needed} of {votes} votes");
         checker.warn(path, message, "add a `witness`, or one more member");
     }
 }
@@ -145,18 +193,18 @@ fn two_leaders(checker: &mut Checker<'_>, path: &str, failover: &Failover, parte
         Detect::NoticedAfter(_) => return,
     };
     if every.0 > silence {
-        let message = format!("the leader is heard every {every}, and lost after {}", Span(silence));
+        let message = format!("the interval of {every} is longer than the timeout of {}", Span(silence));
         checker.error(&format!("{path}.detect.{word}"), message, format!("write at most `{}`", Span(silence)));
     }
-    let (Some(OrNever::After(goes_on)), Law::Fixed(promotion), None) =
-        (failover.step_down, &failover.promotion.duration, &failover.decided_by)
+    let (Some(OrNever::After(goes_on)), Law::Fixed(promotion), false) =
+        (failover.step_down, &failover.promotion.duration, failover.is_manual())
     else {
         return;
     };
     let takes = Span(silence + promotion.0);
     if parted && goes_on > takes {
-        let message = format!("a leader without votes goes on for {goes_on}, and another one leads after {takes}");
-        let help = format!("two would lead for a while: write at most `{takes}`");
+        let message = format!("a primary without quorum continues for {goes_on}, but is replaced after {takes}");
+        let help = format!("to avoid split brain, write at most `{takes}`");
         checker.warn(&format!("{path}.step_down"), message, help);
     }
 }
@@ -174,7 +222,7 @@ fn witness(checker: &mut Checker<'_>, path: &str, name: &str, failover: &Failove
     let shared =
         found.first().and_then(|witness| sites(checker, witness).into_iter().find(|site| members.contains(site)));
     if let Some(site) = shared.filter(|_| members.len() > 1) {
-        let message = format!("the witness stands in {}, beside a member: both are lost with it", quote(site));
-        checker.warn(&format!("{path}.witness"), message, "let it stand in a site of its own");
+        let message = format!("the witness shares site {} with a member, so both can fail together", quote(site));
+        checker.warn(&format!("{path}.witness"), message, "move the witness to a separate site");
     }
 }

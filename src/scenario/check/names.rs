@@ -192,6 +192,7 @@ impl<'s> Checker<'s> {
 
     /// Whether the one service found has an instance where the name says: `web@lisbon`.
     fn stands_there(&self, name: &str, found: &[&str]) -> bool {
+        let name = name.split('/').next().unwrap_or_default();
         let place = name.split_once('@').map(|(_, place)| place).filter(|place| *place != "any");
         let (Some(place), [only]) = (place, found) else { return true };
         let at = |spot: &String| spot == place || site(self.scenario, spot) == Some(place);

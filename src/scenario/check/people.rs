@@ -11,13 +11,13 @@ fn service<'s>(checker: &mut Checker<'s>, path: &str, name: &str) -> Vec<Use<'s>
     let scenario = checker.scenario;
     let is_of_instances = path.starts_with("maintenance.") || path.starts_with("bad_releases.");
     if is_of_instances && name.contains('/') {
-        checker.error(path, format!("{} is one instance", quote(name)), "write the service: all of it is meant");
+        checker.error(path, format!("{} is one instance", quote(name)), "name the whole service");
         return Vec::new();
     }
     if path.contains(".when.") || is_of_instances {
         let uses = checker.uses("", path.to_owned(), &every(name), &[]);
         if is_of_instances && uses.iter().any(|found| !scenario.services[found.of].members.is_empty()) {
-            checker.error(path, format!("{} is made of others", quote(name)), "name its members");
+            checker.error(path, format!("{} has `members` instead of instances", quote(name)), "name its members");
         }
         return uses;
     }
@@ -35,7 +35,11 @@ fn service<'s>(checker: &mut Checker<'s>, path: &str, name: &str) -> Vec<Use<'s>
             _ => continue,
         };
         if !checker.is_broken(&format!("services.{}", found.of)) {
-            checker.error(path, format!("{} has no {lacks}", quote(name)), "name a service that has");
+            checker.error(
+                path,
+                format!("{} has no {lacks}", quote(name)),
+                format!("add {lacks} to it, or name another service"),
+            );
         }
     }
     uses
@@ -54,11 +58,11 @@ pub fn check(checker: &mut Checker<'_>) {
     for (name, runbook) in &scenario.runbooks {
         let path = format!("runbooks.{name}.steps");
         if runbook.steps.is_empty() && !checker.is_broken(&path) {
-            checker.error(&path, format!("{} does nothing", quote(name)), "add steps, such as `{fail_over: database}`");
+            checker.error(&path, format!("{} has no steps", quote(name)), "add steps, such as `{fail_over: database}`");
         }
         for (number, step) in (1..).zip(&runbook.steps) {
             let path = format!("{path}.{number}");
-            checker.tries(&path, step.retries, "say how often people try");
+            checker.tries(&path, step.retries, "lower `retries`");
             events::instances(checker, &format!("{path}.start"), &step.orders.start);
             repoints.push((path, &step.orders.repoint));
         }
@@ -71,7 +75,7 @@ pub fn check(checker: &mut Checker<'_>) {
         let Some(Repoint { from, to, undo }) = repoint else { continue };
         if from.is_some() != to.is_some() || from.is_some() == undo.is_some() {
             let help = "write both `from` and `to`, or only `undo`";
-            checker.error(&format!("{path}.repoint"), "it is not clear who needs what", help);
+            checker.error(&format!("{path}.repoint"), "`repoint` is incomplete or ambiguous", help);
         }
     }
     for (name, service) in &scenario.services {
@@ -86,10 +90,10 @@ pub fn check(checker: &mut Checker<'_>) {
             continue;
         }
         if !runbook.steps.iter().any(|step| has(&step.orders.fail_over, name)) {
-            let message = format!("no step of {} has {} taken over", quote(by), quote(&base(name)));
+            let message = format!("no step of {} fails over {}", quote(by), quote(&base(name)));
             checker.error(&path, message, format!("add the step `{{fail_over: {}}}`", base(name)));
         } else if !never_fails && !has(calls, name) && !service.members.iter().any(|member| has(calls, member)) {
-            let message = format!("nobody begins {} when only {} is lost", quote(by), quote(&base(name)));
+            let message = format!("{} is not triggered when only {} fails", quote(by), quote(&base(name)));
             checker.warn(&path, message, format!("add it to `lost` of {}", quote(by)));
         }
     }

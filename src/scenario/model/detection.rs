@@ -4,7 +4,7 @@ use crate::scenario::value::{Law, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// Checks that take a lost instance out, and a healthy one in again.
+/// Periodic checks that take failed instances out of rotation and return healthy ones.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["interval"], "x-like" = "health_check", "x-bare" = "like"))]
 pub struct HealthCheck {
@@ -13,17 +13,20 @@ pub struct HealthCheck {
     /// Whether the next interval counts from the start of a check or from its end.
     pub interval_from: From,
     /// Whether it is a probe that dies with the host of the instance, under a scheduler with `runs_probes`.
+    #[serde(default)]
     pub on_host: bool,
-    /// Time for an answer.
+    /// How long a check waits for a response.
     pub timeout: Span,
-    /// Failed checks in a row until an instance is taken out.
+    /// Consecutive failed checks that mark an instance unhealthy.
     #[schemars(range(min = 1))]
     pub unhealthy_threshold: u32,
-    /// Good checks in a row until an instance is used again.
+    /// Consecutive successful checks that mark an instance healthy.
     #[schemars(range(min = 1))]
     pub healthy_threshold: u32,
-    /// Just how long it takes, instead of all that.
+    /// The detection time, instead of an interval and thresholds.
     pub noticed_after: Option<Law>,
+    /// Whether all instances receive requests while none is healthy. True unless a named product fails closed.
+    pub fail_open: Option<bool>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -33,68 +36,78 @@ pub enum From {
     End,
 }
 
-/// How voters notice that the leader is lost.
+/// How voters detect a failed primary.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Detect {
-    /// Each asks the leader, and waits for an answer.
+    /// Each voter pings the primary.
     Heartbeat(Heartbeat),
-    /// The leader renews a key; when that has run out, it is lost.
+    /// The primary renews a lease, and has failed when it expires.
     Lease(Lease),
-    /// The leader is heard by all; who hears nothing stands for election.
+    /// The primary sends heartbeats. A member that misses them starts an election.
     Election(Election),
-    /// The leader advertises itself, as in VRRP.
+    /// The primary sends advertisements, as in VRRP.
     Advertisement(Advertisement),
     /// Checks like those of a load balancer.
     HealthCheck(HealthCheck),
-    /// Just how long it takes.
+    /// A stated detection time.
     NoticedAfter(Law),
 }
 
+/// Detection by pings.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["interval", "timeout"]))]
 pub struct Heartbeat {
-    /// Time between questions.
+    /// Time between pings.
     pub interval: Span,
-    /// How long a silence lasts until the leader is lost.
+    /// Time without a response until the primary is considered failed.
     pub timeout: Span,
-    /// How often the clock is looked at.
+    /// How often the timeout is checked.
     pub poll: Span,
-    /// Whether a reset connection tells at once that a process has died.
+    /// Whether a connection reset reveals a dead process at once.
     pub reset: bool,
-    /// Whether a standby that lost its votes together with the leader may lead when only they are back.
+    /// Whether a standby that lost both the primary and quorum can be promoted when only quorum returns.
     pub rejoins: bool,
+    /// With `reset: false`, the timeout starts at a connection reset instead of the next ping.
+    #[serde(default)]
+    pub timeout_from_reset: bool,
 }
 
+/// Detection by lease expiry.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["ttl", "renew"]))]
 pub struct Lease {
-    /// How long it lasts after it was renewed.
+    /// How long the lease lasts after a renewal.
     pub ttl: Span,
     /// Time between renewals.
     pub renew: Span,
-    /// How often the clock is looked at.
+    /// How often expiry is checked.
     pub poll: Span,
 }
 
+/// Detection by election timeout.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["interval", "timeout"]))]
 pub struct Election {
-    /// Time between messages of the leader.
+    /// Time between the primary's heartbeats.
     pub interval: Span,
-    /// How long a silence lasts until the leader is lost.
+    /// The election timeout.
     pub timeout: Span,
-    /// A random time on top of the time-out; as the time-out if not said.
+    /// The maximum random addition to the timeout. Default: `timeout`.
     pub spread: Option<Span>,
-    /// Clocks count in steps of this.
+    /// The resolution of the timer.
     pub tick: Span,
-    /// Whether the random time is part of hearing nothing, too.
+    /// Whether voters also wait for the random addition before they grant votes.
     pub sticky: bool,
+    /// Replicated writes also restart the timer, so the timeout counts from the failure.
+    #[serde(default)]
+    pub renewed_by_writes: bool,
 }
 
+/// Detection by missed advertisements.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["interval"]))]
 pub struct Advertisement {
-    /// Time between advertisements; three without one, and the leader is lost.
+    /// Time between advertisements. The primary has failed after three are missed.
     pub interval: Span,
 }

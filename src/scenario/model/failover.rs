@@ -8,72 +8,104 @@ use crate::scenario::value::{DataRate, Law, Share, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// Who leads, how a lost leader is noticed, who decides and what the others know.
+/// A failover group: how a failed primary is detected and replaced, and how data is replicated.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
-#[schemars(extend("x-like" = "failover", "x-bare" = "like", "x-positive" = ["write_rate"]))]
+#[schemars(extend("x-like" = "failover", "x-bare" = "like", "x-positive" = ["write_rate", "failback_check"]))]
 pub struct Failover {
-    /// A service that votes beside the members; `managed`: one that never fails.
+    /// A service, or one instance such as `sql/1`, that votes with the members. `managed` never fails.
     pub witness: Option<ServiceName>,
-    /// A service that votes instead of the members; `managed`: one that never fails.
+    /// A service that votes instead of the members. `managed` never fails.
     pub voters: Option<ServiceName>,
-    /// A person or a runbook orders the takeover, instead of votes.
+    /// The person or runbook that orders a manual failover.
     pub decided_by: Option<DeciderName>,
-    /// Who orders a takeover when votes are missing, or none is allowed.
+    /// The person who forces a failover when no automatic one happens.
     pub forced_by: Option<PersonName>,
-    /// How long the new leader takes to start.
+    /// The time to promote a replica.
     pub promotion: Promotion,
-    /// What the others hold of the leader's writes; none: no data.
+    /// How writes reach the replicas. By default, the service has no data.
     pub replication: Option<Replication>,
-    /// Who serves users and takes their writes.
+    /// Which members accept writes.
     pub writers: Writers,
     /// Which instances serve reads.
     #[serde(default)]
     pub read_from: ReadFrom,
-    /// So many parts of the data, each with a leader of its own.
+    /// Data partitions, each with its own primary.
     pub partitions: Partitions,
-    /// What a standby serves while nobody leads.
+    /// What a standby serves while there is no primary.
     pub standby_serves: StandbyServes,
-    /// In which state a standby waits.
+    /// Whether standbys are hot, warm or cold.
     pub standby: Standby,
-    /// Whether the first member leads again when it is back.
+    /// Whether the first member becomes primary again after it recovers.
     pub failback: Failback,
-    /// How the leader's loss is noticed.
+    /// How a failed primary is detected.
     pub detect: Detect,
-    /// The votes it takes to lead.
+    /// The votes needed to become and remain primary.
     pub quorum: Enough,
-    /// Only the first so many members vote, and a witness only beside an even number of them; all if not said. A list
-    /// says it for one member, for two, and so on; its last number also for more.
+    /// How many members vote, from the first; a witness then votes only if that number is even. Default: all. A list
+    /// gives the value for one member, two, and so on; its last entry also applies to larger groups.
     #[schemars(inner(range(min = 1)))]
     pub voting_members: Vec<u32>,
-    /// So many members it takes to start again when all have stopped; as the votes say if not said. A list as before.
+    /// The members needed to restart a stopped group. Default: a quorum. May be a list, like `voting_members`.
     #[schemars(inner(range(min = 1)))]
     pub start_with: Vec<u32>,
-    /// How many of these must have lost the leader; as `quorum` if not said.
+    /// How many voters must detect the failure. Default: `quorum`.
     pub agree: Option<Enough>,
-    /// A leader counts only the votes that it reaches.
+    /// Removes the votes of failed nodes and keeps the total odd, so that one last node can have quorum.
     pub dynamic_quorum: bool,
-    /// A leader without its votes goes on for so long.
+    /// How long a primary continues without quorum.
     pub step_down: Option<OrNever>,
-    /// A leader whose process died is restarted in place for so long.
+    /// How long an agent tries to restart a dead primary process before failing over.
     pub restart_first: Span,
-    /// Whoever is lost is switched off before another one leads.
+    /// Powers off an unreachable member before failing over.
     pub fencing: Option<Fencing>,
-    /// What becomes of writes that only an older leader has.
+    /// What happens to writes that only a former primary has.
     pub diverged: Diverged,
-    /// Who is further behind does not lead.
+    /// A replica with more lag is not promoted automatically.
     pub max_lag: Option<Span>,
-    /// After so many takeovers only people order more.
+    /// A rate limit on automatic failovers.
     pub max_failovers: Option<MaxFailovers>,
-    /// Users go home when their leader has been heard for so long.
+    /// How long the primary must be reachable before a degraded standby sends users back.
     pub returns_after: Span,
-    /// How long a member that was away needs to catch up, for each hour that it missed.
+    /// A replica's catch-up time for each hour that it missed.
     pub resync_per_hour: Span,
-    /// How much is written: over links with a `bandwidth`, a member catches up as fast as they carry it.
+    /// The volume of writes. Together with a link's `bandwidth`, it determines the catch-up time.
     pub write_rate: Option<DataRate>,
+    /// Which failovers are automatic. `decided_by`, `forced_by` or else `on-call` orders the others.
+    #[serde(default)]
+    pub automatic: Automatic,
+    /// Promotes a replica in the failed primary's site ahead of those in other sites.
+    #[serde(default)]
+    pub prefer_local: bool,
+    /// What the witness does.
+    #[serde(default)]
+    pub witness_role: WitnessRole,
+    /// Which voters count toward quorum.
+    #[serde(default)]
+    pub membership: Membership,
+    /// What the group needs in order to restart after it has stopped.
+    #[serde(default)]
+    pub bootstrap: Bootstrap,
+    /// Nodes forward cluster traffic for nodes that cannot reach each other.
+    #[serde(default)]
+    pub relay: bool,
+    /// Members in one site share a volume, so `replication` applies only between sites.
+    #[serde(default)]
+    pub shared_storage: bool,
+    /// Automatic failback waits for the next check at this interval.
+    pub failback_check: Option<Span>,
 }
 
 impl Failover {
-    /// How many of so many members vote, and whether a witness votes beside them: it breaks ties.
+    /// Whether every failover needs an operator.
+    pub(crate) fn is_manual(&self) -> bool {
+        match self.automatic {
+            Automatic::Anywhere => self.decided_by.is_some(),
+            Automatic::WithinSite => false,
+            Automatic::Never => true,
+        }
+    }
+
+    /// The number of voting members, and whether the witness votes as a tiebreaker.
     pub fn voting(&self, members: usize) -> (usize, bool) {
         match by_size(&self.voting_members, members) {
             Some(most) => (members.min(most as usize), members.min(most as usize).is_multiple_of(2)),
@@ -82,41 +114,45 @@ impl Failover {
     }
 }
 
-/// What a list says for so many members.
+/// The entry of a list for this number of members.
 pub fn by_size(list: &[u32], members: usize) -> Option<u32> {
     list.get(members.saturating_sub(1)).or(list.last()).copied()
 }
 
-/// How a new leader starts.
+/// The promotion of a replica to primary.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "duration"))]
 pub struct Promotion {
-    /// How long it takes.
+    /// The promotion time.
     pub duration: Law,
-    /// How often it works.
+    /// The probability that it succeeds.
     pub success: Share,
-    /// How long it takes by hand if it does not.
+    /// The time for a manual promotion if it fails.
     #[serde(rename = "else")]
     pub otherwise: Option<Law>,
+    /// The promotion time in another site than the last primary's. Default: `duration`.
+    pub cross_site: Option<Law>,
 }
 
+/// Which members accept writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Writers {
-    /// The leader.
+    /// The primary.
     One,
-    /// Each member that is in sync with it.
+    /// Every member that is in sync.
     All,
 }
 
+/// What happens to writes that only a former primary has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Diverged {
-    /// They are lost when it follows.
+    /// They are discarded when it rejoins.
     Lost,
-    /// The new leader takes them over.
+    /// They are merged into the new primary.
     Merged,
-    /// It follows, and they are lost, when a person has decided so.
+    /// It rejoins only after an operator discards them.
     Manual,
 }
 
@@ -134,23 +170,23 @@ pub enum ReadFrom {
     All,
 }
 
-/// How members switch each other off.
+/// How members power each other off.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "duration"))]
 pub struct Fencing {
-    /// How long it takes.
+    /// The time to fence a member.
     pub duration: Law,
-    /// All but the first member wait so long before, so that they do not switch each other off.
+    /// Extra time for all but the first member, which prevents mutual fencing.
     pub delay: Span,
 }
 
-/// How many takeovers there are without people.
+/// A rate limit on automatic failovers.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
 pub struct MaxFailovers {
-    /// How many.
+    /// The maximum number of failovers.
     #[schemars(range(min = 1))]
     pub count: u32,
-    /// Within which time.
+    /// The period to which the limit applies.
     pub within: Span,
 }
 
@@ -158,43 +194,50 @@ pub struct MaxFailovers {
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Replication {
-    /// When standbys have it.
+    /// After replicas have it.
     Synchronous(Synchronous),
-    /// When the leader has it.
+    /// After the primary has it.
     Asynchronous(Asynchronous),
-    /// When the leader has it; it is copied now and then.
+    /// After the primary has it. Replicas receive periodic batches.
     Batches(Batches),
 }
 
+/// Synchronous replication.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Synchronous {
-    /// How many standbys must have a write.
+    /// How many replicas must acknowledge a write.
     pub wait_for: Enough,
-    /// With fewer copies, the leader's own included, nobody writes.
+    /// Writes stop with fewer connected copies, including the primary.
     #[schemars(range(min = 1))]
     pub at_least: u32,
-    /// A silent standby is no longer waited for after so long; as its loss is noticed, if not said.
+    /// How long writes wait for an unresponsive replica. Default: the detection time.
     pub drop_after: Option<Span>,
+    /// The same for a replica that still reaches a quorum. Default: `drop_after`.
+    pub drop_lagging_after: Option<Law>,
+    /// Whether a connection reset ends the wait at once. Default: the heartbeat's `reset`, or else true.
+    pub drop_on_reset: Option<bool>,
 }
 
+/// Asynchronous replication.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Asynchronous {
-    /// How far a standby is behind.
+    /// The replication lag.
     pub lag: Law,
 }
 
+/// Periodic replication, such as log shipping.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["every"]))]
 pub struct Batches {
-    /// From the start of one batch to the next.
+    /// The interval between batches.
     pub every: Span,
-    /// How long one takes to arrive.
+    /// The transfer time of a batch.
     pub duration: Span,
-    /// A file store that the batches need.
+    /// A file store on which the transfer depends.
     pub store: Option<ServiceName>,
 }
 
-/// How many of them it takes.
+/// A number, a majority or all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Enough {
@@ -212,14 +255,15 @@ pub enum StandbyServes {
     Limited,
 }
 
+/// The state in which a standby waits.
 #[derive(Clone, Copy, Debug, PartialEq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Standby {
-    /// Runs and ages like the leader.
+    /// Running, and aging like the primary.
     Hot,
-    /// Ages at this share of the speed.
+    /// Aging at this fraction of the primary's rate.
     Warm(Share),
-    /// Takes its `start`, and does not age.
+    /// Off. It does not age, and takes its `start` time at failover.
     Cold,
 }
 
@@ -228,4 +272,58 @@ pub enum Standby {
 pub enum Failback {
     Never,
     Immediate,
+}
+
+/// Which failovers happen without an operator.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Automatic {
+    /// All, unless `decided_by` is set.
+    #[default]
+    Anywhere,
+    /// Those to a member in the primary's site.
+    WithinSite,
+    /// None.
+    Never,
+}
+
+/// What the witness does.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum WitnessRole {
+    /// Each instance has a vote. A failover group has one vote while it is available.
+    #[default]
+    Voter,
+    /// Only its first instance votes. The vote does not fail over.
+    FirstInstance,
+    /// It votes and also runs the failover, so there is no automatic failover without it.
+    Monitor,
+}
+
+/// Which voters count toward quorum.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Membership {
+    /// All configured voters.
+    #[default]
+    Fixed,
+    /// Those of the last group that had quorum, less those that shut down cleanly.
+    Shrinking,
+}
+
+/// What a group needs in order to restart after it has stopped.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Bootstrap {
+    /// A quorum, and `start_with` members.
+    #[default]
+    Quorum,
+    /// All voters of the last group that had quorum.
+    LastMembers,
+    /// An operator, unless a quorum of the voters has kept running.
+    Manual,
 }

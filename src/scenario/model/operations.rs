@@ -6,105 +6,106 @@ use crate::scenario::value::{Hours, Law, Share, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// Somebody who notices a loss, decides and acts.
+/// An operator or team that responds to failures.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Person {
-    /// How many they are: each carries out one thing after the other. As many as it takes, if not said.
+    /// How many tasks they can work on at once. Default: unlimited.
     #[schemars(range(min = 1))]
     pub count: Option<u32>,
-    /// Time to notice a loss.
+    /// Time to notice an incident.
     pub notice: Law,
     /// Time to decide what to do.
     pub decide: Law,
-    /// Time to carry it out.
+    /// Time to carry out the decision.
     pub act: Law,
-    /// When they are on duty; always if not said.
+    /// Duty hours. Default: always.
     pub hours: Option<Hours>,
-    /// How long they take to come in at other times; they do not if not said.
+    /// Response time outside duty hours. By default, work waits for the next shift.
     pub call_in: Option<Law>,
 }
 
-/// Planned work on one instance after the other.
+/// Rolling planned maintenance.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["every"]))]
 pub struct Maintenance {
-    /// On all instances of these services.
+    /// The services whose instances are maintained.
     pub of: Vec<ServiceName>,
-    /// From the start of one round to the next; only when it is ordered if not said.
+    /// The interval between rounds. By default, a round runs only when ordered.
     pub every: Option<Span>,
     /// How long one instance is down.
     pub duration: Law,
-    /// How long its users have before that to go to the others.
+    /// Time to drain an instance before it goes down.
     pub drain: Span,
-    /// How many at a time.
+    /// How many instances are maintained at once.
     #[schemars(range(min = 1))]
     pub max_unavailable: u32,
-    /// When the next one may begin.
+    /// The condition for starting on the next instance.
     pub only_if: OnlyIf,
 }
 
+/// The condition for starting on the next instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum OnlyIf {
-    /// No other instance is down.
+    /// No other instance is down or catching up.
     AllUp,
     Always,
 }
 
-/// A release that turns out bad, and is rolled back.
+/// A faulty release that is rolled back.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["mtbf", "fails"]))]
 pub struct BadRelease {
-    /// It goes to all instances of these services.
+    /// The services to which it is deployed.
     pub of: Vec<ServiceName>,
-    /// Mean time from one to the next; only when it is ordered if not said.
+    /// Mean time between bad releases. By default, one happens only when ordered.
     pub mtbf: Option<Law>,
-    /// So much of the work fails at an instance that has it.
+    /// The share of requests that fail on an affected instance.
     pub fails: Share,
-    /// How long it takes until somebody notices.
+    /// The detection time.
     pub noticed_after: Law,
-    /// How long it then takes until no instance has it.
+    /// The rollback time.
     pub rollback: Law,
-    /// It goes out in waves; to all at once if not said.
+    /// Deployment in waves. Default: all instances at once.
     pub rollout: Option<Rollout>,
 }
 
-/// A release that goes to some instances after the others.
+/// Deployment in waves.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["every"]))]
 pub struct Rollout {
-    /// How many get it at a time.
+    /// Instances per wave.
     #[schemars(range(min = 1))]
     pub instances: u32,
-    /// From one wave to the next.
+    /// Time between waves.
     pub every: Span,
 }
 
-/// What people do, step by step.
+/// A recovery procedure.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Runbook {
-    /// What calls for it.
+    /// Its trigger.
     pub when: When,
-    /// Who carries it out.
+    /// The person who runs it.
     pub by: PersonName,
-    /// One after the other.
+    /// Its steps, in order.
     pub steps: Vec<Step>,
 }
 
-/// What calls for a runbook. In its steps, `@lost` and `@back` are the place where it happened, and `@other` its partner.
+/// The trigger of a runbook. In its steps, `@lost` and `@back` are the affected place, and `@other` is its partner.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-any-of" = ["lost", "back"]))]
 pub struct When {
-    /// One of these services serves nobody.
+    /// One of these services is down.
     pub lost: Vec<ServiceName>,
-    /// One of these services was lost, and works in full again.
+    /// One of these services has fully recovered from an outage.
     pub back: Vec<ServiceName>,
-    /// For so long.
+    /// How long the condition must hold.
     #[serde(rename = "for")]
     pub lasts: Span,
 }
 
-/// An order, and what it takes.
+/// One step of a runbook.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-any-of" = ["fail_over", "fail_back", "remove_witness", "repoint", "maintain", "release", "start"]))]
 pub struct Step {
@@ -112,16 +113,16 @@ pub struct Step {
     pub orders: Orders,
     /// How long it takes.
     pub duration: Duration,
-    /// Without this it is refused.
+    /// Preconditions. The step fails unless they hold.
     pub requires: Conditions,
-    /// With this it is left out.
+    /// The step is skipped if these conditions hold.
     pub unless: Conditions,
-    /// How often it works.
+    /// The probability that it succeeds.
     pub success: Share,
-    /// How often it is tried again.
+    /// The maximum number of retries.
     #[schemars(range(min = 0))]
     pub retries: u32,
-    /// The order takes effect at once, and users have limited mode until the step is done.
+    /// The command takes effect at once, and service is degraded until the step ends.
     pub users_meanwhile: Option<Then>,
 }
 
@@ -129,49 +130,50 @@ pub struct Step {
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "base"))]
 pub struct Duration {
-    /// However many users there are.
+    /// The fixed part.
     pub base: Law,
-    /// On top, for each 1,000 users of the service.
+    /// Additional time per 1,000 users of the service.
     pub per_1000_users: Span,
 }
 
-/// All of this must be so.
+/// Conditions that must all hold.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 pub struct Conditions {
-    /// These services work, at least in limited mode.
+    /// These services are up, possibly degraded.
     pub up: Vec<ServiceName>,
-    /// These services work in full.
+    /// These services are fully available.
     pub full: Vec<ServiceName>,
-    /// No other service needs these.
+    /// No service depends on these.
     pub nothing_needs: Vec<ServiceName>,
 }
 
-/// What people order, in a runbook or as an incident.
+/// Commands in a runbook or an incident.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Orders {
-    /// Another member is ordered to lead.
+    /// Fails these services over to another member.
     pub fail_over: Vec<ServiceName>,
-    /// The first member is ordered to lead again.
+    /// Fails these services back to their first member.
     pub fail_back: Vec<ServiceName>,
-    /// The witness is taken out: the members' votes alone count.
+    /// Removes the witness, so that only members vote.
     pub remove_witness: Vec<ServiceName>,
-    /// Planned work begins.
+    /// Starts planned maintenance.
     pub maintain: Vec<MaintenanceName>,
-    /// A release goes out that turns out bad.
+    /// Deploys a bad release.
     pub release: Vec<ReleaseName>,
-    /// Instances that wait for what they need to start do so without it.
+    /// Starts instances without waiting for their startup dependencies.
     pub start: Vec<InstanceName>,
-    /// Services that need one are told to need another one.
+    /// Redirects the dependents of one service to another.
     pub repoint: Option<Repoint>,
 }
 
+/// Redirects the dependents of one service to another.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-any-of" = ["from", "undo"]))]
 pub struct Repoint {
-    /// Who needs this one.
+    /// The current dependency.
     pub from: Option<ServiceName>,
-    /// Needs this one from now on.
+    /// The new dependency.
     pub to: Option<ServiceName>,
-    /// Or takes back what this runbook has repointed.
+    /// Instead of `from` and `to`: reverts the repointing done by this runbook.
     pub undo: Option<RunbookName>,
 }

@@ -4,7 +4,7 @@ use super::{Look, Step};
 use crate::scenario::model::Enough;
 use crate::sim::order::{Moment, Order};
 use crate::sim::serve::{Nodes, Role, bit, each};
-use crate::sim::system::{How, Node, Replication};
+use crate::sim::system::{Node, Replication};
 use crate::sim::watch::leader;
 
 impl Look<'_> {
@@ -36,7 +36,7 @@ impl Look<'_> {
             }
             let votes = self.is.is_ordered || self.led.has_votes(self.is, node);
             let next = leader::next_message(self.is, node, self.led, at);
-            if self.is.dynamic_quorum && self.is.votes.is_none() && self.led.leads(node) {
+            if self.is.recounts() && self.is.votes.is_none() && self.led.leads(node) {
                 self.count_anew(node, at);
             }
             if votes {
@@ -55,12 +55,15 @@ impl Look<'_> {
         }
     }
 
-    /// With a dynamic quorum a leader counts whom it reaches, and an odd number of them.
+    /// A primary with quorum removes the votes of failed nodes, and restores those of recovered ones.
     fn count_anew(&mut self, leader: Node, at: &mut Moment) {
-        let votes = self.led.dynamic(leader);
+        let votes = self.led.recount(self.is, leader);
         self.forget(leader, |step| matches!(step, Step::Counts(others) if *others != votes));
         if votes != self.led.counted && self.led.has_votes(self.is, leader) {
-            self.plan(leader, Step::Counts(votes), at.now + self.is.detect.silence(), at);
+            // A join needs no detection, and a new primary comes with its new membership.
+            let is_known = self.led.counted & !votes == 0 || self.led.members[usize::from(leader)].since == at.now;
+            let delay = if self.is.shrinks() && is_known { 0.0 } else { self.is.detect.silence() };
+            self.plan(leader, Step::Counts(votes), at.now + delay, at);
         }
     }
 
@@ -111,7 +114,7 @@ impl Look<'_> {
                 && self.state.pending.is_empty()
                 && self.led.has_votes(self.is, node)
             {
-                self.hand_over(node, at);
+                self.fail_back(at);
             }
         }
     }
@@ -162,7 +165,7 @@ impl Look<'_> {
             return;
         }
         let list = self.led.lists[usize::from(leader)].1 & !bit(leader);
-        let answer = list & self.led.reach[usize::from(leader)];
+        let answer = list & (self.led.reach[usize::from(leader)] | self.is.volume(leader));
         let votes = self.led.goes_on(self.is, leader);
         let enough = matches!(wait_for, Enough::Count(count) if answer.count_ones() >= *count);
         // Who may still take over has to be switched off first.
@@ -172,10 +175,14 @@ impl Look<'_> {
                 self.forget(leader, |step| *step == Step::Drops(node));
                 continue;
             }
-            // A reset connection tells at once that a process has died.
-            let reset =
-                self.led.refuse & bit(node) != 0 && !matches!(self.is.detect.how, How::Heartbeat { reset: false, .. });
-            let wait = if reset || enough { 0.0 } else { *drop_after };
+            let known_down = self.led.departed | if self.is.drop_on_reset { self.led.refuse } else { 0 };
+            let wait = match &self.is.drop_lagging_after {
+                _ if enough || known_down & bit(node) != 0 => 0.0,
+                Some(lagging) if self.awake(node) && self.led.has_votes(self.is, node) => {
+                    at.takes(lagging, self.is.nodes[usize::from(leader)].key ^ 5)
+                }
+                _ => *drop_after,
+            };
             let due = self.state.away[usize::from(node)].min(at.now) + wait;
             self.plan(leader, Step::Drops(node), due, at);
         }

@@ -30,12 +30,23 @@ impl Look<'_> {
     fn may_succeed_now(&self, node: Node) -> bool {
         let rejoins = !matches!(self.is.detect.how, How::Heartbeat { rejoins: false, .. });
         let joined = rejoins || self.state.cut_off & bit(node) == 0;
-        joined && self.may_lead(node) && self.led.has_votes(self.is, node)
+        let is_monitored = !self.is.needs_monitor || self.led.votes(node) & !self.is.member_set() != 0;
+        joined
+            && is_monitored
+            && self.state.permitted & bit(node) != 0
+            && self.may_lead(node)
+            && self.led.has_votes(self.is, node)
     }
 
-    /// Whether a member that it reaches has newer writes, and may take over as well.
+    /// Whether it reaches an eligible member in a preferred site, or else one with newer writes.
     fn reaches_better(&self, node: Node) -> bool {
-        self.newer(node).any(|other| self.may_succeed_now(other))
+        let is_better = |&other: &Node| {
+            let is_newer = self.led.copies.is_behind(usize::from(node), usize::from(other));
+            (self.is_preferred(other), is_newer) > (self.is_preferred(node), false)
+        };
+        each(self.led.reach[usize::from(node)] & self.is.member_set())
+            .filter(is_better)
+            .any(|other| self.may_succeed_now(other))
     }
 
     /// The members that it reaches and that have newer writes.
@@ -80,7 +91,8 @@ impl Look<'_> {
             Some(Enough::Count(count)) => lost >= count,
             Some(Enough::Majority) | None => lost >= self.led.needed(self.is),
         };
-        enough && lost > 0 && self.led.has_votes(self.is, node)
+        let is_confirmed = !self.is.needs_monitor || each(votes & !self.is.member_set()).any(|voter| misses(&voter));
+        enough && is_confirmed && lost > 0 && self.led.has_votes(self.is, node)
     }
 
     /// Whether a member may lead: it is there, it is in sync as far as it can know, and not too far behind.
@@ -89,6 +101,7 @@ impl Look<'_> {
             return false;
         }
         match &self.is.replication {
+            _ if self.is.volume(self.led.last_primary) & bit(node) != 0 => true,
             Some(Replication::Synchronous { wait_for, .. }) if *wait_for != Enough::Majority => {
                 let known = each((self.led.reach[usize::from(node)] & self.led.counted) | bit(node));
                 let newest = known.map(|voter| self.led.lists[usize::from(voter)]).max_by_key(|list| list.0);
@@ -112,7 +125,7 @@ impl Look<'_> {
             let one = self.listeners[usize::from(node)];
             let stands = |step: &Step| matches!(step, Step::Stands);
             let votes = self.led.has_votes(self.is, node) && self.may_win(node);
-            let waits = self.reaches_successor(node);
+            let waits = self.reaches_successor(node) || self.state.permitted & bit(node) == 0;
             let able = self.awake(node) && self.role(node) == Role::Follows && self.led.holders & bit(node) != 0;
             if !one.lost || !able || !votes || waits {
                 self.forget(node, stands);
@@ -185,6 +198,6 @@ impl Look<'_> {
             return self.succeed(node, term, at);
         }
         self.state.voted[number] = told;
-        at.say(|| format!("{} is not elected: another round", self.name(node)));
+        at.say(|| format!("{} loses the election and will retry", self.name(node)));
     }
 }

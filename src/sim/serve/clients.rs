@@ -1,7 +1,7 @@
 //! Which members of a failover group serve the clients at a site.
 
 use super::Serve;
-use super::led::{Nodes, bit, each};
+use super::led::{Nodes, bit, each, subset};
 use crate::scenario::model::Writers;
 use crate::sim::health::Health;
 use crate::sim::system::{Group, Level, Node, Site, System};
@@ -10,7 +10,10 @@ impl Serve {
     /// The reachable primary that can acknowledge writes. Of several, the one with the highest term.
     pub(crate) fn writer(&self, group: Group, from: Site, system: &System, health: &Health) -> Option<Node> {
         let (is, led) = (&system.groups[group as usize], &self.groups[group as usize]);
-        let near = each(led.writers).filter(|&node| self.seen(is.nodes[usize::from(node)].who, from, system, health));
+        let near = each(led.writers).filter(|&node| {
+            self.contacts(is, node, from, system, health)
+                || is.relay && self.serving_with(group, node, from, system, health) != 0
+        });
         near.max_by_key(|&node| led.members[usize::from(node)].term)
     }
 
@@ -35,17 +38,25 @@ impl Serve {
         self.writer(group, from, system, health).map(|node| (node, level))
     }
 
-    /// The primary and, in a multi-primary group, every working member that is in sync with it.
-    pub(crate) fn serving_with(&self, group: Group, leader: Node, system: &System, health: &Health) -> Nodes {
+    /// The primary and, in a multi-primary group, every working member that is in sync with it, if reachable.
+    pub(crate) fn serving_with(
+        &self,
+        group: Group,
+        leader: Node,
+        from: Site,
+        system: &System,
+        health: &Health,
+    ) -> Nodes {
         let (is, led) = (&system.groups[group as usize], &self.groups[group as usize]);
         let number = usize::from(leader);
         let others = if is.writers == Writers::All { led.lists[number].1 & led.reach[number] & led.awake } else { 0 };
-        each(others).filter(|&node| self.works(is, node, system, health)).fold(bit(leader), |set, node| set | bit(node))
+        let working = bit(leader) | subset(others, |node| self.works(is, node, system, health));
+        if health.parted() { subset(working, |node| self.contacts(is, node, from, system, health)) } else { working }
     }
 
     /// Whether a node is reachable from a site.
     pub(crate) fn reaches(&self, group: Group, node: Node, from: Site, system: &System, health: &Health) -> bool {
-        self.seen(system.groups[group as usize].nodes[usize::from(node)].who, from, system, health)
+        self.contacts(&system.groups[group as usize], node, from, system, health)
     }
 
     /// Whether any member is reachable for reads.

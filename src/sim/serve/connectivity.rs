@@ -3,14 +3,12 @@
 use super::Serve;
 use super::led::{Nodes, bit, each};
 use crate::sim::health::Health;
-use crate::sim::system::{GroupIs, Level, Node, Service, Site, System, Who};
+use crate::sim::system::{GroupIs, Instance, Level, Node, Service, Site, System, Thing, Who};
 
 impl Serve {
     /// Whether the dependencies of a member are met. Always true for other nodes.
     pub(super) fn has_needs(&self, is: &GroupIs, node: Node, system: &System, health: &Health) -> bool {
-        node >= is.members
-            || !matches!(is.nodes[usize::from(node)].who, Who::Instance(_))
-            || self.works(is, node, system, health)
+        node >= is.members || self.works(is, node, system, health)
     }
 
     /// Whether a node could serve requests.
@@ -26,10 +24,17 @@ impl Serve {
     pub(super) fn awake(&self, is: &GroupIs, node: Node, system: &System, health: &Health) -> bool {
         match is.nodes[usize::from(node)].who {
             Who::Managed => true,
-            Who::Service(service) => self.level(service, system.anywhere(), system, health) > Level::Nothing,
+            Who::Service(_) => self.contacts(is, node, system.anywhere(), system, health),
             Who::Instance(instance) => {
                 let service = system.service_of(instance);
-                let serves = || self.level(service, health.site_of(instance, system), system, health) > Level::Nothing;
+                // One instance of another failover group votes whatever its role there.
+                let serves = || {
+                    if system.led(service).is_empty() {
+                        self.level(service, health.site_of(instance, system), system, health) > Level::Nothing
+                    } else {
+                        self.works(is, node, system, health)
+                    }
+                };
                 health.up(instance) && (service == is.service || serves())
             }
         }
@@ -44,7 +49,16 @@ impl Serve {
             let known = if near & bit(a) != 0 { near } else { bit(a) };
             each(nodes & !known).filter(|&b| self.reached(is, a, b, system, health)).fold(known, |set, b| set | bit(b))
         };
-        (0..is.nodes.len() as Node).map(|node| if nodes & bit(node) != 0 { of(node) } else { 0 }).collect()
+        let mut reach: Vec<Nodes> =
+            (0..is.nodes.len() as Node).map(|node| if nodes & bit(node) != 0 { of(node) } else { 0 }).collect();
+        if is.relay && health.parted() {
+            // Warshall's transitive closure. Copies are not part of the cluster, and relay nothing.
+            for relay in each(nodes).filter(|node| !(is.members..is.members + is.copies).contains(node)) {
+                let onward = reach[usize::from(relay)];
+                reach.iter_mut().filter(|own| **own & bit(relay) != 0).for_each(|own| *own |= onward);
+            }
+        }
+        reach
     }
 
     pub(super) fn reached(&self, is: &GroupIs, a: Node, b: Node, system: &System, health: &Health) -> bool {
@@ -58,7 +72,25 @@ impl Serve {
 
     fn sees(&self, is: &GroupIs, a: Node, b: Node, system: &System, health: &Health) -> bool {
         let from = self.site(is.nodes[usize::from(a)].who, system, health);
-        self.seen(is.nodes[usize::from(b)].who, from, system, health)
+        self.contacts(is, b, from, system, health)
+    }
+
+    /// Whether a node answers from a site. Like an instance, a member service answers even if a dependency is down.
+    pub(super) fn contacts(&self, is: &GroupIs, node: Node, from: Site, system: &System, health: &Health) -> bool {
+        let who = is.nodes[usize::from(node)].who;
+        self.seen(who, from, system, health)
+            || matches!(who, Who::Service(member) if node < is.members && self.runs(member, from, system, health))
+                && !self.works(is, node, system, health)
+    }
+
+    /// Whether a service would work if its dependencies did.
+    fn runs(&self, service: Service, from: Site, system: &System, health: &Health) -> bool {
+        let is = &system.services[service as usize];
+        if !is.partitions.is_empty() {
+            return is.partitions.clone().any(|group| self.leader(group, from, system, health).is_some());
+        }
+        let members = is.members.iter().filter(|&&member| self.runs(member, from, system, health));
+        health.up_for(from, is, system) + members.count() as u32 >= is.min_available
     }
 
     /// Whether a node is reachable from a site.
@@ -92,11 +124,21 @@ impl Serve {
 
 /// Whether all processes of a node are dead while their servers still refuse connections.
 pub(super) fn refuses(who: Who, system: &System, health: &Health) -> bool {
+    all_instances(who, system, |instance| health.refuses(instance))
+}
+
+/// Whether a node that is down was stopped for planned maintenance.
+pub(super) fn is_shut_down(who: Who, system: &System, health: &Health) -> bool {
+    let is_planned = |instance| matches!(health.cause(instance, system), Thing::Work(_));
+    !system.maintenance.is_empty() && all_instances(who, system, is_planned)
+}
+
+fn all_instances(who: Who, system: &System, holds: impl Fn(Instance) -> bool) -> bool {
     match who {
-        Who::Instance(instance) => health.refuses(instance),
+        Who::Instance(instance) => holds(instance),
         Who::Service(service) => {
-            let mut instances = system.services[service as usize].instances.clone().peekable();
-            instances.peek().is_some() && instances.all(|instance| health.refuses(instance))
+            let mut instances = system.services[service as usize].instances.clone();
+            !instances.is_empty() && instances.all(holds)
         }
         Who::Managed => false,
     }

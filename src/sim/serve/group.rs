@@ -1,7 +1,7 @@
 //! Brings the state of a failover group up to date with the health of its nodes.
 
 use super::Serve;
-use super::connectivity::refuses;
+use super::connectivity::{is_shut_down, refuses};
 use super::led::{Role, bit, each, subset};
 use crate::scenario::model::Diverged;
 use crate::sim::health::Health;
@@ -40,8 +40,19 @@ impl Serve {
         let restarting = subset(before.awake & !awake & refuse, |node| before.leads(node) && is.restart_first > 0.0);
         let claims = before.claims & !awake | restarting;
         let reach = self.reach(is, awake | claims, system, health);
+        let departing =
+            subset(before.awake & !awake, |node| is_shut_down(is.nodes[usize::from(node)].who, system, health));
+        // Only a group with quorum can acknowledge a departure, and its last member keeps its vote.
+        let remaining = before.counted & !subset(departing, |node| is.shrinks() && before.has_votes(is, node));
         let led = &mut self.groups[group as usize];
-        let changed = led.awake != awake || led.reach != reach || led.claims != claims;
+        led.departed = (led.departed | departing) & !awake;
+        if remaining != 0 {
+            led.counted = remaining;
+        }
+        let changed = std::mem::replace(&mut led.ready, able) != able
+            || led.awake != awake
+            || led.reach != reach
+            || led.claims != claims;
         (led.awake, led.reach, led.claims, led.refuse, led.fenced) = (awake, reach, claims, refuse, fenced);
         led.resigned &= !awake;
         changed

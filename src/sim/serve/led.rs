@@ -1,7 +1,7 @@
 //! What is so in a group: who leads, who reaches whom, and whose votes count. No member knows all of it.
 
 use super::copies::Copies;
-use crate::scenario::model::{Diverged, Enough};
+use crate::scenario::model::{Bootstrap, Diverged, Enough};
 use crate::sim::system::{GroupIs, Node, Replication};
 
 /// A set of nodes, a bit for each.
@@ -63,6 +63,14 @@ pub struct Led {
     pub(super) apart: Nodes,
     /// Whether all have stopped, and not enough are there to start again.
     pub stopped: bool,
+    /// Nodes that have been down since the group last had quorum.
+    pub(super) restarted: Nodes,
+    /// Nodes that were shut down cleanly, and have not returned.
+    pub(crate) departed: Nodes,
+    /// Running nodes whose dependencies are met.
+    pub(crate) ready: Nodes,
+    /// The member that was promoted last.
+    pub(crate) last_primary: Node,
     /// The member that he chose to lead with the others.
     pub(super) chosen: Node,
     /// Which members are in sync, as each node knows; of two lists the one with the higher number is right.
@@ -131,6 +139,20 @@ impl Led {
         odd(self.reach[usize::from(leader)] & self.awake & self.voters, leader)
     }
 
+    /// The votes that count after a primary has reconfigured the quorum.
+    pub(crate) fn recount(&self, is: &GroupIs, leader: Node) -> Nodes {
+        if is.dynamic_quorum {
+            self.dynamic(leader)
+        } else {
+            self.reach[usize::from(leader)] & self.awake & self.voters
+        }
+    }
+
+    /// Whether a member of a stopped group reaches a quorum, and only an operator can restart it.
+    pub(crate) fn awaits_bootstrap(&self, is: &GroupIs, node: Node) -> bool {
+        self.stopped && is.bootstrap == Bootstrap::Manual && self.votes(node).count_ones() >= self.needed(is)
+    }
+
     /// How many votes it takes to lead.
     pub fn needed(&self, is: &GroupIs) -> u32 {
         is.votes_needed(self.counted.count_ones())
@@ -146,7 +168,12 @@ impl Led {
     }
 
     fn may_start(&self, is: &GroupIs, node: Node) -> bool {
-        (self.reach[usize::from(node)] & self.awake & ((1 << is.members) - 1)).count_ones() >= is.start_with
+        let bootstraps = match is.bootstrap {
+            Bootstrap::Quorum => true,
+            Bootstrap::LastMembers => self.votes(node) == self.counted,
+            Bootstrap::Manual => (self.votes(node) & !self.restarted).count_ones() >= self.needed(is),
+        };
+        bootstraps && (self.reach[usize::from(node)] & self.awake & is.member_set()).count_ones() >= is.start_with
     }
 
     pub fn reaches(&self, a: Node, b: Node) -> bool {
@@ -189,11 +216,12 @@ impl Led {
 
     /// Whether a member reaches as many copies as a write needs at least.
     pub fn has_copies(&self, is: &GroupIs, node: Node) -> bool {
-        let reached = (self.reach[usize::from(node)] & self.holders).count_ones();
+        let holders = if is.shrinks() { self.holders & (self.counted | !self.voters) } else { self.holders };
+        let reached = ((self.reach[usize::from(node)] | is.volume(node)) & holders).count_ones();
         match &is.replication {
             Some(Replication::Synchronous { wait_for, at_least, .. }) => {
                 let most = *wait_for == Enough::Majority && self.left_out == 0;
-                reached >= *at_least && (!most || reached > (self.holders.count_ones() - u32::from(is.few)) / 2)
+                reached >= *at_least && (!most || reached > holders.count_ones().saturating_sub(u32::from(is.few)) / 2)
             }
             _ => true,
         }
@@ -210,7 +238,7 @@ impl Led {
         if !self.has_copies(is, node) {
             return false;
         }
-        let reached = self.reach[usize::from(node)];
+        let reached = self.reach[usize::from(node)] | is.volume(node);
         let standbys = self.lists[usize::from(node)].1 & !bit(node);
         let answer = standbys & reached;
         match wait_for {

@@ -2,27 +2,12 @@
 
 use super::Serve;
 use super::group::name;
-use super::led::{Nodes, Role, bit, each};
+use super::led::{Nodes, bit, each};
 use crate::sim::health::Health;
 use crate::sim::order::Moment;
 use crate::sim::system::{Group, Node, Shared, System};
 
 impl Serve {
-    /// Notes whether all members have stopped, for want of votes or by themselves.
-    pub(super) fn note_stop(&mut self, group: Group, system: &System) {
-        let (is, led) = (&system.groups[group as usize], &self.groups[group as usize]);
-        let members = led.awake & ((1 << is.members) - 1);
-        let leads = |of: Group| {
-            let all =
-                (0..is.members).filter(|&node| self.groups[of as usize].members[usize::from(node)].role == Role::Leads);
-            all.map(|node| bit(system.voting(of, node).1)).any(|node| members & node != 0)
-        };
-        let works = each(members).any(|node| led.has_votes(is, node));
-        let stopped = !works && (led.stopped || !system.led(is.service).any(leads));
-        let led = &mut self.groups[group as usize];
-        led.turned |= std::mem::replace(&mut led.stopped, stopped) != stopped;
-    }
-
     /// All partitions have the same votes. Who leads the first one keeps them on its side.
     pub(super) fn share_votes(&mut self, group: Group, shared: &Shared, system: &System) {
         let (is, first) = (&system.groups[shared.with as usize], &self.groups[shared.with as usize]);
@@ -31,8 +16,9 @@ impl Serve {
         let leader = leader.max_by_key(|&node| first.members[usize::from(node)].term);
         let apart = leader.map_or(0, |leader| here(first.awake & !first.reach[usize::from(leader)]));
         let (voters, counted, left_out) = (here(first.voters), here(first.counted), here(first.left_out));
-        let stopped = first.stopped;
+        let (stopped, restarted) = (first.stopped, here(first.restarted));
         let led = &mut self.groups[group as usize];
+        led.restarted = restarted;
         (led.voters, led.counted, led.left_out, led.apart, led.stopped) = (voters, counted, left_out, apart, stopped);
     }
 

@@ -1,8 +1,9 @@
 //! Changes to the set of votes that count toward quorum.
 
 use super::Serve;
-use super::led::bit;
+use super::led::{Role, bit, each};
 use crate::phrase::plural;
+use crate::scenario::model::Bootstrap;
 use crate::sim::order::Moment;
 use crate::sim::system::{Group, Node, System};
 
@@ -16,9 +17,27 @@ impl Serve {
         (led.counted, led.left_out) = (led.counted | back, led.left_out & !back);
         if let Some(shared) = &is.votes {
             self.share_votes(group, shared, system);
-        } else if is.start_with > 0 {
+        } else if is.start_with > 0 || is.bootstrap != Bootstrap::Quorum {
             self.note_stop(group, system);
         }
+    }
+
+    /// Notes whether all members have stopped, for want of votes or by themselves.
+    fn note_stop(&mut self, group: Group, system: &System) {
+        let (is, led) = (&system.groups[group as usize], &self.groups[group as usize]);
+        let members = led.awake & ((1 << is.members) - 1);
+        let leads = |of: Group| {
+            let all =
+                (0..is.members).filter(|&node| self.groups[of as usize].members[usize::from(node)].role == Role::Leads);
+            all.map(|node| bit(system.voting(of, node).1)).any(|node| members & node != 0)
+        };
+        let works = each(members).any(|node| led.has_votes(is, node));
+        // The cluster agent outlives the process that it restarts.
+        let has_agent = is.restart_first > 0.0 && led.refuse & !led.departed & is.member_set() != 0;
+        let stopped = !works && (led.stopped || !has_agent && !system.led(is.service).any(leads));
+        let led = &mut self.groups[group as usize];
+        led.restarted = if works { 0 } else { led.restarted | led.voters & !led.awake };
+        led.turned |= std::mem::replace(&mut led.stopped, stopped) != stopped;
     }
 
     /// Forces quorum: only the votes that a member reaches count.
@@ -27,6 +46,7 @@ impl Serve {
         let led = &mut self.groups[group as usize];
         let left = led.counted & led.reach[usize::from(node)] & led.awake;
         (led.left_out, led.counted, led.chosen) = (led.counted & !left, left, node);
+        led.stopped = false;
         self.turn(group, system);
     }
 
@@ -38,7 +58,7 @@ impl Serve {
             return;
         }
         let led = &mut self.groups[group as usize];
-        led.counted = led.dynamic(leader);
+        (led.counted, led.stopped) = (led.recount(&system.groups[group as usize], leader), false);
         let votes = plural(led.counted.count_ones() as usize, "vote");
         self.turn(group, system);
         at.say(|| {

@@ -1,7 +1,7 @@
 //! Tracks which writes each member holds, and measures data loss.
 
 use super::Serve;
-use super::led::each;
+use super::led::{Led, bit, each, subset};
 use crate::sim::engine::Chance;
 use crate::sim::health::Health;
 use crate::sim::order::Moment;
@@ -33,6 +33,9 @@ impl Serve {
                 let then = self.received(is, node, source, at, system, health);
                 self.groups[group as usize].copies.follow(node, usize::from(source), then);
             }
+        }
+        if is.shared_storage {
+            share_volumes(is, &mut self.groups[group as usize]);
         }
     }
 
@@ -86,5 +89,18 @@ impl Serve {
             _ => (0.0, 0.0, 0.0),
         };
         (own.0 + inner.0, own.1 + inner.1, own.2)
+    }
+}
+
+/// Members of one volume, running or not, hold what its primary wrote or its replica received.
+fn share_volumes(is: &GroupIs, led: &mut Led) {
+    let receivers = subset(is.member_set(), |node| led.members[usize::from(node)].source.is_some());
+    let mut pending = is.member_set();
+    for owner in each(led.writers).chain(each(receivers)) {
+        let volume = is.volume(owner) & pending;
+        pending &= !volume;
+        for peer in each(volume & !bit(owner)) {
+            led.copies.follow(usize::from(peer), usize::from(owner), f64::INFINITY);
+        }
     }
 }

@@ -16,6 +16,7 @@ impl Serve {
         let number = usize::from(node);
         let lacks = (0..led.members.len()).map(|other| led.copies.lacks(number, other)).fold(0.0, f64::max);
         led.missing += lacks;
+        led.last_primary = node;
         let member = &mut led.members[number];
         (member.role, member.term, member.since) = (Role::Leads, term, at.now);
         led.behind &= !bit(node);

@@ -1,6 +1,6 @@
 //! The settings of a failover group, ready to be calculated with.
 
-use super::{CheckIs, Group, Instance, Law, Service};
+use super::{CheckIs, Group, Instance, Law, Service, Site};
 use crate::scenario::model::{self, Failover, OrNever};
 use std::ops::Range;
 
@@ -61,6 +61,26 @@ pub struct GroupIs {
     pub is_forced: bool,
     /// How long it takes to make a copy lead.
     pub copy_promotion: Law,
+    pub(crate) cross_site_promotion: Option<Law>,
+    pub(crate) locality: Locality,
+    /// Whether an automatic failover needs an external voter.
+    pub(crate) needs_monitor: bool,
+    pub(crate) membership: model::Membership,
+    pub(crate) bootstrap: model::Bootstrap,
+    pub(crate) relay: bool,
+    pub(crate) shared_storage: bool,
+    /// The interval at which failback is considered, in seconds.
+    pub(crate) failback_check: Option<f64>,
+    pub(crate) drop_lagging_after: Option<Law>,
+    pub(crate) drop_on_reset: bool,
+}
+
+/// Whether an automatic failover stays in the site of the last primary.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Locality {
+    Ignored,
+    Preferred,
+    Required,
 }
 
 /// Votes that belong to another group of the same nodes.
@@ -79,6 +99,8 @@ pub struct NodeIs {
     pub key: u64,
     /// How far a copy is behind.
     pub lag: Law,
+    /// The site in which it starts.
+    pub(crate) home: Site,
 }
 
 /// Who stands behind a node.
@@ -103,6 +125,8 @@ pub struct Detect {
     pub tick: f64,
     /// A clock that is looked at so often is late by up to one look.
     pub poll: f64,
+    pub(crate) timeout_from_reset: bool,
+    pub(crate) renewed_by_writes: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -151,6 +175,7 @@ impl CheckIs {
             timeout: check.timeout.0,
             unhealthy: check.unhealthy_threshold,
             healthy: check.healthy_threshold,
+            fails_open: check.fail_open.unwrap_or(true),
             after: check.noticed_after.as_ref().map(Law::new),
         }
     }
@@ -158,16 +183,30 @@ impl CheckIs {
 
 impl Detect {
     pub fn new(detect: &model::Detect) -> Self {
-        let plain = |how, every: f64, timeout: f64| Self { how, every, timeout, spread: 0.0, tick: 0.0, poll: 0.0 };
+        let plain = |how, every: f64, timeout: f64| Self {
+            how,
+            every,
+            timeout,
+            spread: 0.0,
+            tick: 0.0,
+            poll: 0.0,
+            timeout_from_reset: false,
+            renewed_by_writes: false,
+        };
         match detect {
             model::Detect::Heartbeat(beat) => {
                 let how = How::Heartbeat { reset: beat.reset, rejoins: beat.rejoins };
-                Self { poll: beat.poll.0, ..plain(how, beat.interval.0, beat.timeout.0) }
+                Self {
+                    poll: beat.poll.0,
+                    timeout_from_reset: beat.timeout_from_reset,
+                    ..plain(how, beat.interval.0, beat.timeout.0)
+                }
             }
             model::Detect::Lease(lease) => Self { poll: lease.poll.0, ..plain(How::Lease, lease.renew.0, lease.ttl.0) },
             model::Detect::Election(election) => Self {
                 spread: election.spread.unwrap_or(election.timeout).0,
                 tick: election.tick.0,
+                renewed_by_writes: election.renewed_by_writes,
                 ..plain(How::Election { sticky: election.sticky }, election.interval.0, election.timeout.0)
             },
             // VRRP (RFC 5798): three intervals, and a skew of (256 - priority) / 256 s; 100 is the usual priority.
@@ -220,6 +259,16 @@ impl GroupIs {
                 Replication::Batches { every: how.every.0, duration: how.duration.0, store: None }
             }
         });
+        let synchronous = match &failover.replication {
+            Some(model::Replication::Synchronous(how)) => Some(how),
+            _ => None,
+        };
+        let sees_resets = !matches!(detect.how, How::Heartbeat { reset: false, .. });
+        let locality = match failover.automatic {
+            model::Automatic::WithinSite => Locality::Required,
+            _ if failover.prefer_local => Locality::Preferred,
+            _ => Locality::Ignored,
+        };
         Self {
             service,
             votes: None,
@@ -258,9 +307,19 @@ impl GroupIs {
             },
             standby_is_cold: failover.standby == model::Standby::Cold,
             standby_serves: failover.standby_serves,
-            is_ordered: failover.decided_by.is_some(),
-            is_forced: failover.forced_by.is_some(),
+            is_ordered: failover.is_manual(),
+            is_forced: failover.forced_by.is_some() || locality == Locality::Required,
             copy_promotion,
+            cross_site_promotion: failover.promotion.cross_site.as_ref().map(Law::new),
+            locality,
+            needs_monitor: failover.witness.is_some() && failover.witness_role == model::WitnessRole::Monitor,
+            membership: failover.membership,
+            bootstrap: failover.bootstrap,
+            relay: failover.relay,
+            shared_storage: failover.shared_storage,
+            failback_check: failover.failback_check.map(|interval| interval.0),
+            drop_lagging_after: synchronous.and_then(|how| how.drop_lagging_after.as_ref()).map(Law::new),
+            drop_on_reset: synchronous.and_then(|how| how.drop_on_reset).unwrap_or(sees_resets),
         }
     }
 
@@ -296,6 +355,28 @@ impl GroupIs {
     /// The nodes that can become primary without an operator, one bit each.
     pub(crate) fn member_set(&self) -> u64 {
         (1 << self.members) - 1
+    }
+
+    pub(crate) fn same_site(&self, a: Node, b: Node) -> bool {
+        self.nodes[usize::from(a)].home == self.nodes[usize::from(b)].home
+    }
+
+    /// The members that share a volume with this one, including itself. Empty without shared storage.
+    #[inline]
+    pub(crate) fn volume(&self, node: Node) -> u64 {
+        if !self.shared_storage || node >= self.members {
+            return 0;
+        }
+        (0..self.members).filter(|&other| self.same_site(node, other)).fold(0, |set, other| set | 1 << other)
+    }
+
+    pub(crate) fn shrinks(&self) -> bool {
+        self.membership == model::Membership::Shrinking
+    }
+
+    /// Whether the primary removes the votes of failed nodes.
+    pub(crate) fn recounts(&self) -> bool {
+        self.dynamic_quorum || self.shrinks()
     }
 
     /// How many votes of all that count somebody needs.

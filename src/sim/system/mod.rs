@@ -12,6 +12,7 @@ use super::engine::{Chance, Law};
 use crate::scenario::model::Overload;
 use crate::scenario::value::Load;
 use graph::Graph;
+pub(crate) use group::Locality;
 pub use group::{Detect, GroupIs, How, Node, NodeIs, Replication, Shared, Who};
 pub use runbook::{Command, Condition, PersonIs, RunbookIs, StepIs, When};
 use std::collections::BTreeMap;
@@ -249,6 +250,8 @@ pub struct CheckIs {
     pub timeout: f64,
     pub unhealthy: u32,
     pub healthy: u32,
+    /// Whether callers try all instances while none is healthy.
+    pub(crate) fails_open: bool,
     /// Just how long it takes.
     pub after: Option<Law>,
 }

@@ -3,7 +3,9 @@
 
 use super::{Group, Instance, Kind, Law, Level, Part, Person, SentBy, Service, System, Thing};
 use crate::scenario::find::{callers, find, home, there};
-use crate::scenario::model::{self, Conditions, Diverged, MaintenanceName, Orders, Scenario, ServiceName, Step};
+use crate::scenario::model::{
+    self, Automatic, Bootstrap, Conditions, Diverged, MaintenanceName, Orders, Scenario, ServiceName, Step,
+};
 use crate::scenario::value::Hours;
 use crate::sim::engine::owner;
 
@@ -17,6 +19,7 @@ pub struct PersonIs {
     pub act: Law,
     pub hours: Option<Hours>,
     pub call_in: Option<Law>,
+    pub(crate) key: u64,
 }
 
 pub struct RunbookIs {
@@ -52,12 +55,12 @@ impl When {
         let name = |service: Service| &system.services[service as usize].name;
         let group = |group: Group| name(system.groups[group as usize].service);
         match self {
-            Self::Lost(of) => format!("{} is lost", name(of)),
+            Self::Lost(of) => format!("{} is down", name(of)),
             Self::Back(of) => format!("{} is back", name(of)),
-            Self::Leaderless(of, _) => format!("{} has no leader", group(of)),
-            Self::Bad(of) => format!("the data of {} are bad", name(of)),
-            Self::Apart(of) => format!("two members of {} have writes of their own", group(of)),
-            Self::Misled(kind) => format!("{} are sent where they should not be", system.kinds[kind as usize].name),
+            Self::Leaderless(of, _) => format!("{} has no primary", group(of)),
+            Self::Bad(of) => format!("the data of {} is corrupt", name(of)),
+            Self::Apart(of) => format!("{} has diverged writes", group(of)),
+            Self::Misled(kind) => format!("traffic of {} is misrouted", system.kinds[kind as usize].name),
         }
     }
 }
@@ -126,17 +129,17 @@ impl Command {
         let name = |service: Service| &system.services[service as usize].name;
         let group = |group: Group| name(system.groups[group as usize].service);
         match self {
-            Self::FailOver(of) => format!("has {} taken over", group(of)),
-            Self::FailBack(of) => format!("gives {} back", group(of)),
-            Self::RemoveWitness(of) => format!("takes the witness of {} out", group(of)),
-            Self::Restore(of) => format!("begins to replace the data of {}", name(of)),
-            Self::Reconcile(of) => format!("keeps only the leader's writes of {}", group(of)),
+            Self::FailOver(of) => format!("fails over {}", group(of)),
+            Self::FailBack(of) => format!("fails back {}", group(of)),
+            Self::RemoveWitness(of) => format!("removes the witness of {}", group(of)),
+            Self::Restore(of) => format!("starts restoring {}", name(of)),
+            Self::Reconcile(of) => format!("discards diverged writes of {}", group(of)),
             Self::Maintain(of) => format!("begins {}", system.maintenance[of as usize].name),
-            Self::Redirect(kind) => format!("changes the record of {}", system.kinds[kind as usize].name),
-            Self::Fail(part) => format!("sends {} out", system.name_of(system.parts[part as usize].what)),
+            Self::Redirect(kind) => format!("updates DNS for {}", system.kinds[kind as usize].name),
+            Self::Fail(part) => format!("deploys {}", system.name_of(system.parts[part as usize].what)),
             Self::Start(instance) => format!("starts {}", system.name_of(Thing::Instance(instance))),
-            Self::Repoint(from, to) if from == to => format!("points those who need {} at it again", name(from)),
-            Self::Repoint(from, to) => format!("points those who need {} at {}", name(from), name(to)),
+            Self::Repoint(from, to) if from == to => format!("repoints clients back to {}", name(from)),
+            Self::Repoint(from, to) => format!("repoints clients of {} to {}", name(from), name(to)),
         }
     }
 }
@@ -242,7 +245,7 @@ pub fn person(scenario: &Scenario, name: &str) -> Option<Person> {
 /// The runbooks of the file, once for each service that may call for them.
 fn plans(scenario: &Scenario, system: &System) -> Vec<RunbookIs> {
     let mut all = Vec::new();
-    for (name, runbook) in &scenario.runbooks {
+    for (name, runbook) in scenario.order.sorted(&["runbooks"], &scenario.runbooks) {
         let calls =
             |names, when: fn(Service) -> When| callers(scenario, names).into_iter().map(move |name| (name, when));
         for (caller, when) in calls(&runbook.when.lost, When::Lost).chain(calls(&runbook.when.back, When::Back)) {
@@ -274,12 +277,15 @@ fn decisions(scenario: &Scenario, system: &System) -> Vec<RunbookIs> {
         all.extend(by.map(|by| RunbookIs { name: None, when, lasts: 0.0, by, steps: vec![step], key }));
     };
     let on_call = person(scenario, "on-call");
-    for ((of, is), service) in (0..).zip(&system.services).zip(scenario.services.values()) {
+    let mut services: Vec<_> = (0..).zip(&system.services).zip(scenario.services.values()).collect();
+    services.sort_by_cached_key(|((_, is), _)| scenario.order.service(&is.name));
+    for ((of, is), service) in services {
         if let (Some(group), Some(failover)) = (is.group(), &service.failover) {
             let led = || is.partitions.clone().map(Condition::Led).collect();
             let all = |command: fn(Group) -> Command| is.partitions.clone().map(command).collect();
             let decides = failover.decided_by.as_deref().or(failover.forced_by.as_deref());
-            let decides = decides.and_then(|name| person(scenario, name));
+            let needs_operator = failover.automatic != Automatic::Anywhere || failover.bootstrap == Bootstrap::Manual;
+            let decides = decides.map_or(on_call.filter(|_| needs_operator), |name| person(scenario, name));
             decide(decides, When::Leaderless(group, false), all(Command::FailOver), led(), is.key);
             let promotes = scenario.copies(&is.name).find_map(|(_, copy)| person(scenario, &copy.promoted_by));
             decide(promotes, When::Leaderless(group, true), all(Command::FailOver), led(), is.key);
@@ -323,6 +329,6 @@ impl PersonIs {
         let [notice, decide, act] = [&person.notice, &person.decide, &person.act].map(Law::new);
         let call_in = person.call_in.as_ref().map(Law::new);
         let count = person.count.unwrap_or(u32::MAX);
-        Self { name: name.to_owned(), count, notice, decide, act, hours: person.hours, call_in }
+        Self { name: name.to_owned(), count, notice, decide, act, hours: person.hours, call_in, key: owner(name) }
     }
 }

@@ -6,12 +6,41 @@ use crate::sim::engine::owner;
 use crate::sim::system::*;
 
 impl Build<'_> {
+    fn node(&self, who: Who, key: u64, lag: Law) -> NodeIs {
+        NodeIs { who, key, lag, home: self.home(who) }
+    }
+
+    fn home(&self, who: Who) -> Site {
+        match who {
+            Who::Instance(instance) => self.system.spots[self.system.first_spot_of(instance) as usize].site,
+            Who::Service(service) => self.home(self.constituents(service).next().unwrap_or(Who::Managed)),
+            Who::Managed => self.system.anywhere(),
+        }
+    }
+
+    /// The instances or members of a service.
+    fn constituents(&self, service: Service) -> impl Iterator<Item = Who> {
+        let service = &self.system.services[service as usize];
+        service.instances.clone().map(Who::Instance).chain(service.members.iter().copied().map(Who::Service))
+    }
+
+    /// Who casts the votes of an external voter: one named instance, each instance, or a group as a whole.
+    fn votes(&self, name: &str, voter: Service, failover: &model::Failover) -> Vec<Who> {
+        let named = name.split_once('/').and_then(|(_, number)| number.parse::<usize>().ok()?.checked_sub(1));
+        let service = &self.system.services[voter as usize];
+        match named.or((failover.witness_role == model::WitnessRole::FirstInstance).then_some(0)) {
+            Some(index) => self.constituents(voter).skip(index).take(1).collect(),
+            None if service.partitions.is_empty() && service.members.is_empty() => self.constituents(voter).collect(),
+            None => vec![Who::Service(voter)],
+        }
+    }
+
     /// Who takes part in a failover group.
     pub(super) fn group(&mut self, at: Service, service: &model::Service) {
         let Some(failover) = &service.failover else { return };
         let mut group = GroupIs::new(at, failover, Law::new(&self.scenario.assume.promotion));
         let is = &self.system.services[at as usize];
-        let mut add = |who, key, lag| group.nodes.push(NodeIs { who, key, lag });
+        let mut add = |who, key, lag| group.nodes.push(self.node(who, key, lag));
         is.instances.clone().for_each(|i| add(Who::Instance(i), self.system.key_of(i), Law::ZERO));
         is.members.iter().for_each(|&s| add(Who::Service(s), self.system.services[s as usize].key, Law::ZERO));
         is.copies
@@ -26,24 +55,12 @@ impl Build<'_> {
             .filter(|(_, copy)| *copy.promoted_by != *"nobody");
         group.promoted = promoted.fold(0, |set, (node, _)| set | 1 << node);
         for name in failover.voters.iter().chain(&failover.witness) {
-            // A plain service has a vote for each instance, a failover group has one.
             let here = is.spots.clone().next().map(|spot| self.system.spots[spot as usize].place);
             let here = here.map(|place| self.system.places[place as usize].name.as_str());
             let found = self.find(name, here.or(service.in_each.keys().next().map(String::as_str)));
-            let key = owner(name);
-            match found.first() {
-                None => group.nodes.push(NodeIs { who: Who::Managed, key, lag: Law::ZERO }),
-                Some(&voter) => {
-                    let whole = self.scenario.services.get(self.system.services[voter as usize].name.as_str());
-                    let votes = &self.system.services[voter as usize];
-                    if whole.is_some_and(|service| service.failover.is_some()) || votes.instances.is_empty() {
-                        group.nodes.push(NodeIs { who: Who::Service(voter), key, lag: Law::ZERO });
-                    } else {
-                        let each = votes.instances.clone();
-                        let node = |i| NodeIs { who: Who::Instance(i), key: self.system.key_of(i), lag: Law::ZERO };
-                        group.nodes.extend(each.map(node));
-                    }
-                }
+            for who in found.first().map_or(vec![Who::Managed], |&voter| self.votes(name, voter, failover)) {
+                let key = if let Who::Instance(instance) = who { self.system.key_of(instance) } else { owner(name) };
+                group.nodes.push(self.node(who, key, Law::ZERO));
             }
         }
         let outside = inside as Node..group.nodes.len() as Node;

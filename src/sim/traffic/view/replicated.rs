@@ -14,7 +14,7 @@ impl Views {
         let pool = &cx.graph.pools[spec.pool];
         let leader = known_leader(id, group, cx);
         let failed_over = leader.map(|(node, _)| node) != view.leader.map(|(node, _)| node);
-        let writers = leader.map_or(0, |(node, _)| cx.serve.serving_with(group, node, cx.system, cx.health));
+        let writers = leader.map_or(0, |(node, _)| cx.serve.serving_with(group, node, spec.from, cx.system, cx.health));
         let mut changed = replace(&mut view.leader, leader);
         view.serving = writers.count_ones();
         for (class, target) in self.targets[spec.targets].iter_mut().enumerate() {

@@ -1,0 +1,51 @@
+//! Applies the settings of a product profile that depend on the shape of the cluster.
+
+use super::cluster::ClusterShape;
+use super::data::{self, Profile};
+use super::finish::finish;
+use super::lay::merge;
+use super::model::{Scenario, Service};
+use super::problem::Problems;
+use super::shape;
+use super::tree::{Entry, Kind, Node};
+
+/// Call before `finish`. The file's own settings win over those of a shape, and those over the rest of the profile.
+pub(super) fn apply(design: &mut Node<'_>) {
+    let services = design.get("services").map(Node::entries).unwrap_or_default();
+    if services.iter().filter_map(|service| profile_of(&service.value)).all(|profile| profile.shapes.is_empty()) {
+        return;
+    }
+    // Counting members takes a complete scenario. Its errors are reported when the design itself is finished.
+    let mut draft = design.clone();
+    finish(&mut draft, shape::file(), &mut Problems::default());
+    let (Ok(scenario), Some(services)) = (draft.read::<Scenario>(), design.get_mut("services")) else { return };
+    for Entry { name, value, .. } in services.value.entries_mut() {
+        if let Some(service) = scenario.services.get(&**name) {
+            apply_to(value, service, &scenario);
+        }
+    }
+}
+
+fn profile_of(service: &Node<'_>) -> Option<&'static Profile> {
+    data::profile(service.get("failover")?.get("like")?.text()?)
+}
+
+fn apply_to(node: &mut Node<'_>, service: &Service, scenario: &Scenario) {
+    let (Some(profile), Some(failover)) = (profile_of(node), &service.failover) else { return };
+    for rule in profile.rules_for(ClusterShape::of(scenario, service, failover)) {
+        if let Some(failover) = node.get_mut("failover") {
+            lay_under(&rule.failover, &mut failover.value);
+        }
+        // A platform manages only servers of its own.
+        if service.members.is_empty() && service.runs_on.is_none() && service.sla.is_none() {
+            lay_under(&rule.service, node);
+        }
+    }
+}
+
+fn lay_under<'t>(settings: &Node<'t>, node: &mut Node<'t>) {
+    if let Kind::Map(entries) = &mut node.kind {
+        entries.retain(|entry| entry.value.kind != Kind::Null);
+        *entries = merge(settings.entries(), std::mem::take(entries));
+    }
+}
