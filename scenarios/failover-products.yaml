@@ -1,6 +1,6 @@
 hadr: 1
-title: Which product takes over how fast?
-question: One of three members leads. Its server falls silent, or its process is killed. How long do writes wait?
+title: How fast does each product fail over?
+question: The primary's server stops responding, or its process is killed. How long do writes wait?
 
 places:
   datacenter: {zones: 3}
@@ -16,7 +16,7 @@ incidents:
 
 what_if:
   pg-auto-failover:  {services: {store: {failover: pg-auto-failover}}}
-  sql-mirroring:     {services: {store: {failover: sql-mirroring}}}
+  sql-mirroring:     {services: {store: {instances: 2, failover: {like: sql-mirroring, witness: managed}}}}
   etcd:              {services: {store: {failover: etcd}}}
   consul:            {services: {store: {failover: consul}}}
   mongodb:           {services: {store: {failover: mongodb}}}
@@ -24,6 +24,9 @@ what_if:
   galera:            {services: {store: {failover: galera}}}
   redis-sentinel:    {services: {store: {failover: redis-sentinel}}}
   aurora:            {services: {store: {failover: aurora}}}
+  rds-multi-az:      {services: {store: {instances: 2, failover: rds-multi-az}}}
+  elasticache:       {services: {store: {failover: elasticache}}}
+  cloudnative-pg:    {services: {store: {failover: cloudnative-pg}}}
   keepalived:        {services: {store: {failover: keepalived}}}
   always-on:         {services: {store: {failover: always-on}}}
   exchange-dag:      {services: {store: {failover: exchange-dag}}}
@@ -31,5 +34,5 @@ what_if:
   pacemaker:         {services: {store: {failover: pacemaker}}}
   lync-front-end-pool: {services: {store: {failover: lync-front-end-pool}}}
   kafka:             {services: {store: {failover: kafka}}}
-  drbd:              {services: {store: {failover: drbd}}}
-  lync-pool-pairing: {services: {store: {failover: lync-pool-pairing}}}
+  drbd:              {services: {store: {instances: 2, failover: drbd}}}
+  lync-pool-pairing: {services: {store: {instances: 2, failover: lync-pool-pairing}}}
