@@ -102,17 +102,9 @@ fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
         let is_one = |is: &Service| is.sla.is_some() || is.failover.is_some();
         let sized = design.scenario.services.get(&peak.of).filter(|own| is_one(own) || !own.capacities.is_empty());
         let word = sized.map_or("instances", Service::capacity_key);
-        // Where the places differ in size, each states its own, and the shared value has no effect.
-        let size = |name: &str| design.scenario.services.get(name).map(|service| service.count(&design.scenario));
-        let differ = design
-            .scenario
-            .services
-            .keys()
-            .any(|name| name.split('@').next() == Some(base) && size(name) != size(&peak.of));
-        let service = if differ { peak.of.replacen('@', ".in_each.", 1) } else { base.into() };
-        (peak.value, format!("services.{service}.{word}"), text)
+        (peak.value, design.service_path(&peak.of, word), text)
     };
-    worst.into_iter().map(candidate).collect()
+    worst.into_values().map(candidate).collect()
 }
 
 /// What costs users most of a year, although it hits nobody when nothing else has been lost before.

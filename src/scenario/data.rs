@@ -5,6 +5,7 @@ use super::problem::{File, Place, Problems};
 use super::shape;
 use super::spell::Speller;
 use super::tree::{Entry, Kind, Node};
+use super::value::same_word;
 use super::yaml;
 use std::collections::HashMap;
 use std::sync::LazyLock;
@@ -24,7 +25,12 @@ pub fn defaults(kind: &str) -> Option<&'static Node<'static>> {
 
 /// What a product stands for; `section` is what it is for, such as `failover`.
 pub fn product(section: &str, name: &str) -> Option<&'static Node<'static>> {
-    DATA.products.get(section)?.get(name)
+    DATA.products.get(section)?.get(canonical(section, name)?)
+}
+
+/// The name of a product, from any letter case.
+fn canonical(section: &str, name: &str) -> Option<&'static str> {
+    products(section).find(|known| same_word(known, name))
 }
 
 /// The names of the products for something.
@@ -54,7 +60,7 @@ pub(super) struct ShapeRule {
 }
 
 pub(super) fn profile(name: &str) -> Option<&'static Profile> {
-    DATA.profiles.get(name)
+    DATA.profiles.get(canonical("failover", name)?)
 }
 
 impl Profile {

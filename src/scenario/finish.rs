@@ -5,11 +5,11 @@
 
 use super::data;
 use super::lay::merge;
-use super::problem::{File, Place, Problems, Severity};
+use super::problem::{File, Place, Problems};
 use super::shape::{Field, Object, Shape};
 use super::tree::{Entry, Kind, Node};
 use super::value::Law;
-use crate::phrase::{all, either, instead, quote};
+use crate::phrase::{all, either, nearest, quote};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -93,7 +93,7 @@ impl Finisher<'_> {
             }
             (Shape::List(..), Kind::Map(items)) => {
                 let place = items.first().map_or(node.place, |item| item.place);
-                self.problems.error(place, "the list has no such item", "its items are counted from 1");
+                self.problems.error(place, "the list has no such item", "its items are numbered from 1");
                 self.notes.broken.insert(self.path.clone());
                 node.kind = Kind::List(Vec::new());
                 true
@@ -200,11 +200,11 @@ impl Finisher<'_> {
         let says = |word: &String| node.get(word).is_some_and(|value| value.kind != Kind::List(Vec::new()));
         if !object.any_of.is_empty() && lost.is_empty() && !object.any_of.iter().any(says) {
             let words = either(&object.any_of);
-            self.problems.error(place, format!("{} needs {words}", quote(name)), "");
+            self.problems.error(place, format!("{} requires {words}", quote(name)), "");
         }
         if let [first, ..] = missing[..] {
             let names = all(missing.iter().map(|field| &field.name));
-            self.problems.error(place, format!("{} needs {names}", quote(name)), first.help());
+            self.problems.error(place, format!("{} requires {names}", quote(name)), first.help());
         }
         complete
     }
@@ -217,7 +217,7 @@ impl Finisher<'_> {
                 // A variant may have removed it.
                 if self.problems.variant.is_empty() {
                     let message = format!("{} is marked as guessed but is not set here", quote(name));
-                    self.problems.push(Severity::Warning, *place, message, "remove it from `guessed`".into());
+                    self.problems.warn(*place, message, "remove it from `guessed`");
                 }
                 continue;
             };
@@ -259,7 +259,7 @@ impl Finisher<'_> {
         let is_possible = choice.name != "law" || node.read().is_ok_and(|law: Law| law.is_possible());
         if !is_possible {
             let help = choice.field(&entry.name).map(Field::help).unwrap_or_default();
-            self.problems.error(node.place, format!("there is no such law: {node}"), help);
+            self.problems.error(node.place, format!("invalid distribution: {node}"), help);
         }
         is_possible
     }
@@ -273,8 +273,11 @@ impl Finisher<'_> {
             Some(Kind::Map(settings)) => lay_under(settings, node),
             Some(Kind::Bool(false)) => node.kind = Kind::Null,
             _ => {
-                let help = instead(name, data::products(section));
-                self.problems.error(like.place, format!("no product is called {}", quote(name)), help);
+                let help = match nearest(name, data::products(section)) {
+                    Some(meant) => format!("did you mean {}?", quote(meant)),
+                    None => format!("write {}", either(data::products(section))),
+                };
+                self.problems.error(like.place, format!("unknown product {}", quote(name)), help);
             }
         }
         matches!(product, Some(Kind::Map(_) | Kind::Bool(false)))

@@ -8,6 +8,9 @@ const MANY: usize = 8;
 
 /// The same design with values in place of all that is only known to lie between two; none, if there is no such thing.
 pub fn guesses<'t>(design: &Node<'t>) -> Vec<Node<'t>> {
+    if count(design) == 0 {
+        return Vec::new();
+    }
     let mut unknown = Vec::new();
     each(&mut design.clone(), &mut |law| unknown.push(law.place));
     unknown.sort_unstable();
@@ -23,7 +26,15 @@ pub fn guesses<'t>(design: &Node<'t>) -> Vec<Node<'t>> {
         });
         guess
     };
-    (0..if unknown.is_empty() { 0 } else { MANY }).map(guess).collect()
+    (0..MANY).map(guess).collect()
+}
+
+/// How many [`guesses`] a design has.
+pub fn count(node: &Node<'_>) -> usize {
+    match &node.kind {
+        Kind::Choice(law) if law.name == "between" => MANY,
+        _ => node.children().map(count).max().unwrap_or(0),
+    }
 }
 
 /// Where a value lies between its ends: each takes all eighths, in an order of its own.

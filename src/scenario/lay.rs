@@ -1,8 +1,10 @@
 //! One tree laid over another: variants over the file, a service over the one it is `like`, settings over a product.
 
+use super::limits::Budget;
 use super::problem::{Place, Problems};
 use super::tree::{Entry, Kind, Node};
 use crate::phrase::{instead, quote};
+use std::collections::{HashMap, HashSet};
 
 /// Lays `over` on `under`: objects field by field, and lists item by item if it has their numbers. Null takes away; what
 /// was written as a name, a number or a list replaces, and so does another variant of a choice.
@@ -12,6 +14,12 @@ pub fn lay<'t>(under: &Node<'t>, over: Node<'t>) -> Node<'t> {
     }
     let kind = match (&under.kind, over.kind) {
         (Kind::Map(below), Kind::Map(above)) => Kind::Map(merge(below, above)),
+        (Kind::Choice(below), Kind::Choice(above)) if below.name == "$names" && above.name == "$names" => {
+            Kind::Choice(Box::new(Entry { value: merge_pairs(&below.value, &above.value), ..*above }))
+        }
+        // An objective with one target is a choice, and one with several is an object.
+        (Kind::Map(below), Kind::Choice(above)) => Kind::Map(merge(below, vec![*above])),
+        (Kind::Choice(below), Kind::Map(above)) => Kind::Map(merge(std::slice::from_ref(below), above)),
         (Kind::Choice(below), Kind::Choice(above)) if below.name == above.name => {
             Kind::Choice(Box::new(Entry { value: lay(&below.value, above.value), ..*above }))
         }
@@ -19,6 +27,14 @@ pub fn lay<'t>(under: &Node<'t>, over: Node<'t>) -> Node<'t> {
         (_, kind) => kind,
     };
     Node { kind, ..over }
+}
+
+/// Changed pairs keep their position, and new ones follow.
+fn merge_pairs<'t>(below: &Node<'t>, above: &Node<'t>) -> Node<'t> {
+    let all = || below.pairs().chain(above.pairs());
+    let mut latest: HashMap<&str, &Entry<'t>> = all().map(|pair| (&*pair.name, pair)).collect();
+    let pairs = all().filter_map(|pair| latest.remove(&*pair.name)).cloned().map(Entry::into_choice);
+    Node::new(above.place, Kind::List(pairs.collect()))
 }
 
 /// A list with some items changed, by their numbers. It is told later of one that is not there.
@@ -56,24 +72,28 @@ pub fn merge<'t>(below: &[Entry<'t>], above: Vec<Entry<'t>>) -> Vec<Entry<'t>> {
 }
 
 /// Gives each thing of a section the settings of the one that it is `like`, and lays its own over them.
-pub fn resolve_likes<'t>(section: &mut Node<'t>, problems: &mut Problems) {
+pub fn resolve_likes<'t>(section: &mut Node<'t>, budget: &mut Budget, problems: &mut Problems) -> Option<()> {
     let entries = section.entries_mut();
     for first in 0..entries.len() {
         // From one to the next it is like, then back: chains may be long.
-        let (mut chain, mut now) = (Vec::new(), first);
+        let (mut chain, mut seen, mut now) = (Vec::new(), HashSet::new(), first);
         while let Some(like) = entries[now].value.take("like") {
             let Some(name) = like.value.text() else { break };
             let found = entries.binary_search_by(|entry| (*entry.name).cmp(name));
             let (message, help) = match found {
-                Ok(at) if at != now && !chain.iter().any(|(known, _)| *known == at) => {
+                Ok(at) if at != first && seen.insert(at) => {
                     chain.push((now, at));
                     now = at;
                     continue;
                 }
-                Ok(_) => (format!("{} is like itself", quote(name)), String::new()),
+                Ok(_) => (format!("{} inherits from itself", quote(name)), "remove one `like`".into()),
                 Err(_) => {
-                    let help = instead(name, entries.iter().map(|entry| &*entry.name));
-                    (format!("nothing here is called {}", quote(name)), help)
+                    let help = if problems.are_many() {
+                        String::new()
+                    } else {
+                        instead(name, entries.iter().map(|entry| &*entry.name))
+                    };
+                    (format!("unknown name {}", quote(name)), help)
                 }
             };
             problems.error(like.value.place, message, help);
@@ -85,9 +105,11 @@ pub fn resolve_likes<'t>(section: &mut Node<'t>, problems: &mut Problems) {
             let Kind::Map(own) = std::mem::replace(&mut entries[over].value.kind, Kind::Broken) else {
                 continue;
             };
+            budget.spend(entries[under].value.size(), entries[over].place, problems)?;
             entries[over].value.kind = Kind::Map(merge(entries[under].value.entries(), own));
         }
     }
+    Some(())
 }
 
 /// Adds what is there without being written: a site, a `restore` where there are backups, and the health check of
@@ -137,8 +159,13 @@ fn imply_replaced_keys(design: &mut Node<'_>) {
 }
 
 /// Makes a service of its own in each place of `in_each`: `web` becomes `web@lisbon` and `web@porto`.
-pub fn spread<'t>(services: &mut Node<'t>) {
-    let Kind::Map(entries) = &mut services.kind else { return };
+///
+/// Returns the keys that a place sets for itself, as `web@lisbon.instances`; `None` if the design grows too large.
+pub fn spread(design: &mut Node<'_>, budget: &mut Budget, problems: &mut Problems) -> Option<HashSet<String>> {
+    let mut overrides = HashSet::new();
+    let Some(Kind::Map(entries)) = design.get_mut("services").map(|services| &mut services.value.kind) else {
+        return Some(overrides);
+    };
     let mut spread = Vec::with_capacity(entries.len());
     for mut entry in std::mem::take(entries) {
         let each = entry.value.take("in_each").filter(|each| !each.value.entries().is_empty());
@@ -146,7 +173,9 @@ pub fn spread<'t>(services: &mut Node<'t>) {
             spread.push(entry);
             continue;
         };
+        budget.spend(entry.value.size().saturating_mul(each.value.entries().len()), each.place, problems)?;
         for own in each.value.entries() {
+            overrides.extend(own.value.entries().iter().map(|key| format!("{}@{}.{}", entry.name, own.name, key.name)));
             let mut value = lay(&entry.value, Node { whole: false, ..own.value.clone() });
             let here = Entry::new(own.name.clone(), own.place, Node::empty(own.place));
             value.put(Entry::new("in_each", each.place, Node::new(each.value.place, Kind::Map(vec![here]))));
@@ -155,4 +184,5 @@ pub fn spread<'t>(services: &mut Node<'t>) {
     }
     spread.sort_by(|a, b| a.name.cmp(&b.name));
     *entries = spread;
+    Some(overrides)
 }

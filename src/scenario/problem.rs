@@ -3,7 +3,7 @@
 //! The output is bounded whatever the file: few problems, and of each line only what is near.
 
 use crate::phrase::{plural, quote};
-use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet, normalize_untrusted_str};
+use annotate_snippets::{AnnotationKind, Level, Origin, Renderer, Snippet, normalize_untrusted_str};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -61,10 +61,15 @@ pub struct Problems {
     known: BTreeSet<(Place, String)>,
     /// The variant that is read.
     pub(super) variant: String,
+    errors: usize,
 }
 
 /// How many problems are shown.
 const SHOWN: usize = 50;
+/// How many errors, and how many warnings, are kept.
+const KEPT: usize = 1_000;
+/// Longer lines, as in minified JSON, take too long to lay out, so only the position is shown.
+const LONGEST_LINE: usize = 10_000;
 
 impl Problems {
     pub(super) fn of(name: &str) -> Self {
@@ -76,13 +81,19 @@ impl Problems {
         self.push(Severity::Error, place, message.into(), help.into());
     }
 
+    pub(super) fn warn(&mut self, place: Place, message: impl Into<String>, help: impl Into<String>) {
+        self.push(Severity::Warning, place, message.into(), help.into());
+    }
+
     pub(super) fn push(&mut self, severity: Severity, place: Place, message: String, help: String) {
-        if !self.known.insert((place, message.clone())) {
+        let count = if severity == Severity::Error { self.errors() } else { self.warnings() };
+        if count >= KEPT || !self.known.insert((place, message.clone())) {
             return;
         }
         let variant = quote(&self.variant);
         let message = if self.variant.is_empty() { message } else { format!("{message}, in the variant {variant}") };
-        self.list.insert(Problem { place, severity, message, help });
+        let is_new = self.list.insert(Problem { place, severity, message, help });
+        self.errors += usize::from(is_new && severity == Severity::Error);
     }
 
     /// Attaches the text that they are about.
@@ -101,7 +112,7 @@ impl Problems {
     }
 
     pub fn errors(&self) -> usize {
-        self.iter().filter(|problem| problem.severity == Severity::Error).count()
+        self.errors
     }
 
     pub fn warnings(&self) -> usize {
@@ -113,14 +124,25 @@ impl Problems {
         let renderer = if color { Renderer::styled() } else { Renderer::plain() };
         let lines = Lines::of(&self.text);
         let mut output = String::new();
-        for Problem { place, severity, message, help } in self.iter().take(SHOWN) {
+        // Warnings must not crowd out the errors.
+        let mut shown: Vec<&Problem> = self.iter().collect();
+        shown.sort_by_key(|problem| problem.severity);
+        shown.truncate(SHOWN);
+        shown.sort();
+        for Problem { place, severity, message, help } in shown {
             let (line, from, to) = lines.around(place.start as usize);
             let start = lines.floor((place.start as usize).min(to));
             let end = lines.floor((place.end as usize).clamp(start, to));
             let mark = AnnotationKind::Primary.span(start - from..end - from);
             let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
             let excerpt = Snippet::source(&self.text[from..to]).line_start(line).path(self.name.as_str());
-            let mut group = level.primary_title(message.as_str()).element(excerpt.annotation(mark));
+            let title = level.primary_title(message.as_str());
+            let mut group = if to - from > LONGEST_LINE {
+                let column = self.text[from..start].chars().count() + 1;
+                title.element(Origin::path(self.name.as_str()).line(line).char_column(column))
+            } else {
+                title.element(excerpt.annotation(mark))
+            };
             if !help.is_empty() {
                 group = group.element(Level::HELP.message(normalize_untrusted_str(help)));
             }
@@ -176,7 +198,8 @@ impl<'t> Lines<'t> {
     fn around(&self, byte: usize) -> (usize, usize, usize) {
         let line = self.line(byte);
         let start = self.starts[line - 1];
-        let text = self.text[start..].lines().next().unwrap_or_default();
+        let text = self.text[start..self.starts.get(line).map_or(self.text.len(), |next| *next)]
+            .trim_end_matches(['\n', '\r']);
         (line, start, start + text.len())
     }
 

@@ -1,14 +1,16 @@
 //! The JSON Schema of a file as people write it, short forms included.
 
 use super::data;
-use super::shape::{self, Field, Object, Shape};
+use super::shape::{self, BOOLEANS, Field, Object, Shape};
+use super::value::{self, word_pattern};
 use serde_json::{Map, Value, json};
 
 /// The JSON Schema of a scenario.
 pub fn schema() -> Value {
     let mut writer = Writer { variant: false, definitions: Map::new() };
     let file = writer.object(shape::file());
-    let version = json!({"const": 1, "description": "The version of the language."});
+    let version = json!({"enum": [1, "1"], "description": "The language version."});
+    writer.definitions["scenario"]["patternProperties"] = json!({r"^(x-|\$schema$)": true});
     writer.definitions["scenario"]["properties"]["hadr"] = version;
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
@@ -40,13 +42,20 @@ impl Writer {
     fn forms(&mut self, shape: &Shape) -> Vec<Value> {
         match shape {
             Shape::Text(text) if text.schema.get("pattern").is_some() => {
-                vec![self.define(&text.name, |_| text.schema.clone())]
+                let zero = value::is_good(&text.name, "0").then(|| json!({"const": 0}));
+                vec![self.define(&text.name, |_| any([text.schema.clone()].into_iter().chain(zero).collect()))]
             }
             // A name may look like a number.
             Shape::Text(_) => vec![json!({"type": ["string", "number"]})],
-            Shape::Whole(least) => vec![json!({"type": "integer", "minimum": least})],
+            Shape::Whole(least) => vec![
+                json!({"type": "integer", "minimum": least}),
+                self.define("count", |_| matching(value::count_pattern())),
+            ],
             Shape::Number => vec![json!({"type": "number"})],
-            Shape::Bool => vec![json!({"type": "boolean"})],
+            Shape::Bool => vec![
+                json!({"type": "boolean"}),
+                self.define("boolean", |_| matching(word_pattern(BOOLEANS.map(|(word, _)| word)))),
+            ],
             Shape::Word => Vec::new(),
             Shape::List(of, Some(length)) => {
                 vec![json!({"type": "array", "items": any(self.forms(of)), "minItems": length, "maxItems": length})]
@@ -64,11 +73,11 @@ impl Writer {
             Shape::Names(of) => {
                 let mut forms = self.forms(of);
                 if !self.variant && needs_settings(of) {
-                    return vec![json!({"type": "object", "additionalProperties": any(forms)})];
+                    return vec![self.named(of, forms)];
                 }
                 forms.push(json!({"type": "null"}));
-                let names = json!({"type": ["string", "array"], "items": {"type": ["string", "number"]}});
-                vec![json!({"type": "object", "additionalProperties": any(forms)}), names]
+                let names = json!({"type": ["string", "number", "array"], "items": {"type": ["string", "number"]}});
+                vec![self.named(of, forms), names]
             }
             Shape::Object(object) => {
                 let bare = object.bare.as_deref().and_then(|bare| object.field(bare));
@@ -86,10 +95,25 @@ impl Writer {
         }
     }
 
+    /// An object with names that the author chooses.
+    fn named(&mut self, of: &Shape, forms: Vec<Value>) -> Value {
+        let mut schema = json!({"type": "object", "additionalProperties": any(forms.clone())});
+        // `rto: 1 h` is an objective that is named after its kind.
+        if let Shape::Choice(choice) = of
+            && choice.combines()
+        {
+            for (word, field) in choice.spellings() {
+                schema["patternProperties"][word_pattern([word])] =
+                    any([forms.clone(), self.forms(&field.shape)].concat());
+            }
+        }
+        schema
+    }
+
     fn field(&mut self, object: &Object, field: &Field) -> Vec<Value> {
         let products: Vec<&str> = data::products(&object.name).collect();
         if field.name == "like" && !products.is_empty() {
-            vec![json!({"enum": products})]
+            vec![json!({"enum": products}), matching(word_pattern(products))]
         } else {
             self.forms(&field.shape)
         }
@@ -100,7 +124,7 @@ impl Writer {
             let mut fields = Map::new();
             for field in &object.fields {
                 let mut forms = writer.field(object, field);
-                if writer.variant || matches!(field.shape, Shape::Names(_)) {
+                if writer.variant || !required(object).any(|name| name == field.name) {
                     forms.push(json!({"type": "null"}));
                 }
                 fields.insert(field.name.clone(), about(any(forms), field));
@@ -127,36 +151,47 @@ impl Writer {
 
     /// One of several words, or an object with one of them.
     fn choice(&mut self, choice: &Object) -> Vec<Value> {
-        let (mut words, mut forms, mut fields) = (Vec::new(), Vec::new(), Map::new());
-        for variant in &choice.fields {
-            if variant.name.starts_with('$') {
-                forms.extend(self.forms(&variant.shape));
-                continue;
-            }
-            let is_word = match &variant.shape {
-                Shape::Word => true,
-                shape @ Shape::Object(_) => !needs_settings(shape),
-                _ => false,
-            };
-            if is_word {
-                words.push(&*variant.name);
-            }
-            if !matches!(variant.shape, Shape::Word) {
-                fields.insert(variant.name.clone(), about(any(self.forms(&variant.shape)), variant));
-            }
+        let mut forms = Vec::new();
+        for field in choice.fields.iter().filter(|field| field.name.starts_with('$')) {
+            // `$names` has no short form.
+            let count = if field.name == "$names" { 1 } else { usize::MAX };
+            forms.extend(self.forms(&field.shape).into_iter().take(count));
         }
+        let words: Vec<&str> =
+            choice.spellings().filter(|(_, field)| is_word(&field.shape)).map(|(word, _)| word).collect();
         if !words.is_empty() {
-            forms.push(json!({"enum": words}));
+            // Editors complete from the list.
+            forms.extend([json!({"enum": words}), matching(word_pattern(words))]);
         }
-        if !fields.is_empty() {
-            let object = json!({
-                "type": "object", "properties": fields, "additionalProperties": false,
-                "minProperties": 1, "maxProperties": 1,
-            });
-            forms.push(self.define(&choice.name, |_| object));
+        if choice.spellings().any(|(_, field)| !matches!(field.shape, Shape::Word)) {
+            forms.push(self.define(&choice.name, |writer| writer.alternatives(choice)));
         }
         forms
     }
+
+    /// The alternatives of a choice that take a value.
+    fn alternatives(&mut self, choice: &Object) -> Value {
+        let mut schema = json!({"type": "object", "additionalProperties": false, "minProperties": 1});
+        if !choice.combines() {
+            schema["maxProperties"] = 1.into();
+        }
+        for (word, field) in choice.spellings().filter(|(_, field)| !matches!(field.shape, Shape::Word)) {
+            let mut forms = self.forms(&field.shape);
+            forms.extend((self.variant || is_word(&field.shape)).then(|| json!({"type": "null"})));
+            schema["properties"][&field.name] = about(any(forms.clone()), field);
+            schema["patternProperties"][word_pattern([word])] = any(forms);
+        }
+        schema
+    }
+}
+
+/// Whether an alternative may be written as its word alone.
+fn is_word(shape: &Shape) -> bool {
+    matches!(shape, Shape::Word | Shape::Object(_)) && !needs_settings(shape)
+}
+
+fn matching(pattern: String) -> Value {
+    json!({"type": "string", "pattern": pattern})
 }
 
 /// One schema for several forms.

@@ -1,12 +1,13 @@
 //! One value of a file, changed from outside: `services.web.instances=5` is a little variant.
 
-use super::problem::{File, Place, Problems};
-use super::shape::{self, Shape};
+use super::model::Scenario;
+use super::path::{self, Step};
+use super::problem::{File, Place, Problem, Problems, Severity};
 use super::spell::Speller;
-use super::tree::{Entry, Kind, Node};
+use super::tree::{Kind, Node};
 use super::value::{Amount, Law, Span};
-use super::{data, lay, yaml};
-use crate::phrase::{instead, quote};
+use super::{currency, data, effect, hint, lay, limits, shape, yaml};
+use crate::phrase::{instead, nearest, quote};
 use std::fmt;
 use std::str::FromStr;
 
@@ -36,9 +37,13 @@ impl Setting {
     /// The same with all rates and times so much longer or higher; none, if there are none.
     pub fn scaled(&self, factor: f64) -> Option<Self> {
         let (mut value, mut any) = (String::new(), false);
-        // Within a law times stand between these.
-        for piece in self.value.split_inclusive(['{', '}', '[', ']', ',', ':']) {
-            let text = piece.trim_end_matches(['{', '}', '[', ']', ',', ':']);
+        // Within a distribution, durations stand between these. A comma after a digit is part of a number.
+        const DELIMITERS: [char; 6] = ['{', '}', '[', ']', ',', ':'];
+        let mut previous = ' ';
+        let is_end =
+            |c: char| !(std::mem::replace(&mut previous, c).is_ascii_digit() && c == ',') && DELIMITERS.contains(&c);
+        for piece in self.value.split_inclusive(is_end) {
+            let text = piece.trim_end_matches(DELIMITERS);
             let own = scaled(text.trim(), factor);
             any |= own.is_some();
             let space = &text[..text.len() - text.trim_start().len()];
@@ -48,28 +53,120 @@ impl Setting {
         any.then(|| Self { path: self.path.clone(), value })
     }
 
-    /// Lays it over a file that is spelled out. All of it stands where the file has what it changes.
-    pub(super) fn lay<'t>(&'t self, file: Node<'t>, problems: &mut Problems) -> Node<'t> {
-        problems.variant = self.to_string();
-        let (mut place, mut here) = (Place { end: 1, ..Place::default() }, Some(&file));
-        for part in self.path.split('.') {
-            here = here.and_then(|node| node.get(part));
-            place = here.map_or(place, |node| node.place);
+    /// The variant that a path below `what_if` names, and the path within it. The variant of any other path is `None`.
+    pub(super) fn scope(&self, variants: &Node<'_>) -> (Option<&str>, &str) {
+        match self.path.strip_prefix("what_if.").map(|path| path::split(path, Some(variants))) {
+            Some((variant, Some(path))) if variants.get(variant).is_some() => (Some(variant), path),
+            _ => (None, &self.path),
         }
-        let mut unread = Problems::default();
-        let value = yaml::read(File::Own, &self.value, &mut unread).filter(|_| unread.errors() == 0);
-        let Some(mut node) = value else {
-            problems.error(place, format!("{} cannot be read", quote(&self.value)), "write it as in a file");
-            return file;
-        };
-        stand(&mut node, place);
-        for part in self.path.rsplit('.') {
-            node = Node::new(place, Kind::Map(vec![Entry::new(part, place, node)]));
+    }
+
+    /// Sets a path of a design that is spelled out. Returns the change, unless the design already has this value.
+    pub(super) fn apply<'t>(
+        &'t self,
+        path: &'t str,
+        design: &mut Node<'t>,
+        problems: &mut Problems,
+    ) -> Option<Change<'t>> {
+        let mut own = Problems::default();
+        let steps = steps(path, design, &mut own).unwrap_or_default();
+        // The setting has no place in the file, so it takes that of the value it changes.
+        let place =
+            steps.iter().rev().find_map(Step::value).map_or(Place { end: 1, ..Place::default() }, |node| node.place);
+        let over = (!steps.is_empty()).then(|| self.spell(&steps, &mut own)).flatten();
+        for Problem { severity, message, help, .. } in own.iter() {
+            problems.push(
+                *severity,
+                place,
+                format!("{message}, in the setting {}", hint::code(&self.to_string())),
+                help.clone(),
+            );
         }
-        let over = Speller { problems, variant: true }.object(node, shape::file());
-        strangers(&file, &over, problems);
-        problems.variant.clear();
-        lay::lay(&file, over)
+        let mut over = over.filter(|_| own.errors() == 0)?;
+        relocate(&mut over, place);
+        let keys: Vec<&str> = steps.iter().map(|step| step.key).collect();
+        let value = over
+            .descend(&keys)
+            .filter(|value| design.descend(&keys).is_none_or(|old| old.to_string() != value.to_string()))
+            .cloned();
+        *design = lay::lay(design, over);
+        Some(Change { setting: self, keys, value: value?, place })
+    }
+
+    /// The setting as a variant of the file.
+    fn spell<'t>(&'t self, steps: &[Step<'_, 't>], problems: &mut Problems) -> Option<Node<'t>> {
+        let value = yaml::read(File::Own, &self.value, problems)?;
+        check_names(steps, &value, problems);
+        let nested = steps.iter().rev().fold(value, |value, step| value.under(step.key));
+        Some(Speller { problems, variant: true }.object(nested, shape::file()))
+    }
+}
+
+/// A setting that was applied.
+pub(super) struct Change<'t> {
+    setting: &'t Setting,
+    keys: Vec<&'t str>,
+    value: Node<'t>,
+    place: Place,
+}
+
+impl Change<'_> {
+    /// Reports the change if it has no effect on the first design: as an error, unless it affects another one.
+    pub fn check_effect(&self, designs: &[(&Node<'_>, &Scenario)], problems: &mut Problems) {
+        let mut causes =
+            designs.iter().map(|(tree, scenario)| effect::missing(&self.keys, &self.value, tree, scenario));
+        let Some(Some(help)) = causes.next() else { return };
+        let is_unused = causes.all(|cause| cause.is_some());
+        let (severity, scope) = if is_unused { (Severity::Error, "") } else { (Severity::Warning, " on the baseline") };
+        problems.push(severity, self.place, format!("{} has no effect{scope}", self.name()), help);
+    }
+
+    pub fn warn_if_repeated(&self, later: &[Self], problems: &mut Problems) {
+        if let Some(other) = later.iter().find(|other| other.keys == self.keys && other.value.entries().is_empty()) {
+            problems.warn(
+                self.place,
+                format!("{} has no effect", self.name()),
+                format!("{} replaces it", other.name()),
+            );
+        }
+    }
+
+    fn name(&self) -> String {
+        format!("the setting {}", hint::code(&self.setting.to_string()))
+    }
+}
+
+fn steps<'f, 't>(path: &'t str, design: &'f Node<'t>, problems: &mut Problems) -> Option<Vec<Step<'f, 't>>> {
+    let is_short = path.split('.').count() <= limits::DEPTH;
+    let (message, help) = match is_short.then(|| path::resolve(path, design)) {
+        None => ("the path is too long", format!("it can have {} keys", limits::DEPTH)),
+        Some(Ok(steps)) if steps[0].key != "what_if" => return Some(steps),
+        Some(Ok(_)) => ("the path is not within a variant of the file", "write `what_if.VARIANT.PATH`".into()),
+        Some(Err(path)) => ("the list has several items", format!("give the number of one: {}", hint::code(&path))),
+    };
+    problems.error(Place::default(), message, help);
+    None
+}
+
+/// A setting changes what exists, so a new name in a section is an error, except for an objective. Further down, a
+/// name can be added, and only a likely typo is reported.
+fn check_names(steps: &[Step<'_, '_>], value: &Node<'_>, problems: &mut Problems) {
+    let Some((depth, step)) = steps.iter().enumerate().find(|(_, step)| step.is_name && step.value().is_none()) else {
+        return;
+    };
+    let implied = data::defaults("scenario").and_then(|defaults| defaults.get(steps[0].key)).filter(|_| depth == 1);
+    let known = || step.parent.into_iter().chain(implied).flat_map(Node::entries).map(|entry| &*entry.name);
+    let (is_typo, is_removal) = (nearest(step.key, known()).is_some(), value.kind == Kind::Null);
+    let (name, help) = (quote(step.key), instead(step.key, known()));
+    if known().any(|name| name == step.key) {
+        return;
+    }
+    if depth == 1 && steps[0].key != "objectives" || is_typo && is_removal {
+        problems.error(Place::default(), format!("unknown name {name}"), help);
+    } else if is_removal {
+        problems.warn(Place::default(), format!("there is no {name} to remove"), help);
+    } else if is_typo && steps.len() > 2 {
+        problems.warn(Place::default(), format!("{name} is new"), help);
     }
 }
 
@@ -93,37 +190,23 @@ pub(super) fn stated(path: &str, node: &Node<'_>, all: &mut Vec<Setting>) {
     if let Kind::List(items) = &node.kind {
         (1..).zip(items).for_each(|(number, item)| stated(&format!("{path}.{number}"), item, all));
     }
-    // A dot parts the words of a path, so what has one in its name cannot be reached.
-    for entry in node.entries().iter().filter(|entry| !entry.name.contains('.')) {
+    // A price looks like a rate, but does not affect availability.
+    for entry in node.entries().iter().filter(|entry| currency::price(entry).is_none()) {
         stated(&format!("{path}.{}", entry.name), &entry.value, all);
     }
 }
 
-/// Lets a value stand at a place of the file.
-fn stand(node: &mut Node<'_>, place: Place) {
+/// Moves a value to a place of the file.
+fn relocate(node: &mut Node<'_>, place: Place) {
     node.place = place;
-    match &mut node.kind {
-        Kind::List(items) => items.iter_mut().for_each(|item| stand(item, place)),
-        Kind::Map(entries) => entries.iter_mut().for_each(|entry| {
-            entry.place = place;
-            stand(&mut entry.value, place);
-        }),
-        _ => {}
-    }
-}
-
-/// A setting changes what there is: a new name is a slip, except for an objective, which asks something more.
-fn strangers(file: &Node<'_>, over: &Node<'_>, problems: &mut Problems) {
-    for section in over.entries().iter().filter(|section| section.name != "objectives") {
-        if !shape::file().field(&section.name).is_some_and(|field| matches!(field.shape, Shape::Names(_))) {
-            continue;
-        }
-        let usual = data::defaults("scenario").and_then(|usual| usual.get(&section.name));
-        let known = file.get(&section.name).into_iter().chain(usual).flat_map(Node::entries);
-        let known: Vec<&str> = known.map(|entry| &*entry.name).collect();
-        for Entry { name, place, .. } in section.value.entries().iter().filter(|entry| !known.contains(&&*entry.name)) {
-            let help = instead(name, known.iter().copied());
-            problems.error(*place, format!("nothing here is called {}", quote(name)), help);
-        }
+    let entries = match &mut node.kind {
+        Kind::List(items) => return items.iter_mut().for_each(|item| relocate(item, place)),
+        Kind::Choice(only) => std::slice::from_mut(&mut **only),
+        Kind::Map(entries) => entries,
+        _ => return,
+    };
+    for entry in entries {
+        entry.place = place;
+        relocate(&mut entry.value, place);
     }
 }

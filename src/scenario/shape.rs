@@ -5,6 +5,7 @@
 //! `x-any-of`: of these fields one must stand there; `x-positive`: fields that cannot be 0.
 
 use super::model::Scenario;
+use super::value::same_word;
 use crate::phrase::{either, quote};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -22,8 +23,8 @@ pub enum Shape {
     /// Names that the file chooses, each with what it stands for.
     Names(Box<Shape>),
     Object(Object),
-    /// One of the fields: its word alone, or an object with it as the only name. `$text`, `$number` and `$list` are
-    /// chosen by the kind of value, not by a word.
+    /// One of the fields: its word alone, or an object with it as the only name. `$text`, `$number`, `$list` and
+    /// `$names` are chosen by the kind of value, not by a word.
     Choice(Object),
     /// All settings of the kind of object in which it stands, none required.
     Again(String),
@@ -67,6 +68,10 @@ pub struct Field {
     pub shape: Shape,
 }
 
+/// The words that are read as booleans, in any letter case.
+pub const BOOLEANS: [(&str, bool); 6] =
+    [("true", true), ("yes", true), ("on", true), ("false", false), ("no", false), ("off", false)];
+
 /// The whole file.
 pub fn file() -> &'static Object {
     &objects()["scenario"]
@@ -81,7 +86,11 @@ pub fn objects() -> &'static BTreeMap<String, Object> {
         let mut objects: BTreeMap<String, Object> = types.map(|object| (object.name.clone(), object)).collect();
         if let Some(file) = objects.get_mut("scenario") {
             let variants = Shape::Names(Box::new(Shape::Again(file.name.clone())));
-            file.fields.push(Field::optional("what_if", "The same design with what differs.", variants));
+            file.fields.push(Field::optional(
+                "what_if",
+                "Variants of this design, each stating only what differs.",
+                variants,
+            ));
         }
         objects
     });
@@ -109,6 +118,30 @@ impl Field {
 impl Object {
     pub fn field(&self, name: &str) -> Option<&Field> {
         self.fields.iter().find(|field| field.name == name)
+    }
+
+    /// Each alternative of a choice under its own word, and under the synonyms of that.
+    pub fn spellings(&self) -> impl Iterator<Item = (&str, &Field)> {
+        const SYNONYMS: [(&str, &str); 6] = [
+            ("sync", "synchronous"),
+            ("async", "asynchronous"),
+            ("primary", "leader"),
+            ("degraded", "limited"),
+            ("region", "site"),
+            ("utilisation", "utilization"),
+        ];
+        let own = self.fields.iter().filter(|field| !field.name.starts_with('$')).map(|field| (&*field.name, field));
+        own.chain(SYNONYMS.into_iter().filter_map(|(synonym, word)| Some((synonym, self.field(word)?))))
+    }
+
+    /// The alternative of a choice that a word means, in any letter case.
+    pub fn alternative(&self, word: &str) -> Option<&Field> {
+        self.spellings().find(|(spelling, _)| same_word(spelling, word)).map(|(_, field)| field)
+    }
+
+    /// Whether several alternatives of this choice may be written together.
+    pub fn combines(&self) -> bool {
+        self.name == "objective"
     }
 
     /// The words that people may write.
@@ -144,7 +177,7 @@ fn shape(schema: &Value, all: &Value, owner: &str) -> Shape {
 }
 
 fn text(name: &str, schema: &Value) -> Shape {
-    let what = schema["x-what"].as_str().unwrap_or(if name.is_empty() { "a text" } else { "a name" });
+    let what = schema["x-what"].as_str().unwrap_or(if name.is_empty() { "text" } else { "a name" });
     let examples = texts(&schema["examples"]);
     let help = match examples[..] {
         [] if what == "a name" => "write a single name".into(),
@@ -174,16 +207,32 @@ fn object(name: &str, schema: &Value, all: &Value) -> Object {
     let mark = |mark: &str| schema[mark].as_str().map(str::to_owned);
     let (bare, like) = (mark("x-bare"), mark("x-like"));
     if like.is_some() {
-        let about = "The same as that one, except for what is said here.";
+        let about = "Inherits all settings that are not stated here.";
         fields.push(Field::optional("like", about, text("Like", &Value::Null)));
+    }
+    fields.extend(shorthands(name, all));
+    Object { name: word(name), about: sentence(schema), fields, bare, like, any_of: texts(&schema["x-any-of"]) }
+}
+
+/// The keys of a type that have no field, because they are expanded before it is read.
+fn shorthands(name: &str, all: &Value) -> Vec<Field> {
+    let mut fields = Vec::new();
+    if ["Place", "Link", "Service"].contains(&name) {
+        let law = || Shape::Choice(object("Law", &all["$defs"]["Law"], all));
+        let mtbf = Field::optional("mtbf", "Instead of `failures`: the mean time between failures.", law());
+        fields.push(Field { positive: true, ..mtbf });
+        fields.push(Field::optional("mttr", "Instead of `failures`: the mean time to repair.", law()));
     }
     if ["Scenario", "Place", "Link", "Service", "Users", "Feature", "Person", "Maintenance"].contains(&name) {
         fields.push(guessed());
     }
-    Object { name: word(name), about: sentence(schema), fields, bare, like, any_of: texts(&schema["x-any-of"]) }
+    if name == "Instances" {
+        fields.push(Field::optional("$names", "A count for each place.", Shape::Names(Box::new(Shape::Whole(0)))));
+    }
+    fields
 }
 
-/// The key that marks values as guessed. It becomes assumptions, so no type has a field for it.
+/// The key that marks values as guessed.
 fn guessed() -> Field {
     let guess = Object {
         name: "guess".into(),

@@ -1,86 +1,200 @@
-//! Objectives from an OpenSLO file (<https://openslo.com>, version 1): each target becomes an availability.
+//! Objectives from an OpenSLO file (<https://openslo.com>). Each target becomes an availability objective, or is named
+//! in a warning.
 
+use super::limits;
 use super::model::Scenario;
-use super::problem::{File, Place, Problems, Severity};
+use super::problem::{File, Place, Problems};
 use super::setting::Setting;
 use super::tree::{Kind, Node};
+use super::value::Share;
 use super::yaml;
 use crate::phrase::quote;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// The objectives of a text with one or more documents, as settings of a scenario, and what to know of them.
+const MAX_OBJECTIVES: usize = 1_000;
+
+/// The objectives of a text with one or more documents, as settings of a scenario, and the warnings about them.
 pub fn objectives(name: &str, text: &str, scenario: &Scenario) -> Result<(Vec<Setting>, Problems), Problems> {
-    let (mut problems, mut all) = (Problems::of(name), Vec::new());
-    for (from, to) in documents(text) {
-        // Blanks in place of the other documents: so each mistake has its line.
-        let blank = text[..from].bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' });
-        let own: String = blank.chain(text[from..to].chars()).collect();
-        if let Some(document) = yaml::read(File::Own, &own, &mut problems)
-            && document.get("kind").and_then(Node::text) == Some("SLO")
-        {
-            read(&document, scenario, &mut all, &mut problems);
-        }
+    let (mut problems, start) = (Problems::of(name), Place { end: 1, ..Place::default() });
+    if text.len() > limits::BYTES {
+        problems.error(start, "the file is larger than 16 MB", "keep only the SLOs of this scenario");
+        return Err(problems);
     }
-    if all.is_empty() && problems.errors() == 0 {
-        let help = "it needs a document with `kind: SLO`, and in its `spec` a list of `objectives`";
-        problems.error(Place { end: 1, ..Place::default() }, "there is no objective in this file", help);
+    let text = text.trim_start_matches('\u{feff}');
+    let documents = yaml::documents(File::Own, text, &mut problems).unwrap_or_default();
+    let documents: Vec<&Node<'_>> = documents.iter().flat_map(items).collect();
+    let indicators = documents.iter().filter(|document| has_kind(document, "SLI"));
+    let indicators = indicators.filter_map(|&sli| Some((text_at(sli, "metadata.name")?, sli))).collect();
+    // `dr (rto)` is written under the key `dr`.
+    let keys = scenario
+        .objectives
+        .keys()
+        .flat_map(|name| [name.as_str(), name.rsplit_once(" (").map_or(&**name, |(key, _)| key)]);
+    let taken = keys.map(str::to_owned).collect();
+    let mut reader = Reader { scenario, indicators, taken, settings: Vec::new(), problems };
+    documents.iter().for_each(|document| reader.document(document));
+    let Reader { settings, mut problems, .. } = reader;
+    if settings.is_empty() && problems.errors() == 0 {
+        let help = "it needs a document with `kind: SLO`, a ratio as its indicator, and `objectives` in its `spec`";
+        problems.error(start, "there is no objective in this file that can be evaluated", help);
     }
     let problems = problems.about(text);
-    if problems.errors() > 0 { Err(problems) } else { Ok((all, problems)) }
+    if problems.errors() > 0 { Err(problems) } else { Ok((settings, problems)) }
 }
 
-/// Where each document begins and ends.
-fn documents(text: &str) -> Vec<(usize, usize)> {
-    let (mut all, mut from, mut at) = (Vec::new(), 0, 0);
-    for line in text.split_inclusive('\n') {
-        if line.trim_end() == "---" {
-            all.push((from, at));
-            from = at + line.len();
+struct Reader<'a> {
+    scenario: &'a Scenario,
+    /// The `SLI` documents by name.
+    indicators: BTreeMap<&'a str, &'a Node<'a>>,
+    /// The names of objectives so far.
+    taken: BTreeSet<String>,
+    settings: Vec<Setting>,
+    problems: Problems,
+}
+
+impl<'a> Reader<'a> {
+    fn document(&mut self, slo: &'a Node<'a>) {
+        let name = text_at(slo, "metadata.name").filter(|name| !name.trim().is_empty()).unwrap_or("SLO");
+        let objectives = slo.at("spec.objectives").map(items).unwrap_or_default();
+        if !has_kind(slo, "SLO") {
+            if !objectives.is_empty() || slo.get("kind").is_none() {
+                self.leave_out(name, slo.place, "it lacks `kind: SLO`");
+            }
+            return;
         }
-        at += line.len();
+        if objectives.is_empty() {
+            return self.leave_out(name, slo.place, "its `spec` has no `objectives`");
+        }
+        let before = self.settings.len();
+        for (number, objective) in (1..).zip(objectives) {
+            let name = if objectives.len() > 1 { format!("{} {number}", cut(name)) } else { cut(name) };
+            match self.unsupported(slo, objective) {
+                Some((node, reason)) => self.leave_out(&name, node.place, reason),
+                None => self.add(&name, slo, objective),
+            }
+        }
+        if self.settings.len() > before {
+            self.caveats(name, slo);
+        }
     }
-    all.push((from, text.len()));
-    all
+
+    fn leave_out(&mut self, name: &str, place: Place, reason: &str) {
+        let help = "hadr evaluates availability, as a ratio of good to total requests";
+        self.problems.warn(place, format!("{} is left out: {reason}", quote(name)), help);
+    }
+
+    /// Where and why an objective is not a plain availability.
+    fn unsupported(&self, slo: &'a Node<'a>, objective: &'a Node<'a>) -> Option<(&'a Node<'a>, &'static str)> {
+        const THRESHOLD: &str = "it limits a measured value, such as a latency";
+        let parts = ["compositeWeight", "composite", "indicator", "indicatorRef", "sli", "sliRef"];
+        if let Some(part) = first(objective, &parts) {
+            return Some((part, "it is part of a composite SLO"));
+        }
+        // Version 1alpha has no `spec` in its indicators, and keeps ratios in the objectives.
+        let metric = |key| self.indicator(slo).and_then(|sli| sli.get("spec").unwrap_or(sli).get(key));
+        let is_ratio = metric("ratioMetric").or(objective.get("ratioMetrics")).is_some();
+        if let Some(limit) = metric("thresholdMetric").or(first(objective, &["op", "value"]).filter(|_| !is_ratio)) {
+            return Some((limit, THRESHOLD));
+        }
+        let slices = match slo.at("spec.budgetingMethod") {
+            // `RatioTimeslices` averages the ratios of all slices, which is an availability.
+            Some(method) => Some(method).filter(|method| !is(method, "Occurrences") && !is(method, "RatioTimeslices")),
+            None => objective.get("timeSliceTarget"),
+        };
+        slices.map(|method| (method, "only the budgeting methods `Occurrences` and `RatioTimeslices` are modeled"))
+    }
+
+    fn indicator(&self, slo: &'a Node<'a>) -> Option<&'a Node<'a>> {
+        first(slo, &["spec.indicator", "spec.sli"]).or_else(|| self.indicators.get(reference(slo)?.text()?).copied())
+    }
+
+    /// The user group or feature that an SLO is about.
+    fn subject(&self, slo: &'a Node<'a>) -> Option<&'a str> {
+        let Scenario { users, features, .. } = self.scenario;
+        text_at(slo, "spec.service").filter(|name| users.contains_key(*name) || features.contains_key(*name))
+    }
+
+    fn add(&mut self, name: &str, slo: &'a Node<'a>, objective: &Node<'_>) {
+        if self.settings.len() >= MAX_OBJECTIVES {
+            let help = "keep only the SLOs of this scenario";
+            return self.problems.error(Place::default(), "the file has more than 1,000 objectives", help);
+        }
+        let Some(target) = self.target(objective) else { return };
+        let of = self.subject(slo).map(|of| format!(", of: {}", json!(of))).unwrap_or_default();
+        // Both characters have a meaning in a path.
+        let name = name.replace(['.', '"'], "-");
+        let mut names = std::iter::once(name.clone()).chain((2..).map(|number| format!("{name} ({number})")));
+        let name = names.find(|name| self.taken.insert(name.clone())).unwrap_or_default();
+        let value = format!("{{availability: {{at_least: {target}{of}}}}}");
+        self.settings.push(Setting { path: format!("objectives.{name}"), value });
+    }
+
+    fn target(&mut self, objective: &Node<'_>) -> Option<Share> {
+        let share = |key, whole: f64| Some(text_at(objective, key)?.parse::<f64>().ok()? / whole);
+        let message = match (share("targetPercent", 100.0), share("target", 1.0)) {
+            (Some(one), Some(other)) if (one - other).abs() > 1e-12 => "`target` and `targetPercent` disagree",
+            (Some(share @ ..=0.01), None) if share > 0.0 => {
+                let message = format!("`targetPercent` is read as {}", Share(share));
+                self.problems.warn(objective.place, message, "for a fraction, write `target`");
+                return Some(Share(share));
+            }
+            (Some(share @ 0.0..=1.0), _) | (None, Some(share @ 0.0..=1.0)) => return Some(Share(share.abs())),
+            (None, None) => "this objective has no target",
+            _ => "the target is out of range",
+        };
+        self.problems.error(objective.place, message, "write `target: 0.999` or `targetPercent: 99.9`");
+        None
+    }
+
+    /// Warns where the evaluation may differ from what the SLO states.
+    fn caveats(&mut self, name: &str, slo: &'a Node<'a>) {
+        let name = quote(name);
+        if let (Some(service), None) = (slo.at("spec.service"), self.subject(slo)) {
+            let help = format!("the scenario has no user group or feature {}", quote(&service.to_string()));
+            self.problems.warn(service.place, format!("{name} counts for all users"), help);
+        }
+        if let (Some(reference), None) = (reference(slo), self.indicator(slo)) {
+            let message = format!("{name} is assumed to be an availability: its indicator is not in this file");
+            self.problems.warn(reference.place, message, "add the document with `kind: SLI`");
+        }
+        if let Some(window) = first(slo, &["spec.timeWindow", "spec.timeWindows"]) {
+            let message = format!("{name} is evaluated on the annual average, not for each time window");
+            self.problems.warn(window.place, message, "a single window can miss a target that the average meets");
+        }
+    }
 }
 
-fn read(document: &Node, scenario: &Scenario, all: &mut Vec<Setting>, problems: &mut Problems) {
-    let at = |path: &[&str]| path.iter().try_fold(document, |node, name| node.get(name));
-    let name = at(&["metadata", "name"]).and_then(Node::text).unwrap_or("SLO");
-    if let Some(threshold) = at(&["spec", "indicator", "spec", "thresholdMetric"]) {
-        let message = format!("{} is left out: it limits a measured value, such as a latency", quote(name));
-        return problems.push(Severity::Warning, threshold.place, message, "hadr knows availabilities".into());
+/// Leaves room for a number within the limit on names.
+fn cut(name: &str) -> String {
+    name.chars().take(limits::NAME - 16).collect()
+}
+
+/// The items of a list, or a value that stands for a list of one.
+fn items<'n, 't>(node: &'n Node<'t>) -> &'n [Node<'t>] {
+    match &node.kind {
+        Kind::List(items) => items,
+        Kind::Null => &[],
+        _ => std::slice::from_ref(node),
     }
-    let service = at(&["spec", "service"]);
-    let is_known = |of: &&str| scenario.users.contains_key(*of) || scenario.features.contains_key(*of);
-    let of = service.and_then(Node::text).filter(is_known);
-    if let (Some(service), None) = (service, of) {
-        let message = format!("{} counts for all users", quote(name));
-        let help =
-            format!("the scenario has no users and no feature called {}", quote(service.text().unwrap_or_default()));
-        problems.push(Severity::Warning, service.place, message, help);
-    }
-    let Some(Kind::List(objectives)) = at(&["spec", "objectives"]).map(|node| &node.kind) else { return };
-    for (number, objective) in (1..).zip(objectives) {
-        let figure = |word: &str| objective.get(word).and_then(Node::text).and_then(|text| text.parse::<f64>().ok());
-        let target = figure("targetPercent").or_else(|| figure("target").map(|share| share * 100.0));
-        let Some(percent) = target.filter(|percent| (0.0..=100.0).contains(percent)) else {
-            problems.error(
-                objective.place,
-                "this objective has no target",
-                "write `target: 0.999` or `targetPercent: 99.9`",
-            );
-            continue;
-        };
-        // A dot would part the words of a path.
-        let own = if objectives.len() > 1 { format!("{name} {number}") } else { name.to_owned() }.replace('.', "-");
-        let of = of.map(|of| format!(", of: {of:?}")).unwrap_or_default();
-        // A share such as 0.995 is no round number of percents in binary.
-        let value = format!("{{availability: {{at_least: {} %{of}}}}}", (percent * 1e9).round() / 1e9);
-        let taken = |own: &str| {
-            let path = format!("objectives.{own}");
-            scenario.objectives.contains_key(own) || all.iter().any(|one: &Setting| one.path == path)
-        };
-        let others = (2..).map(|number| format!("{own} ({number})"));
-        let own = std::iter::once(own.clone()).chain(others).find(|own| !taken(own)).unwrap_or_default();
-        all.push(Setting { path: format!("objectives.{own}"), value });
-    }
+}
+
+fn first<'n, 't>(node: &'n Node<'t>, paths: &[&str]) -> Option<&'n Node<'t>> {
+    paths.iter().find_map(|path| node.at(path).filter(|value| value.kind != Kind::Null))
+}
+
+fn reference<'n, 't>(slo: &'n Node<'t>) -> Option<&'n Node<'t>> {
+    first(slo, &["spec.indicatorRef", "spec.sliRef"])
+}
+
+fn text_at<'n>(node: &'n Node<'_>, path: &str) -> Option<&'n str> {
+    node.at(path)?.text()
+}
+
+fn has_kind(document: &Node<'_>, kind: &str) -> bool {
+    document.get("kind").is_some_and(|own| is(own, kind))
+}
+
+fn is(node: &Node<'_>, word: &str) -> bool {
+    node.text().is_some_and(|text| text.eq_ignore_ascii_case(word))
 }

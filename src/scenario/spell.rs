@@ -5,10 +5,11 @@
 //! `Kind::Broken`, so all mistakes are found at once and none is told twice.
 
 use super::problem::{Place, Problems};
-use super::shape::{self, Field, Object, Shape};
+use super::shape::{self, BOOLEANS, Field, Object, Shape};
 use super::tree::{Entry, Kind, Node, sorted};
-use super::value::{self, Amount, Span};
-use crate::phrase::{either, nearest, one_line, quote};
+use super::value::{self, Amount, Span, same_word};
+use super::{doubt, hint, limits};
+use crate::phrase::{nearest, quote};
 
 pub struct Speller<'p> {
     pub problems: &'p mut Problems,
@@ -21,6 +22,7 @@ impl Speller<'_> {
     pub fn value<'t>(&mut self, node: Node<'t>, shape: &'static Shape) -> Node<'t> {
         match (shape, &node.kind) {
             (_, Kind::Null | Kind::Broken) => node,
+            _ if self.problems.are_many() && self.problems.errors() > 0 => Node::broken(node.place),
             (Shape::Again(kind), _) => self.again(node, kind),
             (Shape::Object(object), _) => self.object(node, object),
             (Shape::Choice(choice), _) => self.choice(node, choice),
@@ -29,17 +31,32 @@ impl Speller<'_> {
             }
             (Shape::Names(of), _) => self.names(node, of),
             (Shape::List(of, length), _) => self.list(node, of, *length),
-            (Shape::Text(of), Kind::Text(text) | Kind::Number(text)) if value::is_good(&of.name, text) => {
-                Node { kind: Kind::Text(text.clone()), ..node }
-            }
-            (Shape::Whole(least), Kind::Number(text))
-                if text.parse::<u32>().is_ok_and(|number| u64::from(number) >= *least) =>
-            {
-                node
-            }
-            (Shape::Bool, Kind::Bool(_)) | (Shape::Number, Kind::Number(_)) => node,
-            _ => self.unexpected(&node, expected(shape)),
+            _ => self.scalar(node, shape),
         }
+    }
+
+    fn scalar<'t>(&mut self, node: Node<'t>, shape: &Shape) -> Node<'t> {
+        let kind = match (shape, &node.kind) {
+            (Shape::Text(of), Kind::Text(text) | Kind::Number(text)) if value::is_good(&of.name, text) => {
+                doubt::separator(&node, of, self.problems);
+                Some(Kind::Text(text.clone()))
+            }
+            (Shape::Whole(least), Kind::Text(text) | Kind::Number(text)) => {
+                let count = value::count(text).filter(|count| u64::from(*count) >= *least);
+                count.map(|count| Kind::Number(count.to_string().into()))
+            }
+            (Shape::Bool, Kind::Text(text)) => {
+                BOOLEANS.iter().find(|(word, _)| same_word(word, text)).map(|(_, value)| Kind::Bool(*value))
+            }
+            (Shape::Number, Kind::Number(text)) if text.parse().is_ok_and(f64::is_finite) => return node,
+            (Shape::Bool, Kind::Bool(_)) => return node,
+            _ => None,
+        };
+        let Some(kind) = kind else {
+            let (what, help) = expected(shape);
+            return self.unexpected(&node, (what, hint::cause(shape, &node).as_deref().unwrap_or(help)));
+        };
+        Node { kind, ..node }
     }
 
     fn broken<'t>(&mut self, place: Place, message: impl Into<String>, help: impl Into<String>) -> Node<'t> {
@@ -53,6 +70,9 @@ impl Speller<'_> {
 
     fn list<'t>(&mut self, node: Node<'t>, of: &'static Shape, length: Option<usize>) -> Node<'t> {
         let (place, items) = match node.kind {
+            Kind::List(items) if matches!(of, Shape::Text(of) if ["Span", "Amount"].contains(&&*of.name)) => {
+                (node.place, rejoin(items))
+            }
             Kind::List(items) => (node.place, items),
             // A variant may change single items, by their numbers.
             Kind::Map(items)
@@ -76,6 +96,7 @@ impl Speller<'_> {
     }
 
     fn names<'t>(&mut self, node: Node<'t>, of: &'static Shape) -> Node<'t> {
+        doubt::name(&node, self.problems);
         let Node { place, kind, .. } = node;
         let (whole, entries) = match kind {
             Kind::Map(entries) => (false, entries),
@@ -91,17 +112,32 @@ impl Speller<'_> {
                 (true, sorted(entries, self.problems))
             }
         };
-        let spelled = entries.into_iter().map(|mut entry| {
-            if entry.name.trim().is_empty() {
-                self.problems.error(entry.place, "a name is empty", "give it a name");
-            }
+        Node { place, whole, kind: Kind::Map(entries.into_iter().filter_map(|entry| self.named(entry, of)).collect()) }
+    }
+
+    /// An entry whose name the author chose.
+    fn named<'t>(&mut self, Entry { name, place, value }: Entry<'t>, of: &'static Shape) -> Option<Entry<'t>> {
+        if name.trim().is_empty() {
+            self.problems.error(place, "a name is empty", "give it a name");
+        } else if name.chars().count() > limits::NAME {
+            self.problems.error(place, format!("this name is longer than {} characters", limits::NAME), "shorten it");
+            return None;
+        }
+        let value = match of {
             // `web:` with nothing behind it is a service like any other.
-            if entry.value.kind == Kind::Null && !self.variant {
-                entry.value = Node::empty(entry.place);
+            _ if value.kind == Kind::Null && !self.variant => Node::empty(place),
+            _ if value.text().is_none() => value,
+            // `rto: 1 h` is an objective that is named after its kind.
+            Shape::Choice(choice) if choice.combines() && choice.alternative(&name).is_some() => {
+                value.under(name.clone())
             }
-            Entry { value: self.value(entry.value, of), ..entry }
-        });
-        Node { place, whole, kind: Kind::Map(spelled.collect()) }
+            Shape::Object(object) if object.bare.is_none() && object.field(&name).is_some() => {
+                let help = format!("add one: {}", hint::code(&format!("NAME: {{{name}: {value}}}")));
+                self.broken(place, format!("expected a name above {}", quote(&name)), help)
+            }
+            _ => value,
+        };
+        Some(Entry { name, place, value: self.value(value, of) })
     }
 
     /// Settings of a kind of object, to be laid over others. They have no variants of their own.
@@ -111,7 +147,7 @@ impl Speller<'_> {
             if matches!(&field.shape, Shape::Names(of) if matches!(**of, Shape::Again(_)))
                 && let Some(entry) = node.take(&field.name)
             {
-                let message = format!("{} cannot stand in itself", quote(&field.name));
+                let message = format!("{} cannot be nested", quote(&field.name));
                 self.problems.error(entry.place, message, "move it one level up");
             }
         }
@@ -121,7 +157,7 @@ impl Speller<'_> {
         spelled
     }
 
-    pub fn object<'t>(&mut self, node: Node<'t>, shape: &'static Object) -> Node<'t> {
+    pub fn object<'t>(&mut self, mut node: Node<'t>, shape: &'static Object) -> Node<'t> {
         let place = node.place;
         let bare = shape.bare.as_deref().and_then(|bare| shape.field(bare));
         if let Some(field) = bare.filter(|bare| stands_for(&node, bare, shape)) {
@@ -129,132 +165,168 @@ impl Speller<'_> {
             let entry = Entry::new(field.name.as_str(), place, value);
             return Node::whole(place, Kind::Map(vec![entry]));
         }
-        let Kind::Map(mut entries) = node.kind else {
+        if node.entries().iter().any(|entry| shape.field(&entry.name).is_none()) {
+            node.kind = Kind::Map(self.correct_keys(&node, shape));
+        }
+        let Kind::Map(entries) = node.kind else {
             let help = shape.any_of.first().map(|word| format!("write it like `{{{word}: …}}`"));
             return self.unexpected(&node, (OBJECT.0, help.as_deref().unwrap_or(OBJECT.1)));
         };
-        let given = |name: &&str| entries.binary_search_by(|entry| (*entry.name).cmp(name)).is_ok();
-        let names = shape.fields.iter().map(|field| field.name.as_str());
-        let open: Vec<&str> = names.clone().filter(|name| !given(name)).collect();
-        for entry in &mut entries {
-            let value = std::mem::replace(&mut entry.value, Node::broken(entry.place));
-            if let Some(field) = shape.field(&entry.name) {
-                entry.value = self.value(value, &field.shape);
-                if field.positive && is_zero(&entry.value) {
-                    let message = format!("{} cannot be 0", quote(&entry.name));
-                    entry.value = self.broken(entry.value.place, message, "write more than 0");
-                }
+        let spelled = entries.into_iter().map(|entry| match shape.field(&entry.name) {
+            Some(field) => Entry { value: self.field(entry.value, shape, field), ..entry },
+            None => entry,
+        });
+        Node::new(place, Kind::Map(spelled.collect()))
+    }
+
+    fn field<'t>(&mut self, node: Node<'t>, owner: &Object, field: &'static Field) -> Node<'t> {
+        let value = self.value(node, &field.shape);
+        if field.positive && is_zero(&value) {
+            return self.broken(value.place, format!("{} cannot be 0", quote(&field.name)), "write more than 0");
+        }
+        doubt::interval(&value, owner, field, self.problems);
+        value
+    }
+
+    /// Reports unknown keys. One whose meaning is clear is renamed, so that the right key is not reported as missing.
+    fn correct_keys<'t>(&mut self, node: &Node<'t>, shape: &'static Object) -> Vec<Entry<'t>> {
+        let open = || shape.words().filter(|word| node.get(word).is_none());
+        // Hints repeat the values around them, which is slow and of no use in a very large object.
+        let is_small = node.size() < 1_000;
+        let mut entries = node.entries().to_vec();
+        for entry in entries.iter_mut().filter(|entry| shape.field(&entry.name).is_none()) {
+            let (message, is_read) = (format!("unknown key {}", quote(&entry.name)), !self.problems.are_many());
+            let synonym = is_read.then(|| hint::synonym(shape, &entry.name)).flatten();
+            if let Some(field) = synonym.filter(|field| node.get(&field.name).is_none()) {
+                let value = if is_small { entry.value.to_string() } else { "…".into() };
+                let help = format!("write {}", hint::code(&format!("{}: {value}", field.name)));
+                self.problems.error(entry.place, message, help);
+                // The value is kept, so that its errors are reported in the same pass.
+                entry.name = field.name.as_str().into();
                 continue;
             }
-            let has =
-                |field: &&Field| matches!(&field.shape, Shape::Object(inner) if inner.field(&entry.name).is_some());
-            let home = shape.fields.iter().find(has);
-            let help = || match home {
-                Some(home) => format!("it belongs to {}", quote(&home.name)),
-                None if entry.name.contains('.') => {
-                    let ends = "}".repeat(entry.name.matches('.').count());
-                    format!("write {}", quote(&format!("{}: …{ends}", entry.name.replace('.', ": {"))))
-                }
-                None => format!("write {}", either(names.clone())),
+            let help = if !is_read {
+                String::new()
+            } else if let Some(help) = is_small.then(|| hint::equivalent(shape, node, entry)).flatten() {
+                help
+            } else if let Some(meant) = nearest(&entry.name, open()) {
+                entry.name = meant.into();
+                format!("did you mean {}?", quote(meant))
+            } else {
+                hint::keys(shape, &entry.name)
             };
-            // A misspelt word is one mistake, not an unknown and a missing one.
-            if let Some(meant) = self.unknown(entry, &open, help) {
-                entry.name = meant.to_owned().into();
-            }
+            entry.value = self.broken(entry.place, message, help);
         }
         entries.sort_by(|a, b| a.name.cmp(&b.name));
         entries.dedup_by(|second, first| second.name == first.name);
-        Node::new(place, Kind::Map(entries))
+        entries
     }
 
-    /// Tells of a word that cannot stand here, and gives the one that was meant. Else `help` says what to write.
-    fn unknown<'w>(
-        &mut self,
-        Entry { name, place, .. }: &Entry<'_>,
-        known: &[&'w str],
-        help: impl FnOnce() -> String,
-    ) -> Option<&'w str> {
-        let many = self.problems.are_many();
-        let meant = nearest(name, known.iter().copied().filter(|_| !many));
-        let help = match meant {
-            _ if name == "<<" => "write `like: NAME`: YAML 1.2 has no `<<`".to_owned(),
-            Some(meant) => format!("did you mean {}?", quote(meant)),
-            None if many => String::new(),
-            None => help(),
-        };
-        self.problems.error(*place, format!("unknown word {}", quote(name)), help);
-        meant
-    }
-
-    /// One of several words, or an object with one of them as its only name.
+    /// One of several words, an object with one of them as its only key, or a value whose kind selects one.
     fn choice<'t>(&mut self, node: Node<'t>, choice: &'static Object) -> Node<'t> {
         let place = node.place;
-        let is_word = |text: &str| {
-            let near = !text.starts_with(|c: char| c.is_ascii_digit()) && nearest(text, choice.words()).is_some();
-            near || choice.field(text).is_some()
-        };
-        let by_kind: &[&str] = match &node.kind {
-            Kind::Number(_) => &["$number", "$text"],
-            Kind::Text(text) if is_word(text) => &[],
-            Kind::Text(text) if text.starts_with(|c: char| c.is_ascii_digit()) => &["$text", "$list", "$number"],
-            Kind::Text(_) => &["$text", "$list"],
-            Kind::List(_) => &["$list"],
-            _ => &[],
-        };
-        if let Some(Field { name, shape, .. }) = by_kind.iter().find_map(|name| choice.field(name)) {
-            let entry = Entry::new(name.as_str(), place, self.value(node, shape));
-            return Node::whole(place, Kind::Choice(Box::new(entry)));
+        if let Some(field) = by_kind(&node, choice) {
+            return self.unnamed(node, field);
         }
-        let words: Vec<&str> = choice.words().collect();
-        let (whole, entry) = match node.kind {
-            Kind::Text(name) => (true, Entry::new(name, place, Node::new(place, Kind::Null))),
-            Kind::Map(mut entries) if entries.len() == 1 => (false, entries.remove(0)),
-            _ => {
-                if let Some((at, message, right)) = beside(&node, choice) {
-                    return self.broken(at, message, format!("write `{}`", one_line(&right)));
-                }
-                let message = format!("expected one of {}, found {}", either(words), node.noun());
-                return self.broken(place, message, "write exactly one of them");
-            }
-        };
-        let nothing = entry.value.kind == Kind::Null;
-        let value = match choice.field(&entry.name).map(|variant| &variant.shape) {
-            None => {
-                self.unknown(&entry, &words, || match choice.fields.iter().find(|field| may_be(&entry.name, field)) {
-                    Some(field) => format!("write {}", quote(&format!("{{{}: {}}}", field.name, entry.name))),
-                    None => format!("write {}", either(words.clone())),
+        let is_removal = |entry: &Entry<'_>| self.variant && entry.value.kind == Kind::Null;
+        let is_combined = choice.combines()
+            && (node.entries().len() > 1 || node.entries().iter().any(is_removal))
+            && node.entries().iter().all(|entry| choice.alternative(&entry.name).is_some());
+        match node.kind {
+            Kind::Map(entries) if is_combined => {
+                let spelled = entries.into_iter().filter_map(|entry| {
+                    let field = choice.alternative(&entry.name)?;
+                    let is_blank = entry.value.kind == Kind::Null && !self.variant;
+                    let value = if is_blank { Node::empty(entry.place) } else { entry.value };
+                    Some(Entry::new(field.name.as_str(), entry.place, self.value(value, &field.shape)))
                 });
-                return Node::broken(place);
+                Node::new(place, Kind::Map(sorted(spelled.collect(), self.problems)))
             }
-            Some(Shape::Word) if nothing => return Node::whole(place, Kind::Text(entry.name)),
-            Some(shape @ Shape::Object(_)) if nothing => self.value(Node::empty(place), shape),
-            Some(shape) if nothing => return self.unexpected(&entry.value, expected(shape)),
-            Some(shape) => self.value(entry.value, shape),
+            Kind::Map(mut entries) if entries.len() == 1 => self.alternative(place, entries.remove(0), choice),
+            Kind::Text(word) => {
+                let entry = Entry::new(word, place, Node::new(place, Kind::Null));
+                Node { whole: true, ..self.alternative(place, entry, choice) }
+            }
+            _ => {
+                if let Some((entry, corrected)) = hint::beside(&node, choice) {
+                    let help = format!("write {}", hint::code(&corrected.to_string()));
+                    return self.broken(
+                        entry.place,
+                        format!("{} is not valid at this level", quote(&entry.name)),
+                        help,
+                    );
+                }
+                let plain = choice.fields.iter().filter(|field| field.name.starts_with('$'));
+                let forms = plain.map(|field| expected(&field.shape).0.to_owned()).chain(choice.words().map(quote));
+                self.unexpected(
+                    &node,
+                    (&format!("one of {}", forms.collect::<Vec<_>>().join(", ")), "write exactly one of them"),
+                )
+            }
+        }
+    }
+
+    /// The alternative of a choice that the kind of value selects.
+    fn unnamed<'t>(&mut self, node: Node<'t>, field: &'static Field) -> Node<'t> {
+        if field.name == "$list" {
+            doubt::name(&node, self.problems);
+        }
+        let (place, mut value) = (node.place, self.value(node, &field.shape));
+        let is_ordered = field.name == "$names";
+        if let (true, Kind::Map(entries)) = (is_ordered, &mut value.kind) {
+            entries.sort_by_key(|entry| entry.place);
+            value.kind = Kind::List(entries.drain(..).map(Entry::into_choice).collect());
+        }
+        Node { whole: !is_ordered, ..Entry::new(field.name.as_str(), place, value).into_choice() }
+    }
+
+    /// The alternative of a choice that a word selects.
+    fn alternative<'t>(&mut self, place: Place, entry: Entry<'t>, choice: &'static Object) -> Node<'t> {
+        let nothing = entry.value.kind == Kind::Null;
+        let Some(Field { name, shape, .. }) = choice.alternative(&entry.name) else {
+            let message = format!("unknown {} {}", if nothing { "value" } else { "key" }, quote(&entry.name));
+            return self.broken(entry.place, message, hint::alternatives(choice, &entry.name));
         };
-        Node { place, whole, kind: Kind::Choice(Box::new(Entry { value, ..entry })) }
+        let value = match shape {
+            Shape::Word if nothing => return Node::whole(place, Kind::Text(name.into())),
+            Shape::Object(_) if nothing => self.value(Node::empty(place), shape),
+            _ if nothing => return self.unexpected(&entry.value, expected(shape)),
+            _ => self.value(entry.value, shape),
+        };
+        Node { place, ..Entry::new(name, entry.place, value).into_choice() }
     }
 }
 
-/// Whether a text such as `99.9 %` can stand for one of the objects of a choice.
-fn may_be(text: &str, field: &Field) -> bool {
-    let Shape::Object(object) = &field.shape else { return false };
-    let bare = object.bare.as_deref().and_then(|bare| object.field(bare));
-    matches!(bare, Some(Field { shape: Shape::Text(of), .. }) if value::is_good(&of.name, text))
+/// The alternative that a value selects by being a number, a text, a list or names.
+fn by_kind(node: &Node<'_>, choice: &'static Object) -> Option<&'static Field> {
+    let names: &[&str] = match &node.kind {
+        Kind::Number(_) => &["$number", "$text"],
+        Kind::Text(text) if value::count(text).is_some() => &["$number", "$text"],
+        Kind::Text(text) if text.starts_with(|c: char| c.is_ascii_digit()) => &["$text", "$list", "$number"],
+        Kind::Text(text) if choice.alternative(text).is_some() || nearest(text, choice.words()).is_some() => &[],
+        Kind::Text(_) => &["$text", "$list"],
+        Kind::List(_) => &["$list"],
+        Kind::Map(entries) if entries.iter().all(|entry| choice.alternative(&entry.name).is_none()) => &["$names"],
+        _ => &[],
+    };
+    names.iter().find_map(|name| choice.field(name))
 }
 
-/// Words that stand beside the one that they belong to, as in `{rto: 5 min, of: wards}`: where, what to tell, and how it
-/// is right.
-fn beside(node: &Node<'_>, choice: &Object) -> Option<(Place, String, String)> {
-    let (own, others): (Vec<_>, Vec<_>) = node.entries().iter().partition(|entry| choice.field(&entry.name).is_some());
-    let ([own], Some(first)) = (&own[..], others.first()) else { return None };
-    let Shape::Object(object) = &choice.field(&own.name)?.shape else { return None };
-    let mut right = own.value.clone();
-    if !matches!(right.kind, Kind::Map(_)) {
-        right = Node::new(right.place, Kind::Map(vec![Entry::new(object.bare.as_deref()?, right.place, right)]));
+/// YAML splits `[4,000 users]` at the comma. Appends each such item to the number before it, which lacks a unit.
+fn rejoin(items: Vec<Node<'_>>) -> Vec<Node<'_>> {
+    let mut joined: Vec<Node<'_>> = Vec::with_capacity(items.len());
+    for item in items {
+        match (joined.last_mut(), item.text()) {
+            (Some(Node { kind: Kind::Number(digits), place, .. }), Some(rest))
+                if place.end + 1 == item.place.start && digits.ends_with(|c: char| c.is_ascii_digit()) =>
+            {
+                digits.to_mut().extend([",", rest]);
+                place.end = item.place.end;
+            }
+            _ => joined.push(item),
+        }
     }
-    others.iter().for_each(|&entry| right.put(entry.clone()));
-    let message = format!("{} belongs to {}", quote(&first.name), quote(&own.name));
-    Some((first.place, message, format!("{{{}: {right}}}", own.name)))
+    joined
 }
 
 const LIST: (&str, &str) = ("a list", "write it like `[a, b]`");
@@ -267,13 +339,13 @@ const OBJECT: (&str, &str) = ("an object", "write it like `{name: value}`");
 fn expected(shape: &Shape) -> (&str, &str) {
     match shape {
         Shape::Text(text) => (&text.what, &text.help),
-        Shape::Whole(0) => ("a whole number", "write digits alone, without quotes or a unit"),
-        Shape::Whole(_) => ("a whole number from 1 on", "write digits alone, without quotes or a unit"),
+        Shape::Whole(0) => ("a whole number", "write it like `4`, `5,000` or `5k`, up to 4 billion"),
+        Shape::Whole(_) => ("a positive whole number", "write it like `4`, `5,000` or `5k`, up to 4 billion"),
         Shape::Number => ("a number", "write it without quotes or a unit"),
-        Shape::Bool => ("`true` or `false`", "write it without quotes"),
+        Shape::Bool => ("`true` or `false`", "write one of the two"),
         Shape::List(..) => LIST,
         Shape::Names(_) => NAMES,
-        Shape::Word => ("the word alone", "leave out what follows it"),
+        Shape::Word => ("a keyword without a value", "remove what follows it"),
         Shape::Object(_) | Shape::Choice(_) | Shape::Again(_) => OBJECT,
     }
 }
@@ -282,7 +354,7 @@ fn expected(shape: &Shape) -> (&str, &str) {
 fn stands_for(node: &Node<'_>, bare: &Field, owner: &Object) -> bool {
     match (&node.kind, &bare.shape) {
         (Kind::Map(entries), Shape::Choice(choice)) => {
-            matches!(&entries[..], [only] if owner.field(&only.name).is_none() && choice.field(&only.name).is_some())
+            matches!(&entries[..], [only] if owner.field(&only.name).is_none() && choice.alternative(&only.name).is_some())
         }
         (Kind::Map(_), _) => false,
         _ => true,

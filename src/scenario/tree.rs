@@ -7,11 +7,6 @@ use serde_json::Value;
 use std::borrow::Cow;
 use std::fmt;
 
-/// Nesting beyond this depth is refused, so no file can exhaust the stack.
-pub const DEPTH: usize = 64;
-/// More values are refused, so no file can exhaust the memory. 10,000 services have some 200,000.
-pub const VALUES: usize = 500_000;
-
 #[derive(Clone, Debug, PartialEq)]
 pub struct Node<'t> {
     pub place: Place,
@@ -48,6 +43,10 @@ pub struct Entry<'t> {
 impl<'t> Entry<'t> {
     pub fn new(name: impl Into<Cow<'t, str>>, place: Place, value: Node<'t>) -> Self {
         Self { name: name.into(), place, value }
+    }
+
+    pub fn into_choice(self) -> Node<'t> {
+        Node::new(self.place, Kind::Choice(Box::new(self)))
     }
 }
 
@@ -112,9 +111,47 @@ impl<'t> Node<'t> {
     pub fn child(&self, name: &str) -> Option<&Node<'t>> {
         match &self.kind {
             Kind::List(items) => items.get(name.parse::<usize>().ok()?.checked_sub(1)?),
-            Kind::Choice(only) => (only.name == name).then_some(&only.value),
+            Kind::Choice(only) if only.name == name => Some(&only.value),
+            Kind::Choice(only) if only.name == "$names" => {
+                only.value.pairs().find(|pair| pair.name == name).map(|pair| &pair.value)
+            }
             _ => self.get(name),
         }
+    }
+
+    pub fn descend(&self, keys: &[&str]) -> Option<&Node<'t>> {
+        keys.iter().try_fold(self, |node, key| node.child(key))
+    }
+
+    /// The values directly below this one.
+    pub fn children(&self) -> impl Iterator<Item = &Node<'t>> {
+        let items = match &self.kind {
+            Kind::List(items) => items,
+            Kind::Choice(only) => std::slice::from_ref(&only.value),
+            _ => &[],
+        };
+        items.iter().chain(self.entries().iter().map(|entry| &entry.value))
+    }
+
+    /// The entries of `$names`, an object whose order matters. It is stored as a list of choices.
+    pub fn pairs(&self) -> impl Iterator<Item = &Entry<'t>> {
+        self.children().filter_map(|item| if let Kind::Choice(pair) = &item.kind { Some(&**pair) } else { None })
+    }
+
+    /// The number of values, as a measure of memory: 64 bytes of a text or a key count as one more.
+    pub fn size(&self) -> usize {
+        let texts = self.text().into_iter().chain(self.entries().iter().map(|entry| &*entry.name));
+        1 + texts.map(|text| text.len() / 64).chain(self.children().map(Node::size)).sum::<usize>()
+    }
+
+    /// The levels of nesting below this value.
+    pub fn depth(&self) -> usize {
+        self.children().map(|child| 1 + child.depth()).max().unwrap_or(0)
+    }
+
+    /// An object with this value as its only entry.
+    pub fn under(self, name: impl Into<Cow<'t, str>>) -> Self {
+        Self::new(self.place, Kind::Map(vec![Entry::new(name, self.place, self)]))
     }
 
     pub fn get_mut(&mut self, name: &str) -> Option<&mut Entry<'t>> {
@@ -189,7 +226,7 @@ pub fn sorted<'t>(mut entries: Vec<Entry<'t>>, problems: &mut Problems) -> Vec<E
     entries.dedup_by(|second, first| {
         let same = second.name == first.name;
         if same {
-            let message = format!("{} is written twice", quote(&second.name));
+            let message = format!("{} is defined twice", quote(&second.name));
             problems.error(second.place, message, "remove or rename one");
         }
         same

@@ -1,40 +1,56 @@
 //! YAML 1.2 as a tree with places.
 
+use super::limits::{DEPTH, VALUES};
 use super::problem::{File, Place, Problems};
-use super::tree::{DEPTH, Entry, Kind, Node, VALUES, sorted};
+use super::tree::{Entry, Kind, Node, sorted};
 use granit_parser::{Event, Parser, ScalarStyle, ScanError, Span, StrInput};
 use std::borrow::Cow;
 use std::collections::HashMap;
 
-/// The tree of a text, unless it breaks the rules of YAML.
+/// The tree of a text with one document, unless it breaks the rules of YAML.
 pub fn read<'t>(file: File, text: &'t str, problems: &mut Problems) -> Option<Node<'t>> {
+    let mut documents = documents(file, text, problems)?;
+    if let Some(second) = documents.get(1) {
+        problems.error(second.place, "a second document begins", "one file holds one design; `what_if` holds variants");
+        return None;
+    }
+    Some(documents.pop().unwrap_or(Node::new(Place::default(), Kind::Null)))
+}
+
+/// The trees of all documents that are not empty.
+pub fn documents<'t>(file: File, text: &'t str, problems: &mut Problems) -> Option<Vec<Node<'t>>> {
+    // The parser takes it for the end of the text, and would drop the rest.
+    if let Some(at) = text.find('\0').filter(|&at| !text[at..].trim_matches('\0').is_empty()) {
+        let place = Place { file, start: at as u32, end: at as u32 + 1 };
+        problems.error(place, "the file contains a null character", "save it as text in UTF-8");
+        return None;
+    }
     let mut options = granit_parser::Options::default();
     (options.flow_nesting_limit, options.block_nesting_limit) = (DEPTH, DEPTH);
     let events = Parser::new_from_str_with_options(text, options);
-    Reader { file, events, anchors: HashMap::new(), values: 0, problems }.document()
+    Reader { file, text, events, anchors: HashMap::new(), values: 0, problems }.documents()
 }
 
 struct Reader<'t, 'p> {
     file: File,
+    text: &'t str,
     events: Parser<'t, StrInput<'t>>,
-    /// What anchors stand for, and how many values that is.
-    anchors: HashMap<usize, (Node<'t>, usize)>,
+    anchors: HashMap<usize, Node<'t>>,
+    /// The values so far, including the copies for anchors and aliases.
     values: usize,
     problems: &'p mut Problems,
 }
 
 impl<'t> Reader<'t, '_> {
-    fn document(&mut self) -> Option<Node<'t>> {
-        let mut node = None;
+    fn documents(&mut self) -> Option<Vec<Node<'t>>> {
+        let mut documents = Vec::new();
         loop {
             match self.next()? {
                 (Event::StreamStart | Event::DocumentStart(..) | Event::DocumentEnd, _) => {}
-                (Event::StreamEnd, _) => return node.or(Some(Node::new(Place::default(), Kind::Null))),
-                (_, place) if node.is_some() => {
-                    let help = "one file holds one design; `what_if` holds variants";
-                    return self.refuse(place, "a second document begins", help);
+                (Event::StreamEnd, _) => return Some(documents),
+                (event, place) => {
+                    documents.extend(Some(self.node(event, place)?).filter(|node| node.kind != Kind::Null))
                 }
-                (event, place) => node = Some(self.node(event, place)?),
             }
         }
     }
@@ -67,31 +83,35 @@ impl<'t> Reader<'t, '_> {
         let reason =
             info.strip_prefix("while ").and_then(|info| info.split_once(", ")).map_or(&*info, |(_, reason)| reason);
         let help = HELP.iter().find(|(word, _)| reason.contains(word)).map_or("", |(_, help)| help);
-        self.refuse(place, &format!("this cannot be read: {reason}"), help)
+        self.refuse(place, &format!("invalid syntax: {reason}"), help)
     }
 
     fn node(&mut self, event: Event<'t>, place: Place) -> Option<Node<'t>> {
-        let before = self.values;
         self.count(1, place)?;
         let (kind, anchor, tag) = match event {
             Event::Scalar(text, style, anchor, tag) => (scalar(text, style), anchor, tag),
             Event::SequenceStart(_, anchor, tag) => (self.list()?, anchor, tag),
             Event::MappingStart(_, anchor, tag) => (self.map()?, anchor, tag),
             Event::Alias(anchor) => {
-                let Some((node, values)) = self.anchors.get(&anchor).cloned() else {
-                    return self.refuse(place, "this stands for itself", "write the value out");
+                let Some(node) = self.anchors.get(&anchor).cloned() else {
+                    return self.refuse(place, "this alias refers to itself", "write the value out");
                 };
-                self.count(values, place)?;
+                self.count(node.size(), place)?;
                 return Some(node);
             }
             _ => (Kind::Null, 0, None),
         };
         if tag.is_some() {
-            return self.refuse(place, "tags are not used here", "write the value without `!`");
+            return self.refuse(place, "YAML tags are not supported", "write the value without `!`");
         }
         let node = Node::new(place, kind);
         if anchor > 0 {
-            self.anchors.insert(anchor, (node.clone(), self.values - before));
+            // Aliases within aliases could nest without end.
+            if node.depth() > DEPTH {
+                return self.refuse(place, "this value is nested too deeply", TOO_DEEP);
+            }
+            self.count(node.size(), place)?;
+            self.anchors.insert(anchor, node.clone());
         }
         Some(node)
     }
@@ -101,7 +121,11 @@ impl<'t> Reader<'t, '_> {
         if self.values <= VALUES {
             return Some(());
         }
-        self.refuse(place, "the file holds more than 500,000 values", "let `instances` and `in_each` say what repeats")
+        self.refuse(
+            place,
+            "the file has more than 500,000 values, aliases included",
+            "use `instances` and `in_each` for repetition",
+        )
     }
 
     fn list(&mut self) -> Option<Kind<'t>> {
@@ -115,30 +139,63 @@ impl<'t> Reader<'t, '_> {
     }
 
     fn map(&mut self) -> Option<Kind<'t>> {
-        let mut entries = Vec::new();
+        let (mut entries, mut merged) = (Vec::new(), Vec::new());
         loop {
             let (name, place) = match self.next()? {
-                (Event::MappingEnd, _) => return Some(Kind::Map(sorted(entries, self.problems))),
+                (Event::MappingEnd, _) => break,
                 (Event::Scalar(name, ..), place) => (name, place),
-                (_, place) => return self.refuse(place, "a name cannot be a list or an object", "write `name: value`"),
+                (_, place) => return self.refuse(place, "a key cannot be a list or an object", "write `name: value`"),
             };
             let (event, at) = self.next()?;
             let value = self.node(event, at)?;
-            entries.push(Entry { name, place, value });
+            if name == "<<" {
+                merged.extend(self.merged(value));
+            } else if value.kind != Kind::Null || !entries.last_mut().is_some_and(|last| self.rejoin(last, place)) {
+                entries.push(Entry { name, place, value });
+            }
         }
+        let mut entries = sorted(entries, self.problems);
+        // The sort is stable, so a key of the object itself wins, then the first merged one.
+        entries.append(&mut merged);
+        entries.sort_by(|a, b| a.name.cmp(&b.name));
+        entries.dedup_by(|second, first| second.name == first.name);
+        Some(Kind::Map(entries))
+    }
+
+    /// The entries that a merge key adds: those of an object, or of a list of objects.
+    fn merged(&mut self, value: Node<'t>) -> Vec<Entry<'t>> {
+        match value.kind {
+            Kind::Map(entries) => entries,
+            Kind::List(items) => items.into_iter().flat_map(|item| self.merged(item)).collect(),
+            _ => {
+                let help = "write `<<: *ANCHOR`, or `like: NAME`";
+                self.refuse(value.place, "`<<` merges only objects", help).unwrap_or_default()
+            }
+        }
+    }
+
+    /// YAML splits `{count: 5,000}` at the comma, and takes `000` for a key. Appends such a key to the value before it.
+    fn rejoin(&self, Entry { value, .. }: &mut Entry<'t>, key: Place) -> bool {
+        let joint = self.text.as_bytes().get((value.place.end as usize).saturating_sub(1)..=key.start as usize);
+        let whole = self.text.get(value.place.start as usize..key.end as usize);
+        let (Some([b'0'..=b'9', b',', b'0'..=b'9']), Some(whole)) = (joint, whole) else { return false };
+        (value.kind, value.place.end) = (Kind::Text(whole.into()), key.end);
+        true
     }
 }
 
+const TOO_DEEP: &str = "lists and objects can be nested 64 levels deep";
+
 /// What to do about a message of the parser, by a word in it.
 const HELP: [(&str, &str); 9] = [
-    ("recursion", "lists and objects nest too deep: 64 levels are the limit"),
+    ("recursion", TOO_DEEP),
     ("tab", "indent with spaces"),
-    ("mapping values", "put a text that holds `: ` in quotes, or check the indentation"),
+    ("mapping values", "quote text that contains `: `, or check the indentation"),
     ("','", "a comma or a bracket may be missing before this"),
     ("bracket", "check that each bracket is closed"),
-    ("quote", "close the text with the quote that it begins with"),
-    ("anchor", "put a text that begins with `*` or `&` in quotes"),
-    ("unexpected character", "put a text that begins with a sign in quotes"),
+    ("quote", "add the closing quote"),
+    ("anchor", "define the anchor first, or quote text that begins with `*` or `&`"),
+    ("unexpected character", "quote text that begins with a special character"),
     ("", "check the indentation, and that a space follows each `:`"),
 ];
 

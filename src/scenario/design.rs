@@ -1,0 +1,107 @@
+//! From the tree of one design to its checked scenario.
+
+use super::check::check;
+use super::finish::{Assumption, Notes, finish};
+use super::guess::{self, guesses};
+use super::limits::{Budget, Total};
+use super::model::Scenario;
+use super::order::FileOrder;
+use super::problem::{Lines, Place, Problems};
+use super::tree::Node;
+use super::{expand, lay, profile, shape};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+/// One design, spelled out.
+#[derive(Clone)]
+pub struct Design {
+    pub name: String,
+    pub scenario: Scenario,
+    /// What the file left open.
+    pub assumed: Vec<Assumption>,
+    lines: HashMap<String, usize>,
+    /// The keys that a place of `in_each` sets for itself: `web@lisbon.instances`.
+    overrides: HashSet<String>,
+    /// The same with other values of what is only known to lie between two.
+    pub guesses: Vec<Scenario>,
+    /// How many designs the file has. Kept for callers; it does not affect a study.
+    pub among: usize,
+}
+
+impl Design {
+    /// The path at which a key of a service such as `web@lisbon` takes effect.
+    pub(crate) fn service_path(&self, service: &str, key: &str) -> String {
+        match service.split_once('@') {
+            Some((base, place)) if self.overrides.contains(&format!("{service}.{key}")) => {
+                format!("services.{base}.in_each.{place}.{key}")
+            }
+            Some((base, _)) => format!("services.{base}.{key}"),
+            None => format!("services.{service}.{key}"),
+        }
+    }
+
+    /// The line in the user's file of `services.web.instances`, or of what holds it and stands there.
+    pub fn line(&self, path: &str) -> Option<usize> {
+        let owners = std::iter::successors(Some(path), |path| path.rsplit_once('.').map(|(owner, _)| owner));
+        owners.into_iter().find_map(|path| self.lines.get(path).copied())
+    }
+}
+
+/// A design with `like`, `in_each` and shorthands expanded, and known to be within the limits on size.
+pub(super) struct Draft<'t> {
+    pub name: String,
+    tree: Node<'t>,
+    overrides: HashSet<String>,
+}
+
+impl<'t> Draft<'t> {
+    pub fn new(name: &str, mut tree: Node<'t>, total: &mut Total, problems: &mut Problems) -> Option<Self> {
+        let budget = &mut Budget::new(&tree);
+        for section in tree.entries_mut() {
+            lay::resolve_likes(&mut section.value, budget, problems)?;
+        }
+        let overrides = lay::spread(&mut tree, budget, problems)?;
+        expand::expand(&mut tree, budget, problems)?;
+        lay::imply(&mut tree);
+        total.add(&tree, 1 + guess::count(&tree), problems)?;
+        Some(Self { name: name.to_owned(), tree, overrides })
+    }
+
+    pub fn finish(self, order: &FileOrder, lines: &Lines<'_>, problems: &mut Problems) -> Option<Design> {
+        let Self { name, mut tree, overrides } = self;
+        profile::apply(&mut tree);
+        let order = order.extended(&tree);
+        let notes = finish(&mut tree, shape::file(), problems);
+        // What is missing has been told.
+        let scenario = |tree: &Node| {
+            let mut scenario: Scenario = tree.read().ok()?;
+            scenario.order = order.clone();
+            for (name, service) in &mut scenario.services {
+                service.runs_on = service.host_pools.first().cloned();
+                service.health_check_is_stated = notes.places.contains_key(&format!("services.{name}.health_check"));
+            }
+            Some(scenario)
+        };
+        let guesses = guesses(&tree).iter().filter_map(scenario).collect();
+        let scenario = scenario(&tree)?;
+        check(&scenario, &notes, problems);
+        let Notes { places, mut assumed, .. } = notes;
+        assume_overload(&scenario, &places, &mut assumed);
+        let lines = places.into_iter().map(|(path, place)| (path, lines.line(place.start as usize))).collect();
+        Some(Design { name, scenario, assumed: assumed.into_values().collect(), lines, overrides, guesses, among: 1 })
+    }
+}
+
+/// The default for `overload` is an assumption only where there is a capacity to exceed.
+fn assume_overload(scenario: &Scenario, places: &HashMap<String, Place>, assumed: &mut BTreeMap<String, Assumption>) {
+    for (name, service) in &scenario.services {
+        let is_limited = service.capacity_each.as_ref().is_some_and(|capacity| !capacity.unit.starts_with("instance"));
+        if is_limited && !places.contains_key(&format!("services.{name}.overload")) {
+            let path = format!("services.{}.overload", name.split('@').next().unwrap_or(name));
+            let source = "servers above their capacity still serve everyone; see `refuse` and `crash`".into();
+            assumed.insert(
+                path.clone(),
+                Assumption { path, value: "serve".into(), source, assumed: true, decides: false },
+            );
+        }
+    }
+}

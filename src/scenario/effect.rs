@@ -1,0 +1,123 @@
+//! Finds changes by settings and variants that something more specific overrides, or that nothing uses.
+
+use super::hint::code;
+use super::model::{Map, Rates, Scenario, Service};
+use super::tree::{Entry, Kind, Node};
+
+/// If a change has no effect on a design: why, and what to set instead.
+///
+/// `value` is at the path `keys`. `tree` is the design with the change, before anything is expanded.
+pub fn missing(keys: &[&str], value: &Node<'_>, tree: &Node<'_>, scenario: &Scenario) -> Option<String> {
+    match keys {
+        ["hadr"] => Some("the language version cannot be changed".into()),
+        ["assume", kind, rest @ ..] => unused_default(kind, rest, tree, scenario),
+        ["services", name, rest @ ..] => overridden(name, rest, value, tree.get("services")?)
+            .or_else(|| inherited(keys, value, tree))
+            .or_else(|| fixed_detection(keys, tree)),
+        _ => inherited(keys, value, tree).or_else(|| fixed_detection(keys, tree)),
+    }
+}
+
+/// A value of a service that every place of its `in_each` replaces.
+pub fn overridden(name: &str, keys: &[&str], value: &Node<'_>, services: &Node<'_>) -> Option<String> {
+    let places = lineage(services, name).find_map(|(_, service)| service.get("in_each"))?.entries();
+    let is_template = || services.children().any(|other| other.get("like").and_then(Node::text) == Some(name));
+    if keys.is_empty()
+        || places.is_empty()
+        || !places.iter().all(|own| replaces(&own.value, keys, value))
+        || is_template()
+    {
+        return None;
+    }
+    let path = |place: &Entry<'_>| code(&format!("services.{name}.in_each.{}.{}", place.name, keys.join(".")));
+    let paths: Vec<String> = places.iter().take(3).map(path).collect();
+    Some(format!("each place of `in_each` has its own value: set {}", paths.join(" or ")))
+}
+
+/// Whether laying `over` on top leaves nothing of a value at a path.
+fn replaces(over: &Node<'_>, keys: &[&str], value: &Node<'_>) -> bool {
+    let at = |key: &str, rest: &[&str], value: &Node<'_>| {
+        let is_emptied = |over: &Node<'_>| over.kind == Kind::Map(Vec::new());
+        over.child(key).is_some_and(|over| is_emptied(over) || replaces(over, rest, value))
+    };
+    match (&over.kind, keys) {
+        (Kind::Map(_) | Kind::Choice(_), [key, rest @ ..]) if !over.whole => at(key, rest, value),
+        (Kind::Map(_) | Kind::Choice(_), []) if !over.whole => {
+            let entries = value.entries();
+            !value.whole && !entries.is_empty() && entries.iter().all(|entry| at(&entry.name, &[], &entry.value))
+        }
+        _ => true,
+    }
+}
+
+/// An entry of a section, followed by those that it is `like`.
+fn lineage<'n, 't>(section: &'n Node<'t>, name: &'n str) -> impl Iterator<Item = (&'n str, &'n Node<'t>)> {
+    let entry = |name: &'n str| Some((name, section.get(name)?));
+    // The bound ends a cycle.
+    std::iter::successors(entry(name), move |(_, own)| entry(own.get("like")?.text()?)).take(100)
+}
+
+/// `null` for a value that comes from `like`: it removes only what is written in place.
+fn inherited(keys: &[&str], value: &Node<'_>, tree: &Node<'_>) -> Option<String> {
+    let ([section, name, rest @ ..], Kind::Null) = (keys, &value.kind) else { return None };
+    let (source, _) = lineage(tree.get(section)?, name).skip(1).find(|(_, other)| other.descend(rest).is_some())?;
+    Some(format!("the value comes from `like`: set {}", code(&format!("{section}.{source}.{}", rest.join(".")))))
+}
+
+/// The detection settings of a health check that states its detection time directly.
+fn fixed_detection(keys: &[&str], tree: &Node<'_>) -> Option<String> {
+    let [.., "health_check", "timeout" | "unhealthy_threshold"] = keys else { return None };
+    let check = &keys[..keys.len() - 1];
+    tree.descend(check)?.get("noticed_after")?;
+    Some(format!("the detection time is stated directly: set {}", code(&format!("{}.noticed_after", check.join(".")))))
+}
+
+/// A default of `assume` that applies to nothing, or that everything replaces.
+fn unused_default(kind: &str, keys: &[&str], tree: &Node<'_>, scenario: &Scenario) -> Option<String> {
+    let (services, places) = (&scenario.services, &scenario.places);
+    let has_servers = |service: &Service| {
+        service.failures.is_some() || service.sla.is_none() && service.members.is_empty() && service.runs_on.is_none()
+    };
+    let absent = |what: &str| Some(format!("the design has no {what}"));
+    match kind {
+        "zone" if places.values().all(|place| place.zones.is_none()) => absent("zones"),
+        "link" if places.len() < 2 => absent("links"),
+        "sla" if services.values().all(|service| service.sla.is_none()) => absent("service with an `sla`"),
+        "sla" if keys.first() == Some(&"mtbf") => Some("the failure rate follows from the `sla`: set that".into()),
+        "promotion" if services.values().all(|service| service.failover.is_none()) => absent("`failover`"),
+        "site" => own_rates("places", places.iter().map(|(name, place)| (name, &place.failures)), keys, tree),
+        // A site that no link names has implied links, which use the default.
+        "link"
+            if places
+                .keys()
+                .all(|site| scenario.links.values().flat_map(|link| &link.between).any(|end| end.0 == *site)) =>
+        {
+            own_rates("links", scenario.links.iter().map(|(name, link)| (name, &link.failures)), keys, tree)
+        }
+        "server" => {
+            let servers = services.iter().filter(|(_, service)| has_servers(service));
+            own_rates("services", servers.map(|(name, service)| (name, &service.failures)), keys, tree)
+        }
+        _ => None,
+    }
+}
+
+/// Help if every failure mode of a section states the rate itself.
+fn own_rates<'s>(
+    section: &str,
+    owners: impl Iterator<Item = (&'s String, &'s Option<Map<Rates>>)>,
+    keys: &[&str],
+    tree: &Node<'_>,
+) -> Option<String> {
+    let &[key @ ("mtbf" | "mttr"), ..] = keys else { return None };
+    let mut example = None;
+    for (name, modes) in owners {
+        for (mode, rates) in modes.as_ref()? {
+            (if key == "mtbf" { &rates.mtbf } else { &rates.mttr }).as_ref()?;
+            let is_shorthand = tree.descend(&[section, name.split('@').next()?, key]).is_some();
+            let mode = if is_shorthand { String::new() } else { format!("failures.{mode}.") };
+            example.get_or_insert_with(|| format!("{section}.{name}.{mode}{key}"));
+        }
+    }
+    Some(format!("all {section} have their own `{key}`: set {}", code(&example?)))
+}

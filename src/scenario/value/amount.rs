@@ -1,0 +1,190 @@
+//! Percentages, amounts, rates and prices.
+
+use super::duration::{unit, unit_pattern};
+use super::number::{NUMBER, number};
+use super::pattern::any_of;
+use serde::Deserialize;
+use std::fmt;
+
+/// A fraction from 0 to 1, written as a percentage.
+#[derive(Clone, Copy, Debug, PartialEq, PartialOrd, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Share(pub f64);
+
+impl Share {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        // A percentage has no thousands, so the comma of `99,999 %` is a decimal one.
+        let text = text.replace(',', ".");
+        let (value, rest) = number(&text)?;
+        (["%", "percent"].contains(&rest) && value <= 100.0).then_some(Self(value / 100.0))
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r",?{NUMBER}\s*(%|percent)")
+    }
+}
+
+impl fmt::Display for Share {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // In binary, 0.999 is slightly less than 99.9%.
+        write!(f, "{}%", (self.0 * 1e14).round() / 1e12)
+    }
+}
+
+/// The fraction of users that must have recovered: `all users`, `99% of users`, or the first one (`service`).
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Until(pub f64);
+
+impl Until {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        match text {
+            "service" => Some(Self(1e-6)),
+            "all users" => Some(Self(1.0)),
+            _ => Share::read(text.strip_suffix("of users")?.trim_end()).map(|Share(share)| Self(share)),
+        }
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"service|all users|{}\s*of users", Share::pattern())
+    }
+}
+
+/// An amount, `5000 users`, or a rate, `100 requests/s`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Amount {
+    /// For a rate, per second.
+    pub value: f64,
+    /// `users`, `requests/s`.
+    pub unit: String,
+}
+
+/// The most common nouns. Any other may be used, unless it looks like a typo of one of these.
+const COUNTED: [&str; 6] = ["users", "requests", "writes", "queries", "calls", "orders"];
+const RATES: [(&str, &str); 4] =
+    [("rps", "requests/s"), ("rpm", "requests/min"), ("qps", "queries/s"), ("tps", "transactions/s")];
+
+impl Amount {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let (value, rest) = number(text)?;
+        let rest = RATES.iter().find(|(short, _)| short.eq_ignore_ascii_case(rest)).map_or(rest, |(_, long)| long);
+        let Some((what, period)) = split_period(rest) else { return Some(Self { value, unit: noun(rest)?.into() }) };
+        let what = if what.is_empty() { "requests" } else { noun(what)? };
+        Some(Self { value: value / unit(period)?, unit: format!("{what}/s") }).filter(|rate| rate.value.is_finite())
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"{NUMBER}\s*({}|(?=/))({})?", noun_pattern(), period_pattern())
+    }
+}
+
+fn noun(word: &str) -> Option<&str> {
+    let is_word = !word.is_empty() && !word.contains(|c: char| c.is_whitespace() || c.is_ascii_digit());
+    // A distance of two would take `buyers` for a typo of `users`.
+    let is_typo = |known: &&str| word.len() <= 2 * known.len() && strsim::damerau_levenshtein(word, known) == 1;
+    let is_meant = |known: &&str| [known, singular(known)].iter().any(|known| known.eq_ignore_ascii_case(word));
+    COUNTED.into_iter().find(is_meant).or_else(|| (is_word && !COUNTED.iter().any(is_typo)).then_some(word))
+}
+
+fn singular(noun: &str) -> &str {
+    noun.trim_end_matches('s')
+}
+
+fn noun_pattern() -> String {
+    let typos = COUNTED.iter().flat_map(|word| {
+        let changed = (0..word.len()).map(|at| format!(r"{}\w?{}", &word[..at], &word[at + 1..]));
+        let swapped = (1..word.len())
+            .map(|at| format!("{}{}{}{}", &word[..at - 1], &word[at..=at], &word[at - 1..at], &word[at + 1..]));
+        changed.chain(swapped)
+    });
+    let typos: Vec<String> = typos.collect();
+    format!(r"{}[sS]?|(?!({})(/|\s*$))[^\d\s/]+", any_of(COUNTED.map(singular)), typos.join("|"))
+}
+
+/// Splits `orders/min` or `orders per minute`.
+fn split_period(text: &str) -> Option<(&str, &str)> {
+    text.split_once('/').or_else(|| text.split_once(" per ")).map(|(what, period)| (what.trim(), period.trim()))
+}
+
+fn period_pattern() -> String {
+    format!(r"\s*(/|\sper\s)\s*{}", unit_pattern())
+}
+
+/// The load that each user puts on a service: `60 calls per 1000 users`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Load {
+    pub each: f64,
+    /// `calls`.
+    pub unit: String,
+}
+
+impl Load {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let (load, users) = text.rsplit_once(" per ")?;
+        let users = if users.trim() == "user" { 1.0 } else { Amount::read(users.trim())?.value };
+        let load = Amount::read(load.trim_end())?;
+        let each = load.value / users;
+        (each > 0.0 && each.is_finite()).then_some(Self { each, unit: load.unit })
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"{0}\s+per\s+(user|{0})", Amount::pattern())
+    }
+}
+
+/// A data rate in bytes per second: `1 Gbit/s`, `100 Mbps`, `2 MB/s`.
+#[derive(Clone, Copy, Debug, PartialEq, PartialOrd, Deserialize)]
+#[serde(try_from = "String")]
+pub struct DataRate(pub f64);
+
+impl DataRate {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let (value, rest) = number(text)?;
+        let (size, period) = split_period(rest).or_else(|| Some((rest.strip_suffix("ps")?, "s")))?;
+        let (prefix, size) = size.split_at(size.find(['b', 'B'])?);
+        let bytes = match size {
+            "B" => 1.0,
+            "bit" => 0.125,
+            // In `mb/s`, the letter case does not tell bits from bytes.
+            "b" if rest.ends_with("ps") || prefix.starts_with(char::is_uppercase) => 0.125,
+            _ => return None,
+        };
+        let (prefix, base) = prefix.strip_suffix('i').map_or((prefix, 1000.0_f64), |prefix| (prefix, 1024.0));
+        let (power, _) = (0..).zip(["", "k", "M", "G", "T"]).find(|(_, known)| known.eq_ignore_ascii_case(prefix))?;
+        Some(Self(value * base.powi(power) * bytes / unit(period)?)).filter(|rate| rate.0.is_finite())
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"{NUMBER}\s*[kKmMgGtT]?i?(bit|b|B)(ps|{})", period_pattern())
+    }
+}
+
+/// Money per period: `$400/month`, `1.5M EUR/year`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+#[non_exhaustive]
+pub struct Price {
+    pub per_year: f64,
+    /// A symbol or a code, as written; may be empty.
+    pub currency: String,
+}
+
+impl Price {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        // Prices are quoted both per month and per minute.
+        let (money, period) = split_period(text).filter(|(_, period)| *period != "m")?;
+        let (before, digits) = money.split_at(money.find(|c: char| c.is_ascii_digit())?);
+        let (value, after) = number(digits)?;
+        let (("", currency) | (currency, "")) = (before.trim(), after) else { return None };
+        let is_code = currency.len() == 3 && currency.bytes().all(|letter| letter.is_ascii_alphabetic());
+        let is_known = is_code || ["", "$", "€", "£", "¥", "₹"].contains(&currency);
+        let per_year = value * unit("year")? / unit(period)?;
+        (is_known && per_year.is_finite()).then(|| Self { per_year, currency: currency.to_uppercase() })
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"[^\d/]*{NUMBER}[^\d/]*{}", period_pattern())
+    }
+}

@@ -1,0 +1,83 @@
+//! Durations: `30 s`, `1h30m`, `PT5M`.
+
+use super::number::{NUMBER, number, split_word};
+use super::pattern::any_of;
+use serde::Deserialize;
+use std::fmt;
+
+/// A duration in seconds.
+#[derive(Clone, Copy, Debug, PartialEq, PartialOrd, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Span(pub f64);
+
+/// Units in seconds, each with the name that is printed and the others that are read.
+const TIMES: [(f64, &str, &[&str]); 9] = [
+    (31_557_600.0, "years", &["year", "yrs", "yr", "y"]),
+    (2_629_800.0, "months", &["month", "mos", "mo"]),
+    (604_800.0, "weeks", &["week", "wks", "wk", "w"]),
+    (86_400.0, "days", &["day", "d"]),
+    (3600.0, "h", &["hours", "hour", "hrs", "hr"]),
+    (60.0, "min", &["minutes", "minute", "mins", "m"]),
+    (1.0, "s", &["seconds", "second", "secs", "sec"]),
+    (1e-3, "ms", &["milliseconds", "millisecond", "msec"]),
+    (1e-6, "us", &["microseconds", "microsecond", "µs", "μs"]),
+];
+
+/// The length of a unit in seconds. `M` is refused: some tools mean months by it, others minutes.
+pub(super) fn unit(word: &str) -> Option<f64> {
+    let matches = |name: &&str| name.eq_ignore_ascii_case(word) && word != "M";
+    TIMES.iter().find(|(_, name, others)| matches(name) || others.iter().any(matches)).map(|(seconds, ..)| *seconds)
+}
+
+pub(super) fn unit_pattern() -> String {
+    any_of(TIMES.iter().flat_map(|(_, name, others)| std::iter::once(name).chain(*others)).copied())
+}
+
+impl Span {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let seconds = match text.strip_prefix('P') {
+            Some(period) => iso_8601(period),
+            None if text == "0" => Some(0.0),
+            None => sum(text),
+        };
+        seconds.filter(|seconds| seconds.is_finite()).map(Self)
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"0|P([\d.,]+[YMWD])*(T([\d.,]+[HMS])*)?|({NUMBER}\s*{}\s*)+", unit_pattern())
+    }
+}
+
+/// One or more terms: `1 h 30 min`.
+fn sum(mut text: &str) -> Option<f64> {
+    let mut seconds = 0.0;
+    loop {
+        let (value, rest) = number(text)?;
+        let (word, rest) = split_word(rest);
+        seconds += value * unit(word)?;
+        text = rest.trim_start();
+        if text.is_empty() {
+            return Some(seconds);
+        }
+    }
+}
+
+/// What follows the `P`. `M` is months before the `T`, and minutes after it.
+fn iso_8601(period: &str) -> Option<f64> {
+    let (date, time) = period.split_once('T').unwrap_or((period, ""));
+    let only = |part: &str, units: &str| {
+        part.chars().all(|c| "0123456789.,".contains(c) || units.contains(c)) && !part.ends_with(char::is_numeric)
+    };
+    let terms = (date.replace('M', "mo") + &time.replace('M', "min")).replace(',', ".");
+    sum(&terms).filter(|_| only(date, "YMWD") && only(time, "HMS"))
+}
+
+impl fmt::Display for Span {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // The longest unit that it is a multiple of; below a minute a part of one will do.
+        let fits = |seconds: f64| self.0 >= seconds && (seconds < 60.0 || self.0 % seconds == 0.0);
+        let (seconds, name, _) = TIMES.into_iter().find(|(seconds, ..)| fits(*seconds)).unwrap_or((1.0, "s", &[]));
+        let is_one = self.0 == seconds && name.len() > 3;
+        write!(f, "{} {}", self.0 / seconds, if is_one { name.trim_end_matches('s') } else { name })
+    }
+}

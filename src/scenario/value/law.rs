@@ -1,0 +1,82 @@
+//! Probability distributions of durations.
+
+use super::duration::Span;
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+/// A fixed duration, or a probability distribution of durations.
+#[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Law {
+    /// A fixed duration.
+    #[serde(rename = "$text")]
+    Fixed(Span),
+    /// An exponential distribution with this mean.
+    Exponential(Span),
+    /// A uniform distribution: the minimum, then the maximum.
+    Uniform([Span; 2]),
+    /// A triangular distribution: the minimum, the mode and the maximum, in this order.
+    Triangular([Span; 3]),
+    /// A lognormal distribution: its `median`, and either `mean` or `p95`, which must not be shorter.
+    Lognormal(Lognormal),
+    /// A Weibull distribution: its `mean`, and a `shape` above 0.
+    Weibull(Weibull),
+    /// A fixed but uncertain value: its lower bound, then its upper bound.
+    Between([Span; 2]),
+}
+
+impl Law {
+    /// Whether its values fit together.
+    pub fn is_possible(&self) -> bool {
+        match self {
+            Self::Fixed(_) | Self::Exponential(_) => true,
+            Self::Uniform([least, most]) | Self::Between([least, most]) => least <= most,
+            Self::Triangular([least, likeliest, most]) => least <= likeliest && likeliest <= most && least < most,
+            Self::Lognormal(Lognormal { median, mean, p95 }) => {
+                let is_one = mean.is_some() != p95.is_some();
+                is_one && median.0 > 0.0 && mean.or(*p95).is_some_and(|more| more >= *median)
+            }
+            Self::Weibull(law) => law.shape > 0.0,
+        }
+    }
+}
+
+impl std::ops::Mul<f64> for &Law {
+    type Output = Law;
+
+    /// The same law, so much slower.
+    fn mul(self, factor: f64) -> Law {
+        let times = |time: Span| Span(time.0 * factor);
+        match self {
+            Law::Fixed(time) => Law::Fixed(times(*time)),
+            Law::Exponential(mean) => Law::Exponential(times(*mean)),
+            Law::Uniform(ends) => Law::Uniform(ends.map(times)),
+            Law::Between(ends) => Law::Between(ends.map(times)),
+            Law::Triangular(corners) => Law::Triangular(corners.map(times)),
+            Law::Lognormal(Lognormal { median, mean, p95 }) => {
+                Law::Lognormal(Lognormal { median: times(*median), mean: mean.map(times), p95: p95.map(times) })
+            }
+            Law::Weibull(Weibull { mean, shape }) => Law::Weibull(Weibull { mean: times(*mean), shape: *shape }),
+        }
+    }
+}
+
+/// A lognormal distribution.
+#[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
+pub struct Lognormal {
+    /// The median.
+    pub median: Span,
+    /// The mean; an alternative to `p95`.
+    pub mean: Option<Span>,
+    /// The 95th percentile.
+    pub p95: Option<Span>,
+}
+
+/// A Weibull distribution.
+#[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
+pub struct Weibull {
+    /// The mean.
+    pub mean: Span,
+    /// Below 1 for early failures, above 1 for wear-out.
+    pub shape: f64,
+}

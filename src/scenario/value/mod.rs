@@ -1,0 +1,100 @@
+//! Values with a unit, as people write them: `1 h 30 min`, `99.9 %`, `5000 users`, `Sat 14:00`.
+//!
+//! Each type reads its own text, and has a pattern for the JSON Schema that matches at least what it reads.
+
+mod amount;
+mod duration;
+mod law;
+mod number;
+mod pattern;
+mod week;
+
+use crate::phrase::quote;
+pub use amount::{Amount, DataRate, Load, Price, Share, Until};
+pub use duration::Span;
+pub use law::{Law, Lognormal, Weibull};
+pub(super) use number::{ambiguous_separator, count, count_pattern};
+pub(super) use pattern::{same_word, word_pattern};
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use std::borrow::Cow;
+use std::str::FromStr;
+pub(crate) use week::{DAY, WEEK};
+pub use week::{Hours, Moment};
+
+/// Derives parsing and the schema of each type from its `read` and `pattern`, its name in messages, and examples.
+macro_rules! quantities {
+    ($($name:ident $what:literal $examples:tt;)*) => {
+        $(impl FromStr for $name {
+            type Err = String;
+            fn from_str(text: &str) -> Result<Self, String> {
+                Self::read(text.trim()).ok_or_else(|| format!("{} is not {}", quote(text), $what))
+            }
+        }
+        impl TryFrom<String> for $name {
+            type Error = String;
+            fn try_from(text: String) -> Result<Self, String> {
+                text.parse()
+            }
+        }
+        impl JsonSchema for $name {
+            fn schema_name() -> Cow<'static, str> {
+                stringify!($name).into()
+            }
+            fn json_schema(_: &mut SchemaGenerator) -> Schema {
+                let pattern = format!(r"^\s*({})\s*$", Self::pattern());
+                json_schema!({"type": "string", "pattern": pattern, "x-what": $what, "examples": $examples})
+            }
+        })*
+        /// Whether the type of this name reads a text; any text is good for a type that is not listed here.
+        pub fn is_good(name: &str, text: &str) -> bool {
+            match name {
+                $(stringify!($name) => text.parse::<$name>().is_ok(),)*
+                _ => true,
+            }
+        }
+    };
+}
+
+quantities! {
+    Span "a duration" ["30 s", "1 h 30 min"];
+    Share "a percentage" ["99.9%"];
+    Moment "a time of the week, or a duration after the start" ["Sat 14:00", "10 min"];
+    Hours "a range of hours" ["Mon-Fri 08:00-18:00", "19:00-07:00"];
+    Amount "an amount" ["5000 users", "100 requests/s"];
+    DataRate "a data rate" ["1 Gbit/s", "2 MB/s"];
+    Load "a load" ["60 calls per 1000 users"];
+    Price "a price with its period" ["$400/month", "5000 EUR/year"];
+    Until "a recovery criterion" ["service", "all users", "99% of users"];
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_printed_can_be_read() {
+        for seconds in [0.0, 0.5, 1.25, 30.0, 90.0, 5400.0, 3601.0, 86_400.0, 31_557_600.0, 7300.0 * 3600.0] {
+            assert_eq!(Span(seconds).to_string().parse(), Ok(Span(seconds)), "{}", Span(seconds));
+        }
+        assert_eq!(Span(86_400.0).to_string(), "1 day");
+        assert_eq!(
+            [0.999, 0.99995, 0.999_999_999_999].map(|share| Share(share).to_string()),
+            ["99.9%", "99.995%", "99.9999999999%"]
+        );
+    }
+
+    /// Counted on a calendar.
+    #[test]
+    fn hours_of_duty_are_counted() {
+        let between = |hours: &str, from: &str, to: f64| {
+            let hours: Hours = hours.parse().expect("hours");
+            let from: Moment = from.parse().expect("a moment");
+            hours.between(from.0, from.0 + to * 3600.0) / 3600.0
+        };
+        assert_eq!(between("Mon-Fri 08:00-18:00", "Mon 00:00", 168.0), 50.0);
+        assert_eq!(between("Mon-Fri 08:00-18:00", "Fri 17:00", 64.0), 2.0);
+        assert_eq!(between("Mon-Fri 08:00-18:00", "Wed 12:00", 1.5), 1.5);
+        assert_eq!(between("22:00-06:00", "Sun 23:00", 24.0), 8.0);
+        assert_eq!(between("Sat-Sun 22:00-06:00", "Sun 23:00", 168.0 * 52.0), 832.0);
+    }
+}

@@ -1,0 +1,90 @@
+//! Numbers as people write them: `5,000`, `5 000`, `99,9`, `5k`, `1e6`.
+
+use super::pattern::any_of;
+
+/// Separators of thousands that are never a decimal separator.
+const GROUPING: [char; 7] = [' ', '\u{a0}', '\u{202f}', '\u{2009}', '\'', '’', '_'];
+const MULTIPLIERS: [(&str, f64); 5] = [("k", 1e3), ("K", 1e3), ("M", 1e6), ("million", 1e6), ("billion", 1e9)];
+/// Nouns that may follow a count, also with a plural `s`.
+const COUNTABLE: [&str; 9] = ["user", "people", "client", "instance", "server", "node", "host", "pod", "zone"];
+
+/// A superset of what [`number`] reads, for the JSON Schema.
+pub(super) const NUMBER: &str = r"\.?\d([\d.,'’_]|\s\d)*([eE][-+]?\d+)?(\s*(k|K|M|million|billion))?";
+
+/// The number at the start of a text, and what follows it.
+pub(super) fn number(text: &str) -> Option<(f64, &str)> {
+    let (digits, rest) = split_digits(text);
+    let (exponent, rest) = split_exponent(rest);
+    let value: f64 = (normalize(digits)? + exponent).parse().ok()?;
+    let rest = rest.trim_start();
+    // `5 kW` has no multiplier.
+    let (word, after) = split_word(rest);
+    let multiplier = MULTIPLIERS.iter().find(|(name, _)| *name == word);
+    let (value, rest) = multiplier.map_or((value, rest), |(_, factor)| (value * factor, after.trim_start()));
+    value.is_finite().then_some((value, rest))
+}
+
+/// A whole number, which may name what it counts: `5,000 users`, `5k`. `5.000` is ambiguous, and refused.
+pub(in crate::scenario) fn count(text: &str) -> Option<u32> {
+    let text = text.trim();
+    text.parse().ok().or_else(|| {
+        let (value, noun) = number(text).filter(|_| ambiguous_separator(text) != Some('.'))?;
+        let is_counted = noun.is_empty() || COUNTABLE.contains(&noun.to_lowercase().trim_end_matches('s'));
+        let is_whole = (value - value.round()).abs() < 1e-6 && value <= f64::from(u32::MAX);
+        (is_counted && is_whole).then_some(value.round() as u32)
+    })
+}
+
+pub(in crate::scenario) fn count_pattern() -> String {
+    format!(r"^\s*\+?{NUMBER}\s*({}[sS]*)?\s*$", any_of(COUNTABLE))
+}
+
+/// The separator of a leading number such as `50.000` or `1,500`, whose meaning depends on the writer's locale.
+pub(in crate::scenario) fn ambiguous_separator(text: &str) -> Option<char> {
+    let (digits, rest) = split_digits(text);
+    let groups: Vec<&str> = digits.split(['.', ',']).collect();
+    let is_ambiguous = groups.len() == 2 && are_thousands(&groups) && split_exponent(rest).0.is_empty();
+    digits.chars().find(|c| !c.is_ascii_digit()).filter(|_| is_ambiguous)
+}
+
+/// The letters at the start of a text, and what follows them.
+pub(super) fn split_word(text: &str) -> (&str, &str) {
+    text.split_at(text.find(|c: char| !c.is_alphabetic()).unwrap_or(text.len()))
+}
+
+fn split_digits(text: &str) -> (&str, &str) {
+    let belongs = |at: usize, c: char| {
+        let precedes_digit = text[at + c.len_utf8()..].starts_with(|c: char| c.is_ascii_digit());
+        c.is_ascii_digit() || c == '.' || (c == ',' || GROUPING.contains(&c)) && at > 0 && precedes_digit
+    };
+    text.split_at(text.char_indices().find(|&(at, c)| !belongs(at, c)).map_or(text.len(), |(at, _)| at))
+}
+
+fn split_exponent(text: &str) -> (&str, &str) {
+    let Some(signed) = text.strip_prefix(['e', 'E']) else { return ("", text) };
+    let digits = signed.strip_prefix(['+', '-']).unwrap_or(signed);
+    let rest = digits.trim_start_matches(|c: char| c.is_ascii_digit());
+    text.split_at(if rest.len() < digits.len() { text.len() - rest.len() } else { 0 })
+}
+
+/// The digits with a decimal point and no other separator. English usage is tried first: `1,500` is 1500.
+fn normalize(digits: &str) -> Option<String> {
+    [('.', ','), (',', '.')].into_iter().find_map(|(decimal, thousands)| {
+        let (whole, fraction) = digits.split_once(decimal).unwrap_or((digits, ""));
+        // In `1 000,500`, the space has taken the role that the comma might have had.
+        let groups: Vec<&str> =
+            whole.split(whole.chars().find(|c| GROUPING.contains(c)).unwrap_or(thousands)).collect();
+        let is_valid = (is_digits(whole) || are_thousands(&groups)) && is_digits(fraction);
+        is_valid.then(|| format!("{}.{fraction}", groups.concat()))
+    })
+}
+
+fn are_thousands(groups: &[&str]) -> bool {
+    let [first, others @ ..] = groups else { return false };
+    let leads = (1..=3).contains(&first.len()) && !first.starts_with('0') && is_digits(first);
+    leads && others.iter().all(|group| group.len() == 3 && is_digits(group))
+}
+
+fn is_digits(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit())
+}

@@ -1,0 +1,118 @@
+//! Times of the week, and recurring hours.
+
+use super::duration::Span;
+use super::number::split_word;
+use super::pattern::any_of;
+use serde::Deserialize;
+
+pub(crate) const DAY: f64 = 86_400.0;
+pub(crate) const WEEK: f64 = 7.0 * DAY;
+const DAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+const DASHES: [char; 2] = ['-', '–'];
+const CLOCK: &str = r"\d+((:\d\d){1,2}|(:\d\d){0,2}\s*[aApP][mM])";
+
+/// A point in time, in seconds since Monday 00:00.
+#[derive(Clone, Copy, Debug, PartialEq, PartialOrd, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Moment(pub f64);
+
+impl Moment {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        if let Some(Span(after)) = Span::read(text) {
+            return Some(Self(after));
+        }
+        let (day, time) = split_word(text);
+        let day = if day.is_empty() { 0 } else { weekday(day)? };
+        Some(Self(f64::from(day) * DAY + clock(time)?))
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"{}?\s*{CLOCK}|{}", day_pattern(), Span::pattern())
+    }
+}
+
+/// Hours of duty, on some days of the week: `Mon-Fri 08:00-18:00`. They go past midnight if the end comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Hours {
+    /// Days from Monday on: the first, and how many follow it.
+    first: i32,
+    more: i32,
+    /// In seconds.
+    begin: f64,
+    lasts: f64,
+}
+
+impl Hours {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let text = if ["24x7", "24/7"].contains(&text) { "00:00-24:00" } else { text };
+        let (days, times) = text.split_at(text.find(|c: char| c.is_ascii_digit())?);
+        let days = if days.is_empty() { "Mon-Sun" } else { days };
+        let (first, last) = days.split_once(DASHES).unwrap_or((days, days));
+        let (begin, end) = times.split_once(DASHES)?;
+        let (first, last, begin, end) = (weekday(first)?, weekday(last)?, clock(begin)?, clock(end)?);
+        let lasts = if end > begin { end - begin } else { end - begin + DAY };
+        (begin < DAY).then_some(Self { first, more: (last - first).rem_euclid(7), begin, lasts })
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"24[x/]7|({0}\s*([-–]\s*{0}\s*)?)?{CLOCK}\s*[-–]\s*{CLOCK}", day_pattern())
+    }
+
+    /// How long it takes from a moment until somebody is on duty.
+    pub fn wait(&self, now: f64) -> f64 {
+        let day = (now / DAY).floor();
+        let is_on = |ahead: &i32| ((day % 7.0) as i32 + ahead - self.first).rem_euclid(7) <= self.more;
+        let begins = (-1..=7).filter(is_on).map(|ahead| (day + f64::from(ahead)) * DAY + self.begin);
+        begins.filter(|begin| begin + self.lasts > now).map(|begin| (begin - now).max(0.0)).fold(7.0 * DAY, f64::min)
+    }
+
+    /// How many of these hours lie between two moments, in seconds.
+    pub fn between(&self, from: f64, to: f64) -> f64 {
+        self.before(to) - self.before(from)
+    }
+
+    /// The times of the week at which these hours begin or end.
+    pub(crate) fn boundaries(&self) -> impl Iterator<Item = f64> {
+        let begins = (0..=self.more).map(|day| f64::from(self.first + day) * DAY + self.begin);
+        begins.flat_map(|begin| [begin % WEEK, (begin + self.lasts) % WEEK])
+    }
+
+    /// How many there are before a moment, if they began at some time long ago.
+    fn before(&self, now: f64) -> f64 {
+        let week = (now / DAY / 7.0).floor();
+        let days = (0..=self.more).map(|day| (self.first + day).rem_euclid(7));
+        // One that begins on a Sunday may go on in the next week.
+        let begins = days.flat_map(|day| [-7, 0].map(|ahead| (week * 7.0 + f64::from(day + ahead)) * DAY + self.begin));
+        let own: f64 = begins.map(|begin| (now - begin).clamp(0.0, self.lasts)).sum();
+        week * f64::from(self.more + 1) * self.lasts + own
+    }
+}
+
+/// A time of day in seconds since midnight: `14:00`, `14:00:30`, `2pm`, `24:00`.
+fn clock(text: &str) -> Option<f64> {
+    let text = text.trim().to_ascii_lowercase();
+    let (digits, suffix) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    let mut parts = digits.trim_end().splitn(3, ':');
+    let hour = match (parts.next()?.parse::<u8>().ok()?, suffix) {
+        (hour, "") if digits.contains(':') => hour,
+        (hour @ 1..=12, "am") => hour % 12,
+        (hour @ 1..=12, "pm") => hour % 12 + 12,
+        _ => return None,
+    };
+    let mut seconds = f64::from(hour) * 3600.0;
+    for (part, unit) in parts.zip([60.0, 1.0]) {
+        seconds += unit * f64::from(part.parse::<u8>().ok().filter(|count| *count < 60 && part.len() == 2)?);
+    }
+    (seconds <= DAY).then_some(seconds)
+}
+
+/// A day of the week, counted from Monday, by at least three letters of its name.
+fn weekday(text: &str) -> Option<i32> {
+    let text = text.trim().to_ascii_lowercase();
+    (0..).zip(DAYS).find(|(_, name)| text.len() >= 3 && name.starts_with(&text)).map(|(day, _)| day)
+}
+
+fn day_pattern() -> String {
+    format!("({}[a-zA-Z]*)", any_of(DAYS.map(|day| &day[..3])))
+}

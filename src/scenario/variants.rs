@@ -1,0 +1,106 @@
+//! The designs of a file: its baseline and its variants, with settings applied.
+
+use super::design::{Design, Draft};
+use super::limits::Total;
+use super::order::FileOrder;
+use super::problem::{Lines, Problems};
+use super::setting::{Change, Setting};
+use super::tree::{Entry, Kind, Node};
+use super::{currency, effect, lay};
+use crate::phrase::{nearest, quote};
+
+/// Builds all designs, or `only` the one with this name; `None` if one cannot be built.
+pub fn designs<'t>(
+    mut file: Node<'t>,
+    settings: &'t [Setting],
+    only: Option<&str>,
+    lines: &Lines<'_>,
+    problems: &mut Problems,
+) -> Option<Vec<Design>> {
+    let variants = file.take("what_if").map_or(Node::empty(file.place), |entry| entry.value);
+    let order = FileOrder::of(&file);
+    let shared = apply(settings, None, &variants, &mut file, problems);
+    let baseline = Entry::new("", file.place, Node::empty(file.place));
+    let is_wanted = |entry: &&Entry<'_>| entry.value.kind != Kind::Broken && only.is_none_or(|only| only == entry.name);
+    // All designs are sized before any is finished, so that a file beyond the limits is refused quickly.
+    let (mut total, mut drafts, mut written) = (Total::default(), Vec::new(), Vec::new());
+    for Entry { name, value, .. } in std::iter::once(&baseline).chain(variants.entries()).filter(is_wanted) {
+        problems.variant = name.to_string();
+        let mut tree = variant(&file, value, problems);
+        let own = apply(settings, Some(name), &variants, &mut tree, problems);
+        if only.is_none() && !settings.is_empty() {
+            written.push((tree.clone(), own));
+        }
+        drafts.push(Draft::new(name, tree, &mut total, problems)?);
+    }
+    let finish = |draft: Draft<'_>| {
+        problems.variant.clone_from(&draft.name);
+        draft.finish(&order, lines, problems)
+    };
+    let designs: Vec<Option<Design>> = drafts.into_iter().map(finish).collect();
+    let designs: Vec<Design> = designs.into_iter().collect::<Option<_>>()?;
+    problems.variant.clear();
+    let changed = written.iter().map(|(tree, _)| tree);
+    currency::check([&file].into_iter().chain(variants.children()).chain(changed), problems);
+    if problems.errors() == 0 {
+        let all: Vec<_> = written.iter().zip(&designs).map(|((tree, _), design)| (tree, &design.scenario)).collect();
+        shared.iter().for_each(|change| change.check_effect(&all, problems));
+        for ((_, own), design) in written.iter().zip(all) {
+            own.iter().for_each(|change| change.check_effect(&[design], problems));
+        }
+    }
+    Some(designs)
+}
+
+/// Applies the settings that name a variant, or with `None` those for all designs.
+fn apply<'t>(
+    settings: &'t [Setting],
+    variant: Option<&str>,
+    variants: &Node<'_>,
+    tree: &mut Node<'t>,
+    problems: &mut Problems,
+) -> Vec<Change<'t>> {
+    let mut changes = Vec::new();
+    for setting in settings {
+        let (scope, path) = setting.scope(variants);
+        if scope == variant {
+            changes.extend(setting.apply(path, tree, problems));
+        }
+    }
+    for (position, change) in changes.iter().enumerate() {
+        change.warn_if_repeated(&changes[position + 1..], problems);
+    }
+    changes
+}
+
+/// The file with the changes of one variant.
+fn variant<'t>(file: &Node<'t>, changes: &Node<'t>, problems: &mut Problems) -> Node<'t> {
+    let mut over = changes.clone();
+    over.take("hadr");
+    let tree = lay::lay(file, over);
+    for section in changes.entries().iter().filter(|section| !section.value.whole) {
+        let (Some(before), Some(after)) = (file.get(&section.name), tree.get(&section.name)) else { continue };
+        // Each check passes over the whole section. Files beyond this size are generated, and have no typos.
+        for entry in section.value.entries().iter().take(10_000 / (1 + after.entries().len())) {
+            warn_if_typo(entry, before, problems);
+            for Entry { name, place, value } in entry.value.entries() {
+                if let Some(help) = effect::overridden(&entry.name, &[name], value, after) {
+                    problems.warn(*place, format!("{} has no effect", quote(name)), help);
+                }
+            }
+        }
+    }
+    tree
+}
+
+/// Warns of a name that a variant adds and that resembles one in the file.
+fn warn_if_typo(Entry { name, place, .. }: &Entry<'_>, section: &Node<'_>, problems: &mut Problems) {
+    // `web2` is no typo of `web1`.
+    let differs = |known: &&str| known.trim_end_matches(char::is_numeric) != name.trim_end_matches(char::is_numeric);
+    let known = section.entries().iter().map(|entry| &*entry.name).filter(differs);
+    if section.get(name).is_none()
+        && let Some(meant) = nearest(name, known)
+    {
+        problems.warn(*place, format!("{} is new", quote(name)), format!("did you mean {}?", quote(meant)));
+    }
+}
