@@ -65,7 +65,7 @@ fn ten_thousand_needs_in_a_row_are_refused_in_one_message() {
     let text = format!("hadr: 1\nservices:\n{needs}  s10000: {{}}\nusers: {{staff: {{count: 10, enter: s0}}}}\n");
     let told = scenario::read("needs.yaml", text.as_bytes()).map_or_else(|problems| problems, |read| read.warnings);
     let told: Vec<&str> = told.iter().map(|problem| &*problem.message).collect();
-    assert_eq!(told, ["`s9899` needs more than 100 layers of services"]);
+    assert_eq!(told, ["`s9899` has more than 100 levels of dependencies"]);
 }
 
 #[test]

@@ -94,7 +94,7 @@ fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
             worst.insert(base, (is_normal, over, peak));
         }
     }
-    let candidate = |(base, (_, over, peak)): (&str, (bool, f64, &Row))| {
+    let candidate = |(_, over, peak): (bool, f64, &Row)| {
         let [load, can] = [peak.value, peak.value / over].map(count);
         let when = label::occasion(report, &peak.when);
         let text = format!("{} at {} {when}: {load} {} per server, capacity {can}", peak.of, percent(over), peak.unit);

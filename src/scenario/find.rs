@@ -145,7 +145,8 @@ pub const OUTSIDE: &str = "outside of all sites";
 /// Where the instances of a service may stand, by its places. A managed one is one thing, whatever zones it uses.
 pub fn grounds(scenario: &Scenario, service: &Service) -> Vec<Vec<String>> {
     let places = service.places.iter().map(|place| &**place).chain(service.in_each.keys().map(String::as_str));
-    let is_outside = service.sla.is_some() && scenario.places.len() > 1;
+    // There is no place only if none could be read. The checks go on, and need one.
+    let is_outside = service.sla.is_some() && scenario.places.len() > 1 || scenario.places.is_empty();
     let usual = if is_outside { Some(OUTSIDE) } else { scenario.places.keys().next().map(String::as_str) };
     let only = usual.filter(|_| places.clone().next().is_none());
     let ground = |place: &str| if service.sla.is_some() { vec![place.to_owned()] } else { ground(scenario, place) };

@@ -73,7 +73,7 @@ fn split(checker: &mut Checker<'_>, path: &str, weights: &Map<f64>, replaced: &s
 fn demand(checker: &mut Checker<'_>, path: &str, profile: &Demand) {
     let peak = profile.steps().into_iter().map(|(_, level)| level).fold(0.0, f64::max);
     if peak < 1.0 {
-        let help = "`count` or `rate` is the peak: give the busiest period `level: 100 %`";
+        let help = "`count` or `rate` is the peak: give the busiest period `level: 100%`";
         checker.error(path, format!("demand never exceeds {}", Share(peak)), help);
     }
 }
@@ -150,7 +150,7 @@ fn read_from(checker: &mut Checker<'_>, path: &str, service: &Service) {
     } else if service.health_check.is_none() {
         checker.error(path, "nothing detects a failed read replica", "remove `health_check: none`");
     } else if checker.scenario.users.values().all(|users| users.writes.0 == 1.0) {
-        checker.warn(path, "no user group reads", "state the share of writes on the users: `writes: 10 %`");
+        checker.warn(path, "no user group reads", "state the share of writes on the users: `writes: 10%`");
     }
 }
 
@@ -163,7 +163,7 @@ fn spill_over(checker: &mut Checker<'_>, path: &str, rule: SpillOver, service: &
                 "write it like `{overprovisioning: 1.4}`",
             );
         }
-        SpillOver::Above(Share(0.0)) => checker.error(path, "`above` cannot be 0", "write it like `{above: 80 %}`"),
+        SpillOver::Above(Share(0.0)) => checker.error(path, "`above` cannot be 0", "write it like `{above: 80%}`"),
         SpillOver::Above(_) if !service.split.is_empty() => {
             checker.error(
                 path,

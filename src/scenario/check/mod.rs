@@ -3,6 +3,7 @@
 //! They are silent about what could not be read. An error means that the design cannot be simulated; a warning, that it
 //! can, and that the answer may surprise.
 
+mod clashes;
 mod events;
 mod failover;
 mod hosts;
@@ -13,19 +14,27 @@ mod placement;
 mod places;
 mod reach;
 mod services;
+mod size;
 mod users;
 
 use super::find;
 use super::finish::Notes;
+use super::hint::code;
 use super::model::{Map, Scenario};
 use super::problem::{Problems, Severity};
+use super::value::Span;
 use crate::phrase::{instead, quote};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Tells all that is wrong with a design.
 pub fn check(scenario: &Scenario, notes: &Notes, problems: &mut Problems) {
+    let mut checker = Checker { scenario, notes, problems, spots: BTreeMap::new() };
+    if !size::fits(&mut checker) {
+        return;
+    }
     let spots = scenario.services.iter().map(|(name, service)| (name.as_str(), find::spots(scenario, service)));
-    let mut checker = Checker { scenario, notes, problems, spots: spots.collect() };
+    checker.spots = spots.collect();
+    clashes::check(&mut checker);
     places::check(&mut checker);
     let voters = names::others(&mut checker);
     let (to_start, services): (Vec<_>, Vec<_>) =
@@ -51,12 +60,12 @@ pub fn check(scenario: &Scenario, notes: &Notes, problems: &mut Problems) {
     people::check(&mut checker);
     hosts::fit(&mut checker);
     if scenario.study.year.horizon.0 > LONGEST {
-        let help = "ask for more of them: `trials`";
-        checker.error("study.year.horizon", "a history is longer than 100,000 years", help);
+        let help = "shorten it, and raise `trials` instead";
+        checker.error("study.year.horizon", "a trial is longer than 100,000 years", help);
     }
     if scenario.users.is_empty() && checker.problems.errors() == 0 {
-        let help = "say who uses it: `users: {staff: {count: 100, enter: web}}`";
-        checker.warn("services", "there are no users, so no loss costs anybody anything", help);
+        let help = "add a user group: `users: {staff: {count: 100, enter: web}}`";
+        checker.warn("services", "there are no users, so no failure causes downtime", help);
     }
 }
 
@@ -79,7 +88,7 @@ impl Checker<'_> {
     /// Tells if something is tried too often.
     fn tries(&mut self, path: &str, retries: u32, help: &str) {
         if retries > TRIES {
-            self.error(&format!("{path}.retries"), format!("more than {TRIES} tries"), help);
+            self.error(&format!("{path}.retries"), format!("more than {TRIES} retries"), help);
         }
     }
 
@@ -126,10 +135,20 @@ impl Checker<'_> {
         let known = known.map(|name| name.split('@').next().unwrap_or_default());
         let help = match () {
             () if self.problems.are_many() => String::new(),
-            () if !self.notes.places.contains_key(&section) => format!("describe it under `{section}`"),
+            () if path.contains(".repair.") && name.parse::<Span>().is_ok() => {
+                format!("`repair` names who repairs; for the repair time, write {}", quote(&format!("mttr: {name}")))
+            }
+            () if kind == "service" && name.contains(" or ") => format!(
+                "if one of them is enough, add the service {}",
+                code(&format!("{name}: {{members: [{}]}}", name.replace(" or ", ", ")))
+            ),
+            () if name.contains(',') || name.contains(" and ") => {
+                format!("write a list: {}", code(&format!("[{}]", name.replace(" and ", ", "))))
+            }
+            () if !self.notes.places.contains_key(&section) => format!("define it under `{section}`"),
             () => instead(name, known.collect::<BTreeSet<_>>()),
         };
-        self.error(path, format!("no {kind} is called {}", quote(name)), help);
+        self.error(path, format!("unknown {kind} {}", quote(name)), help);
     }
 
     /// Tells if something is written that changes nothing, which its author cannot have meant.

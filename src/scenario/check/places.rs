@@ -12,13 +12,13 @@ pub fn check(checker: &mut Checker<'_>) {
     for (site, place) in &scenario.places {
         let path = format!("places.{site}.zones");
         if matches!(place, Place { zones: Some(Zones::Count(27..)), .. }) {
-            let help = "they are called `NAME-a` to `NAME-z`; list their names instead";
+            let help = "numbered zones are named `NAME-a` to `NAME-z`; list their names instead";
             checker.error(&path, "more than 26 zones", help);
         }
         for zone in zones(site, place) {
             if known.contains_key(&zone) {
-                let message = format!("there are two places called {}", quote(&zone));
-                checker.error(&path, message, "names of places are unique");
+                let message = format!("there are two places named {}", quote(&zone));
+                checker.error(&path, message, "give each site and zone a unique name");
             }
             known.insert(zone, site);
         }
@@ -30,18 +30,18 @@ pub fn check(checker: &mut Checker<'_>) {
     });
     let usual = ["link", "site", "sla", "zone"].map(|name| format!("assume.{name}"));
     for path in own.chain(usual) {
-        checker.without_effect(&path, "beta", "only instances of a service fail together");
-        checker.without_effect(&path, "fails", "only instances of a service fail in part");
+        checker.without_effect(&path, "beta", "common-cause failures apply only to the instances of a service");
+        checker.without_effect(&path, "fails", "partial failures apply only to the instances of a service");
     }
     for (name, link) in &scenario.links {
         let path = format!("links.{name}.between");
         let [one, other] = &link.between;
         if one == other {
-            checker.error(&path, format!("{} joins {} with itself", quote(name), quote(one)), "name two sites");
+            checker.error(&path, format!("{} connects {} to itself", quote(name), quote(one)), "name two sites");
         }
         for (at, end) in (1..).zip(&link.between).filter(|(_, end)| !scenario.places.contains_key(&***end)) {
             if let Some(site) = site(scenario, end) {
-                let help = format!("links join sites: write {}", quote(site));
+                let help = format!("links connect sites: write {}", quote(site));
                 checker.error(&format!("{path}.{at}"), format!("{} is a zone", quote(end)), help);
             }
         }

@@ -28,8 +28,8 @@ pub fn check(checker: &mut Checker<'_>, uses: &[Use<'_>]) {
             && !same[0].from.iter().any(|from| spots.iter().any(|to| joined(from, to)))
         {
             let [from, to, of] = [from, to, same[0].of].map(quote);
-            let message = format!("no link leads from {from} to {to}, so {of} is never reached");
-            checker.warn(&same[0].path, message, "add a link, or let it stand where it is reached");
+            let message = format!("there is no route from {from} to {to}, so {of} is unreachable");
+            checker.warn(&same[0].path, message, "add a link, or move the service to a connected site");
         }
     }
 }

@@ -6,17 +6,15 @@ use crate::phrase::{plural, quote};
 use crate::scenario::model::{Overload, Service};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// More instances than this would fill the memory.
-const MOST: usize = 1_000_000;
-
 pub fn check(checker: &mut Checker<'_>) {
-    let mut all = 0;
     for (name, service) in &checker.scenario.services {
-        all += service.count(checker.scenario);
-        if all > MOST {
-            let key = if service.autoscale.is_some() { "autoscale.max" } else { "instances" };
-            let path = format!("services.{name}.{key}");
-            return checker.error(&path, "more than 1,000,000 instances in all", "let one stand for several");
+        if service.sla.is_some() && service.places.len() > 1 {
+            let help = "write `in_each` instead of `in` for one in each place, or name one place";
+            checker.error(
+                &format!("services.{name}.in"),
+                "a managed service fails as a whole, so it has one place",
+                help,
+            );
         }
         if !checker.is_broken(&format!("services.{name}")) {
             one(checker, name, service);
@@ -29,12 +27,12 @@ fn one(checker: &mut Checker<'_>, name: &str, service: &Service) {
     let base = quote(name.split('@').next().unwrap_or_default());
     let is_each = !service.in_each.is_empty();
     if name == "managed" || name.contains('/') || name.contains('@') && !is_each {
-        let help = "`@` and `/` stand for a place and an instance, `managed` for a voter that never fails";
-        checker.error(&path(""), format!("{} cannot be a name", quote(name)), help);
+        let help = "rename it: `@`, `/` and the name `managed` are reserved";
+        checker.error(&path(""), format!("{} is not a valid service name", quote(name)), help);
     }
     let mut sites = checker.scenario.places.keys();
     if !service.places.is_empty() && is_each {
-        let help = "`in` is for one service, `in_each` makes several";
+        let help = "keep one: `in` spreads one service over the places, `in_each` creates one in each";
         checker.error(&path("in"), format!("{base} has both `in` and `in_each`"), help);
     } else if let (Some(one), Some(two), true) = (sites.next(), sites.next(), service.places.is_empty())
         && service.members.is_empty()
@@ -43,34 +41,31 @@ fn one(checker: &mut Checker<'_>, name: &str, service: &Service) {
         && !is_each
     {
         let help = format!("write `in: {one}`, or `in_each: [{one}, {two}]` for one in each");
-        checker.error(&path(""), format!("{base} does not say in which site it stands"), help);
-    }
-    if service.sla.is_some() && service.places.len() > 1 {
-        let help = "name one place, or write `in_each` for one in each";
-        checker.error(&path("in"), "a managed service fails as a whole, so it has one place", help);
+        checker.error(&path(""), format!("{base} has no site"), help);
     }
     let count = if service.members.is_empty() { service.count(checker.scenario) } else { service.members.len() };
     let may_be_more = service.members.iter().any(|member| member.ends_with("@any"));
     if service.min_available as usize > count && !may_be_more {
-        let message = format!("{base} has {count}, and {} must be available", service.min_available);
-        checker.error(&path("min_available"), message, format!("write at most {count}, or add to them"));
+        let message = format!("`min_available` is {}, but {base} has only {count}", service.min_available);
+        checker.error(&path("min_available"), message, format!("write at most {count}, or add instances or members"));
     }
     if let Some(place) = service.places.get(count).filter(|_| service.members.is_empty()) {
         let message = format!("{base} has {} for {} places", plural(count, "instance"), service.places.len());
-        checker.warn(&path("instances"), message, format!("none goes to {}", quote(place)));
+        checker.warn(&path("instances"), message, format!("add instances: none is placed in {}", quote(place)));
     }
     let may_undo = service.copies.values().any(|copy| copy.delay.0 > 0.0) || !service.backups.is_empty();
     if service.restore.is_some() && !may_undo && service.members.is_empty() {
-        let message = format!("there is nothing by which bad data of {base} could be replaced");
+        let message = format!("{base} has no backup or delayed replica to restore from");
         checker.warn(&path("restore"), message, "add `backups: {nightly: {every: 1 day}}`");
     }
-    checker.tries(&format!("services.{name}"), service.retries, "say how often callers try");
+    checker.tries(&format!("services.{name}"), service.retries, "lower the number");
     without_effect(checker, &format!("services.{name}"), service);
 }
 
 /// What is written and changes nothing.
 fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
-    const OF_INSTANCES: [&str; 15] = [
+    const OF_INSTANCES: [&str; 16] = [
+        "cost_each",
         "instances",
         "in",
         "capacity_each",
@@ -90,7 +85,7 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
     let is_made_of_others = !service.members.is_empty();
     let is_carried = service.capacity_each.is_some() || service.overload == Overload::Serve;
     let rate = service.sign_in_rate_each.as_ref();
-    let of_members = "a service with `members` has no instances: say it of the members";
+    let of_members = "a service with `members` has no instances: set it on the members";
     let is_hosted = service.runs_on.is_some() && service.failures.is_none();
     let rules: [(bool, &[&str], &str); 8] = [
         (is_made_of_others, &OF_INSTANCES, of_members),
@@ -99,12 +94,12 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
         (
             service.sla.is_some(),
             &["instances", "failures", "repair", "runs_on"],
-            "with an `sla` it fails as a whole, as often as that says",
+            "a service with an `sla` fails as a whole, at the rate that follows from it",
         ),
-        (is_hosted, &["repair"], "it fails with its host: say how it fails by itself, in `failures`"),
-        (service.start.is_none(), &["fails_to_start"], "say how long it takes to start: `start: 2 min`"),
-        (service.failover.is_none(), &["copies"], "add `failover`: without it nothing leads"),
-        (!is_carried, &["overload"], "say what one instance carries: `capacity_each: 5000 users`"),
+        (is_hosted, &["repair"], "it fails only with its host: add its own `failures`"),
+        (service.start.is_none(), &["fails_to_start"], "add a start time: `start: 2 min`"),
+        (service.failover.is_none(), &["copies"], "add `failover`: replicas require a primary"),
+        (!is_carried, &["overload"], "add a capacity: `capacity_each: 5000 users`"),
         (rate.is_some_and(|rate| rate.unit != "users/s"), &["sign_in_rate_each"], "write it like `20 users/s`"),
     ];
     for need in service.needs.iter().filter(|(_, need)| need.only.is_some()).map(|(name, _)| name) {
@@ -112,17 +107,17 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
             checker.without_effect(
                 &format!("{path}.needs.{need}"),
                 word,
-                "what is needed only to start may be lost later",
+                "a startup dependency does not affect a running service",
             );
         }
     }
-    let crashes = (service.overload == Overload::Crash, "overload", "fails above its capacity");
-    let idle = (service.fails_to_start.0 > 0.0, "fails_to_start", "does not start");
+    let crashes = (service.overload == Overload::Crash, "overload", "crashes under overload");
+    let idle = (service.fails_to_start.0 > 0.0, "fails_to_start", "fails to start");
     for (_, word, what) in
         [crashes, idle].into_iter().filter(|(is_so, ..)| is_hosted && service.restart.is_none() && *is_so)
     {
-        let help = "say how long a repair takes: `failures: {crash: {mtbf: 1 year, mttr: 1 min}}`";
-        checker.error(&format!("{path}.{word}"), format!("nothing repairs what {what}"), help);
+        let help = "add a repair time: `failures: {crash: {mtbf: 1 year, mttr: 1 min}}`";
+        checker.error(&format!("{path}.{word}"), format!("an instance that {what} is never repaired"), help);
     }
     for (_, words, help) in rules.into_iter().filter(|(is_so, ..)| *is_so) {
         words.iter().for_each(|word| checker.without_effect(path, word, help));
@@ -147,8 +142,8 @@ pub fn circles<'a, 's: 'a>(checker: &mut Checker<'s>, uses: impl Iterator<Item =
                 let layers = |need: &&&Use| done.get(need.of).copied().flatten().map_or(0, |layers| layers + 1);
                 let deepest = needs.iter().max_by_key(layers);
                 if let Some(need) = deepest.filter(|need| layers(need) == LAYERS + 1) {
-                    let message = format!("{} needs more than {LAYERS} layers of services", quote(name));
-                    checker.error(&need.path, message, "leave out those that only pass requests on");
+                    let message = format!("{} has more than {LAYERS} levels of dependencies", quote(name));
+                    checker.error(&need.path, message, "omit services that only forward requests");
                 }
                 done.insert(name, Some(deepest.map_or(0, |need| layers(&need))));
                 way.pop();
@@ -162,8 +157,9 @@ pub fn circles<'a, 's: 'a>(checker: &mut Checker<'s>, uses: impl Iterator<Item =
                     let circle = way.iter().map(|(name, _)| *name).skip_while(|name| *name != need.of);
                     let names: Vec<&str> = circle.chain([need.of]).collect();
                     let (shown, dots) = (names.len().min(7), if names.len() > 7 { " -> ..." } else { "" });
-                    let message = format!("{} needs itself: {}{dots}", quote(need.of), names[..shown].join(" -> "));
-                    checker.error(&need.path, message, "take one of these needs out");
+                    let message =
+                        format!("{} depends on itself: {}{dots}", quote(need.of), names[..shown].join(" -> "));
+                    checker.error(&need.path, message, "remove one of these dependencies");
                 }
             }
         }
@@ -191,8 +187,9 @@ pub fn cold_start<'a, 's: 'a>(
         }
         if seen.contains(need.by) {
             let [by, of] = [need.by, need.of].map(quote);
-            let message = format!("{by} needs {of} to start, and {of} needs {by}: once both are down, none starts");
-            let help = format!("add a runbook in which somebody starts one: `steps: [{{start: {}/1}}]`", need.by);
+            let message =
+                format!("{by} needs {of} to start, and {of} needs {by}: once both are down, neither can start");
+            let help = format!("add a runbook that starts one of them: `steps: [{{start: {}/1}}]`", need.by);
             return checker.warn(&need.path, message, help);
         }
     }

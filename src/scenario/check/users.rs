@@ -12,12 +12,12 @@ pub fn check(checker: &mut Checker<'_>) {
         let path = format!("users.{name}.rate");
         match &users.rate {
             Some(_) if users.count.is_some() => {
-                let message = format!("{} has both `count` and `rate`", quote(name));
-                checker.error(&path, message, "take one of them out");
+                let message = format!("user group {} has both `count` and `rate`", quote(name));
+                checker.error(&path, message, "remove one of them");
             }
             Some(rate) if !rate.unit.ends_with("/s") => {
                 let help = format!("write `{} {}/s`", rate.value, rate.unit);
-                checker.error(&path, format!("{} are not counted by time", quote(&rate.unit)), help);
+                checker.error(&path, format!("the rate of {} has no unit of time", quote(&rate.unit)), help);
             }
             _ => {}
         }
@@ -28,12 +28,12 @@ pub fn check(checker: &mut Checker<'_>) {
         if !has_choice && checker.notes.places.contains_key(&via) {
             checker.warn(
                 &via,
-                format!("{} has no other entry to be sent to", quote(name)),
+                format!("user group {} has no other entry point to fail over to", quote(name)),
                 "add `fallback` or `split`; users `in` a place also go down with it",
             );
         }
         if matches!(&users.via, Via::Dns(dns) if dns.decided_by.is_some()) {
-            let help = "who is in `decided_by` notices it; take one of them out";
+            let help = "with `decided_by`, a person detects the failure: remove one of them";
             checker.without_effect(&format!("users.{name}.via.dns"), "health_check", help);
         }
     }
@@ -42,8 +42,11 @@ pub fn check(checker: &mut Checker<'_>) {
     let features = scenario.features.iter().map(|(name, feature)| (format!("features.{name}"), &feature.needs));
     for (path, needs) in users.chain(features) {
         for (need, word) in needs.keys().flat_map(|need| [(need, "tolerate"), (need, "then"), (need, "only")]) {
-            let help =
-                if word == "only" { "only services start" } else { "only a service goes on without what it needs" };
+            let help = if word == "only" {
+                "only services have startup dependencies"
+            } else {
+                "set it on a dependency of a service"
+            };
             checker.without_effect(&format!("{path}.needs.{need}"), word, help);
         }
     }
@@ -62,7 +65,7 @@ pub fn units(checker: &mut Checker<'_>, services: &[Use<'_>], users: &[Use<'_>])
     let mut loads: BTreeMap<&str, &Load> = BTreeMap::new();
     for (need, load) in services.iter().chain(users).filter_map(|need| Some((need, need.load?))) {
         if loads.insert(need.of, load).is_some_and(|other| other != load) {
-            let message = format!("{} has another load elsewhere", quote(need.of));
+            let message = format!("{} is given a different load elsewhere", quote(need.of));
             checker.error(&format!("{}.load", need.path), message, "write a service for each kind of load");
         }
     }
@@ -79,7 +82,7 @@ pub fn units(checker: &mut Checker<'_>, services: &[Use<'_>], users: &[Use<'_>])
         if units.iter().any(|unit| *unit != capacity.unit) {
             let message = format!("the capacity is in {}, and the demand in {}", quote(&capacity.unit), all(units));
             let key = scenario.services[name].capacity_key();
-            checker.error(&format!("services.{name}.{key}"), message, "count both in one unit");
+            checker.error(&format!("services.{name}.{key}"), message, "use the same unit for both");
         }
     }
 }

@@ -37,69 +37,69 @@ pub use service::*;
 pub use study::*;
 pub use users::*;
 
-/// A scenario says where things stand, what runs there and who uses it.
+/// A topology: its sites, services and users, and the objectives that it must meet.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Scenario {
-    /// The version of the language: 1.
+    /// The language version: 1.
     pub hadr: u32,
-    /// What the scenario is about; the report begins with it.
+    /// The title of the report; by default, the file name.
     pub title: Option<String>,
-    /// What the scenario asks.
+    /// The question that the scenario answers.
     pub question: Option<String>,
-    /// Where the figures come from, for the report.
+    /// The sources of the input values, listed in the report.
     pub sources: Vec<String>,
-    /// This file's own defaults.
+    /// Overrides of the built-in defaults.
     pub assume: Assume,
     /// Sites, with their zones, rooms or racks.
     pub places: Map<Place>,
-    /// What joins two sites.
+    /// Network links between sites.
     pub links: Map<Link>,
-    /// What runs there.
+    /// Services, their placement and their dependencies.
     pub services: Map<Service>,
-    /// Who uses it.
+    /// User groups and their demand.
     pub users: Map<Users>,
-    /// What users do with it.
+    /// Features whose availability is reported separately.
     pub features: Map<Feature>,
-    /// Who notices, decides and acts.
+    /// Operators and their response times.
     pub people: Map<Person>,
-    /// What they do, step by step, when something is lost or back.
+    /// Manual procedures that follow a failure or a recovery.
     pub runbooks: Map<Runbook>,
-    /// Parts on the shelf, which repairs take.
+    /// Spare parts that repairs consume.
     pub spares: Map<Spares>,
-    /// Planned work.
+    /// Planned maintenance.
     pub maintenance: Map<Maintenance>,
-    /// Releases that turn out bad.
+    /// Faulty releases and their rollback.
     pub bad_releases: Map<BadRelease>,
-    /// What happens besides the losses that are always played.
+    /// Scripted incidents, in addition to the single failures that are always simulated.
     pub incidents: Map<Vec<Event>>,
-    /// What must hold.
+    /// Targets for recovery time, data loss, availability and utilization.
     pub objectives: Map<Objective>,
-    /// How long and how often to simulate.
+    /// Simulation settings.
     pub study: Study,
     /// The order of declaration, which breaks ties.
     #[serde(skip)]
     pub order: FileOrder,
 }
 
-/// Defaults: what is taken where the file says nothing.
+/// Defaults for components that do not state their own values.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Assume {
-    /// Each instance stands on a server of its own.
+    /// Failure and repair times of a server.
     pub server: Rates,
-    /// A zone, room or rack as a whole.
+    /// Failure and repair times of a zone, room or rack.
     pub zone: Rates,
-    /// A site as a whole.
+    /// Failure and repair times of a site.
     pub site: Rates,
-    /// A link between two sites.
+    /// Failure and repair times of a link.
     pub link: Rates,
-    /// How long a managed service is out of which only the `sla` is known.
+    /// The outage duration of a managed service with an `sla`.
     pub sla: Rates,
-    /// Who repairs instances, of services that do not say it.
+    /// The default staff and spare parts for repairing instances.
     pub repair: Option<Repair>,
-    /// How long it takes to make a copy lead.
+    /// The time to promote a replica listed under `copies`.
     pub promotion: Law,
-    /// How callers learn that an instance is lost, of services that do not say it.
+    /// The default health check of services.
     pub health_check: Option<HealthCheck>,
-    /// How clients find another instance where no health check does it for them.
+    /// Client-side failover, used where there is no health check.
     pub client: Client,
 }

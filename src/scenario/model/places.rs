@@ -9,15 +9,15 @@ use serde::Deserialize;
 /// A site.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Place {
-    /// Zones, rooms or racks of a site: their names, or how many there are.
+    /// Zones, rooms or racks of a site: their names, or their number.
     pub zones: Option<Zones>,
-    /// How the site fails, by name; `{}`: never.
+    /// Failure modes by name; with `{}`, the site never fails.
     pub failures: Option<Map<Rates>>,
     /// The fixed cost of the site, without its servers.
     pub cost: Option<Price>,
 }
 
-/// Names of zones, or how many: `3` makes `NAME-a` to `NAME-c`.
+/// Zone names, or a number: `3` creates `NAME-a` to `NAME-c`.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub enum Zones {
     #[serde(rename = "$number")]
@@ -30,15 +30,15 @@ pub enum Zones {
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["bandwidth"]))]
 pub struct Link {
-    /// The two ends.
+    /// The two sites that it connects.
     pub between: [PlaceName; 2],
-    /// One way; adds to the lag of a copy or standby behind it.
+    /// One-way latency, which adds to replication lag.
     pub latency: Span,
-    /// What it carries one way, shared by members that catch up over it; unlimited if not said.
+    /// Bandwidth per direction, shared by replicas that resynchronize; unlimited by default.
     pub bandwidth: Option<DataRate>,
-    /// Whether it carries what comes from beyond its ends.
+    /// Whether it carries transit traffic of other sites.
     pub transit: bool,
-    /// How the link fails, by name; `{}`: never.
+    /// Failure modes by name; with `{}`, the link never fails.
     pub failures: Option<Map<Rates>>,
     /// The cost of the link.
     pub cost: Option<Price>,

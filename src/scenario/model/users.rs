@@ -7,43 +7,43 @@ use crate::scenario::value::{Amount, Hours, Law, Price, Share, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// What a client does when its instance does not answer.
+/// Client behavior when an instance does not respond.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Client {
-    /// How long it waits for an answer.
+    /// The request timeout.
     pub timeout: Span,
-    /// How long it then waits before it tries another instance.
+    /// The backoff before trying another instance.
     pub retry: Law,
 }
 
-/// People or programs of one kind.
+/// A user group: people or client programs.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["rate"], "x-like" = "users", "x-any-of" = ["count", "rate"]))]
 pub struct Users {
-    /// How many they are.
+    /// The number of concurrent users.
     #[schemars(range(min = 1))]
     pub count: Option<u32>,
-    /// Or how much they ask.
+    /// Instead of `count`: the request rate.
     pub rate: Option<Amount>,
-    /// The share of requests that writes.
+    /// The percentage of requests that are writes.
     pub writes: Share,
-    /// The service they enter.
+    /// The service that is their entry point.
     pub enter: ServiceName,
     /// Instead of `enter`: services that share these users by weight.
     #[serde(default)]
     pub split: Map<f64>,
     /// How demand varies over the day and week; constant by default.
     pub demand: Option<Demand>,
-    /// Where they go when it fails, in order.
+    /// Alternative entry points, in order of preference.
     pub fallback: Vec<ServiceName>,
-    /// How they get to the other one.
+    /// How they fail over between entry points.
     pub via: Via,
-    /// The place they sit in; none: they reach every place.
+    /// Their own site or zone, with which they go down; by default they are external and reach every site.
     #[serde(rename = "in")]
     pub place: Option<PlaceName>,
-    /// What they pass on the way.
+    /// Services on the path to the entry point.
     pub needs: Map<Need>,
-    /// What they use; none: all features.
+    /// The features that they use; all by default.
     pub features: Option<Vec<FeatureName>>,
     /// The cost of downtime while all of these users are affected.
     pub downtime_cost: Option<Price>,
@@ -70,37 +70,37 @@ pub struct Period {
     pub level: Share,
 }
 
-/// How users come to another entry.
+/// How users fail over to another entry point.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Via {
     Dns(Dns),
     LoadBalancer(LoadBalancer),
-    /// Each client tries the next one itself.
+    /// Each client tries the next entry point after a timeout.
     Client,
 }
 
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Dns {
-    /// How long a record is kept: users move evenly over this time.
+    /// The time to live of the record: users move evenly over this time.
     pub ttl: Span,
-    /// How it is noticed that an entry is lost.
+    /// The health check that detects a failed entry point.
     pub health_check: HealthCheck,
-    /// Or who notices that, and changes the record by hand.
+    /// Instead of `health_check`: the person who detects the failure and changes the record.
     pub decided_by: Option<PersonName>,
 }
 
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct LoadBalancer {
-    /// How it is noticed that an entry is lost.
+    /// The health check that detects a failed entry point.
     pub health_check: HealthCheck,
 }
 
-/// Something that users do.
+/// A feature of the system, as users see it.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Feature {
-    /// What it needs where its users are served.
+    /// Its dependencies, resolved from the place where its users are served.
     pub needs: Map<Need>,
-    /// Whether it works in limited mode.
+    /// Whether it remains available while service is degraded.
     pub works_in_limited_mode: bool,
 }

@@ -1,0 +1,42 @@
+//! Names with two meanings where they are used.
+
+use super::Checker;
+use crate::phrase::{all, quote};
+use crate::scenario::find::{each, site};
+
+pub fn check(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    let is_service = |name: &str| scenario.services.contains_key(name) || !each(scenario, name).is_empty();
+    for (path, kind, name) in &checker.notes.names {
+        let sections: &[(&str, bool)] = match *kind {
+            "DeciderName" => {
+                &[("people", scenario.people.contains_key(name)), ("runbooks", scenario.runbooks.contains_key(name))]
+            }
+            // The other kinds of objective apply only to services.
+            "AnyName" if path.ends_with(".rto.of") || path.ends_with(".availability.of") => &[
+                ("users", scenario.users.contains_key(name)),
+                ("features", scenario.features.contains_key(name)),
+                ("services", path.ends_with(".rto.of") && is_service(name)),
+            ],
+            "TargetName" => &[("places", site(scenario, name).is_some()), ("services", is_service(name))],
+            _ => &[],
+        };
+        let sections: Vec<&str> = sections.iter().filter(|(_, has)| *has).map(|(section, _)| *section).collect();
+        if sections.len() > 1 {
+            let message = format!("{} is ambiguous: it is defined under {}", quote(name), all(sections));
+            checker.warn(path, message, "rename one of them");
+        }
+    }
+    if scenario.people.contains_key("nobody") {
+        checker.warn("people.nobody", "`nobody` is a keyword in `promoted_by`", "rename this person");
+    }
+    for (name, service) in &scenario.services {
+        let is_keyword = |place: &&String| {
+            *place == "any" || !scenario.runbooks.is_empty() && ["lost", "back", "other"].contains(&place.as_str())
+        };
+        for place in service.in_each.keys().filter(is_keyword) {
+            let message = format!("{} is ambiguous: `@{place}` is also a keyword", quote(name));
+            checker.warn(&format!("services.{name}.in_each.{place}"), message, "rename the place");
+        }
+    }
+}
