@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 pub struct Chart {
     /// A scenario, or a result in JSON; `-` is the standard input
     file: String,
-    /// By default `designs` if there are several, or else `availability`
+    /// By default `cost` after a search, `designs` if there are several, or else `availability`
     #[arg(value_enum)]
     chart: Option<Kind>,
     /// The picture: .svg or .png. May be repeated
@@ -24,7 +24,7 @@ pub struct Chart {
     /// The failure or incident of a timeline or load chart; the worst by default
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
-    /// Show the availability of every user group and feature, instead of the worst group for each feature
+    /// Show the availability of every user group and feature, instead of the designs or the worst groups
     #[arg(long)]
     full: bool,
     #[command(flatten)]
@@ -67,8 +67,9 @@ impl Chart {
         };
         let (model, analysis) = match self.chart {
             Some(Kind::Sweep) => grid(Analysis::Sweep)?,
+            Some(Kind::Cost) if !self.selection.settings.is_empty() => grid(Analysis::Optimize)?,
             Some(Kind::Tornado) => (model()?, Analysis::Sensitivity),
-            Some(Kind::Designs | Kind::Availability) | None => (model()?, Analysis::Run),
+            Some(Kind::Cost | Kind::Designs | Kind::Availability) | None => (model()?, Analysis::Run),
             Some(_) => (model()?.without_variants(), Analysis::Run),
         };
         analyze(self.sampling.study(&model), &analysis).inspect(|report| say_verdict(report, &analysis))

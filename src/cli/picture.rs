@@ -1,6 +1,7 @@
 //! The kinds of chart.
 
 use super::end::Failure;
+use super::output::say;
 use clap::ValueEnum;
 use hadr::Report;
 use hadr::view::chart::{self, Format};
@@ -26,12 +27,18 @@ pub enum Kind {
     Sweep,
     /// The results of `hadr sensitivity`
     Tornado,
+    /// Cost against downtime, for the candidates of `hadr optimize` or for compared designs
+    Cost,
 }
 
 impl Kind {
     /// The chart that is drawn if none is named.
     pub fn usual(report: &Report) -> Self {
-        if report.comparison.is_some() { Self::Designs } else { Self::Availability }
+        match (&report.optimization, &report.comparison) {
+            (Some(_), _) => Self::Cost,
+            (None, Some(_)) => Self::Designs,
+            (None, None) => Self::Availability,
+        }
     }
 
     pub fn draw(self, report: &Report, when: Option<&str>, full: bool, format: Format) -> Result<Vec<u8>, Failure> {
@@ -44,8 +51,13 @@ impl Kind {
             Self::Causes => chart::causes(report, format),
             Self::Losses => chart::losses(report, format),
             Self::Sweep => chart::sweep(report, format),
+            Self::Cost => chart::cost(report, format),
             Self::Tornado => chart::tornado(report, format),
         };
-        picture.map_err(Failure::usage)
+        let picture = picture.map_err(Failure::usage)?;
+        if let Some(warning) = chart::warning(&picture) {
+            say(&format!("warning: {warning}"));
+        }
+        Ok(picture)
     }
 }

@@ -17,7 +17,8 @@ const UNITS: [(f64, f64, &str); 8] = [
     (2.0 * YEAR, YEAR, "years"),
 ];
 
-fn unit(seconds: f64) -> (f64, &'static str) {
+/// The unit for a time: its length in seconds, and its name.
+pub(crate) fn unit(seconds: f64) -> (f64, &'static str) {
     let (_, size, name) =
         UNITS.into_iter().rfind(|(from, size, _)| seconds >= *from || seconds == *size).unwrap_or(UNITS[0]);
     (size, if seconds == size && size > 3_600.0 { name.trim_end_matches('s') } else { name })

@@ -70,26 +70,6 @@ pub fn table(comparison: &Comparison, most: usize, width: usize, color: bool) ->
         + &paragraphs(of_comparison(comparison).into_iter().chain(statements).chain(busiest(comparison, most)))
 }
 
-/// What is to be seen: the design that makes most better, or else the one that makes most worse.
-pub fn headline(comparison: &Comparison) -> String {
-    let marks = |title: &str, is| {
-        let own = comparison.rows.iter().filter(|one| one.design == title);
-        own.filter(|one| one.change.is_some_and(|change| change.is == is)).count()
-    };
-    let others = || comparison.designs.iter().skip(1);
-    let count = |design: &&Summary| {
-        let [better, worse] = [Judged::Better, Judged::Worse].map(|is| marks(&design.title, is));
-        (better.saturating_sub(worse), better + worse)
-    };
-    let told = others().rev().max_by_key(count).filter(|design| count(design).1 > 0);
-    let told = told.map(|design| match &design.settings[..] {
-        // The last word says enough: `instances 9`.
-        [(path, value)] => format!("{} {value}: {}", path.rsplit('.').next().unwrap_or_default(), design.says),
-        _ => format!("{}: {}", design.title, design.says),
-    });
-    told.unwrap_or_else(|| format!("No design differs by {} or more", time(comparison.matters)))
-}
-
 /// The pool and the failure behind the peak utilization of the first so many designs.
 pub fn busiest(comparison: &Comparison, designs: usize) -> Option<String> {
     let peaks = comparison.rows.iter().filter(|one| one.row.metric == Metric::PeakLoad).take(designs);

@@ -1,15 +1,18 @@
-//! The recovery plan that a loss implies: who does what and when, what users have meanwhile, and what may be lost.
+//! The recovery plan for a failure: objectives, steps, user impact and data loss.
 
-use super::cost::costs;
+use super::cost::{Cost, costs};
 use super::markup::markdown as plain;
 use super::measured::Measured;
 use super::story::{story, summary};
 use super::table::{Cell, Ink, Table};
 use super::title::doubts;
 use super::which::which;
+use super::{csv, load, objectives, terms};
 use crate::phrase::{instead, one_line};
-use crate::results::amount::{count, figure, lasting, time};
-use crate::results::{Curve, Metric, Report, Row};
+use crate::results::amount::{count, figure, lasting, percent, time};
+use crate::results::overload::FULL;
+use crate::results::stages::stages;
+use crate::results::{Curve, Held, Metric, Report, Row, Verdict};
 
 /// People read clocks by the minute: nobody is late or early by fewer seconds.
 const NEAR: f64 = 60.0;
@@ -17,35 +20,72 @@ const NEAR: f64 = 60.0;
 /// The plan in Markdown, with blanks for the times of a drill, or with its times.
 pub fn plan(report: &Report, when: Option<&str>, drill: &[Measured]) -> Result<String, String> {
     let name = which(report, when)?;
-    let steps = steps(report, name);
-    let (title, loss) = (plain(&one_line(&report.title)), plain(&one_line(name)));
+    let cost = costs(report).into_iter().find(|cost| cost.loss.name == name).ok_or("this run simulated no failures")?;
+    let title = if report.title.is_empty() { String::new() } else { format!("{}. ", plain(&report.title)) };
     let mut text =
-        format!("# Recovery plan: {loss}\n\n{title}. All times are hours, minutes and seconds after the loss.\n");
-    text += &doubts(report).map(|(_, text)| format!("\n{}\n", plain(&text))).collect::<String>();
-    if let Some(cost) = costs(report).iter().find(|cost| cost.loss.name == name) {
-        text += &format!("\n**{}**\n", plain(&summary(cost)));
-    }
-    text += "\n## Who does what\n\n";
-    let for_good = costs(report).iter().any(|cost| cost.loss.name == name && cost.out.is_infinite());
-    text += &match (&steps[..], drill) {
-        ([], _) if for_good => "Nobody does anything, and users stay out: add a runbook.\n".into(),
-        ([], _) => "Nobody has to do anything: all of it happens by itself, or waits for the repair.\n".into(),
+        format!("# Recovery plan: {}\n\n{title}Times count from the failure (h:mm:ss).\n", plain(&cost.loss.label()));
+    text.extend(doubts(report).map(|(_, text)| format!("\n{}\n", plain(&text))));
+    text += &format!("\n**{}**\n", plain(&summary(&cost)));
+    let steps = match (&steps(report, name)[..], drill) {
+        ([], []) if cost.out.is_infinite() => {
+            "No runbook applies, and service is not restored: add a runbook.\n".into()
+        }
+        ([], []) => "No manual steps: recovery is automatic, or waits for the repair.\n".into(),
         (steps, []) => blank(steps).markdown(),
         (steps, drill) => held(steps, drill)?,
     };
     let rows = || report.rows.iter().filter(|row| row.when == name);
-    let meanwhile = meanwhile(report, name, rows()).markdown();
-    text += &format!("\n## What users have meanwhile\n\n{meanwhile}\n## Data at risk\n\n{}", data(rows()));
-    let story =
-        story(report, name, true).map(|story| format!("\n## All that is expected to happen\n\n{}", story.markdown()));
-    Ok(text + &story.unwrap_or_default())
+    let sections = [
+        ("Objectives", Some(targets(report, &cost))),
+        ("Steps", Some(steps)),
+        ("User impact", (!cost.hit.is_empty()).then(|| meanwhile(report, name, rows()).markdown())),
+        ("Load", load::find(report, name).map(|own| load::table(own).markdown())),
+        ("Data loss", Some(data(rows()))),
+        ("Expected timeline", story(report, name, true).map(|story| story.markdown())),
+    ];
+    text.extend(sections.into_iter().filter_map(|(heading, body)| Some(format!("\n## {heading}\n\n{}", body?))));
+    Ok(text)
+}
+
+/// The RTOs, RPOs and utilization limits, and the pools that exceed their capacity.
+fn targets(report: &Report, cost: &Cost) -> String {
+    let mut lines = Vec::new();
+    for (kind, metric) in
+        [("RTO", Metric::TimeToRecover), ("RPO", Metric::DataLost), ("Utilization", Metric::Utilization)]
+    {
+        let own: Vec<&Verdict> =
+            report.objectives.iter().filter(|own| own.metric == metric && own.when.is_some()).collect();
+        if own.is_empty() && metric != Metric::Utilization {
+            lines.push(format!("{kind}: no objective covers this failure"));
+        }
+        lines.extend(own.into_iter().map(|objective| {
+            let other =
+                objective.when.as_deref().filter(|when| *when != cost.loss.name && objective.verdict != Held::Untested);
+            let worst = other.map(|when| format!("worst case: {}", terms::failure(report, when)));
+            let facts = [Some(objectives::result(objective)), worst, objectives::note(objective).map(String::from)];
+            let facts: Vec<String> = facts.into_iter().flatten().collect();
+            format!("{kind} ({}): {}, {}", objective.name, terms::verdict(objective.verdict).0, facts.join("; "))
+        }));
+    }
+    for pool in load::find(report, &cost.loss.name).iter().flat_map(|own| &own.pools) {
+        let (peak, seconds) = (pool.stages.peak.pressure(), pool.stages.time_over_capacity);
+        if seconds > 0.0 {
+            lines.push(format!(
+                "Overload: {} peaks at {} and is over capacity {}",
+                pool.pool,
+                percent(peak),
+                lasting(seconds)
+            ));
+        }
+    }
+    lines.iter().map(|line| format!("- {}\n", plain(line))).collect()
 }
 
 /// The steps as CSV, with a blank column for the times of the next drill.
 pub fn drill(report: &Report, when: Option<&str>) -> Result<String, String> {
     let steps = steps(report, which(report, when)?);
-    let line = |step: &&Row| format!("\"{}\",{},\n", step.of.replace('"', "\"\""), clock(step.value));
-    Ok("what,expected,measured\n".to_owned() + &steps.iter().map(line).collect::<String>())
+    let records = steps.iter().map(|step| vec![step.of.clone(), clock(step.value), String::new()]);
+    Ok(csv::write("what,expected,measured", records))
 }
 
 /// What people do, in order.
@@ -57,7 +97,7 @@ fn steps<'a>(report: &'a Report, when: &str) -> Vec<&'a Row> {
 }
 
 fn blank(steps: &[&Row]) -> Table {
-    let mut table = Table::new(&["what", "expected", "in 9 of 10 cases", "in the next drill"]);
+    let mut table = Table::new(&["step", "expected", "90% of trials", "measured"]);
     for (number, step) in (1..).zip(steps) {
         // A blank to write on.
         table.row(expected(number, step).into_iter().chain([" ".repeat(8)]).map(Cell::from).collect());
@@ -68,14 +108,16 @@ fn blank(steps: &[&Row]) -> Table {
 /// The times of a drill beside the expected ones, and where most time was lost.
 fn held(steps: &[&Row], drill: &[Measured]) -> Result<String, String> {
     let names = || steps.iter().map(|step| &*step.of);
-    if let Some((unknown, _)) = drill.iter().find(|(what, real)| real.is_some() && !names().any(|name| name == what)) {
+    if let Some((unknown, _)) =
+        drill.iter().find(|(what, real)| real.is_some() && !names().any(|name| is_step(what, name)))
+    {
         return Err(format!("the plan has no step `{}`: {}", one_line(unknown), instead(unknown, names())));
     }
-    let mut table = Table::new(&["what", "expected", "in 9 of 10 cases", "in the drill", "so it was"]);
+    let mut table = Table::new(&["step", "expected", "90% of trials", "measured", "result"]);
     let (mut last, mut lost) = ((0.0, 0.0), (0.0, ""));
     for (number, step) in (1..).zip(steps) {
         let before = steps[..number - 1].iter().filter(|other| other.of == step.of).count();
-        let real = drill.iter().filter(|(what, _)| *what == step.of).nth(before).and_then(|(_, real)| *real);
+        let real = drill.iter().filter(|(what, _)| is_step(what, &step.of)).nth(before).and_then(|(_, real)| *real);
         let [low, high] = range(step);
         let (told, ink) = match real {
             None => ("not measured".into(), Ink::Plain),
@@ -96,8 +138,14 @@ fn held(steps: &[&Row], drill: &[Measured]) -> Result<String, String> {
         let cells = expected(number, step).into_iter().chain([real.map(clock).unwrap_or_default()]);
         table.row(cells.map(Cell::from).chain([Cell::new(told, ink)]).collect());
     }
-    let most = format!("\nMost time was lost until “{}”: {} more than expected.\n", plain(lost.1), time(lost.0));
+    let most = format!("\nLargest delay: “{}” took {} longer than expected.\n", plain(lost.1), time(lost.0));
     Ok(table.markdown() + if lost.0 >= NEAR { &most } else { "" })
+}
+
+/// Whether a row of a drill names a step, in today's words or in those of 0.2.
+fn is_step(written: &str, step: &str) -> bool {
+    let same = |text: &str| one_line(text).trim().eq_ignore_ascii_case(one_line(step).trim());
+    same(written) || same(&terms::step(written))
 }
 
 /// A step, when it is done as expected, and between which times it nearly always is, if these differ.
@@ -117,20 +165,20 @@ fn range(step: &Row) -> [f64; 2] {
 fn meanwhile<'a>(report: &Report, when: &str, rows: impl Iterator<Item = &'a Row>) -> Table {
     let mut all: Vec<(f64, Vec<Cell>)> = Vec::new();
     for curve in report.courses.iter().filter(|course| course.when == when).flat_map(|course| &course.users) {
-        for (column, what) in [(1, "out"), (2, "limited service")] {
+        for (column, what) in [(1, "down"), (2, "degraded")] {
             for (from, to, most) in phases(curve, column) {
                 let many = format!("{} of {} {}", count(most), count(curve.all), curve.unit);
-                let cells = [curve.of.clone(), many, clock(from), lasting(to - from), what.into()];
+                let cells = [curve.of.clone(), many, clock(from), time(to - from), what.into()];
                 all.push((from, cells.into_iter().map(Cell::from).collect()));
             }
         }
     }
     all.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let mut table = Table::new(&["users", "at most", "from", "for how long", "what"]);
+    let mut table = Table::new(&["user group", "affected", "from", "duration", "state"]);
     all.into_iter().for_each(|(_, cells)| table.row(cells));
     for row in rows.filter(|row| row.metric == Metric::TimeLacking) {
-        let what = format!("no {}, while served", row.feature.as_deref().unwrap_or_default());
-        table.row(vec![(&row.of).into(), "".into(), "".into(), lasting(row.value).into(), what.into()]);
+        let what = format!("degraded: no {}", row.feature.as_deref().unwrap_or_default());
+        table.row(vec![(&row.of).into(), "".into(), "".into(), time(row.value).into(), what.into()]);
     }
     table
 }
@@ -138,24 +186,34 @@ fn meanwhile<'a>(report: &Report, when: &str, rows: impl Iterator<Item = &'a Row
 /// From when until when some were out or had limited service, and how many at most.
 fn phases(curve: &Curve, column: usize) -> impl Iterator<Item = (f64, f64, f64)> {
     let runs = curve.points.chunk_by(move |a, b| a[column] + b[column] > 0.0).filter(|run| run.len() > 1);
-    runs.map(move |run| {
+    runs.flat_map(move |run| {
+        let (from, last) = (run[0][0], run[run.len() - 1]);
+        let points = run.iter().map(|point| [point[0], point[column], 0.0]).collect();
+        let stages = stages(&[&Curve { points, of: String::new(), unit: String::new(), all: curve.all }]);
         let most = run.iter().map(|point| point[column]).fold(0.0, f64::max);
-        let last = run[run.len() - 1];
-        // Who is out at the end is out for good.
-        (run[0][0], if last[column] > 0.0 { f64::INFINITY } else { last[0] }, most)
+        // Users who are down at the end never recover.
+        let end = if last[column] > 0.0 { f64::INFINITY } else { last[0] };
+        // A partial recovery starts when the number falls to its stage for the last time.
+        let start =
+            |users: f64| Some((run.get(run.iter().rposition(|point| point[column] > users * FULL)? + 1)?[0], users));
+        let starts: Vec<(f64, f64)> =
+            [(from, most)].into_iter().chain(stages.iter().filter_map(|(users, _)| start(*users))).collect();
+        let ends = starts.iter().skip(1).map(|(at, _)| *at).chain([end]);
+        starts
+            .iter()
+            .zip(ends)
+            .map(|(&(from, users), to)| (from, to, users))
+            .filter(|(from, to, _)| from < to)
+            .collect::<Vec<_>>()
     })
 }
 
 fn data<'a>(rows: impl Iterator<Item = &'a Row>) -> String {
     let line = |row: &Row| {
-        let what = match row.metric {
-            Metric::DataLost => "of writes are lost for good",
-            Metric::DataMissing => "of writes are missing after the takeover",
-            Metric::TwoLeaders => "with two leaders, which both take writes",
-            _ => return None,
-        };
-        let worst = row.drawn.map(|drawn| format!(", at worst {}", figure(row, drawn.worst))).unwrap_or_default();
-        Some(format!("- {}: {} {what}{worst}\n", plain(&row.of), figure(row, row.value)))
+        let worst = row.drawn.map(|drawn| format!(" (worst trial: {})", figure(row, drawn.worst))).unwrap_or_default();
+        matches!(row.metric, Metric::DataLost | Metric::DataMissing | Metric::TwoLeaders).then(|| {
+            format!("- {}, {}: {}{worst}\n", plain(&row.of), terms::metric(row.metric), figure(row, row.value))
+        })
     };
     let lines: String = rows.filter_map(line).collect();
     if lines.is_empty() { "None.\n".into() } else { lines }

@@ -1,87 +1,98 @@
-//! What users go without in an average year, by users and feature, with intervals, on an axis of nines.
+//! Annual downtime against the target: of each design, or of each user group and feature.
 
-use super::Format;
-use super::axis::Axis;
-use super::letters::{INK, SOFT};
-use super::paper::OUT;
-use super::sheet::{Row, SLIDE, Sheet};
-use crate::results::{self, Report};
-use crate::view::year::{Lack, lacks};
+use super::contender::Contender;
+use super::designs::shortlist;
+use super::limits::{NO_YEAR, decisive_downtime, judges, limits, tightest};
+use super::rows::{self, Figure, Rows, estimate, extent, positions};
+use super::scale::Scale;
+use super::slide::Slide;
+use super::{Format, palette};
+use crate::phrase::{cut, plural};
+use crate::results::amount::{Yearly, yearly};
+use crate::results::{Held, Metric, Report, Row};
+use crate::view::objectives::result;
+use crate::view::terms;
+use crate::view::year::lacks;
 use std::collections::BTreeSet;
 
-/// The most rows that are drawn, and how many of them fit on a slide.
-const ROWS: usize = 80;
-const FEW: usize = (SLIDE / HEIGHT) as usize;
-const HEIGHT: f64 = 26.0;
+/// Up to so many rows, every user group is shown with all its features.
+const FEW: usize = 12;
 
-/// A row for all that users do, of those who go without it most; `full`: of all users.
+struct Entry {
+    name: String,
+    row: Row,
+    verdict: Option<Held>,
+}
+
+/// The compared designs, or the worst user group of each feature. With `full`, all groups and features of this design.
 pub fn availability(report: &Report, full: bool, format: Format) -> Result<Vec<u8>, String> {
-    let mut lacks = lacks(report);
-    if !full {
-        lacks = worst(lacks);
-    }
-    if lacks.is_empty() {
-        return Err("the result has no average year".into());
-    }
-    let shown = &lacks[..lacks.len().min(if full { ROWS } else { FEW })];
-    let rows: Vec<Row> = shown.iter().map(|lack| row(lack, full)).collect();
-    let legend = [(OUT, "mean, with its 95 % interval"), (SOFT, "nothing seen: at least so much")];
-    let seen = [shown.iter().any(|lack| lack.row.value > 0.0), shown.iter().any(|lack| lack.row.value <= 0.0)];
-    let legend: Vec<_> = legend.into_iter().zip(seen).filter(|(_, seen)| *seen).map(|(entry, _)| entry).collect();
-    let worst = &shown[0];
-    let title = match (&worst.row.feature, worst.text().time) {
-        (Some(feature), time) => format!("{} go without {feature} for {time} a year", worst.row.of),
-        (None, time) => format!("{} go without service for {time} a year", worst.row.of),
+    let designs = report.comparison.as_ref().filter(|_| !full).map(Contender::all).unwrap_or_default();
+    let (title, entries, all) = by_design(&designs).or_else(|| by_group(report, full)).ok_or(NO_YEAR)?;
+    let limits = limits(report, Metric::Unavailability);
+    let values: Vec<f64> =
+        entries.iter().flat_map(|entry| extent(&entry.row)).chain(limits.iter().map(|limit| limit.value)).collect();
+    let texts =
+        |text: fn(Yearly) -> String| entries.iter().map(move |entry| text(yearly(entry.row.value, entry.row.interval)));
+    let verdict = |entry: &Entry| Figure {
+        text: entry.verdict.map_or("", |held| terms::verdict(held).0).into(),
+        color: palette::of_verdict(entry.verdict),
+        bold: true,
     };
-    let about = format!("What a user goes without in an average year – {}", report.title);
-    let mut sheet = Sheet::new(&title, &about, &legend, &rows);
-    let ends = shown.iter().flat_map(|lack| {
-        let (low, high) = interval(lack);
-        [low, high, lack.row.value]
-    });
-    let ends: Vec<f64> = ends.filter(|end| *end > 0.0).collect();
-    let (least, most) = ends.iter().fold((1.0, 1e-9), |(least, most), end| (end.min(least), end.max(most)));
-    let axis = Axis::of_nines(sheet.ends, least, most);
-    sheet.axis(&axis);
-    for (lack, (top, bottom)) in shown.iter().zip(sheet.rows.clone()) {
-        let y = (top + bottom) / 2.0;
-        let (low, high) = interval(lack);
-        let (from, to) = (axis.x(high), if low > 0.0 { axis.x(low) } else { sheet.ends.1 });
-        if lack.row.value > 0.0 {
-            let x = axis.x(lack.row.value);
-            sheet.paper.line(vec![(from, y), (to, y)], 2.0, INK);
-            sheet.paper.rectangle((x - 5.0, y - 5.0), (x + 5.0, y + 5.0), OUT);
-        } else {
-            sheet.paper.line(vec![(from, y - 6.0), (from, y + 6.0)], 2.0, SOFT);
-            sheet.paper.line(vec![(from, y), (to, y)], 1.0, SOFT);
-        }
+    let table = Rows::new(entries.iter().map(|entry| entry.name.clone()))
+        .column("Downtime\nper year", texts(|text| text.time))
+        .column("Availability", texts(|text| text.availability))
+        .column("Availability\nobjective", entries.iter().map(verdict));
+    let mut slide = Slide::new(report, title, "Downtime per user, with 95% confidence intervals");
+    slide.omit(all - entries.len());
+    if designs.iter().any(|design| design.is_best) {
+        slide.notes.push(super::contender::headline(&designs, |design| design.title.clone()));
     }
-    let rest = lacks.len() - shown.len();
-    sheet.picture(&if rest > 0 { format!("{rest} more go without less") } else { String::new() }, format)
+    slide.render(format, |area| {
+        let mut plot = table.plot(area, Scale::nines("Downtime per year and availability", &values))?;
+        plot.x_limits(&limits)?;
+        positions(&entries)
+            .try_for_each(|(y, entry)| estimate(&mut plot, &entry.row, y, palette::of_verdict(entry.verdict)))
+    })
 }
 
-/// Of those who do the same, the users who go without it most.
-fn worst(mut lacks: Vec<Lack>) -> Vec<Lack> {
-    // A group stands for its features where none of them differs from it.
-    let is_feature = |lack: &&Lack| lack.row.feature.as_deref().is_some_and(|feature| feature != results::FULL_SERVICE);
-    let featured: Vec<&str> = lacks.iter().filter(is_feature).map(|lack| &*lack.row.of).collect();
-    lacks.retain(|lack| {
-        lack.row.because.is_none() && (lack.row.feature.is_some() || !featured.contains(&&*lack.row.of))
-    });
-    lacks.sort_by(|a, b| b.row.value.total_cmp(&a.row.value));
-    let mut known = BTreeSet::new();
-    lacks.retain(|lack| known.insert(lack.row.does()));
-    lacks
+/// The title, the rows that fit, and the number of all rows.
+type Content = (String, Vec<Entry>, usize);
+
+fn by_design(designs: &[Contender]) -> Option<Content> {
+    let verdict = |design: &Contender| design.verdict_on(Metric::Unavailability);
+    let entry = |design: &Contender| {
+        Some(Entry { name: design.title.clone(), row: design.card.unavailability.clone()?, verdict: verdict(design) })
+    };
+    let entries: Vec<Entry> = shortlist(designs).into_iter().filter_map(entry).collect();
+    let passing = designs.iter().filter(|design| verdict(design) == Some(Held::Met)).count();
+    let title = match entries.first()?.verdict {
+        Some(_) => format!("The availability target is met by {passing} of {}", plural(designs.len(), "design")),
+        None => format!("Availability of {}", plural(designs.len(), "design")),
+    };
+    Some((title, entries, designs.len()))
 }
 
-fn interval(lack: &Lack) -> (f64, f64) {
-    lack.row.interval.unwrap_or((lack.row.value, lack.row.value))
-}
-
-fn row(lack: &Lack, full: bool) -> Row {
-    let text = lack.text();
-    let under_users = lack.row.feature.as_ref().filter(|_| full);
-    let name = under_users.map_or_else(|| lack.row.does(), |feature| format!("   {feature}"));
-    let figure = if text.between.is_empty() { text.time } else { format!("{} ({})", text.time, text.between) };
-    Row { name, bold: lack.row.feature.is_none(), figure, height: HEIGHT, drawn: true }
+fn by_group(report: &Report, full: bool) -> Option<Content> {
+    let decisive = decisive_downtime(report)?;
+    let mut rows: Vec<&Row> = lacks(report).iter().map(|lack| lack.row).filter(|row| row.because.is_none()).collect();
+    let all = rows.len();
+    if !full && all > FEW {
+        let mut seen = BTreeSet::new();
+        rows.sort_by(|a, b| b.value.total_cmp(&a.value));
+        rows.retain(|row| seen.insert(row.does()));
+    }
+    let entry = |row: &Row| {
+        let objectives = report.objectives.iter().filter(|objective| judges(objective, row));
+        let strictest = objectives.min_by(|a, b| a.limit.total_cmp(&b.limit));
+        Entry { name: terms::subject(row), row: row.clone(), verdict: strictest.map(|objective| objective.verdict) }
+    };
+    let Yearly { time, availability, .. } = yearly(decisive.value, decisive.interval);
+    let title = match tightest(report) {
+        Some(objective) => format!("{}: {}", terms::verdict(objective.verdict).0, result(objective)),
+        None => format!(
+            "Availability {availability}: {time} of downtime per year ({})",
+            cut(&terms::subject(&decisive), 40)
+        ),
+    };
+    Some((title, rows.into_iter().take(rows::MOST).map(entry).collect(), all))
 }

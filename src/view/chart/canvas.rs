@@ -85,12 +85,21 @@ impl DrawingBackend for Canvas<'_> {
         Ok(())
     }
 
+    /// Charts use only filled circles.
+    fn draw_circle<S: BackendStyle>(&mut self, (x, y): BackendCoord, radius: u32, style: &S, _fill: bool) -> Drawn {
+        self.0.dot((x.into(), y.into()), radius.into(), opaque(style.color()));
+        Ok(())
+    }
+
+    /// Unlike in plotters' own backends, a text may have several lines.
     fn draw_text<S: BackendTextStyle>(&mut self, text: &str, style: &S, (x, y): BackendCoord) -> Drawn {
         let (letters, x, y) = (letters(style), f64::from(x), f64::from(y));
+        let spacing = letters.size + 4.0;
+        let extra = spacing * text.lines().skip(1).count() as f64;
         let to_middle = match style.anchor().v_pos {
             VPos::Top => letters.size / 2.0,
-            VPos::Center => 0.0,
-            VPos::Bottom => -letters.size / 2.0,
+            VPos::Center => -extra / 2.0,
+            VPos::Bottom => -letters.size / 2.0 - extra,
         };
         let (place, anchor) = match (style.transform(), style.anchor().h_pos) {
             (FontTransform::Rotate270, _) => ((x + to_middle, y), At::Upward),
@@ -98,11 +107,14 @@ impl DrawingBackend for Canvas<'_> {
             (_, HPos::Center) => ((x, y + to_middle), At::Middle),
             (_, HPos::Right) => ((x, y + to_middle), At::Right),
         };
-        self.0.text(text, place, anchor, letters);
+        for (number, line) in (0..).map(f64::from).zip(text.lines()) {
+            self.0.text(line, (place.0, place.1 + number * spacing), anchor, letters);
+        }
         Ok(())
     }
 
     fn estimate_text_size<S: BackendTextStyle>(&self, text: &str, style: &S) -> Drawn<(u32, u32)> {
-        Ok((letters(style).width(text).ceil() as u32, style.size().ceil() as u32))
+        let width = text.lines().map(|line| letters(style).width(line)).fold(0.0, f64::max);
+        Ok((width.ceil() as u32, style.size().ceil() as u32))
     }
 }

@@ -1,52 +1,50 @@
-//! Because of what users go without service in an average year.
+//! Downtime by cause, and its total against the target.
 
 use super::Format;
-use super::axis::Axis;
-use super::paper::OUT;
-use super::sheet::{Row, Sheet};
+use super::limits::{Limit, NO_YEAR, axis_end, decisive_downtime, tightest};
+use super::palette::{BLUE, SLATE};
+use super::rows::{Rows, positions};
+use super::scale::Scale;
+use super::slide::Slide;
+use crate::phrase::cut;
+use crate::results::Report;
 use crate::results::amount::{YEAR, percent, time};
-use crate::results::{Metric, PLANNED, Report};
-use std::collections::BTreeMap;
+use crate::view::outages::is_cut_set;
+use crate::view::terms;
 
-/// The most causes that are drawn.
-const ROWS: usize = 10;
+/// Further causes, and those with a smaller share, are folded into "other".
+const ROWS: usize = 9;
+const LEAST_SHARE: f64 = 0.01;
 
+/// The cut sets of the user group or feature that decides the availability objective, or else has the most downtime.
 pub fn causes(report: &Report, format: Format) -> Result<Vec<u8>, String> {
-    let count = report.rows.iter().filter(|row| row.metric == Metric::Count).map(|row| (&*row.of, row.value));
-    let count: BTreeMap<&str, f64> = count.collect();
-    let year = report.rows.iter().filter(|row| row.when == "year" && row.metric == Metric::Unavailability);
-    let (mut all, mut users, mut causes) = (0.0, 0.0, BTreeMap::new());
-    for row in year.filter(|row| row.feature.is_none()) {
-        let many = count.get(&*row.of).copied().unwrap_or(1.0);
-        match row.because.as_deref() {
-            None => (all, users) = (all + many * row.value, users + many),
-            Some(PLANNED) => {}
-            Some(cause) => *causes.entry(cause).or_insert(0.0) += many * row.value,
-        }
-    }
-    if users == 0.0 {
-        return Err("the result has no average year".into());
-    }
-    let mut causes: Vec<(&str, f64)> = causes.into_iter().map(|(cause, lost)| (cause, lost / all)).collect();
-    causes.sort_by(|a, b| b.1.total_cmp(&a.1));
-    let shown = &causes[..causes.len().min(ROWS)];
-    let title = shown.first().map_or("Nobody was seen to go without service".into(), |(cause, share)| {
-        format!("{} of the time without service is due to: {cause}", percent(*share))
-    });
-    let lost = |share: f64| time(share * all / users * YEAR);
-    let about = format!("A user goes without service for {} in an average year – {}", lost(1.0), report.title);
-    let row = |(cause, share): &(&str, f64)| {
-        let figure = format!("{}, {}", percent(*share), lost(*share));
-        Row { name: (*cause).to_owned(), bold: false, figure, height: 34.0, drawn: true }
+    let subject = decisive_downtime(report).ok_or(NO_YEAR)?;
+    let total = subject.value * YEAR;
+    let rows =
+        report.rows.iter().filter(|row| is_cut_set(row) && (&row.of, &row.feature) == (&subject.of, &subject.feature));
+    let mut bars: Vec<(String, f64)> =
+        rows.filter_map(|row| Some((terms::cause(report, row.because.as_ref()?), row.value * YEAR))).collect();
+    bars.retain(|(_, downtime)| *downtime >= LEAST_SHARE * total);
+    bars.sort_by(|a, b| b.1.total_cmp(&a.1));
+    bars.truncate(ROWS);
+    let title = match bars.first() {
+        Some((cause, downtime)) => format!("Top cause of downtime: {} ({})", cut(cause, 60), percent(downtime / total)),
+        None if total > 0.0 => format!("{} of downtime per year", time(total)),
+        None => "No downtime was observed".into(),
     };
-    let rows: Vec<Row> = shown.iter().map(row).collect();
-    let mut sheet = Sheet::new(&title, &about, &[], &rows);
-    let axis = Axis::of_shares(sheet.ends, shown.first().map_or(1.0, |(_, share)| *share));
-    sheet.axis(&axis);
-    for ((_, share), (top, bottom)) in shown.iter().zip(sheet.rows.clone()) {
-        sheet.paper.rectangle((axis.x(0.0), top + 7.0), (axis.x(*share).max(axis.x(0.0) + 2.0), bottom - 7.0), OUT);
-    }
-    let rest = 1.0 - shown.iter().map(|(_, share)| share).sum::<f64>();
-    let note = format!("all other causes: {}, {}", percent(rest), lost(rest));
-    sheet.picture(if rest > 0.005 { &note } else { "" }, format)
+    let other = total - bars.iter().map(|(_, downtime)| downtime).sum::<f64>();
+    bars.extend((other > 0.001 * total).then(|| ("other".into(), other)));
+    bars.insert(0, ("all causes".into(), total));
+    let limits = Vec::from_iter(tightest(report).map(|objective| Limit::of(objective).per_year()));
+    let table = Rows::new(bars.iter().map(|(cause, _)| cause.clone()))
+        .column("Downtime\nper year", bars.iter().map(|(_, downtime)| time(*downtime)))
+        .column("Share", bars.iter().filter(|_| total > 0.0).map(|(_, downtime)| percent(downtime / total)));
+    let about = format!("Downtime by cause ({})", cut(&terms::subject(&subject), 50));
+    Slide::new(report, title, &about).render(format, |area| {
+        let mut plot = table.plot(area, Scale::seconds("Downtime per user per year", axis_end(total, &limits)))?;
+        for (y, (_, downtime)) in positions(&bars) {
+            plot.bar([(0.0, y - 0.3), (*downtime, y + 0.3)], if y == 0.0 { SLATE } else { BLUE })?;
+        }
+        plot.x_lines(&limits)
+    })
 }

@@ -1,69 +1,91 @@
-//! How often a year is a bad one.
+//! The distribution of annual downtime, and the chance of missing the availability target.
 
 use super::Format;
-use super::axis::Axis;
-use super::letters::INK;
-use super::paper::DOWN;
-use super::sheet::{NAMES, Row, Sheet};
+use super::letters::Letters;
+use super::limits::{Limit, NO_YEAR, decisive_downtime, judges, tightest};
+use super::palette::{BLUE, RED};
+use super::plot::{Plot, axis_height};
+use super::rows::extent;
+use super::scale::Scale;
+use super::slide::{BODY, Frame, Slide, TEXT};
 use crate::phrase::cut;
-use crate::results::amount::percent;
-use crate::results::{Metric, Report, Row as Figure};
+use crate::results::amount::{YEAR, availability, percent, time};
+use crate::results::{LIMITS, Metric, Report, Row};
+use crate::view::objectives::breaches;
+use crate::view::terms;
 
-/// The most that is shown of what users do: those who have bad years most often.
-const PANELS: usize = 2;
-
+/// For the user group or feature that decides the availability objective, or else has the most downtime.
 pub fn exceedance(report: &Report, format: Format) -> Result<Vec<u8>, String> {
-    let of = |row: &Figure| (row.of.clone(), row.feature.clone());
-    let rows: Vec<&Figure> = report.rows.iter().filter(|row| row.metric == Metric::Exceedance).collect();
-    let mut panels: Vec<&[&Figure]> = rows.chunk_by(|a, b| of(a) == of(b)).collect();
-    if panels.is_empty() {
-        return Err("the result has no whole years".into());
-    }
-    let sum = |panel: &[&Figure]| panel.iter().map(|row| row.value).sum::<f64>();
-    panels.sort_by(|a, b| sum(b).total_cmp(&sum(a)));
-    // Of those who do the same, the worst will do.
-    let does = |panel: &[&Figure]| panel[0].feature.clone().unwrap_or_else(|| panel[0].of.clone());
-    let mut known = std::collections::BTreeSet::new();
-    panels.retain(|panel| known.insert(does(panel)));
-    let shown = &panels[..panels.len().min(PANELS)];
-
-    let because = |row: &Figure| row.because.clone().unwrap_or_default();
-    let without = |row: &Figure| match &row.feature {
-        Some(feature) => format!("{} without {feature}", row.of),
-        None => format!("{} without service", row.of),
+    let subject = decisive_downtime(report).ok_or(NO_YEAR)?;
+    let own = |metric| {
+        report
+            .rows
+            .iter()
+            .filter(|row| (&row.of, &row.feature) == (&subject.of, &subject.feature))
+            .filter(move |row| row.metric == metric)
     };
-    // The longest time that is no rarity says most.
-    let told = shown[0].iter().rev().find(|row| row.value >= 0.05).or(shown[0].iter().find(|row| row.value > 0.0));
-    let title = told.map_or("No year was seen with more than a minute without service".into(), |row| {
-        let (share, times) = (percent(row.value), because(row));
-        let what = row.feature.as_deref().unwrap_or("service");
-        format!("In {share} of the years {} go without {what} for {times}", cut(&row.of, NAMES))
+    let mut points = thresholds(own(Metric::Exceedance));
+    if points.is_empty() {
+        return Err("the result has no complete years: set `study.year.horizon` to a year or more".into());
+    }
+    let objective = tightest(report);
+    let breach = objective.and_then(|objective| {
+        let is_breach = |row: &&Row| row.metric == Metric::Breach && row.when == "year" && row.of == objective.name;
+        Some((objective, report.rows.iter().find(is_breach)?))
     });
-    let mut lines = Vec::new();
-    for panel in shown {
-        lines.push(Row::heading(&without(panel[0])));
-        for row in *panel {
-            let (low, high) = row.interval.unwrap_or((row.value, row.value));
-            let figure = format!("{} ({} to {})", percent(row.value), percent(low), percent(high));
-            lines.push(Row { name: because(row), bold: false, figure, height: 22.0, drawn: true });
+    let title = match (breach, own(Metric::P95Downtime).next()) {
+        (Some((objective, row)), _) => {
+            format!("Chance of missing {} in a year: {}", availability(objective.limit), chance(row))
         }
-    }
-    let about = format!("The share of the years in which it is so, with 95 % intervals – {}", report.title);
-    let mut sheet = Sheet::new(&title, &about, &[], &lines);
-    let axis = Axis::of_shares(sheet.ends, 1.0);
-    sheet.axis(&axis);
-    let mut places = sheet.rows.clone().into_iter();
-    for panel in shown {
-        for (row, (top, bottom)) in panel.iter().zip(places.by_ref().skip(1).take(panel.len())) {
-            sheet.paper.rectangle(
-                (axis.x(0.0), top + 5.0),
-                (axis.x(row.value).max(axis.x(0.0) + 1.0), bottom - 5.0),
-                DOWN,
-            );
-            let (low, high) = row.interval.unwrap_or((row.value, row.value));
-            let middle = (top + bottom) / 2.0;
-            sheet.paper.line(vec![(axis.x(low), middle), (axis.x(high), middle)], 2.0, INK);
+        (None, Some(p95)) => format!("In 95% of years, downtime is at most {}", time(p95.value)),
+        (None, None) => format!("Mean downtime is {} per year", time(subject.value * YEAR)),
+    };
+    // An objective for service hours, or without maintenance, counts other downtime than the curve does.
+    let on_curve = breach.filter(|(objective, _)| judges(objective, &subject));
+    points.extend(on_curve.map(|(objective, row)| (objective.limit * YEAR, row)));
+    points.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let about = format!(
+        "Distribution of annual downtime ({}), with 95% confidence intervals",
+        cut(&terms::subject(&subject), 36)
+    );
+    let mut slide = Slide::new(report, title, &about);
+    slide
+        .notes
+        .extend(breach.map(|(objective, _)| format!("The target is missed in {}", breaches(report, &objective.name))));
+    let limits = Vec::from_iter(objective.map(|objective| Limit::of(objective).per_year()));
+    let values: Vec<f64> = points.iter().map(|point| point.0).chain(limits.iter().map(|limit| limit.value)).collect();
+    let x = Scale::durations("Downtime per user in one year", &values, "");
+    let top = points.iter().map(|(_, row)| extent(row)[2]).fold(1e-9, f64::max);
+    let y = Scale::linear("Chance of more downtime than this", -0.03 * top..1.09 * top, percent);
+    slide.render(format, |area| {
+        let frame = Frame { left: BODY.left + 130, top: BODY.top + 26, bottom: BODY.bottom - axis_height(&x), ..BODY };
+        let mut plot = Plot::new(area, frame, x, y, TEXT)?;
+        plot.x_limits(&limits)?;
+        plot.curve(&points.iter().map(|(x, row)| (*x, row.value)).collect::<Vec<_>>(), BLUE)?;
+        let color = |row: &Row| if row.metric == Metric::Breach { RED } else { BLUE };
+        for &(x, row) in &points {
+            let [value, low, high] = extent(row);
+            plot.whisker((x, low), (x, high), color(row))?;
+            plot.dot((x, value), color(row))?;
         }
+        points.sort_by_key(|(_, row)| row.metric != Metric::Breach);
+        points.iter().try_for_each(|&(x, row)| {
+            plot.label(&chance(row), (x, row.value), Letters { color: color(row), bold: true, ..TEXT })
+        })
+    })
+}
+
+/// Each threshold in seconds, up to the first that no year exceeded.
+fn thresholds<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<(f64, &'a Row)> {
+    let point = |row: &'a Row| Some((LIMITS.iter().find(|(_, text)| row.because.as_deref() == Some(text))?.0, row));
+    let mut points: Vec<_> = rows.filter_map(point).collect();
+    points.truncate(points.iter().take_while(|(_, row)| row.value > 0.0).count() + 1);
+    points
+}
+
+fn chance(row: &Row) -> String {
+    match extent(row) {
+        [0.0, _, high] if high > 0.0 => format!("under {}", percent(high)),
+        [value, ..] => percent(value),
     }
-    sheet.picture("", format)
 }

@@ -2,9 +2,12 @@
 //!
 //! The font is part of the program, so that a chart is the same on every machine, even one without fonts.
 
-use ab_glyph::{Font, FontRef, Glyph, ScaleFont, point};
+use super::fallback::Fallback;
+use crate::phrase::one_line;
+use ab_glyph::{Font, FontRef, OutlinedGlyph, Point, PxScale, ScaleFont, point};
 use plotters::style::RGBColor;
 use std::sync::LazyLock;
+use unicode_width::UnicodeWidthChar;
 
 /// How a text looks.
 #[derive(Clone, Copy, Debug)]
@@ -30,7 +33,7 @@ impl Letters {
 
     /// How wide a text is, in pixels.
     pub fn width(&self, text: &str) -> f64 {
-        self.lay_out(text, 0.0, 0.0).1
+        self.lay_out(text).last().map_or(0.0, |(.., end)| end.into())
     }
 
     /// A text that fits into so many pixels: too long a one ends in `…`.
@@ -60,6 +63,7 @@ impl Letters {
 
     /// Cuts a text before its last letters; `end` says how many these are, of so many that are kept.
     fn cut(&self, text: &str, room: f64, end: impl Fn(usize) -> usize) -> String {
+        let text = &one_line(text);
         let letters: Vec<char> = text.chars().collect();
         let cut = |kept: usize| {
             let [begin, end] = [&letters[..kept - end(kept)], &letters[letters.len() - end(kept)..]];
@@ -68,23 +72,39 @@ impl Letters {
         if self.width(text) <= room {
             return text.into();
         }
-        (1..letters.len()).rev().map(cut).find(|text| self.width(text) <= room).unwrap_or_default()
+        let fitting = Vec::from_iter(1..letters.len()).partition_point(|kept| self.width(&cut(*kept)) <= room);
+        if fitting == 0 { String::new() } else { cut(fitting) }
     }
 
-    /// The letters in their places, and where they end.
-    fn lay_out(&self, text: &str, left: f64, base: f64) -> (Vec<Glyph>, f64) {
-        let font = self.font();
-        // The library scales by ascent and descent; designers, and SVG, by the em.
-        let em = font.units_per_em().unwrap_or(1_000.0);
-        let font = font.as_scaled(self.size as f32 * font.height_unscaled() / em);
-        let (mut x, mut before, mut glyphs) = (left as f32, None, Vec::new());
-        for letter in text.chars() {
+    /// Whether a visible character is missing from the embedded font.
+    pub(super) fn lacks(&self, letter: char) -> bool {
+        let is_invisible = letter.is_whitespace()
+            || matches!(letter, '\u{200b}'..='\u{200d}' | '\u{2060}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}');
+        self.font().glyph_id(letter).0 == 0 && !is_invisible
+    }
+
+    /// Each character, and where it starts and ends. Missing ones get a standard width, so that the layout does not
+    /// depend on the installed fonts.
+    fn lay_out(&self, text: &str) -> impl Iterator<Item = (char, f32, f32)> {
+        let (font, em) = (self.font().as_scaled(self.scale(self.font())), self.size as f32);
+        let (mut x, mut before) = (0.0, None);
+        text.chars().map(move |letter| {
             let id = font.glyph_id(letter);
-            x += before.replace(id).map_or(0.0, |before| font.kern(before, id));
-            glyphs.push(id.with_scale_and_position(font.scale(), point(x, base as f32)));
-            x += font.h_advance(id);
-        }
-        (glyphs, f64::from(x))
+            let start = x + before.replace(id).map_or(0.0, |before| font.kern(before, id));
+            let standard = || em * (0.68 * letter.width().unwrap_or(1) as f32).min(1.0);
+            x = start + if id.0 == 0 { standard() } else { font.h_advance(id) };
+            (letter, start, x)
+        })
+    }
+
+    /// The library scales by ascent and descent; designers, and SVG, by the em.
+    fn scale(&self, font: &impl Font) -> PxScale {
+        (self.size as f32 * font.height_unscaled() / font.units_per_em().unwrap_or(1_000.0)).into()
+    }
+
+    fn outline(&self, font: &impl Font, letter: char, at: Point) -> Option<OutlinedGlyph> {
+        let id = Some(font.glyph_id(letter)).filter(|id| id.0 != 0)?;
+        font.outline_glyph(id.with_scale_and_position(self.scale(font), at))
     }
 
     fn font(&self) -> &'static FontRef<'static> {
@@ -98,11 +118,24 @@ static FONTS: LazyLock<(FontRef<'static>, FontRef<'static>)> = LazyLock::new(|| 
 });
 
 /// The pixels of a text that begins at the left and is centred on a height, and how much of each is covered.
-pub fn pixels(text: &str, (left, middle): (f64, f64), letters: Letters) -> Vec<(i32, i32, f64)> {
+pub(super) fn pixels(
+    text: &str,
+    (left, middle): (f64, f64),
+    letters: Letters,
+    fallback: &Fallback,
+) -> Vec<(i32, i32, f64)> {
     // Capitals are 0.73 em high.
-    let glyphs = letters.lay_out(text, left, (middle + 0.365 * letters.size).round()).0;
+    let base = (middle + 0.365 * letters.size).round() as f32;
+    let outlines = letters.lay_out(text).filter_map(|(letter, start, _)| {
+        let at = point(left as f32 + start, base);
+        match letters.lacks(letter).then(|| fallback.font_for(letter)) {
+            None => letters.outline(letters.font(), letter, at),
+            Some(Some(font)) => letters.outline(font, letter, at),
+            Some(None) => letters.outline(letters.font(), char::REPLACEMENT_CHARACTER, at),
+        }
+    });
     let mut pixels = Vec::new();
-    for outline in glyphs.into_iter().filter_map(|glyph| letters.font().outline_glyph(glyph)) {
+    for outline in outlines {
         let corner = outline.px_bounds().min;
         outline.draw(|x, y, share| {
             pixels.push((corner.x as i32 + x as i32, corner.y as i32 + y as i32, f64::from(share).min(1.0)))

@@ -1,28 +1,35 @@
 //! Charts: drawn from a report alone, so that each can be drawn again later.
 
 mod availability;
-mod axis;
 mod canvas;
 mod causes;
+mod contender;
+mod cost;
 mod designs;
 mod exceedance;
+mod fallback;
 mod letters;
+mod limits;
 mod load;
 mod losses;
+mod palette;
 mod paper;
-mod sheet;
+mod plot;
+mod rows;
+mod scale;
+mod slide;
 mod sweep;
-mod timeline;
 mod tornado;
 
 pub use availability::availability;
 pub use causes::causes;
+pub use cost::cost;
 pub use designs::designs;
 pub use exceedance::exceedance;
-pub use load::load;
+pub use fallback::warning;
+pub use load::{load, timeline};
 pub use losses::losses;
 pub use sweep::sweep;
-pub use timeline::timeline;
 pub use tornado::tornado;
 
 /// What kind of picture.

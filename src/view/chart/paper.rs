@@ -1,7 +1,9 @@
 //! Paper to draw on: shapes are collected first, then painted as SVG or PNG.
 
 use super::Format;
+use super::fallback::{Fallback, WARNING};
 use super::letters::{Letters, pixels};
+use crate::phrase::one_line;
 use plotters::backend::DrawingBackend;
 use plotters::coord::Shift;
 use plotters::prelude::{
@@ -10,6 +12,7 @@ use plotters::prelude::{
 };
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{Color, FontTransform, TextStyle};
+use std::collections::BTreeSet;
 
 /// Colours whose greys differ as well.
 pub const LINE: RGBColor = RGBColor(214, 214, 214);
@@ -33,6 +36,7 @@ pub enum At {
 enum Shape {
     Area(Vec<(f64, f64)>, RGBColor),
     Line(Vec<(f64, f64)>, f64, RGBColor),
+    Dot((f64, f64), f64, RGBColor),
     Text(String, (f64, f64), At, Letters),
 }
 
@@ -55,9 +59,13 @@ impl Paper {
         self.shapes.push(Shape::Line(points, width, color));
     }
 
+    pub fn dot(&mut self, center: (f64, f64), radius: f64, color: RGBColor) {
+        self.shapes.push(Shape::Dot(center, radius, color));
+    }
+
     /// A text whose middle is as high as `at`.
     pub fn text(&mut self, text: &str, at: (f64, f64), end: At, letters: Letters) {
-        self.shapes.push(Shape::Text(text.into(), at, end, letters));
+        self.shapes.push(Shape::Text(one_line(text), at, end, letters));
     }
 
     /// The picture.
@@ -68,24 +76,43 @@ impl Paper {
         match format {
             Format::Svg => {
                 let mut text = String::new();
-                self.paint(&SVGBackend::with_string(&mut text, size).into_drawing_area(), scale)?;
+                self.paint(&SVGBackend::with_string(&mut text, size).into_drawing_area(), scale, &Fallback::default())?;
                 Ok(text.into_bytes())
             }
             Format::Png => {
+                let fallback = Fallback::new(self.missing_characters());
                 let mut pixels = vec![0; size.0 as usize * size.1 as usize * 3];
-                self.paint(&BitMapBackend::with_buffer(&mut pixels, size).into_drawing_area(), scale)?;
-                encode(&pixels, size).map_err(|error| error.to_string())
+                self.paint(&BitMapBackend::with_buffer(&mut pixels, size).into_drawing_area(), scale, &fallback)?;
+                encode(&pixels, size, fallback.warning()).map_err(|error| error.to_string())
             }
         }
     }
 
-    fn paint<B: DrawingBackend>(&self, area: &DrawingArea<B, Shift>, scale: f64) -> Result<(), String> {
+    fn missing_characters(&self) -> BTreeSet<char> {
+        let mut missing = BTreeSet::new();
+        for shape in &self.shapes {
+            if let Shape::Text(text, .., letters) = shape {
+                missing.extend(text.chars().filter(|letter| letters.lacks(*letter)));
+            }
+        }
+        missing
+    }
+
+    fn paint<B: DrawingBackend>(
+        &self,
+        area: &DrawingArea<B, Shift>,
+        scale: f64,
+        fallback: &Fallback,
+    ) -> Result<(), String> {
         let at = |&(x, y): &(f64, f64)| ((x * scale).round() as i32, (y * scale).round() as i32);
         area.fill(&plotters::style::WHITE).map_err(|error| error.to_string())?;
         for shape in &self.shapes {
             let drawn = match shape {
                 Shape::Area(points, color) => {
                     area.draw(&Polygon::new(points.iter().map(at).collect::<Vec<_>>(), color.filled()))
+                }
+                Shape::Dot(center, radius, color) => {
+                    area.draw(&Circle::new(at(center), radius * scale, color.filled()))
                 }
                 // The bitmap backend leaves holes where a thick line overlaps itself, so each segment is drawn alone.
                 Shape::Line(points, width, color) if scale > 1.0 && points.len() > 2 => {
@@ -109,7 +136,7 @@ impl Paper {
                     let turned = |x, y| {
                         if *end == At::Upward { (center.0 + y - center.1, center.1 - x + center.0) } else { (x, y) }
                     };
-                    let dots = pixels(text, (left * scale, y * scale), letters.scaled(scale));
+                    let dots = pixels(text, (left * scale, y * scale), letters.scaled(scale), fallback);
                     dots.into_iter()
                         .try_for_each(|(x, y, share)| area.draw_pixel(turned(x, y), &letters.color.mix(share)))
                 }
@@ -134,11 +161,14 @@ impl Paper {
     }
 }
 
-fn encode(pixels: &[u8], (width, height): (u32, u32)) -> Result<Vec<u8>, png::EncodingError> {
+fn encode(pixels: &[u8], (width, height): (u32, u32), warning: Option<String>) -> Result<Vec<u8>, png::EncodingError> {
     let mut picture = Vec::new();
     let mut encoder = png::Encoder::new(&mut picture, width, height);
     encoder.set_color(png::ColorType::Rgb);
     encoder.set_depth(png::BitDepth::Eight);
+    if let Some(warning) = warning {
+        encoder.add_itxt_chunk(WARNING.into(), warning)?;
+    }
     encoder.write_header()?.write_image_data(pixels)?;
     Ok(picture)
 }

@@ -1,9 +1,10 @@
 //! What the load chart shows: its curves, time windows and titles.
 
+use super::spans::Track;
 use crate::phrase::{cut, one_line};
 use crate::results::amount::{data, percent, time};
 use crate::results::overload::FULL;
-use crate::results::{Curve, Kind, Metric, PoolRedistribution, Redistribution, Report, stages};
+use crate::results::{Course, Curve, Metric, PoolRedistribution, Redistribution, Report, RtoMark, stages};
 use crate::view::cost::Cost;
 
 /// The most pools that can be told apart.
@@ -61,6 +62,8 @@ pub(super) struct Content<'a> {
     pub pools: Vec<&'a PoolRedistribution>,
     /// Without any capacity, the chart shows load per server.
     pub has_capacity: bool,
+    pub shows_load: bool,
+    pub tracks: Vec<Track>,
 }
 
 impl<'a> Content<'a> {
@@ -75,7 +78,7 @@ impl<'a> Content<'a> {
         let pools = load.pools.iter().filter(|pool| pool.stages.peak.utilization.is_some() == has_capacity);
         let affected = Some(cost.hit_text()).filter(|hit| !hit.is_empty()).map(|hit| format!("{hit} affected"));
         let data_loss = (cost.data > 0.0).then(|| format!("data loss {}", data(cost.data)));
-        let facts: Vec<String> = [Some(cut(&report.title, 60)), affected, data_loss].into_iter().flatten().collect();
+        let facts: Vec<String> = [affected, data_loss].into_iter().flatten().collect();
         Self {
             load,
             title: one_line(&title(load, cost)),
@@ -85,6 +88,8 @@ impl<'a> Content<'a> {
             impact,
             pools: pools.take(POOLS).collect(),
             has_capacity,
+            shows_load: true,
+            tracks: Vec::new(),
         }
     }
 
@@ -119,12 +124,30 @@ impl<'a> Content<'a> {
     }
 }
 
+/// What a result saved by 0.2 knows of a failure: its repair, and the RTOs whose worst case it is.
+pub(super) fn without_load(report: &Report, course: &Course) -> Redistribution {
+    let objectives = report
+        .objectives
+        .iter()
+        .filter(|own| own.metric == Metric::TimeToRecover && own.when.as_ref() == Some(&course.when));
+    Redistribution {
+        when: course.when.clone(),
+        repaired_at: course.down.iter().map(|(.., to)| *to).reduce(f64::max).filter(|to| to.is_finite()),
+        pools: Vec::new(),
+        moves: Vec::new(),
+        phases: Vec::new(),
+        rto: objectives
+            .map(|own| RtoMark { objective: own.name.clone(), from: 0.0, limit: own.limit, verdict: own.verdict })
+            .collect(),
+    }
+}
+
 fn title(load: &Redistribution, cost: &Cost) -> String {
-    let fails = if cost.loss.kind == Kind::Incident || cost.loss.any_of == 0 { "" } else { " fails" };
+    let fails = if cost.loss.names_component() { " fails" } else { "" };
     let recovery = match cost.out {
         f64::INFINITY => "service does not return".into(),
         ..=0.0 => "no outage".into(),
-        seconds => format!("all are served again in {}", time(seconds)),
+        seconds => format!("service is restored in {}", time(seconds)),
     };
     let peaks = load.pools.iter().filter_map(|pool| Some((pool.stages.peak.utilization?, &pool.pool)));
     let peak = peaks.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(share, pool)| {
@@ -135,5 +158,5 @@ fn title(load: &Redistribution, cost: &Cost) -> String {
             percent(share)
         )
     });
-    format!("{}{fails}: {recovery}{}", cut(&load.when, 36), peak.unwrap_or_default())
+    format!("{}{fails}: {recovery}{}", cut(&cost.loss.label(), 36), peak.unwrap_or_default())
 }

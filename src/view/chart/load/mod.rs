@@ -1,56 +1,50 @@
 //! One failure over time: recovery phases, users served against the RTO, and each pool's utilization.
 
 mod content;
+mod spans;
 
 use super::Format;
-use super::canvas::{Canvas, SLIDE, font};
+use super::canvas::{Canvas, font};
 use super::letters::{INK, Letters, SOFT};
-use super::paper::Paper;
-use crate::phrase::{one_line, plural};
+use super::palette::{AMBER, BLUE, GREEN, OCHER, PURPLE, RED, SKY, SLATE};
+use super::slide::{Area, Drawn, Slide, TEXT};
+use crate::phrase::{one_line, plural, quote};
 use crate::results::amount::{count, percent, time};
-use crate::results::{Held, PoolRedistribution, Report};
+use crate::results::{PoolRedistribution, Report};
 use crate::sim::Why;
 use crate::view::cost::costs;
 use crate::view::load::{sentence, worst};
+use crate::view::terms;
 use crate::view::which::which;
 use content::{Content, POOLS, Window};
-use plotters::coord::Shift;
 use plotters::coord::types::RangedCoordf64;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
-use std::convert::Infallible;
 
-type Area<'p> = DrawingArea<Canvas<'p>, Shift>;
 type Chart<'a, 'p> = ChartContext<'a, Canvas<'p>, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
-type Drawn<T = ()> = Result<T, DrawingAreaErrorKind<Infallible>>;
 
-// The palette of Okabe and Ito, which stays distinct with color blindness.
-const BLUE: RGBColor = RGBColor(0, 114, 178);
-const RED: RGBColor = RGBColor(213, 94, 0);
-const AMBER: RGBColor = RGBColor(230, 159, 0);
-const GREEN: RGBColor = RGBColor(0, 158, 115);
-const PURPLE: RGBColor = RGBColor(204, 121, 167);
-const SKY: RGBColor = RGBColor(86, 180, 233);
-const SLATE: RGBColor = RGBColor(100, 112, 130);
 const POOL_COLORS: [RGBColor; POOLS] = [SLATE, RED, SKY, BLUE, PURPLE, GREEN];
 
-const PHASES: [(Why, &str, RGBColor); 10] = [
-    (Why::Undetected, "detection", AMBER),
-    (Why::Deciding, "decision", PURPLE),
-    (Why::Switching, "failover", BLUE),
-    (Why::FindingLeader, "reconnection", SKY),
-    (Why::SigningIn, "sign-in", GREEN),
-    (Why::NoRoom, "no capacity", RED),
-    (Why::Restoring, "restore", GREEN),
-    (Why::Repair, "repair", SLATE),
-    (Why::PlannedWork, "maintenance", SLATE),
-    (Why::OwnPlace, "users' site down", SLATE),
+const PHASES: [(Why, RGBColor); 10] = [
+    (Why::Undetected, AMBER),
+    (Why::Deciding, PURPLE),
+    (Why::Switching, BLUE),
+    (Why::FindingLeader, SKY),
+    (Why::SigningIn, GREEN),
+    (Why::NoRoom, RED),
+    (Why::Restoring, GREEN),
+    (Why::Repair, SLATE),
+    (Why::PlannedWork, SLATE),
+    (Why::OwnPlace, SLATE),
 ];
 
-const TEXT: Letters = Letters { size: 15.0, bold: false, color: INK };
 /// In pixels: the slide's margin, and the room for the labels of the vertical axes.
 const MARGIN: i32 = 40;
 const LABELS: i32 = 84;
+/// In pixels: the height of the phases, of a track, and of all panels together.
+const PHASE_BAR: i32 = 32;
+const TRACK: i32 = 20;
+const PANELS: i32 = 518;
 
 /// The failure `when`, or the worst one.
 pub fn load(report: &Report, when: Option<&str>, format: Format) -> Result<Vec<u8>, String> {
@@ -63,29 +57,43 @@ pub fn load(report: &Report, when: Option<&str>, format: Format) -> Result<Vec<u
         report.redistribution.iter().find(|own| own.when == name).zip(costs.iter().find(|cost| cost.loss.name == name));
     let (load, cost) =
         found.ok_or("the result has no load series: run its scenario again with this version of hadr")?;
-    let mut paper = Paper::default();
-    draw(&Content::new(report, load, cost), &Canvas(&mut paper).into_drawing_area())
-        .map_err(|error| error.to_string())?;
-    paper.picture((SLIDE.0.into(), SLIDE.1.into()), format)
+    render(report, &Content::new(report, load, cost), format)
+}
+
+/// The failure `when`, or the worst one, with a row for each failed component and affected user group.
+pub fn timeline(report: &Report, when: Option<&str>, format: Format) -> Result<Vec<u8>, String> {
+    let (name, costs) = (which(report, when)?, costs(report));
+    let found =
+        report.courses.iter().find(|course| course.when == name).zip(costs.iter().find(|cost| cost.loss.name == name));
+    let (course, cost) = found.ok_or_else(|| format!("the result has no timeline of {}", quote(name)))?;
+    let without_load = content::without_load(report, course);
+    let load = report.redistribution.iter().find(|own| own.when == name).unwrap_or(&without_load);
+    let content = Content::new(report, load, cost);
+    render(report, &Content { tracks: spans::tracks(course), shows_load: !content.pools.is_empty(), ..content }, format)
+}
+
+fn render(report: &Report, content: &Content, format: Format) -> Result<Vec<u8>, String> {
+    Slide::new(report, content.title.clone(), &content.subtitle).render(format, |area| draw(content, area))
 }
 
 fn draw(content: &Content, slide: &Area) -> Drawn {
-    let rows = slide.margin(20, 8, MARGIN, MARGIN).split_by_breakpoints([0; 0], [98, 616]);
-    let width = f64::from(rows[0].dim_in_pixel().0);
-    let title = Letters { size: 25.0, bold: true, ..TEXT };
-    let title = title.scaled((width / title.width(&content.title)).clamp(0.75, 1.0) - 0.001);
-    let subtitle = Letters { size: 16.0, color: SOFT, ..TEXT };
-    rows[0].draw_text(&title.fit(&content.title, width), &font(title), (0, 0))?;
-    rows[0].draw_text(&subtitle.fit(&content.subtitle, width), &font(subtitle), (0, 38))?;
+    let rows = slide.margin(20, 8, MARGIN, MARGIN).split_by_breakpoints([0; 0], [98, 98 + PANELS]);
     phase_legend(content, &rows[0])?;
     let windows = content.windows();
     let columns = rows[1].split_by_breakpoints(&[900][..windows.len() - 1], [0; 0]);
+    let above = PHASE_BAR + TRACK * content.tracks.len() as i32 + 6 * i32::from(!content.tracks.is_empty());
+    let users = if content.shows_load { (PANELS - above) * 44 / 100 } else { PANELS - above };
     for (index, (window, column)) in windows.iter().zip(&columns).enumerate() {
-        let panels = column.split_by_breakpoints([0; 0], [32, 238]);
+        let panels = column.split_by_breakpoints([0; 0], [PHASE_BAR, above, above + users]);
         let column = Column { content, window, is_first: index == 0 };
         column.phases(&panels[0])?;
-        column.users(&panels[1])?;
-        column.pools(&panels[2])?;
+        if !content.tracks.is_empty() {
+            column.tracks(&panels[1])?;
+        }
+        column.users(&panels[2])?;
+        if content.shows_load {
+            column.pools(&panels[3])?;
+        }
     }
     pool_legend(content, &rows[2])
 }
@@ -134,11 +142,11 @@ impl Column<'_> {
         let mut chart = self.chart(area, 1.0, 0)?;
         for phase in &self.content.load.phases {
             let [left, right] = [phase.from, phase.to].map(|time| self.window.x(time));
-            let Some((_, name, color)) = PHASES.iter().find(|(why, ..)| why.word() == phase.reason && left < right)
-            else {
+            let Some((_, color)) = PHASES.iter().find(|(why, ..)| why.word() == phase.reason && left < right) else {
                 continue;
             };
             chart.draw_series([Rectangle::new([(left, 0.0), (right, 1.0)], color.mix(0.55).filled())])?;
+            let name = terms::phase(&phase.reason);
             if pixels(&chart, left, right) > TEXT.width(name) + 8.0 {
                 label(&mut chart, name, ((left + right) / 2.0, 0.5), HPos::Center, TEXT)?;
             }
@@ -146,9 +154,24 @@ impl Column<'_> {
         Ok(())
     }
 
+    fn tracks(&self, area: &Area) -> Drawn {
+        let mut chart = self.chart(area, self.content.tracks.len() as f64, 0)?;
+        for (y, track) in (0..).map(f64::from).zip(self.content.tracks.iter().rev()) {
+            let spans = track.spans.iter().map(|&(from, to, color)| (self.window.x(from), self.window.x(to), color));
+            let bar = |(left, right, color): (f64, f64, RGBColor)| {
+                Rectangle::new([(left, y + 0.06), (right, y + 0.94)], color.mix(0.3).filled())
+            };
+            chart.draw_series(spans.filter(|(left, right, _)| left < right).map(bar))?;
+            if self.is_first {
+                label(&mut chart, &track.label, (0.0, y + 0.5), HPos::Left, Letters { size: 13.0, ..TEXT })?;
+            }
+        }
+        Ok(())
+    }
+
     fn users(&self, area: &Area) -> Drawn {
         let (content, [left, right]) = (self.content, self.edges());
-        let mut chart = self.chart(area, 116.0, 12)?;
+        let mut chart = self.chart(area, 116.0, if content.shows_load { 12 } else { 50 })?;
         let [served, full] = [0.0, 1.0].map(|degraded| {
             let shares =
                 content.impact.iter().map(|own| (own[0], 100.0 - 100.0 * (own[1] + degraded * own[2]) / content.users));
@@ -159,12 +182,17 @@ impl Column<'_> {
             chart.draw_series(AreaSeries::new(curve.iter().copied(), 0.0, color))?;
         }
         chart.draw_series(LineSeries::new(served, BLUE.stroke_width(3)))?;
-        self.axes(&mut chart, if content.unit == "users" { "Users served (%)" } else { "Demand served (%)" }, None)?;
+        let time_label = (!content.shows_load).then_some(&*self.window.label);
+        self.axes(
+            &mut chart,
+            if content.unit == "users" { "Users served (%)" } else { "Demand served (%)" },
+            time_label,
+        )?;
         if !self.is_first {
             return Ok(());
         }
         let mut x = 0.0;
-        for (column, state, color) in [(1, "down", RED), (2, "degraded", RGBColor(150, 104, 0))] {
+        for (column, state, color) in [(1, "down", RED), (2, "degraded", OCHER)] {
             let most = content.impact.iter().map(|point| point[column]).fold(0.0, f64::max);
             let (text, letters) =
                 (format!("up to {} {} {state}", count(most), content.unit), Letters { bold: true, color, ..TEXT });
@@ -177,13 +205,9 @@ impl Column<'_> {
     }
 
     fn objectives(&self, chart: &mut Chart) -> Drawn {
-        for (rto, y) in self.content.load.rto.iter().zip([12.0, 26.0, 40.0]) {
+        for (rto, y) in self.content.load.rto.iter().zip([12.0, 28.0, 44.0]) {
             let (x, is_visible) = (self.window.x(rto.from + rto.limit), rto.from + rto.limit < self.window.to);
-            let verdict = match rto.verdict {
-                Held::Met => "pass",
-                Held::Missed => "FAIL",
-                Held::Undecided | Held::Untested => "undecided",
-            };
+            let (verdict, _) = terms::verdict(rto.verdict);
             let since = if rto.from > 0.0 { format!(" from {}", time(rto.from)) } else { String::new() };
             let text =
                 format!("RTO {}{since}{}: {verdict}", time(rto.limit), if is_visible { "" } else { " (off the axis)" });
@@ -235,17 +259,17 @@ fn label(chart: &mut Chart, text: &str, at: (f64, f64), anchor: HPos, letters: L
         HPos::Center => 0,
         HPos::Right => -6,
     };
-    let text = Text::new(text.to_owned(), (gap, 0), font(letters).pos(Pos::new(anchor, VPos::Center)));
+    let text = Text::new(one_line(text), (gap, 0), font(letters).pos(Pos::new(anchor, VPos::Center)));
     chart.draw_series([EmptyElement::at(at) + text]).map(drop)
 }
 
 /// Each phase with its longest stretch, because short ones have no room for a label.
 fn phase_legend(content: &Content, area: &Area) -> Drawn {
     let mut x = LABELS;
-    for (why, name, color) in PHASES {
+    for (why, color) in PHASES {
         let own = content.load.phases.iter().filter(|phase| phase.reason == why.word());
         let Some(length) = own.map(|phase| phase.to - phase.from).reduce(f64::max) else { continue };
-        let text = format!("{name} {}", time(length));
+        let text = format!("{} {}", terms::phase(why.word()), time(length));
         area.draw(&Rectangle::new([(x, 78), (x + 14, 92)], color.mix(0.55).filled()))?;
         area.draw_text(&text, &font(TEXT), (x + 20, 78))?;
         x += TEXT.width(&text) as i32 + 44;

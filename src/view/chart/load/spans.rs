@@ -1,0 +1,62 @@
+//! The rows of the timeline chart: when each component was down, and when each user group was affected.
+
+use crate::phrase::cut;
+use crate::results::Course;
+use crate::results::amount::{count, lasting};
+use crate::view::alike::together;
+use crate::view::chart::palette::{AMBER, RED, SLATE};
+use plotters::style::RGBColor;
+
+/// The most rows for components, and for user groups.
+const MOST: usize = 4;
+
+pub(super) struct Track {
+    pub label: String,
+    /// In seconds since the failure; later ones are drawn on top.
+    pub spans: Vec<(f64, f64, RGBColor)>,
+}
+
+pub(super) fn tracks(course: &Course) -> Vec<Track> {
+    // A single group is already the curve of users served.
+    let groups = if course.users.len() > 1 { user_groups(course) } else { Vec::new() };
+    [components(course), groups].into_iter().flat_map(shortened).collect()
+}
+
+fn shortened(mut tracks: Vec<Track>) -> Vec<Track> {
+    if tracks.len() > MOST {
+        let rest = tracks.split_off(MOST - 1);
+        let label = format!("{} more", rest.len());
+        let mut spans: Vec<_> = rest.into_iter().flat_map(|track| track.spans).collect();
+        spans.sort_by_key(|span| span.2 == RED);
+        tracks.push(Track { label, spans });
+    }
+    tracks
+}
+
+/// Components that are down for the same time share a row.
+fn components(course: &Course) -> Vec<Track> {
+    let track = |same: Vec<&(String, f64, f64)>| {
+        let &(ref name, from, to) = same[0];
+        let others = if same.len() > 1 { format!(" and {} more", same.len() - 1) } else { String::new() };
+        Track {
+            label: format!("{}{others}: down {}", cut(name, 36), lasting(to - from)),
+            spans: vec![(from, to, SLATE)],
+        }
+    };
+    together(&course.down, |a, b| (a.1, a.2) == (b.1, b.2)).into_iter().map(track).collect()
+}
+
+fn user_groups(course: &Course) -> Vec<Track> {
+    let mut tracks = Vec::new();
+    for curve in &course.users {
+        let most = curve.points.iter().map(|point| point[1] + point[2]).fold(0.0, f64::max);
+        let spans = [(2, AMBER), (1, RED)].into_iter().flat_map(|(column, color)| {
+            let runs = curve.points.chunk_by(move |a, b| a[column] + b[column] > 0.0).filter(|run| run.len() > 1);
+            runs.map(move |run| (run[0][0], run[run.len() - 1][0], color))
+        });
+        let label = format!("{}: {} of {} affected", cut(&curve.of, 36), count(most), count(curve.all));
+        tracks.push((most, Track { label, spans: spans.collect() }));
+    }
+    tracks.sort_by(|a, b| b.0.total_cmp(&a.0));
+    tracks.into_iter().map(|(_, track)| track).collect()
+}

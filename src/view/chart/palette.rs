@@ -1,0 +1,24 @@
+//! The colors of Okabe and Ito, which stay distinct with color blindness.
+
+use crate::results::Held;
+use plotters::style::RGBColor;
+
+pub(super) const BLUE: RGBColor = RGBColor(0, 114, 178);
+pub(super) const RED: RGBColor = RGBColor(213, 94, 0);
+pub(super) const AMBER: RGBColor = RGBColor(230, 159, 0);
+pub(super) const GREEN: RGBColor = RGBColor(0, 158, 115);
+pub(super) const PURPLE: RGBColor = RGBColor(204, 121, 167);
+pub(super) const SKY: RGBColor = RGBColor(86, 180, 233);
+pub(super) const SLATE: RGBColor = RGBColor(100, 112, 130);
+/// Amber, dark enough for text.
+pub(super) const OCHER: RGBColor = RGBColor(150, 104, 0);
+pub(super) const GRID: RGBColor = RGBColor(228, 228, 228);
+
+pub(super) fn of_verdict(verdict: Option<Held>) -> RGBColor {
+    match verdict {
+        Some(Held::Met) => BLUE,
+        Some(Held::Missed) => RED,
+        Some(Held::Undecided | Held::Untested) => OCHER,
+        None => SLATE,
+    }
+}

@@ -1,0 +1,194 @@
+//! A plotters chart on a slide, with limit lines and labels that avoid each other.
+
+use super::canvas::{Canvas, SLIDE, font};
+use super::letters::{INK, Letters, SOFT};
+use super::limits::Limit;
+use super::palette::{GRID, RED};
+use super::scale::Scale;
+use super::slide::{Area, BODY, Drawn, Frame, TEXT, widest, write};
+use plotters::prelude::*;
+use plotters::style::text_anchor::HPos;
+
+/// Pixels for a line of text.
+pub(super) const LINE: i32 = 19;
+const DOT: i32 = 6;
+
+type Point = (f64, f64);
+
+pub(super) struct Plot<'a, 'p> {
+    pub chart: ChartContext<'a, Canvas<'p>, Cartesian2d<Scale, Scale>>,
+    area: &'a Area<'p>,
+    /// Within the axes.
+    frame: Frame,
+    /// The marks and labels so far.
+    occupied: Vec<Frame>,
+}
+
+/// The pixels that a horizontal axis needs below the plot.
+pub(super) fn axis_height(scale: &Scale) -> i32 {
+    let lines = scale.ticks.iter().map(|(_, label)| label.lines().count()).max().unwrap_or(0);
+    12 + LINE * lines as i32 + if scale.title.is_empty() { 0 } else { LINE + 2 }
+}
+
+impl<'a, 'p> Plot<'a, 'p> {
+    /// Draws the mesh and the axes around `frame`. `names` is the style of the vertical axis' labels.
+    pub fn new(area: &'a Area<'p>, frame: Frame, x: Scale, y: Scale, names: Letters) -> Drawn<Self> {
+        let x = x.thinned(frame.width(), |label| widest(label, TEXT) + 10.0);
+        let y = y.thinned(frame.height(), |label| (names.size + 5.0) * label.lines().count() as f64 - 4.0);
+        let (below, x_title, y_title) =
+            (axis_height(&x), TEXT.name(&x.title, 900.0), TEXT.name(&y.title, frame.height() + 30.0));
+        let mut chart = ChartBuilder::on(area)
+            .margin_top(frame.top)
+            .margin_left(BODY.left)
+            .margin_right(SLIDE.0 as i32 - frame.right)
+            .margin_bottom(SLIDE.1 as i32 - frame.bottom - below)
+            .y_label_area_size(frame.left - BODY.left)
+            .x_label_area_size(below)
+            .build_cartesian_2d(x, y)?;
+        chart
+            .configure_mesh()
+            .bold_line_style(GRID)
+            .axis_style(SOFT)
+            .x_label_style(font(TEXT))
+            .y_label_style(font(names))
+            .x_desc(x_title)
+            .y_desc(y_title)
+            .draw()?;
+        Ok(Self { chart, area, frame, occupied: Vec::new() })
+    }
+
+    pub fn pixel(&self, point: Point) -> (i32, i32) {
+        self.chart.backend_coord(&point)
+    }
+
+    pub fn dot(&mut self, point: Point, color: RGBColor) -> Drawn {
+        self.occupied.push(Frame::around(self.pixel(point), 12.0, 12.0));
+        self.chart.draw_series([Circle::new(point, DOT, color.filled())]).map(drop)
+    }
+
+    /// A line with a cap at each end: an interval.
+    pub fn whisker(&mut self, from: Point, to: Point, color: RGBColor) -> Drawn {
+        let (a, b, style) = (self.pixel(from), self.pixel(to), color.stroke_width(2));
+        let cap = if a.1 == b.1 { [(0, -5), (0, 5)] } else { [(-5, 0), (5, 0)] };
+        self.reserve(from, to, 5);
+        self.chart.draw_series(LineSeries::new([from, to], style))?;
+        self.chart.draw_series([from, to].map(|end| EmptyElement::at(end) + PathElement::new(cap, style))).map(drop)
+    }
+
+    pub fn bar(&mut self, corners: [Point; 2], color: impl Color) -> Drawn {
+        self.chart.draw_series([Rectangle::new(corners, color.filled())]).map(drop)
+    }
+
+    pub fn curve(&mut self, points: &[Point], color: RGBColor) -> Drawn {
+        const STEPS: i32 = 24;
+        for ends in points.windows(2) {
+            let (a, b) = (self.pixel(ends[0]), self.pixel(ends[1]));
+            let along = (1..STEPS).map(|step| (a.0 + (b.0 - a.0) * step / STEPS, a.1 + (b.1 - a.1) * step / STEPS));
+            self.occupied.extend(along.map(|pixel| Frame::around(pixel, 2.0, 2.0)));
+        }
+        self.chart.draw_series(LineSeries::new(points.iter().copied(), color.stroke_width(3))).map(drop)
+    }
+
+    pub fn dashed(&mut self, from: Point, to: Point) -> Drawn {
+        self.reserve(from, to, 1);
+        self.chart.draw_series(DashedLineSeries::new([from, to], 7, 4, INK.stroke_width(2))).map(drop)
+    }
+
+    /// Tints the side of a limit that misses it. Call it before drawing marks.
+    fn shade(&mut self, corners: [Point; 2]) -> Drawn {
+        self.bar(corners, RED.mix(0.07))?;
+        self.chart
+            .configure_mesh()
+            .disable_axes()
+            .x_label_formatter(&|_| String::new())
+            .y_label_formatter(&|_| String::new())
+            .bold_line_style(GRID)
+            .draw()
+    }
+
+    /// Vertical lines, labeled above the plot.
+    pub fn x_limits(&mut self, limits: &[Limit]) -> Drawn {
+        let (end, y) = (self.chart.x_range().end, self.chart.y_range());
+        if let Some(loosest) = limits.iter().map(|limit| limit.value).reduce(f64::max).filter(|value| *value < end) {
+            self.shade([(loosest, y.start), (end, y.end)])?;
+        }
+        self.x_lines(limits)
+    }
+
+    /// The same without the tint, to be drawn over bars.
+    pub fn x_lines(&mut self, limits: &[Limit]) -> Drawn {
+        let (end, y) = (self.chart.x_range().end, self.chart.y_range());
+        for limit in limits {
+            if limit.value <= end {
+                self.dashed((limit.value, y.start), (limit.value, y.end))?;
+                self.caption(&limit.label, limit.value, TEXT)?;
+            } else {
+                self.caption(&format!("{}: off the axis →", limit.label), end, TEXT)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Horizontal lines, labeled to the right of the plot.
+    pub fn y_limits(&mut self, limits: &[Limit]) -> Drawn {
+        let (x, end) = (self.chart.x_range(), self.chart.y_range().end);
+        if let Some(loosest) = limits.iter().map(|limit| limit.value).reduce(f64::max) {
+            self.shade([(x.start, loosest), (x.end, end)])?;
+        }
+        for limit in limits {
+            self.dashed((x.start, limit.value), (x.end, limit.value))?;
+            let text = TEXT.lines(&limit.label, (BODY.right - self.frame.right - 14).into(), 3).join("\n");
+            let (x, y) = (self.frame.right + 8 + widest(&text, TEXT) as i32 / 2, self.pixel((x.end, limit.value)).1);
+            self.place(&text, [0, -LINE, LINE, -2 * LINE, 2 * LINE].map(|shift| (x, y + shift)), BODY, TEXT)?;
+        }
+        Ok(())
+    }
+
+    /// A text above the plot.
+    pub fn caption(&mut self, text: &str, x: f64, letters: Letters) -> Drawn {
+        let text = letters.name(text, self.frame.width());
+        let half = letters.width(&text) as i32 / 2 + 4;
+        let x = self.pixel((x, 0.0)).0.max(self.frame.left + half).min(self.frame.right - half);
+        let centers = [0, 1, 2].map(|level| (x, self.frame.top - 13 - level * LINE));
+        self.place(&text, centers, Frame { top: BODY.top - LINE, ..BODY }, letters)
+    }
+
+    /// A text next to a point, unless all places around it are taken.
+    pub fn label(&mut self, text: &str, point: Point, letters: Letters) -> Drawn {
+        let ((x, y), side) = (self.pixel(point), letters.width(text) as i32 / 2 + 12);
+        let around = [
+            (0, -17),
+            (side, -14),
+            (side, 0),
+            (0, 17),
+            (-side, 14),
+            (-side, 0),
+            (-side, -14),
+            (side, 14),
+            (0, -34),
+            (0, 34),
+        ];
+        self.place(text, around.map(|(right, down)| (x + right, y + down)), self.frame, letters)
+    }
+
+    fn place<const N: usize>(
+        &mut self,
+        text: &str,
+        centers: [(i32, i32); N],
+        bounds: Frame,
+        letters: Letters,
+    ) -> Drawn {
+        let size = (widest(text, letters) + 4.0, (letters.size + 3.0) * text.lines().count() as f64);
+        let mut frames = centers.into_iter().map(|center| (center, Frame::around(center, size.0, size.1)));
+        let is_free = |frame: Frame| bounds.contains(frame) && !self.occupied.iter().any(|other| other.overlaps(frame));
+        let Some((center, frame)) = frames.find(|(_, frame)| is_free(*frame)) else { return Ok(()) };
+        self.occupied.push(frame);
+        write(self.area, text, center, HPos::Center, letters)
+    }
+
+    fn reserve(&mut self, from: Point, to: Point, margin: i32) {
+        let (a, b) = (self.pixel(from), self.pixel(to));
+        let [width, height] = [a.0 - b.0, a.1 - b.1].map(|length| f64::from(length.abs() + 2 * margin));
+        self.occupied.push(Frame::around(((a.0 + b.0) / 2, (a.1 + b.1) / 2), width, height));
+    }
+}

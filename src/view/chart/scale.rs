@@ -1,0 +1,147 @@
+//! Plotters' linear and logarithmic coordinates, with key points in the units of availability: nines and durations.
+
+use crate::phrase::one_line;
+use crate::results::amount::{YEAR, availability, count, time, unit};
+use plotters::coord::combinators::{IntoLogRange, LogCoord};
+use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
+use plotters::coord::types::RangedCoordf64;
+use std::ops::Range;
+
+/// Round durations, in seconds.
+const DURATIONS: [f64; 13] =
+    [1e-3, 1e-2, 0.1, 1.0, 10.0, 60.0, 600.0, 3_600.0, 21_600.0, 86_400.0, 604_800.0, 2_592_000.0, YEAR];
+
+/// One axis. Plotters fixes the kind of coordinates in a chart's type; this chooses it at run time.
+#[derive(Clone)]
+pub(super) struct Scale {
+    pub title: String,
+    /// In increasing order. A label may have two lines.
+    pub ticks: Vec<(f64, String)>,
+    range: Range<f64>,
+    is_log: bool,
+    /// Where zero and infinity are drawn.
+    extremes: [f64; 2],
+}
+
+impl Scale {
+    /// Linear, with the given ticks.
+    pub fn marked(title: &str, range: Range<f64>, ticks: Vec<(f64, String)>) -> Self {
+        Self { title: one_line(title), ticks, extremes: [0.0, range.end], range, is_log: false }
+    }
+
+    pub fn linear(title: &str, range: Range<f64>, label: impl Fn(f64) -> String) -> Self {
+        let ticks = RangedCoordf64::from(range.clone()).key_points(9_usize);
+        Self::marked(title, range, ticks.into_iter().map(|value| (value, label(value.abs()))).collect())
+    }
+
+    /// Linear in seconds, labeled in the unit that suits its end.
+    pub fn seconds(title: &str, end: f64) -> Self {
+        let end = if end.is_normal() { end } else { 60.0 };
+        let (size, name) = unit(end);
+        let ticks = Self::linear(title, 0.0..end / size, count).ticks.into_iter();
+        Self::marked(
+            &format!("{title} ({name})"),
+            0.0..end,
+            ticks.map(|(value, label)| (value * size, label)).collect(),
+        )
+    }
+
+    /// Names at 0, 1, 2 and so on.
+    pub fn categories(title: &str, names: impl IntoIterator<Item = String>) -> Self {
+        let ticks: Vec<_> = (0..).map(f64::from).zip(names.into_iter().map(|name| one_line(&name))).collect();
+        Self::marked(title, -0.5..ticks.len().max(1) as f64 - 0.5, ticks)
+    }
+
+    /// For a panel that shares the axis of the one below it.
+    pub fn unlabeled(&self) -> Self {
+        let ticks = self.ticks.iter().map(|(value, _)| (*value, String::new())).collect();
+        Self { title: String::new(), ticks, ..self.clone() }
+    }
+
+    pub fn reversed(self) -> Self {
+        Self { range: self.range.end..self.range.start, ..self }
+    }
+
+    /// Logarithmic in seconds. `endless` labels infinity.
+    pub fn durations(title: &str, values: &[f64], endless: &str) -> Self {
+        Self::log(title, values, &DURATIONS, |value| if value.is_finite() { time(value) } else { endless.into() })
+    }
+
+    /// Logarithmic in unavailability, labeled with downtime per year and availability.
+    pub fn nines(title: &str, values: &[f64]) -> Self {
+        let decades: Vec<f64> = (-17..=0).map(|power| 10_f64.powi(power)).collect();
+        Self::log(title, values, &decades, |share| match -share.log10().round() {
+            nines @ 8.0..100.0 => format!("{}\n{nines} nines", time(share * YEAR)),
+            _ => format!("{}\n{}", time(share * YEAR), availability(share)),
+        })
+    }
+
+    /// Spans the round values around `values`. Zero and infinity get a tick of their own beyond those, if they occur.
+    fn log(title: &str, values: &[f64], round: &[f64], label: impl Fn(f64) -> String) -> Self {
+        let finite = || values.iter().copied().filter(|value| value.is_normal() && *value > 0.0);
+        let [least, most] =
+            [f64::min, f64::max].map(|pick| finite().reduce(pick).unwrap_or(round[round.len() * 2 / 3]));
+        let first = round.iter().rposition(|tick| *tick <= least * 1.001).unwrap_or(0).min(round.len() - 2);
+        let last = round.iter().position(|tick| *tick >= most * 0.999).unwrap_or(round.len() - 1).max(first + 1);
+        let mut ticks: Vec<_> = round[first..=last].iter().map(|&tick| (tick, label(tick))).collect();
+        let mut extremes = [least.min(round[first]), most.max(round[last])];
+        let [gap, padding] = [0.25, 0.1].map(|share| (extremes[1] / extremes[0]).powf(share));
+        if values.contains(&0.0) {
+            extremes[0] /= gap;
+            ticks.insert(0, (extremes[0], label(0.0)));
+        }
+        if values.contains(&f64::INFINITY) {
+            extremes[1] *= gap;
+            ticks.push((extremes[1], label(f64::INFINITY)));
+        }
+        let range = extremes[0] / padding..extremes[1] * padding;
+        Self { title: format!("{title} (log scale)"), ticks, range, is_log: true, extremes }
+    }
+
+    /// Drops ticks whose labels would collide on an axis of so many pixels.
+    pub fn thinned(mut self, pixels: f64, extent: impl Fn(&str) -> f64) -> Self {
+        let mut ticks = std::mem::take(&mut self.ticks);
+        let pixel = |value: f64| f64::from(self.map(&value, (0, pixels as i32)));
+        // Infinity is the last tick, and has to keep its label.
+        let last = ticks.last().cloned().filter(|_| self.is_log);
+        let collide = |a: &(f64, String), b: &(f64, String)| {
+            (pixel(a.0) - pixel(b.0)).abs() < (extent(&a.1) + extent(&b.1)) / 2.0
+        };
+        ticks.retain(|tick| last.as_ref().is_none_or(|last| tick == last || !collide(tick, last)));
+        ticks.dedup_by(|next, kept| collide(next, kept));
+        Self { ticks, ..self }
+    }
+}
+
+impl Ranged for Scale {
+    type FormatOption = NoDefaultFormatting;
+    type ValueType = f64;
+
+    fn map(&self, value: &f64, limit: (i32, i32)) -> i32 {
+        let Range { start, end } = self.range;
+        let value = match *value {
+            0.0 => self.extremes[0],
+            f64::INFINITY => self.extremes[1],
+            value => value.max(start.min(end)).min(start.max(end)),
+        };
+        if self.is_log {
+            LogCoord::from((start..end).log_scale()).map(&value, limit)
+        } else {
+            RangedCoordf64::from(start..end).map(&value, limit)
+        }
+    }
+
+    fn key_points<Hint: KeyPointHint>(&self, hint: Hint) -> Vec<f64> {
+        self.ticks.iter().map(|(value, _)| *value).filter(|_| !hint.weight().allow_light_points()).collect()
+    }
+
+    fn range(&self) -> Range<f64> {
+        self.range.clone()
+    }
+}
+
+impl ValueFormatter<f64> for Scale {
+    fn format_ext(&self, value: &f64) -> String {
+        self.ticks.iter().find(|(tick, _)| tick == value).map(|(_, label)| label.clone()).unwrap_or_default()
+    }
+}

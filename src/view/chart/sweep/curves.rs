@@ -1,0 +1,80 @@
+//! One parameter: a panel for each figure, over a shared axis.
+
+use super::Parameter;
+use super::series::Series;
+use crate::scenario::value::Span;
+use crate::view::chart::contender::Contender;
+use crate::view::chart::letters::{INK, Letters};
+use crate::view::chart::palette::{self, BLUE, SLATE};
+use crate::view::chart::plot::{Plot, axis_height};
+use crate::view::chart::scale::Scale;
+use crate::view::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT};
+use plotters::prelude::{Color, LineSeries};
+
+/// Pixels above each panel.
+const GAP: i32 = 22;
+/// With more points than this, only the best is labeled.
+const LABELED: usize = 14;
+
+pub(super) fn draw(area: &Area, parameter: &Parameter, designs: &[Contender], series: &[Series]) -> Drawn {
+    let (scale, xs) = axis(parameter);
+    let best = designs.iter().position(|design| design.is_best);
+    let height = (BODY.bottom - axis_height(&scale) - BODY.top) / series.len() as i32;
+    for (index, own) in series.iter().enumerate() {
+        let top = BODY.top + index as i32 * height;
+        let frame = Frame { left: BODY.left + 120, top: top + GAP, right: BODY.right - 130, bottom: top + height };
+        let x = if index + 1 == series.len() { scale.clone() } else { scale.unlabeled() };
+        let mut plot = Plot::new(area, frame, x, own.scale(), TEXT)?;
+        plot.y_limits(own.limit.as_slice())?;
+        if let Some(best) = best {
+            let y = plot.chart.y_range();
+            plot.chart.draw_series(LineSeries::new(
+                [(xs[best], y.start), (xs[best], y.end)],
+                BLUE.mix(0.2).stroke_width(8),
+            ))?;
+            if index == 0 {
+                let size = designs[best].size().map(|size| format!(" ({size})")).unwrap_or_default();
+                let text = format!("passes at {}{size}", TEXT.name(parameter.values[best], 200.0));
+                plot.caption(&text, xs[best], Letters { bold: true, color: BLUE, ..TEXT })?;
+            }
+        }
+        panel(&mut plot, own, &xs, best.map(|best| xs[best]))?;
+    }
+    Ok(())
+}
+
+/// The axis, and each design's place on it. Numbers and durations are to scale; other values are evenly spaced.
+fn axis(parameter: &Parameter) -> (Scale, Vec<f64>) {
+    let labels = parameter.values.iter().map(|value| TEXT.name(value, 160.0));
+    let number =
+        |text: &&str| text.parse().ok().or_else(|| Some(text.parse::<Span>().ok()?.0)).filter(|x: &f64| x.is_finite());
+    let Some(xs) = parameter.values.iter().map(number).collect::<Option<Vec<f64>>>() else {
+        return (
+            Scale::categories(&parameter.name, labels),
+            (0..parameter.values.len()).map(|index| index as f64).collect(),
+        );
+    };
+    let mut ticks: Vec<(f64, String)> = xs.iter().copied().zip(labels).collect();
+    ticks.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let (least, most) = (ticks[0].0, ticks[ticks.len() - 1].0);
+    let padding = if most > least { 0.07 * (most - least) } else { 1.0 };
+    (Scale::marked(&parameter.name, least - padding..most + padding, ticks), xs)
+}
+
+fn panel(plot: &mut Plot, series: &Series, xs: &[f64], best: Option<f64>) -> Drawn {
+    let mut points: Vec<_> =
+        xs.iter().zip(&series.points).filter_map(|(x, point)| Some((*x, point.as_ref()?))).collect();
+    points.sort_by(|a, b| a.0.total_cmp(&b.0));
+    plot.curve(&points.iter().map(|(x, point)| (*x, point.value)).collect::<Vec<_>>(), SLATE)?;
+    for &(x, point) in &points {
+        let color = palette::of_verdict(point.verdict);
+        if let Some((low, high)) = point.interval {
+            plot.whisker((x, low), (x, high), color)?;
+        }
+        plot.dot((x, point.value), color)?;
+    }
+    points.retain(|(x, _)| xs.len() <= LABELED || Some(*x) == best);
+    points.sort_by_key(|(x, _)| Some(*x) != best);
+    let letters = |x| Letters { bold: Some(x) == best, color: INK, ..NOTE };
+    points.into_iter().try_for_each(|(x, point)| plot.label(&point.text, (x, point.value), letters(x)))
+}

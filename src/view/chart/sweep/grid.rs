@@ -1,0 +1,41 @@
+//! Two parameters: a cell for each combination, in the color of its verdict.
+
+use super::Parameter;
+use super::series::Series;
+use crate::view::alike::together;
+use crate::view::chart::contender::Contender;
+use crate::view::chart::letters::{INK, Letters};
+use crate::view::chart::plot::{LINE, Plot, axis_height};
+use crate::view::chart::scale::Scale;
+use crate::view::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, write};
+use plotters::prelude::{Color, Rectangle, WHITE};
+use plotters::style::text_anchor::HPos;
+
+pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contender], series: &Series) -> Drawn {
+    let [(x, xs), (y, ys)] = parameters.map(axis);
+    let labels = y.ticks.iter().map(|(_, label)| TEXT.width(label)).fold(0.0, f64::max);
+    let frame = Frame { left: BODY.left + labels as i32 + 44, bottom: BODY.bottom - axis_height(&x), ..BODY };
+    let (width, height) = (frame.width() / x.ticks.len() as f64, frame.height() / y.ticks.len() as f64);
+    let mut plot = Plot::new(area, frame, x, y, TEXT)?;
+    let corners = |index: usize| [-0.5, 0.5].map(|half| (xs[index] + half, ys[index] + half));
+    for (index, design) in designs.iter().enumerate() {
+        let (word, color) = design.status();
+        plot.bar(corners(index), color.mix(0.25))?;
+        plot.chart.draw_series([Rectangle::new(corners(index), WHITE.stroke_width(2))])?;
+        let letters = Letters { bold: design.is_best, color: INK, ..NOTE };
+        let figure = series.points[index].as_ref().map(|point| point.text.clone());
+        let lines = [Some(word.to_owned()), figure, design.size()].into_iter().flatten();
+        let lines = lines.filter(|line| !line.is_empty() && letters.width(line) + 6.0 <= width);
+        let lines: Vec<String> = lines.take(height as usize / LINE as usize).collect();
+        write(area, &lines.join("\n"), plot.pixel((xs[index], ys[index])), HPos::Center, letters)?;
+    }
+    let best = designs.iter().position(|design| design.is_best);
+    plot.chart.draw_series(best.map(|best| Rectangle::new(corners(best), INK.stroke_width(3)))).map(drop)
+}
+
+/// The distinct values in the order given, and each design's place among them.
+fn axis(parameter: &Parameter) -> (Scale, Vec<f64>) {
+    let distinct: Vec<&str> = together(&parameter.values, |a, b| a == b).iter().map(|same| *same[0]).collect();
+    let places = parameter.values.iter().map(|value| distinct.iter().take_while(|own| *own != value).count() as f64);
+    (Scale::categories(&parameter.name, distinct.iter().map(|value| TEXT.name(value, 160.0))), places.collect())
+}
