@@ -1,8 +1,8 @@
-# A GitHub workflow: each pull request says what it makes better and worse, and stops where an objective is missed.
-# Copy this file to `.github/workflows`, and write your own names here:
+# A GitHub workflow: compares the design of each pull request with its base, and fails if an objective is missed.
+# Copy this file to `.github/workflows`, and set these two values:
 env:
   DESIGN: shop.yaml                        # the scenario
-  HADR: https://git.example.com/hadr.git   # where hadr is kept
+  HADR: https://git.example.com/hadr.git   # the repository of hadr
 
 name: design
 on: pull_request
@@ -13,19 +13,19 @@ jobs:
   compare:
     runs-on: ubuntu-latest
     steps:
-      # What GitHub would merge, and the commit before it.
-      - uses: actions/checkout@v4
+      # The merge commit, and its base.
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 2
       - name: Install hadr
         run: cargo install --locked --git "$HADR"
-      - name: Compare with the design before
+      - name: Compare with the base
         run: |
-          # A new design is compared with itself.
+          # A new design is compared with itself. If the base has errors, only the new design is evaluated.
           git show "HEAD^:$DESIGN" > "$RUNNER_TEMP/before.yaml" || cp "$DESIGN" "$RUNNER_TEMP/before.yaml"
           code=0
           hadr run "$DESIGN" --against "$RUNNER_TEMP/before.yaml" -o "$RUNNER_TEMP/change.md" || code=$?
-          # The answer stands on the page of this run.
+          # Show the comparison in the summary of this run.
           test ! -f "$RUNNER_TEMP/change.md" || cat "$RUNNER_TEMP/change.md" >> "$GITHUB_STEP_SUMMARY"
-          # 5: an objective is undecided. That is no reason to stop.
+          # Exit code 5 means that an objective is inconclusive, which does not fail the check.
           test "$code" -eq 5 || exit "$code"

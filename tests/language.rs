@@ -31,7 +31,7 @@ fn scenarios_are_read_without_a_word() {
 /// What is written in another way, or saved with another encoding, means the same.
 #[test]
 fn the_last_designs_of_the_files_in_a_folder_are_the_same() {
-    for folder in ["encodings", "layers", "values"] {
+    for folder in ["encodings", "layers", "spellings", "values"] {
         let read = |file: &PathBuf| {
             let document = scenario::read("it", &fs::read(file).expect("it can be read"));
             let document = document.unwrap_or_else(|problems| panic!("{}: {}", file.display(), problems.render(false)));

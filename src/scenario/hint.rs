@@ -138,6 +138,15 @@ fn long_form<'t>(node: Node<'t>, object: &'t Object) -> Node<'t> {
     }
 }
 
+/// Help for a single value where an object is expected.
+pub fn object(object: &Object, node: &Node<'_>) -> Option<String> {
+    let counted = ["zones", "instances", "count", "max"].into_iter().find(|key| object.field(key).is_some());
+    match (counted, node.text().and_then(value::count)) {
+        (Some(key), Some(count)) => Some(format!("write `{{{key}: {count}}}`")),
+        _ => Some(format!("write it like `{{{}: …}}`", counted.or(object.any_of.first().map(String::as_str))?)),
+    }
+}
+
 /// Help for an unknown key when nothing better is known.
 pub fn keys(object: &Object, key: &str) -> String {
     if key.contains('.') {

@@ -169,7 +169,7 @@ impl Speller<'_> {
             node.kind = Kind::Map(self.correct_keys(&node, shape));
         }
         let Kind::Map(entries) = node.kind else {
-            let help = shape.any_of.first().map(|word| format!("write it like `{{{word}: …}}`"));
+            let help = hint::object(shape, &node);
             return self.unexpected(&node, (OBJECT.0, help.as_deref().unwrap_or(OBJECT.1)));
         };
         let spelled = entries.into_iter().map(|entry| match shape.field(&entry.name) {

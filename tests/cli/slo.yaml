@@ -10,10 +10,10 @@ spec:
   service: staff
   indicator: {metadata: {name: served}, spec: {ratioMetric: {counter: true}}}
   timeWindow: [{duration: 1M, isRolling: false}]
-  budgetingMethod: Timeslices
+  budgetingMethod: Occurrences
   objectives:
-    - {displayName: internal, target: 0.99995, timeSliceTarget: 0.99, timeSliceWindow: 1m}
-    - {displayName: contract, targetPercent: 90, timeSliceTarget: 0.99, timeSliceWindow: 1m}
+    - {displayName: internal, target: 0.99995}
+    - {displayName: contract, targetPercent: 90}
 ---
 apiVersion: openslo/v1
 kind: SLO

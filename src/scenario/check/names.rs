@@ -31,7 +31,7 @@ pub fn others<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
                 match link_between(scenario, name) {
                     Some(meant) => {
                         let help = format!("write {}", quote(&meant));
-                        checker.error(path, format!("no link is called {}", quote(name)), help);
+                        checker.error(path, format!("unknown link {}", quote(name)), help);
                     }
                     None => checker.unknown(path, name, "link", scenario.links.keys()),
                 }
@@ -69,15 +69,14 @@ fn is_implied(scenario: &Scenario, link: &str) -> bool {
     let Some((one, other)) = link.split_once(" to ") else { return false };
     let named = |site: &str| scenario.links.values().flat_map(|link| &link.between).any(|end| **end == *site);
     let known = |site: &str| scenario.places.contains_key(site);
-    one < other && known(one) && known(other) && !(named(one) && named(other))
+    one != other && known(one) && known(other) && !(named(one) && named(other))
 }
 
 /// The link that joins two sites, of which somebody wrote `porto to lisbon`.
 fn link_between(scenario: &Scenario, name: &str) -> Option<String> {
     let (one, other) = name.split_once(" to ")?;
     let joins = |link: &Link| [one, other].iter().all(|end| link.between.iter().any(|own| **own == **end));
-    let written = scenario.links.iter().find(|(_, link)| joins(link)).map(|(name, _)| name.clone());
-    written.or_else(|| Some(format!("{other} to {one}")).filter(|name| is_implied(scenario, name)))
+    scenario.links.iter().find(|(_, link)| joins(link)).map(|(name, _)| name.clone())
 }
 
 /// Checks the names that services mention, and gives all services that they use.
@@ -180,8 +179,9 @@ impl<'s> Checker<'s> {
                 }
                 Err(Unclear::Which(places)) => {
                     let from = here.map(|here| format!(" from {}", quote(&here))).unwrap_or_default();
-                    let help = format!("write `{name}@{}`, or `{name}@any` for the nearest that works", places[0]);
-                    let message = format!("which {} is meant{from}? There is one in {}", quote(name), all(places));
+                    let help = format!("write `{name}@{}`, or `{name}@any` for the nearest healthy one", places[0]);
+                    let message =
+                        format!("{} is ambiguous{from}: there is one in each of {}", quote(name), all(places));
                     self.error(&path, message, help);
                 }
                 _ => self.unknown_service(&path, name),
@@ -207,7 +207,7 @@ impl<'s> Checker<'s> {
         if places.is_empty() {
             return self.unknown(path, base, "service", scenario.services.keys());
         }
-        let help = format!("{} stands in {}", quote(base), all(places));
+        let help = format!("{} is in {}", quote(base), all(places));
         self.error(path, format!("there is no {}", quote(name)), help);
     }
 }

@@ -1,0 +1,75 @@
+//! Encodings, drill sheets and OpenSLO files.
+
+use crate::{assert_matches, design, summary};
+use hadr::scenario::slo;
+use hadr::text::decode;
+use hadr::view::measured;
+
+#[test]
+fn encodings() {
+    let text = "Müller – 5 €";
+    assert_eq!(decode(b"M\xfcller \x96 5 \x80"), text);
+    for saved in [text.to_owned(), format!("\u{feff}{text}")] {
+        assert_eq!(decode(saved.as_bytes()), text);
+        for order in [u16::to_le_bytes, u16::to_be_bytes] {
+            assert_eq!(decode(&saved.encode_utf16().flat_map(order).collect::<Vec<u8>>()), text);
+        }
+    }
+}
+
+#[test]
+fn drill_sheets_as_spreadsheets_save_them() {
+    for text in [
+        "What,Expected,Measured\n\"=a, b\",0:01:00,0:01:30\n",
+        "sep=;\r\nwhat;measured\r\n '=a, b ;1,5 min\r\n;\r\n",
+        "Drill; May, 2026\n\n\twhat\tMEASURED\tnotes\n\t=a, b\t90s\t\"two\nlines\"",
+    ] {
+        assert_eq!(measured(text), Ok(vec![("=a, b".into(), Some(90.0))]), "{text}");
+    }
+    let error = measured("title\r\nwhat,measured\r\n\r\na,14:30\r\n").expect_err("hours or minutes");
+    assert_matches(&error, "line 4: `14:30`*h:mm:ss");
+}
+
+/// The settings and problems of a plain SLO, followed by one with this `spec`.
+fn openslo(spec: &str) -> (Vec<String>, String) {
+    let scenario = design("services: [web]\nusers: {staff: {count: 1, enter: web}}", &[]).scenario;
+    let text = format!(
+        "{{kind: SLO, metadata: {{name: a}}, spec: {{objectives: [{{target: 0.9}}]}}}}
+--- # a comment
+{{kind: SLO, metadata: {{name: b}}, spec: {{service: staff, {spec}}}}}
+---
+- {{kind: SLI, metadata: {{name: latency}}, spec: {{thresholdMetric: {{}}}}}}"
+    );
+    let (settings, problems) = slo::objectives("slo.yaml", &text, &scenario).expect("a valid file");
+    (settings.iter().map(ToString::to_string).collect(), summary(&problems))
+}
+
+#[test]
+fn an_availability_is_evaluated() {
+    for spec in [
+        "objectives: {target: 0.995}",
+        "budgetingMethod: RatioTimeslices, objectives: [{targetPercent: 99.5}]",
+        "objectives: [{target: 0.995, value: 1, ratioMetrics: {}}]",
+    ] {
+        let (settings, problems) = openslo(spec);
+        assert_eq!(settings[1..], ["objectives.b={availability: {at_least: 99.5%, of: \"staff\"}}"]);
+        assert_eq!(problems, "");
+    }
+    assert_matches(&openslo("timeWindow: [{duration: 1M}], objectives: {target: 0.9}").1, "annual average");
+}
+
+#[test]
+fn any_other_slo_is_named_as_left_out() {
+    for (spec, reason) in [
+        ("indicatorRef: latency, objectives: [{target: 0.99}]", "latency"),
+        ("indicatorRef: elsewhere, objectives: [{op: lt, value: 2, target: 0.99}]", "latency"),
+        ("indicator: {thresholdMetric: {}}, objectives: [{target: 0.99}]", "latency"),
+        ("budgetingMethod: Timeslices, objectives: [{target: 0.99}]", "budgeting method"),
+        ("objectives: [{target: 0.99, compositeWeight: 2}]", "composite"),
+        ("objective: [{target: 0.99}]", "no `objectives`"),
+    ] {
+        let (settings, problems) = openslo(spec);
+        assert_eq!(settings.len(), 1, "{spec}");
+        assert_matches(&problems, &format!("Warning: `b` is left out*{reason}"));
+    }
+}

@@ -1,0 +1,29 @@
+//! Small files that would expand beyond the limits in `docs/limits.md`.
+
+use crate::{assert_matches, problems};
+
+/// `item` for each number from 1, which replaces `#`; `^` is the number before.
+fn repeat(count: usize, item: &str) -> String {
+    (1..=count).map(|number| item.replace('#', &number.to_string()).replace('^', &(number - 1).to_string())).collect()
+}
+
+#[test]
+fn input_beyond_a_limit_is_refused() {
+    let names = repeat(1_001, "n#, ");
+    for (text, expected) in [
+        (format!("x-0: &a0 a\n{}", repeat(40, "x-#: &a# [*a^, *a^]\n")), "500,000 values"),
+        (format!("x-0: &a0 a\n{}", repeat(70, "x-#: &a# [*a^]\n")), "64 levels"),
+        (format!("title: {}", "[".repeat(100)), "64 levels"),
+        (format!("services: {{s: {{needs: [{names}]}}, {}}}", repeat(600, "s#: {like: s}, ")), "500,000 values"),
+        (format!("services: {{s: {{needs: [{names}], in_each: [{names}]}}}}"), "500,000 values"),
+        ("services: {s: {instances: {site: 4000000000}}}".into(), "500,000 values"),
+        (format!("what_if: [{names}]"), "1,000 variants"),
+        (format!("services: [{names}]\nwhat_if: [{names}]"), "60,000 services"),
+        (format!("places: [{names}]"), "1,000 sites"),
+        (format!("services: {}", "n".repeat(300)), "256 characters"),
+        ("services: {a: {runs_on: b, instances: each}, b: {instances: 4000000000}}".into(), "1,000,000 instances"),
+        ("services: {a: {instances: 3, failover: {partitions: 4000000000}}}".into(), "100,000 partitions"),
+    ] {
+        assert_matches(&problems(&text, &[]), &format!("Error*{expected}"));
+    }
+}

@@ -1,0 +1,51 @@
+//! Input as people write it: it is read as meant, questioned, or refused with a correction that works.
+
+mod files;
+mod hints;
+mod limits;
+mod mutations;
+mod mutator;
+mod settings;
+mod spellings;
+
+use hadr::results::Report;
+use hadr::scenario::{self, Design, Document, Problems, Setting};
+use hadr::study::{self, Asked};
+use std::sync::atomic::AtomicBool;
+
+/// Reads a scenario, given without its first line.
+fn read(text: &str, settings: &[&str]) -> Result<Document, Problems> {
+    let settings: Vec<Setting> = settings.iter().map(|text| text.parse().expect("a setting")).collect();
+    scenario::read_with("test.yaml", format!("hadr: 1\n{text}").as_bytes(), &settings)
+}
+
+/// The last design of a scenario that has neither errors nor warnings.
+#[track_caller]
+fn design(text: &str, settings: &[&str]) -> Design {
+    let mut document = read(text, settings).unwrap_or_else(|problems| panic!("{problems}"));
+    assert_eq!(document.warnings.to_string(), "");
+    document.designs.pop().expect("a design")
+}
+
+/// One line per problem: `Warning: message: help`.
+fn summary(problems: &Problems) -> String {
+    problems.iter().map(|problem| format!("{:?}: {}: {}\n", problem.severity, problem.message, problem.help)).collect()
+}
+
+fn problems(text: &str, settings: &[&str]) -> String {
+    summary(&read(text, settings).map_or_else(|problems| problems, |document| document.warnings))
+}
+
+/// Asserts that a text contains the parts of a pattern, which `*` separates, in order.
+#[track_caller]
+fn assert_matches(text: &str, pattern: &str) {
+    let rest = pattern.split('*').try_fold(text, |rest, part| Some(rest.split_once(part)?.1));
+    assert!(rest.is_some(), "no {pattern:?} in:\n{text}");
+}
+
+/// Simulates each failure once, with mean times.
+fn simulate(mut design: Design) -> Report {
+    design.scenario.study.year.trials = Some(0);
+    design.guesses.clear();
+    study::run(&design, &Asked { trials: Some(0), threads: 1, ..Asked::default() }, &AtomicBool::new(false))
+}

@@ -1,0 +1,157 @@
+//! No mutation of a valid file causes a panic or a hang, and every refusal has a message.
+//!
+//! `HADR_MUTATIONS=100000` sets their number, and `HADR_SEED` the first seed. Failing inputs are saved in `target/tmp`.
+
+use crate::mutator::Mutator;
+use crate::simulate;
+use hadr::results::Report;
+use hadr::scenario::{self, Design, Problems, slo};
+use hadr::text::decode;
+use hadr::view;
+use std::path::Path;
+use std::sync::{LazyLock, mpsc};
+use std::time::Duration;
+use std::{env, fs, panic, thread};
+
+/// A mutation takes milliseconds. This only turns an endless loop into a failure.
+const HANG: Duration = Duration::from_secs(60);
+/// Larger samples are slower, without reaching more code.
+const SAMPLE_BYTES: usize = 15_000;
+
+/// Uses an input as the program would. The error is the message for the user.
+type Reader = fn(&[u8]) -> Result<(), String>;
+
+struct Format {
+    name: &'static str,
+    /// Its share of the mutations.
+    weight: usize,
+    /// Files, or `DIRECTORY/*SUFFIX`.
+    samples: &'static [&'static str],
+    read: Reader,
+}
+
+const FORMATS: &[Format] = &[
+    Format {
+        name: "scenario",
+        weight: 8,
+        samples: &["scenarios/*.yaml", "tests/answers/*.yaml", "tests/same/spellings/*.yaml"],
+        read: read_scenario,
+    },
+    Format {
+        name: "draft",
+        weight: 2,
+        samples: &["tests/bad/*.yaml", "tests/input/first-try/*.yaml"],
+        read: read_scenario,
+    },
+    Format { name: "settings", weight: 1, samples: &["tests/input/settings.txt"], read: read_settings },
+    Format { name: "openslo", weight: 1, samples: &["tests/cli/slo.yaml"], read: read_openslo },
+    Format { name: "drill", weight: 1, samples: &["tests/compat/v0.2/drill.csv"], read: read_drill },
+    Format {
+        name: "result",
+        weight: 2,
+        samples: &["tests/reports/*.json", "tests/compat/v0.2/*.json"],
+        read: read_result,
+    },
+];
+
+#[test]
+fn mutated_input_is_read_or_refused() {
+    let (first, count) = (variable("HADR_SEED", 0), variable("HADR_MUTATIONS", 400));
+    let samples: Vec<Vec<Vec<u8>>> = FORMATS.iter().map(Format::load).collect();
+    let turns: Vec<usize> = FORMATS.iter().enumerate().flat_map(|(index, format)| vec![index; format.weight]).collect();
+    let ((jobs, inbox), (outbox, outcomes)) = (mpsc::channel::<(Reader, Vec<u8>)>(), mpsc::channel());
+    thread::spawn(move || inbox.iter().all(|(read, input)| outbox.send(panic::catch_unwind(|| read(&input))).is_ok()));
+    let (mut accepted, mut failures) = (0, Vec::new());
+    for seed in first..first + count {
+        let mut mutator = Mutator::new(seed);
+        let index = *mutator.pick(&turns);
+        let (format, [original, donor]) = (&FORMATS[index], [(); 2].map(|()| mutator.pick(&samples[index])));
+        let input = mutator.mutate(original, donor);
+        jobs.send((format.read, input.clone())).expect("the worker is running");
+        match outcomes.recv_timeout(HANG) {
+            Ok(Ok(Ok(()))) => accepted += 1,
+            Ok(Ok(Err(message))) if !message.is_empty() => {}
+            Ok(_) => failures.push(format.save(seed, &input)),
+            Err(_) => panic!("{} hangs; earlier failures: {failures:#?}", format.save(seed, &input)),
+        }
+    }
+    println!("{accepted} of {count} mutations were accepted");
+    assert!(failures.is_empty(), "{failures:#?}");
+    assert!(count < 100 || accepted > count / 10, "too few mutations get past the parsers");
+}
+
+fn variable(name: &str, default: u64) -> u64 {
+    env::var(name).map_or(default, |text| text.parse().expect("a number"))
+}
+
+impl Format {
+    fn load(&self) -> Vec<Vec<u8>> {
+        let mut paths = Vec::new();
+        for pattern in self.samples {
+            let Some((directory, suffix)) = pattern.split_once("/*") else {
+                paths.push(pattern.into());
+                continue;
+            };
+            let files = fs::read_dir(directory).expect("a directory").map(|entry| entry.expect("an entry").path());
+            paths.extend(files.filter(|path| path.to_string_lossy().ends_with(suffix)));
+        }
+        paths.sort();
+        let samples = paths.iter().map(|path| fs::read(path).expect("a sample"));
+        samples.filter(|sample| sample.len() <= SAMPLE_BYTES).collect()
+    }
+
+    fn save(&self, seed: u64, input: &[u8]) -> String {
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}-{seed}", self.name));
+        fs::write(&path, input).expect("a writable directory");
+        eprintln!("saved {}", path.display());
+        path.display().to_string()
+    }
+}
+
+fn message(problems: Problems) -> String {
+    assert!(problems.errors() > 0 && problems.json().is_array());
+    problems.to_string()
+}
+
+fn read_scenario(input: &[u8]) -> Result<(), String> {
+    let mut document = scenario::read("mutation", input).map_err(message)?;
+    assert_eq!(document.warnings.to_string().is_empty(), document.warnings.warnings() == 0);
+    let design = document.designs.swap_remove(input.len() % document.designs.len());
+    if design.scenario.services.values().map(|service| service.count(&design.scenario)).sum::<usize>() <= 16 {
+        assert!(!view::answer(&simulate(design), false).is_empty());
+    }
+    Ok(())
+}
+
+/// One setting per line, as `path: value`.
+fn read_settings(input: &[u8]) -> Result<(), String> {
+    let settings: Vec<_> = decode(input).lines().filter_map(|line| line.replacen(':', "=", 1).parse().ok()).collect();
+    scenario::read_with("typed.yaml", include_bytes!("../same/spellings/typed.yaml"), &settings)
+        .map(drop)
+        .map_err(message)
+}
+
+const PAIR: &[u8] = include_bytes!("../compat/v0.2/pair.yaml");
+static DESIGN: LazyLock<Design> = LazyLock::new(|| scenario::read("pair.yaml", PAIR).expect("valid").designs.remove(0));
+static REPORT: LazyLock<Report> = LazyLock::new(|| simulate(DESIGN.clone()));
+
+fn read_openslo(input: &[u8]) -> Result<(), String> {
+    let (settings, _) = slo::objectives("mutation", &decode(input), &DESIGN.scenario).map_err(message)?;
+    let document = scenario::read_with("pair.yaml", PAIR, &settings).unwrap_or_else(|problems| panic!("{problems}"));
+    assert_eq!(document.designs[0].scenario.objectives.len(), DESIGN.scenario.objectives.len() + settings.len());
+    Ok(())
+}
+
+fn read_drill(input: &[u8]) -> Result<(), String> {
+    view::plan(&REPORT, None, &view::measured(&decode(input))?).map(drop)
+}
+
+fn read_result(input: &[u8]) -> Result<(), String> {
+    let report = hadr::read_report("mutation", input).map_err(|error| error.to_string())?;
+    assert!(
+        [view::full(&report, false), view::markdown(&report), view::csv(&report)].iter().all(|text| !text.is_empty())
+    );
+    #[cfg(feature = "charts")]
+    assert!(!view::page(&report).is_empty());
+    Ok(())
+}

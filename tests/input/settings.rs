@@ -1,0 +1,84 @@
+//! A setting reaches what it names, or is refused with a path that works.
+
+use crate::{assert_matches, design, problems, read, simulate};
+use hadr::scenario::model::{Instances, Objective};
+use hadr::scenario::value::Span;
+use hadr::scenario::{self, Setting};
+
+const FILE: &str = "
+places: [b, a]
+services:
+  app: {in_each: {a: {instances: 2}, b: {instances: 2}}, capacity_each: 60 users, needs: db.prod, mtbf: 9,000 h}
+  db.prod: {instances: {b: 2, a: 1}, mtbf: 1y, cost_each: 5 EUR/h}
+users:
+  staff: {count: 100, enter: app@a, fallback: app@b}
+  guests: {like: staff, count: 1}
+incidents:
+  fire: {outage: a, for: 1h}
+  both: [{outage: a}, {outage: b}]
+objectives: {dr: {rto: 1h, rpo: 5m}}
+";
+
+#[test]
+fn a_setting_without_effect_is_refused() {
+    for (setting, expected) in [
+        ("services.app.instances=8", "no effect*`services.app.in_each.b.instances`"),
+        ("assume.server.mtbf=1y", "no effect*`services.app@a.mtbf`"),
+        ("assume.zone.mttr=1h", "no effect*no zones"),
+        ("users.guests.fallback=null", "no effect*`users.staff.fallback`"),
+        ("services.app.in_each.aa=null", "did you mean `a`?"),
+        ("services.ap.retries=1", "did you mean `app`?"),
+        ("incidents.both.for=4h", "`incidents.both.1.for`"),
+        ("what_if.none.title=x", "not within a variant"),
+    ] {
+        assert_matches(&problems(FILE, &[setting]), &format!("Error*{expected}"));
+    }
+    let variant = format!("{FILE}what_if: {{more: {{services: {{app: {{instances: 8}}}}}}}}");
+    assert_matches(&problems(&variant, &[]), "Warning: `instances` has no effect");
+}
+
+#[test]
+fn a_value_may_equal_the_file_or_be_overridden_by_a_variant() {
+    let text = format!("{FILE}what_if: {{v1.5: {{users: {{staff: {{count: 7}}}}}}}}");
+    let counts = |setting| {
+        let designs = read(&text, &[setting]).expect("a valid setting").designs;
+        designs.iter().filter_map(|design| design.scenario.users["staff"].count).collect::<Vec<_>>()
+    };
+    assert_eq!(counts("users.staff.count=100"), [100, 7]);
+    assert_eq!(counts("users.staff.count=5k"), [5_000, 7]);
+    assert_eq!(counts("what_if.v1.5.users.staff.count=9"), [100, 9]);
+}
+
+#[test]
+fn paths_reach_dotted_names_single_items_and_shorthands() {
+    let settings = [
+        "services.db.prod.instances.b=1",
+        "services.app@b.instances=5",
+        "incidents.fire.for=4 h",
+        "objectives.dr.rto=2h",
+    ];
+    let scenario = design(FILE, &settings).scenario;
+    let places: Vec<&str> = scenario.services["db.prod"].places.iter().map(|place| &**place).collect();
+    assert_eq!(places, ["b", "a"], "the first place keeps the first instance");
+    assert_eq!(scenario.services["app@b"].instances, Some(Instances::Count(5)));
+    assert_eq!(scenario.incidents["fire"][0].lasts, Some(Span(14_400.0)));
+    assert!(matches!(&scenario.objectives["dr (rto)"], Objective::Rto(rto) if rto.at_most == Span(7_200.0)));
+    assert!(scenario.objectives.contains_key("dr (rpo)"));
+    assert_eq!(design(FILE, &["objectives.dr.rpo=null"]).scenario.objectives.len(), 1);
+}
+
+#[test]
+fn the_path_of_an_overload_finding_takes_effect() {
+    let path = "services.app.in_each.a.instances";
+    let is_named = |settings| simulate(design(FILE, settings)).findings.iter().any(|finding| finding.path == path);
+    assert!(is_named(&[]));
+    assert!(!is_named(&["services.app.in_each.a.instances=3"]));
+}
+
+#[test]
+fn stated_values_can_be_scaled() {
+    let stated = scenario::stated("test.yaml", FILE.as_bytes());
+    let doubled: Vec<Setting> = stated.iter().filter_map(|setting| setting.scaled(2.0)).collect();
+    let doubled: Vec<String> = doubled.iter().map(Setting::to_string).collect();
+    assert_eq!(doubled, ["services.app.mtbf=750 days", "services.db.prod.mtbf=2 years"]);
+}
