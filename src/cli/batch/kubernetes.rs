@@ -16,6 +16,7 @@ const MOST_SHARDS: u32 = 100_000;
 const RETRIES_PER_SHARD: u32 = 3;
 
 #[derive(Args)]
+#[group(skip)]
 pub struct Kubernetes {
     /// A container image with this version of hadr on its PATH
     #[arg(long)]

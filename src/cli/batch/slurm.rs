@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 pub const SUBMIT: &str = "submit.sh";
 
 #[derive(Args)]
+#[group(skip)]
 pub struct Slurm {
     /// An option for sbatch, such as `--sbatch=--time=2:00:00`. May be repeated
     #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
