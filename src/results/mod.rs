@@ -21,6 +21,7 @@ mod row;
 mod scorecard;
 mod spread;
 pub(crate) mod stages;
+pub mod topology;
 mod version;
 mod years;
 
@@ -91,6 +92,9 @@ pub struct Report {
     /// The search that chose this design.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub optimization: Option<Optimization>,
+    /// Placement, dependencies and state, for diagrams.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub topology: Option<topology::Topology>,
 }
 
 impl Report {

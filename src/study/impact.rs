@@ -4,7 +4,7 @@ use super::context::Context;
 use super::failures::{self, FailureStudy};
 use super::losses::Case;
 use super::options::Asked;
-use super::peaks;
+use super::{peaks, topology};
 use crate::checkpoint::{Unit, digest};
 use crate::results::{Report, given};
 use crate::scenario::Scenario;
@@ -41,6 +41,9 @@ fn simulate(context: &Context, scenario: &Scenario, asked: &Asked) -> Report {
         let mut verdict = goal.judge(number, &outcomes, None, system);
         goal.judge_normal_load(&mut verdict, &normal, system);
         report.objectives.push(verdict);
+    }
+    if !asked.verdicts_only {
+        report.topology = Some(topology::record(scenario, context, asked, (&cases, &outcomes), &report));
     }
     report
 }

@@ -9,6 +9,7 @@ mod options;
 mod peaks;
 mod progress;
 mod timeline;
+mod topology;
 mod work;
 
 use crate::checkpoint::Checkpoint;
@@ -94,7 +95,7 @@ impl<'a> Runner<'a> {
         let (report, baseline) = self.simulate(&design.scenario, asked);
         let mut report = describe(report, design, asked);
         let mut alternative = Runner { on_failures: &|_| {}, baseline, ..*self };
-        let briefly = Asked { trials: Some(asked.trials.unwrap_or(1).min(1)), ..asked.clone() };
+        let briefly = Asked { trials: Some(asked.trials.unwrap_or(1).min(1)), verdicts_only: true, ..asked.clone() };
         let mut guesses = Vec::new();
         for scenario in &design.guesses {
             alternative.checkpoint.iter_mut().for_each(|checkpoint| checkpoint.alternative += 1);
@@ -110,6 +111,7 @@ impl<'a> Runner<'a> {
         }
         report.rest_on(&guesses);
         findings::find(&mut report, design);
+        topology::report_unreached(&mut report, design);
         report
     }
 

@@ -40,6 +40,10 @@ impl Peaks {
         }
     }
 
+    pub fn of_service(&self, service: Service) -> f64 {
+        self.services.get(&service).copied().unwrap_or(self.overall)
+    }
+
     /// The peak of an instance's service. Anything else is tried at each peak, and the worst one counts.
     pub fn time_for(&self, what: Thing, system: &System) -> f64 {
         if let Thing::Instance(instance) = what

@@ -12,6 +12,9 @@ pub struct Redistribution {
     pub when: String,
     /// When the last failed component is repaired; none if that never happens, or nothing failed.
     pub repaired_at: Option<f64>,
+    /// The time of the `during` stage; none if that is the end of the trial.
+    #[serde(default)]
+    pub during_at: Option<f64>,
     /// The most relevant first.
     pub pools: Vec<PoolRedistribution>,
     /// The most relevant first.

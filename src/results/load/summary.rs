@@ -70,6 +70,7 @@ pub(crate) fn summarize(recorder: &Recorder, loss: &Loss, down: &[(f64, f64)], s
     Redistribution {
         when: loss.name.clone(),
         repaired_at: last_repair.filter(|_| is_repaired),
+        during_at: Some(during).filter(|at| at.is_finite()),
         pools,
         moves: moves.into_iter().map(|own| own.record).collect(),
         phases: phases(recorder, down),

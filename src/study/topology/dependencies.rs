@@ -1,0 +1,163 @@
+//! The dependency graph of a system: its edges, its tiers, and what users reach.
+
+use crate::results::topology::{DependencyKind, Usage};
+use crate::sim::system::{Condition, Options, Replication, Service, Spot, System, Who};
+use crate::sim::traffic::Origin;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A caller, and the services that can satisfy one of its dependencies.
+pub(super) type Edge = (Origin, DependencyKind, Vec<Service>);
+
+pub(super) fn edges(system: &System) -> BTreeSet<Edge> {
+    let mut edges = of_users(system);
+    for id in 0..system.services.len() as Service {
+        let own = of_placements(id, system).into_iter().chain(of_service(id, system));
+        edges.extend(own.map(|(kind, to)| (Origin::Service(id), kind, to)));
+    }
+    for (from, _, to) in &mut edges {
+        let mut seen = BTreeSet::new();
+        to.retain(|&id| *from != Origin::Service(id) && seen.insert(id));
+    }
+    edges.into_iter().filter(|(.., to)| !to.is_empty()).collect()
+}
+
+fn of_users(system: &System) -> Vec<Edge> {
+    let services = |options: &Options| -> Vec<Service> {
+        options.iter().map(|&flow| system.views[system.crowds[flow as usize].view as usize].service).collect()
+    };
+    let mut edges = Vec::new();
+    for (from, users) in (0..).map(Origin::Users).zip(&system.kinds) {
+        let kinds = std::iter::once(DependencyKind::Entry).chain(std::iter::repeat(DependencyKind::Required));
+        edges.extend(kinds.zip(&users.doors).map(|(kind, entry)| (from, kind, services(&entry.options))));
+        for (&feature, needs) in users.features.iter().zip(&users.needs) {
+            for need in needs.clone() {
+                let elsewhere = users.elsewhere.iter().filter(|(own, ..)| *own == need).map(|(.., options)| options);
+                let to = std::iter::once(&system.edges[need as usize]).chain(elsewhere).flat_map(services).collect();
+                edges.push((from, DependencyKind::Feature(system.features[feature as usize].name.clone()), to));
+            }
+        }
+    }
+    edges
+}
+
+fn of_placements(id: Service, system: &System) -> Vec<(DependencyKind, Vec<Service>)> {
+    let mut edges = Vec::new();
+    for spot in system.services[id as usize].spots.clone() {
+        let placement = &system.spots[spot as usize];
+        for need in placement.needs.iter().filter(|need| need.all().any(|to| owner(spot, to, system) == id)) {
+            let kind = if need.limits { DependencyKind::Optional } else { DependencyKind::Required };
+            edges.push((kind, need.all().collect()));
+        }
+        edges.extend(placement.to_start.iter().map(|need| (DependencyKind::Startup, need.all().collect())));
+        edges.extend(placement.hosts.map(|hosts| (DependencyKind::Host, vec![system.spots[hosts as usize].service])));
+    }
+    edges
+}
+
+fn of_service(id: Service, system: &System) -> Vec<(DependencyKind, Vec<Service>)> {
+    let service = &system.services[id as usize];
+    let mut edges = vec![(DependencyKind::Members, service.members.clone())];
+    let rescheduling = system.hosts.get(&id).into_iter().flat_map(|host| &host.reschedule).flat_map(|how| &how.needs);
+    edges.extend(rescheduling.map(|&to| (DependencyKind::Rescheduling, vec![to])));
+    if let Some(group) = service.group().map(|group| &system.groups[group as usize]) {
+        edges.extend(voters(id, system).map(|to| (DependencyKind::Vote, vec![to])));
+        if let Some(Replication::Batches { store: Some(store), .. }) = group.replication {
+            edges.push((DependencyKind::ReplicationStore, vec![store]));
+        }
+    }
+    edges
+}
+
+/// The other services that vote in the failover group of a service.
+pub(super) fn voters(id: Service, system: &System) -> impl Iterator<Item = Service> {
+    let groups = system.led(id).take(1).map(|group| &system.groups[group as usize]);
+    groups.flat_map(|group| &group.nodes[usize::from(group.members + group.copies)..]).filter_map(|node| {
+        match node.who {
+            Who::Instance(instance) => Some(system.service_of(instance)),
+            Who::Service(service) => Some(service),
+            Who::Managed => None,
+        }
+    })
+}
+
+/// The service that a placement's dependency belongs to: guests inherit those of their hosts.
+pub(super) fn owner(spot: Spot, target: Service, system: &System) -> Service {
+    let mut placement = &system.spots[spot as usize];
+    while let Some(hosts) = placement.hosts.map(|hosts| &system.spots[hosts as usize])
+        && hosts.needs.iter().any(|need| need.all().any(|to| to == target))
+    {
+        placement = hosts;
+    }
+    placement.service
+}
+
+/// The edges without their kinds.
+pub(super) struct Graph {
+    /// What users depend on directly.
+    entries: Vec<Service>,
+    /// By caller.
+    targets: Vec<Vec<Service>>,
+}
+
+impl Graph {
+    pub fn new(edges: &BTreeSet<Edge>, system: &System) -> Self {
+        let mut graph = Self { entries: Vec::new(), targets: vec![Vec::new(); system.services.len()] };
+        for (from, _, to) in edges {
+            match *from {
+                Origin::Users(_) => graph.entries.extend(to),
+                Origin::Service(id) => graph.targets[id as usize].extend(to),
+            }
+        }
+        graph
+    }
+
+    /// By service.
+    pub fn usage(&self, system: &System) -> Vec<Usage> {
+        let steps = system.runbooks.iter().filter(|runbook| runbook.name.is_some()).flat_map(|runbook| &runbook.steps);
+        let checked =
+            steps.flat_map(|step| step.requires.iter().chain(&step.unless)).map(|condition| match *condition {
+                Condition::Serves(id, _) | Condition::NothingNeeds(id) => id,
+                Condition::Led(group) => system.groups[group as usize].service,
+            });
+        let mut usage = vec![Usage::Unreached; self.targets.len()];
+        for (by, roots) in [(Usage::Runbooks, checked.collect()), (Usage::Users, self.entries.clone())] {
+            postorder(&self.targets, roots).into_iter().for_each(|id| usage[id as usize] = by);
+        }
+        usage
+    }
+
+    /// By service. The copies of a service in several places share a tier, and edges that close a cycle are ignored.
+    pub fn tiers(&self, system: &System) -> Vec<u32> {
+        let mut firsts: BTreeMap<&str, Service> = BTreeMap::new();
+        let first: Vec<Service> =
+            (0..).zip(&system.services).map(|(id, service)| *firsts.entry(&service.base).or_insert(id)).collect();
+        let mut targets = vec![Vec::new(); first.len()];
+        for (&from, to) in first.iter().zip(&self.targets) {
+            targets[from as usize].extend(to.iter().map(|&id| first[id as usize]));
+        }
+        let roots = self.entries.iter().chain(system.order.iter().rev()).map(|&id| first[id as usize]);
+        let (mut tiers, mut placed) = (vec![0; first.len()], vec![false; first.len()]);
+        for from in postorder(&targets, roots.collect()).into_iter().rev() {
+            placed[from as usize] = true;
+            for &to in targets[from as usize].iter().filter(|&&to| !placed[to as usize]) {
+                tiers[to as usize] = tiers[to as usize].max(tiers[from as usize] + 1);
+            }
+        }
+        first.iter().map(|&id| tiers[id as usize]).collect()
+    }
+}
+
+/// All that the roots reach, each after its targets. Iterative, because a chain can be long.
+fn postorder(targets: &[Vec<Service>], roots: Vec<Service>) -> Vec<Service> {
+    let (mut seen, mut order, mut path) = (vec![false; targets.len()], Vec::new(), vec![(None, roots.iter())]);
+    while let Some((id, rest)) = path.last_mut() {
+        if let Some(&next) = rest.find(|&&next| !seen[next as usize]) {
+            seen[next as usize] = true;
+            path.push((Some(next), targets[next as usize].iter()));
+        } else {
+            order.extend(*id);
+            path.pop();
+        }
+    }
+    order
+}

@@ -1,0 +1,128 @@
+//! Groups the instances of a service by place, host, role and load.
+
+use super::dependencies::voters;
+use crate::results::topology::{InstanceGroup, PartitionList, Role, Status};
+use crate::scenario::model::Writers;
+use crate::sim::Trial;
+use crate::sim::system::{Group, Instance, Node, Replication, Service, System, Thing, Who};
+use crate::sim::traffic::{ClassLoad, InstanceState};
+
+/// A service with more instances does not name the host of each.
+const HOSTS_NAMED: usize = 32;
+/// A list of numbers with more ranges is abbreviated.
+const RANGES_LISTED: usize = 8;
+
+pub(super) fn groups(id: Service, trial: &Trial) -> Vec<InstanceGroup> {
+    let (system, service) = (trial.system, &trial.system.services[id as usize]);
+    let classes = trial.traffic.pool_load(id, system, &trial.rooms()).classes;
+    let mut groups: Vec<(InstanceGroup, Vec<Instance>)> = Vec::new();
+    for class in classes.iter().filter(|class| class.state != InstanceState::NotProvisioned) {
+        for &instance in &class.instances {
+            let group = describe(instance, class, trial);
+            // Copies have names instead of numbers.
+            let is_numbered = |instance: &Instance| service.instances.contains(instance);
+            match groups.iter_mut().find(|(known, all)| *known == group && [all[0], instance].iter().all(is_numbered)) {
+                Some((_, all)) => all.push(instance),
+                None => groups.push((group, vec![instance])),
+            }
+        }
+    }
+    groups.iter_mut().for_each(|(_, all)| all.sort_unstable());
+    groups.sort_by_key(|(_, all)| all[0]);
+    let name = |all: &[Instance]| match *all {
+        [only] => system.name_of(Thing::Instance(only)),
+        _ => format!("{}/{}", service.name, ranges(all, service.instances.start)),
+    };
+    groups
+        .into_iter()
+        .map(|(group, all)| InstanceGroup { name: name(&all), count: all.len() as u32, ..group })
+        .collect()
+}
+
+/// All but the name and the count.
+fn describe(instance: Instance, class: &ClassLoad, trial: &Trial) -> InstanceGroup {
+    let (system, health) = (trial.system, &trial.health);
+    let id = system.service_of(instance);
+    let status = match class.state {
+        InstanceState::Down => Status::Down,
+        _ if health.gray(&(instance..instance + 1)).is_empty() => Status::Up,
+        _ => Status::Degraded,
+    };
+    let (load, capacity) = if system.hosts.contains_key(&id) {
+        let guests = health.guests_of(instance).iter().filter(|&&guest| health.up(guest));
+        (
+            guests.count() as f64,
+            Some(system.slots_of(instance)).filter(|&slots| slots < usize::MAX).map(|slots| slots as f64),
+        )
+    } else {
+        (class.load, Some(class.capacity))
+    };
+    let host = health.host_of(instance).map(|host| match system.services[id as usize].instances.len() {
+        ..=HOSTS_NAMED => system.name_of(Thing::Instance(host)),
+        _ => system.services[system.service_of(host) as usize].name.clone(),
+    });
+    InstanceGroup {
+        place: system.places[system.spots[health.spot_of(instance, system) as usize].place as usize].name.clone(),
+        status,
+        role: role(instance, trial).filter(|_| status != Status::Down),
+        host,
+        load: rounded(load),
+        utilization: capacity.filter(|capacity| capacity.is_normal()).map(|capacity| rounded(load / capacity)),
+        ..InstanceGroup::default()
+    }
+}
+
+fn role(instance: Instance, trial: &Trial) -> Option<Role> {
+    let system = trial.system;
+    let id = system.service_of(instance);
+    let service = &system.services[id as usize];
+    let is_primary = |group: &Group| {
+        node(*group, instance, system).is_some_and(|node| trial.serve.groups[*group as usize].leads(node))
+    };
+    let (primary, mut replica): (Vec<Group>, Vec<Group>) = service.partitions.clone().partition(is_primary);
+    let votes_in = |&group: &Group| voters(system.groups[group as usize].service, system).any(|voter| voter == id);
+    match service.group() {
+        _ if primary.is_empty() && service.copies.contains(&instance) => Some(Role::AsyncReplica),
+        None if system.hosts.contains_key(&id) => Some(Role::Host),
+        None => (service.views.is_empty() && service.groups.iter().any(votes_in)).then_some(Role::Witness),
+        Some(first) if service.partitions.len() > 1 => {
+            let holds = |group: Group, node: Node| trial.serve.groups[group as usize].holders >> node & 1 == 1;
+            replica.retain(|&group| node(group, instance, system).is_some_and(|node| holds(group, node)));
+            let list = |groups: &[Group]| PartitionList { count: groups.len() as u32, numbers: ranges(groups, first) };
+            Some(Role::Partitions { primary: list(&primary), replica: list(&replica) })
+        }
+        Some(_) if !primary.is_empty() => Some(Role::Primary),
+        Some(group) if system.groups[group as usize].writers == Writers::All => Some(Role::Primary),
+        Some(group) => Some(match system.groups[group as usize].replication {
+            None => Role::Standby,
+            Some(Replication::Synchronous { .. }) => Role::SyncReplica,
+            Some(_) => Role::AsyncReplica,
+        }),
+    }
+}
+
+fn node(group: Group, instance: Instance, system: &System) -> Option<Node> {
+    system.groups[group as usize]
+        .nodes
+        .iter()
+        .position(|node| node.who == Who::Instance(instance))
+        .map(|node| node as Node)
+}
+
+/// `2-4,7` for sorted indices, of which `first` is number 1.
+fn ranges(indices: &[u32], first: u32) -> String {
+    let range = |run: &[u32]| match *run {
+        [from, .., to] => format!("{}-{}", from - first + 1, to - first + 1),
+        _ => (run[0] - first + 1).to_string(),
+    };
+    let mut ranges: Vec<String> = indices.chunk_by(|a, b| a + 1 == *b).map(range).collect();
+    if ranges.len() > RANGES_LISTED {
+        ranges.splice(3..ranges.len() - 1, ["…".into()]);
+    }
+    ranges.join(",")
+}
+
+/// Removes rounding error, so that equal states compare equal.
+pub(super) fn rounded(value: f64) -> f64 {
+    (value * 1e6).round().abs() / 1e6
+}

@@ -1,0 +1,94 @@
+//! Records the topology of a design in its report, so that views can draw it without the scenario.
+
+mod dependencies;
+mod instances;
+mod risks;
+mod state;
+mod structure;
+
+use super::context::Context;
+use super::losses::Case;
+use super::options::Asked;
+use super::peaks::Peaks;
+use super::work;
+use crate::results::topology::{FailureState, State, Topology};
+use crate::results::{Outcome, Report};
+use crate::scenario::Scenario;
+use crate::sim::engine::Chance;
+use crate::sim::system::{Service, System, Thing};
+use crate::sim::{Begin, Deed, Observer, Trial};
+pub(super) use risks::report_unreached;
+use std::sync::atomic::AtomicBool;
+
+/// Bounds the stored failures times the services, and so the time and the size of the result.
+const SERVICE_STATES: usize = 4_000;
+/// Stored however large the system is.
+const MIN_FAILURES: usize = 12;
+/// In seconds: a trial that runs this much longer includes the events at a time.
+const INSTANT: f64 = 1e-3;
+
+/// `report` must hold the rows and the load redistribution of `outcomes`.
+pub(super) fn record(
+    scenario: &Scenario,
+    context: &Context,
+    asked: &Asked,
+    (cases, outcomes): (&[Case], &[Outcome]),
+    report: &Report,
+) -> Topology {
+    let system = context.system;
+    let mut topology = Topology {
+        single_points: risks::single_points(report, system),
+        normal: normal(system),
+        ..structure::describe(scenario, system)
+    };
+    let chance = asked.trial.map_or(Chance::Expected, |trial| Chance::trial(context.seed, trial));
+    let replay = |trial: &mut Trial, index: usize| {
+        let case = &cases[index];
+        let at = report.redistribution[index].during_at.unwrap_or(outcomes[index].history.end - case.at + INSTANT);
+        run(trial, &case.script, chance, case.at + at);
+        let mut state = state::capture(trial);
+        state.services.retain(|name, service| topology.normal.services.get(name) != Some(service));
+        FailureState { when: case.loss.name.clone(), at, state }
+    };
+    let (chosen, store) = (most_severe(outcomes, system), |failure| topology.failures.push(failure));
+    work::share(context.threads, chosen.into_iter(), context.stop, || Trial::new(system), replay, store);
+    topology
+}
+
+/// The indices of the outcomes whose state is stored. Kinds of failure take turns, so that each has its worst among them.
+fn most_severe(outcomes: &[Outcome], system: &System) -> Vec<usize> {
+    let mut ranked: Vec<_> =
+        outcomes.iter().enumerate().map(|(index, own)| (own.loss.kind, own.history.pain(), index)).collect();
+    ranked.sort_by(|a, b| a.0.cmp(&b.0).then(b.1.total_cmp(&a.1)));
+    let mut turns: Vec<_> = ranked.chunk_by(|a, b| a.0 == b.0).flat_map(|kind| kind.iter().enumerate()).collect();
+    turns.sort_by_key(|&(turn, &(_, impact, _))| (impact == 0.0, turn));
+    let limit = (SERVICE_STATES / system.services.len().max(1)).max(MIN_FAILURES);
+    turns.into_iter().take(limit).map(|(_, &(.., index))| index).collect()
+}
+
+/// Each service at the time of its peak load.
+fn normal(system: &System) -> State {
+    let (peaks, mut trial, mut normal) = (Peaks::new(system), Trial::new(system), State::default());
+    let mut services: Vec<_> = (0..system.services.len() as Service).map(|id| (peaks.of_service(id), id)).collect();
+    services.sort_by(|a, b| a.0.total_cmp(&b.0));
+    for together in services.chunk_by(|a, b| a.0 == b.0) {
+        // Demand starts at its level at the time of the first event, which the trial never reaches.
+        run(&mut trial, &[(together[0].0, Deed::Mend(Thing::Place(0)))], Chance::Expected, 0.0);
+        normal.services.extend(together.iter().map(|&(_, id)| state::service(id, &trial)));
+        normal.users.extend(state::affected_users(&trial));
+    }
+    normal
+}
+
+fn run(trial: &mut Trial, script: &[(f64, Deed)], chance: Chance, until: f64) {
+    let begin = Begin { chance, start: 0.0, failures: false, script, story: false, stop: &AtomicBool::new(false) };
+    // The failure study has reported any trial that does not stabilize.
+    _ = trial.run(&begin, until, &mut Unobserved);
+}
+
+struct Unobserved;
+
+impl Observer for Unobserved {
+    fn before(&mut self, _: &Trial) {}
+    fn after(&mut self, _: &Trial) {}
+}

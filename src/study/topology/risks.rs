@@ -1,0 +1,57 @@
+//! Weak points of the structure: single points of failure, and services that no user reaches.
+
+use crate::phrase::plural;
+use crate::results::findings::until_repaired;
+use crate::results::topology::{SinglePoint, Usage};
+use crate::results::{FULL_SERVICE, Finding, Kind, Loss, Metric, Report, Row};
+use crate::scenario::Design;
+use crate::sim::system::System;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Unreached services that a finding names.
+const NAMED: usize = 3;
+
+pub(super) fn single_points(report: &Report, system: &System) -> Vec<SinglePoint> {
+    let single = report.losses.iter().filter(|loss| loss.kind != Kind::Incident && loss.any_of > 0);
+    let single: BTreeMap<&str, &Loss> = single.map(|loss| (&*loss.name, loss)).collect();
+    let lacks_feature = |row: &&Row| {
+        row.metric == Metric::TimeLacking
+            && row.feature.as_deref().is_some_and(|feature| feature != FULL_SERVICE)
+            && single.get(&*row.when).is_some_and(|loss| row.value >= 0.9 * loss.lasts)
+    };
+    let mut points: BTreeMap<(Kind, &str), SinglePoint> = BTreeMap::new();
+    for row in until_repaired(report).map(|(_, row)| row).chain(report.rows.iter().filter(lacks_feature)) {
+        let Some(loss) = single.get(&*row.when) else { continue };
+        let kind = if matches!(loss.kind, Kind::Instance | Kind::Leader) { Kind::Service } else { loss.kind };
+        let point = points.entry((kind, &loss.of)).or_insert_with(|| point(kind, &loss.of));
+        // Outages come first, and hide lost features.
+        if row.feature.is_none() || point.users.is_empty() || !point.features.is_empty() {
+            point.users.insert(row.of.clone());
+            point.features.extend(row.feature.clone());
+        }
+    }
+    points.into_values().chain(only_site(system)).collect()
+}
+
+/// The failure of the only site is not simulated, because nothing survives it.
+fn only_site(system: &System) -> Option<SinglePoint> {
+    let [site] = system.sites[..] else { return None };
+    let (site, users) = (&system.places[site as usize], system.kinds.iter().map(|users| users.name.clone()));
+    site.repair.map(|_| SinglePoint { users: users.collect(), ..point(Kind::Site, &site.name) })
+}
+
+fn point(kind: Kind, of: &str) -> SinglePoint {
+    SinglePoint { kind, of: of.into(), users: BTreeSet::new(), features: BTreeSet::new() }
+}
+
+/// Adds a finding, second at the latest: a forgotten dependency makes every figure optimistic.
+pub(in crate::study) fn report_unreached(report: &mut Report, design: &Design) {
+    let services = report.topology.iter().flat_map(|topology| &topology.services);
+    let names: Vec<&str> = services.filter(|own| own.usage == Usage::Unreached).map(|own| &*own.name).collect();
+    let Some(first) = names.first().and_then(|name| name.split('@').next()) else { return };
+    let (named, others) = names.split_at(names.len().min(NAMED));
+    let others = if others.is_empty() { String::new() } else { format!(" and {}", plural(others.len(), "other")) };
+    let text = format!("no user reaches {}{others}: is a `needs` or `fallback` missing?", named.join(", "));
+    let path = format!("services.{first}");
+    report.findings.insert(report.findings.len().min(1), Finding { line: design.line(&path), path, text });
+}

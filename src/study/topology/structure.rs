@@ -1,0 +1,88 @@
+//! The parts of a topology that no failure changes.
+
+use super::dependencies::{self, Graph};
+use crate::results::topology::{Caller, Dependency, Link, Service, Site, Topology, UserGroup};
+use crate::scenario::Scenario;
+use crate::sim::system::{self, PlaceIs, ServiceIs, System};
+use crate::sim::traffic::Origin;
+
+pub(super) fn describe(scenario: &Scenario, system: &System) -> Topology {
+    let edges = dependencies::edges(system);
+    let services = services(&Graph::new(&edges, system), scenario, system);
+    let dependencies = edges.into_iter().map(|(from, kind, to)| Dependency {
+        from: caller(from, system),
+        kind,
+        to: to.into_iter().map(|id| system.services[id as usize].name.clone()).collect(),
+    });
+    let links = system.links.iter().map(|link| Link {
+        name: link.name.clone(),
+        between: link.ends.map(|site| site_name(site, system).unwrap_or_default()),
+        latency: link.latency.min(f64::MAX),
+        implied: !scenario.links.contains_key(&link.name),
+    });
+    let users = system.kinds.iter().map(|users| UserGroup {
+        name: users.name.clone(),
+        count: users.count,
+        unit: users.unit.clone(),
+        place: users.place.map(|place| system.places[place as usize].name.clone()),
+    });
+    Topology {
+        sites: sites(scenario, system),
+        links: links.collect(),
+        users: users.collect(),
+        services,
+        dependencies: dependencies.collect(),
+        ..Topology::default()
+    }
+}
+
+fn sites(scenario: &Scenario, system: &System) -> Vec<Site> {
+    let listed = scenario.order.sorted(&["places"], &scenario.places).into_iter();
+    let sites = listed.filter_map(|(name, _)| system.places.iter().find(|place| place.name == *name)).map(|site| {
+        let zones = system.places.iter().filter(|zone| zone.is_zone && zone.site == site.site);
+        Site { name: site.name.clone(), zones: zones.map(|zone| zone.name.clone()).collect(), external: false }
+    });
+    let external = system.places.iter().filter(|place| place.site == system.anywhere() && !place.spots.is_empty());
+    sites.chain(external.map(|place| Site { name: place.name.clone(), zones: Vec::new(), external: true })).collect()
+}
+
+fn services(graph: &Graph, scenario: &Scenario, system: &System) -> Vec<Service> {
+    let (tiers, usage) = (graph.tiers(system), graph.usage(system));
+    let describe = |(id, service): (system::Service, &ServiceIs)| {
+        let home = home(service, system);
+        let backups = scenario.services.get(&service.name).into_iter().flat_map(|stated| &stated.backups);
+        let backups =
+            backups.map(|(name, backup)| (name.clone(), backup.place.as_deref().unwrap_or(&home.name).into()));
+        Service {
+            name: service.name.clone(),
+            tier: tiers[id as usize],
+            site: site_name(home.site, system).unwrap_or_else(|| home.name.clone()),
+            unit: system.unit_of(id),
+            usage: usage[id as usize],
+            managed: service.is_managed,
+            backups: backups.collect(),
+        }
+    };
+    let mut services: Vec<Service> = (0..).zip(&system.services).map(describe).collect();
+    services.sort_by_cached_key(|service| (service.tier, scenario.order.service(&service.name)));
+    services
+}
+
+/// The place of the first instance of a service, or of its first member.
+fn home<'a>(mut service: &'a ServiceIs, system: &'a System) -> &'a PlaceIs {
+    while let Some(&member) = service.members.first() {
+        service = &system.services[member as usize];
+    }
+    &system.places[service.spots.clone().next().map_or(0, |spot| system.spots[spot as usize].place) as usize]
+}
+
+pub(super) fn site_name(site: system::Site, system: &System) -> Option<String> {
+    system.sites.get(site as usize).map(|&place| system.places[place as usize].name.clone())
+}
+
+pub(super) fn caller(origin: Origin, system: &System) -> Caller {
+    match origin {
+        Origin::Users(id) => Caller::Users(system.kinds[id as usize].name.clone()),
+        Origin::Service(id) => Caller::Service(system.services[id as usize].name.clone()),
+    }
+}
