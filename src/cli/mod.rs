@@ -24,6 +24,7 @@ mod run;
 mod schema;
 mod sensitivity;
 mod shard;
+mod show;
 mod studies;
 mod supervise;
 mod sweep;
@@ -48,6 +49,7 @@ struct Args {
 enum Verb {
     #[command(flatten)]
     Study(studies::Studies),
+    Show(show::Show),
     Plan(plan::Plan),
     Check(check::Check),
     Schema(schema::Schema),
@@ -67,6 +69,7 @@ pub fn main() -> ExitCode {
         Verb::Batch(batch) => batch.run(),
         Verb::Resume(resume) => resume.run(),
         Verb::Merge(merge) => merge.run(),
+        Verb::Show(show) => show.run(),
         Verb::Plan(plan) => plan.run(),
         Verb::Check(check) => check.run(),
         Verb::Schema(schema) => schema.run(),

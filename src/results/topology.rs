@@ -259,7 +259,14 @@ impl Topology {
 
     /// The site with this name or zone.
     pub fn site_of(&self, place: &str) -> Option<&Site> {
-        self.sites.iter().find(|site| site.name == place || site.zones.iter().any(|zone| zone == place))
+        self.sites.iter().find(|site| site.contains(place))
+    }
+}
+
+impl Site {
+    /// Whether a place is this site or one of its zones.
+    pub fn contains(&self, place: &str) -> bool {
+        self.name == place || self.zones.iter().any(|zone| zone == place)
     }
 }
 

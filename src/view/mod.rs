@@ -32,6 +32,7 @@ mod sweep;
 mod table;
 pub(crate) mod terms;
 mod title;
+mod topology;
 mod which;
 mod year;
 
@@ -55,6 +56,7 @@ pub use story::timeline;
 pub use sweep::{sensitivity, sweep};
 pub use terms::design as design_title;
 pub use title::title;
+pub use topology::{TopologyError, mermaid, topology};
 pub use which::which;
 
 /// The whole report as JSON, which `chart` reads back.

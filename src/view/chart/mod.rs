@@ -19,6 +19,7 @@ mod rows;
 mod scale;
 mod slide;
 mod sweep;
+pub(super) mod topology;
 mod tornado;
 
 pub use availability::availability;
@@ -30,6 +31,7 @@ pub use fallback::warning;
 pub use load::{load, timeline};
 pub use losses::losses;
 pub use sweep::sweep;
+pub use topology::topology;
 pub use tornado::tornado;
 
 /// What kind of picture.

@@ -1,0 +1,88 @@
+use super::end::{End, Failure};
+use super::input::{read, saved_result};
+use super::options::{Selection, Threads};
+use super::output::{Output, refused, suffix};
+use super::supervise::analyze;
+use clap::Args;
+use hadr::{Analysis, Report, Study, view};
+use std::path::{Path, PathBuf};
+
+/// Print or draw the topology: placement, primaries, dependencies, load and single points of failure
+#[derive(Args)]
+pub struct Show {
+    /// A scenario, or a result in JSON; `-` is the standard input
+    file: String,
+    /// Show what is down and where the load went during this failure or incident
+    #[arg(long, value_name = "FAILURE")]
+    when: Option<String>,
+    /// A diagram as .svg, .png or .mmd (Mermaid), or the tables as .txt. May be repeated
+    #[arg(short, long, value_name = "FILE", default_value = "-", hide_default_value = true)]
+    output: Vec<PathBuf>,
+    #[command(flatten)]
+    selection: Selection,
+    #[command(flatten)]
+    threads: Threads,
+}
+
+enum Format {
+    Text,
+    Mermaid,
+    #[cfg(feature = "charts")]
+    Picture(view::chart::Format),
+}
+
+impl Show {
+    pub fn run(&self) -> Result<End, Failure> {
+        let outputs = self.output.iter().map(|path| Ok((format(path)?, Output::new(Some(path), &[&self.file])?)));
+        let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
+        let (bytes, when) = (read(&self.file)?, self.when.as_deref());
+        let (end, report) = match saved_result(&self.file, &bytes)? {
+            Some(_) if self.selection.variant.is_some() || !self.selection.settings.is_empty() => {
+                return Err(Failure::usage("`-P` and `--variant` cannot change a saved result: name its scenario"));
+            }
+            Some(report) => (End::Fine, report),
+            None => match self.simulate(&bytes)? {
+                // A diagram of a partial run would miss single points of failure.
+                report if report.interrupted => return Ok(End::without_verdict(&report)),
+                report => (End::without_verdict(&report), report),
+            },
+        };
+        for (format, output) in outputs {
+            let content = match format {
+                Format::Text => view::topology(&report, when, output.color()).map(String::into_bytes),
+                Format::Mermaid => view::mermaid(&report, when).map(String::into_bytes),
+                #[cfg(feature = "charts")]
+                Format::Picture(format) => view::chart::topology(&report, when, format),
+            };
+            output.write(&content.map_err(|error| Failure::usage(error.to_string()))?)?;
+        }
+        Ok(end)
+    }
+
+    /// Runs each failure once, with mean times.
+    fn simulate(&self, bytes: &[u8]) -> Result<Report, Failure> {
+        let model = self.selection.load(&self.file, bytes)?.without_variants();
+        let study = || Study::new(&model).threads(self.threads.count()).trials(0).without_annual_estimate();
+        let report = analyze(study(), &Analysis::Run)?;
+        if self.when.is_none() || report.interrupted {
+            return Ok(report);
+        }
+        // The report of a large system does not store the state of every failure.
+        let when = view::which(&report, self.when.as_deref()).map_err(Failure::usage)?;
+        analyze(study().only(when), &Analysis::Run)
+    }
+}
+
+fn format(path: &Path) -> Result<Format, Failure> {
+    match &*suffix(path).unwrap_or_default() {
+        "" | "txt" => Ok(Format::Text),
+        "mmd" => Ok(Format::Mermaid),
+        #[cfg(feature = "charts")]
+        "svg" => Ok(Format::Picture(view::chart::Format::Svg)),
+        #[cfg(feature = "charts")]
+        "png" => Ok(Format::Picture(view::chart::Format::Png)),
+        other => {
+            Err(refused(other, if cfg!(feature = "charts") { ".svg, .png, .mmd or .txt" } else { ".mmd or .txt" }))
+        }
+    }
+}

@@ -1,0 +1,267 @@
+//! Gives each card a row and a horizontal position.
+//!
+//! From the top, the rows hold the users outside all sites, the headings of the sites, the users in them, and the tiers.
+//! A tier that is too wide for its site takes several rows.
+
+use super::card::{PADDING, Shape, chips_width, text_width};
+use super::nets::Net;
+use super::select::Selection;
+use super::site::{CARD_GAP, Column};
+use super::style::{MARGIN, PITCH, Span, Tracks, wrap};
+use crate::results::topology::Caller;
+use crate::view::topology::cards::Card;
+use crate::view::topology::edges::CardId;
+use crate::view::topology::scene::Scene;
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+const MIN_WIDTH: f64 = 960.0;
+/// Shared by the contents of all sites: narrower ones are widened, and wider tiers are wrapped.
+const CONTENT_WIDTH: (f64, f64) = (720.0, 1_240.0);
+/// A card grows to this width if there is room.
+const ROOMY_CARD: f64 = 240.0;
+const SITE_GAP: f64 = 30.0;
+/// Zones are combined beyond this many in the diagram, or this many cards in their site.
+const MAX_ZONES: usize = 9;
+const MAX_ZONED_CARDS: usize = 18;
+
+pub(super) struct Grid<'a> {
+    pub columns: Vec<Column<'a>>,
+    /// By `CardId`.
+    pub cards: Vec<Placed>,
+    pub rows: usize,
+    pub header_row: usize,
+    pub width: f64,
+}
+
+pub(super) struct Placed {
+    pub row: usize,
+    pub shape: Shape,
+}
+
+/// A card while it is being placed. In a site, `x` and `row` are at first relative to its content and its heading.
+struct Item {
+    column: Option<usize>,
+    /// None: users.
+    tier: Option<u32>,
+    /// The zone columns that it covers.
+    zones: Option<RangeInclusive<usize>>,
+    width: f64,
+    x: Span,
+    row: usize,
+}
+
+impl<'a> Grid<'a> {
+    pub fn new(selection: &Selection<'a>, nets: &[Net], scene: &'a Scene) -> Self {
+        let mut columns = columns(selection, scene);
+        let cards = selection.cards.iter().enumerate();
+        let items = cards.map(|(id, card)| item(card, ports(CardId(id), nets), &mut columns, scene)).collect();
+        let mut layout = Layout { columns, items, nets };
+        layout.widen_columns();
+        let site_rows = layout.place_tiers();
+        let width = layout.place_columns(site_rows);
+        let header_row = layout.place_outside_users(width);
+        let Layout { columns, items, .. } = layout;
+        let cards = items.iter().zip(&selection.cards).map(|(item, card)| {
+            let zones = item.column.map(|column| columns[column].zone_spans()).unwrap_or_default();
+            Placed { row: item.row + item.column.map_or(0, |_| header_row), shape: Shape::new(card, item.x, &zones) }
+        });
+        Self { cards: cards.collect(), columns, rows: header_row + site_rows, header_row, width }
+    }
+
+    fn shapes(&self, row: usize) -> impl Iterator<Item = &Shape> {
+        self.cards.iter().filter(move |placed| placed.row == row).map(|placed| &placed.shape)
+    }
+
+    pub fn row_height(&self, row: usize) -> f64 {
+        let headings = self.columns.iter().filter(|_| row == self.header_row).map(Column::heading_height);
+        self.shapes(row).map(Shape::height).chain(headings).fold(0.0, f64::max)
+    }
+
+    /// Where no line may pass through a row.
+    pub fn obstacles(&self, row: usize) -> Vec<Span> {
+        let headings = self.columns.iter().filter(|_| row == self.header_row).flat_map(Column::heading_spans);
+        let borders = self.columns.iter().flat_map(|column| [column.frame.from, column.frame.to]);
+        self.shapes(row).map(|shape| shape.x).chain(headings).chain(borders.map(|x| Span::new(x, 0.0))).collect()
+    }
+}
+
+fn columns<'a>(selection: &Selection<'a>, scene: &'a Scene) -> Vec<Column<'a>> {
+    let zones: usize = selection.sites.iter().map(|site| site.zones.len()).sum();
+    let cards = |name: &str| selection.cards.iter().filter(|card| card.site == Some(name)).count();
+    let sites = selection.sites.iter();
+    sites.map(|site| Column::new(site, zones <= MAX_ZONES && cards(&site.name) <= MAX_ZONED_CARDS, scene)).collect()
+}
+
+/// How many lines end at a card.
+fn ports(id: CardId, nets: &[Net]) -> usize {
+    nets.iter().flat_map(Net::cards).filter(|own| *own == id).count()
+}
+
+/// Measures a card, and widens its column to fit.
+fn item(card: &Card, ports: usize, columns: &mut [Column], scene: &Scene) -> Item {
+    let (tier, location) = match &card.of {
+        Caller::Users(name) => {
+            (None, scene.topology.users.iter().find(|own| own.name == *name).and_then(|own| own.place.as_ref()))
+        }
+        Caller::Service(name) => {
+            (scene.topology.services.iter().find(|own| own.name == *name).map(|own| own.tier), None)
+        }
+    };
+    let index = columns.iter().position(|column| card.site == Some(&column.site.name));
+    let (mut width, mut zones) = (text_width(card).max(2.0 * (ports as f64 * PITCH + PADDING)), None);
+    if let Some(column) = index.map(|index| &mut columns[index]) {
+        let (names, instances) = (column.zones, || card.instances.iter().copied());
+        let places = instances().map(|group| &group.place).chain(location);
+        let covered: BTreeSet<usize> = places.filter_map(|place| names.iter().position(|zone| zone == place)).collect();
+        zones = covered.first().zip(covered.last()).map(|(first, last)| *first..=*last);
+        for zone in names {
+            column.require(chips_width(instances().filter(|group| group.place == *zone)), 1);
+        }
+        width = width.max(chips_width(instances().filter(|group| !names.contains(&group.place))));
+        column.require(width, zones.clone().map_or(0, Iterator::count));
+    }
+    Item { column: index, tier, zones, width, x: Span::default(), row: 0 }
+}
+
+struct Layout<'a, 'n> {
+    columns: Vec<Column<'a>>,
+    items: Vec<Item>,
+    nets: &'n [Net],
+}
+
+impl Layout<'_, '_> {
+    fn tiers(&self) -> BTreeSet<Option<u32>> {
+        self.items.iter().map(|item| item.tier).collect()
+    }
+
+    fn cell(&self, column: Option<usize>, tier: Option<u32>) -> Vec<CardId> {
+        let ids = (0..self.items.len()).filter(|&id| (self.items[id].column, self.items[id].tier) == (column, tier));
+        ids.map(CardId).collect()
+    }
+
+    /// Side by side, each with a gap.
+    fn width_of(&self, ids: &[CardId]) -> f64 {
+        ids.iter().map(|id| self.items[id.0].width + CARD_GAP).sum()
+    }
+
+    fn widen_columns(&mut self) {
+        let sites = self.columns.len() as f64;
+        for index in 0..self.columns.len() {
+            let tiers = self.tiers().into_iter().map(|tier| self.width_of(&self.cell(Some(index), tier)) - CARD_GAP);
+            let widest = tiers.fold(0.0, f64::max);
+            // A crowded site grows in both directions.
+            let cards = self.items.iter().filter(|item| item.column == Some(index)).count() as f64;
+            let limit = (CONTENT_WIDTH.1 / sites).max(0.6 * ROOMY_CARD * cards.sqrt());
+            let column = &mut self.columns[index];
+            column.fit_headings();
+            column.require(if column.zones.is_empty() { widest.min(limit) } else { 0.0 }, 0);
+        }
+        let total: f64 = self.columns.iter().map(|column| column.content.length()).sum();
+        for column in &mut self.columns {
+            column.require(column.content.length() * CONTENT_WIDTH.0 / total, 0);
+        }
+    }
+
+    /// Returns the number of rows, including the heading.
+    fn place_tiers(&mut self) -> usize {
+        self.tiers().into_iter().fold(1, |row, tier| {
+            (0..self.columns.len()).map(|column| self.place_cell(column, tier, row)).max().unwrap_or(row)
+        })
+    }
+
+    /// Returns the first row below the cell.
+    fn place_cell(&mut self, column: usize, tier: Option<u32>, mut row: usize) -> usize {
+        let (zones, room) = (self.columns[column].zone_spans(), self.columns[column].content.length() + CARD_GAP);
+        let (mut tracks, mut free) = (Tracks::default(), Vec::new());
+        for id in self.cell(Some(column), tier) {
+            let item = &mut self.items[id.0];
+            let Some(covered) = &item.zones else {
+                free.push(id);
+                continue;
+            };
+            item.x = zones[*covered.start()].1.union(zones[*covered.end()].1);
+            item.row = row + tracks.add(item.x);
+        }
+        row += tracks.count();
+        free.sort_by_cached_key(|&id| self.below_callers(id) as i64);
+        for line in wrap(free, room, |&id| self.width_of(&[id])) {
+            let (mut left, spare) = (-CARD_GAP / 2.0, (room - self.width_of(&line)).max(0.0) / line.len() as f64);
+            for id in line {
+                let item = &mut self.items[id.0];
+                let slot = Span::new(left, item.width + spare + CARD_GAP);
+                (item.x, item.row) =
+                    (Span::around(slot.middle(), ROOMY_CARD.clamp(item.width, item.width + spare)), row);
+                left = slot.to;
+            }
+            row += 1;
+        }
+        row
+    }
+
+    /// The mean position of a card's callers in its own site: sorting by it avoids crossings.
+    fn below_callers(&self, id: CardId) -> f64 {
+        let callers = self.nets.iter().filter(|net| net.targets.contains(&id)).flat_map(|net| &net.sources);
+        mean_x(callers.map(|id| &self.items[id.0]).filter(|caller| caller.column == self.items[id.0].column))
+    }
+
+    /// Makes positions absolute, with lanes for passing lines on both sides of each site. Returns the diagram's width.
+    fn place_columns(&mut self, rows: usize) -> f64 {
+        let lanes = |column| (1..rows).map(|row| self.passing(column, row)).max().unwrap_or(0).div_ceil(2);
+        let gutters: Vec<f64> = (0..self.columns.len()).map(|column| 14.0 + lanes(column) as f64 * PITCH).collect();
+        let frames =
+            self.columns.iter().zip(&gutters).map(|(column, gutter)| column.content.length() + 2.0 * gutter + SITE_GAP);
+        let total = frames.sum::<f64>() - SITE_GAP;
+        let width = (self.items.iter().map(|item| item.width).fold(total, f64::max) + 2.0 * MARGIN).max(MIN_WIDTH);
+        let mut left = (width - total) / 2.0;
+        for (column, gutter) in self.columns.iter_mut().zip(gutters) {
+            column.content = Span::new(left + gutter, column.content.length());
+            column.frame = column.content.inset(-gutter);
+            left = column.frame.to + SITE_GAP;
+        }
+        for item in &mut self.items {
+            let offset = item.column.map_or(0.0, |column| self.columns[column].content.from);
+            item.x = Span::new(offset + item.x.from, item.x.length());
+        }
+        width
+    }
+
+    /// How many nets pass a row on their way to a site.
+    fn passing(&self, column: usize, row: usize) -> usize {
+        let passes = |net: &&Net| {
+            let rows = || net.cards().map(|id| self.items[id.0].row);
+            self.items[net.targets[0].0].column == Some(column)
+                && rows().any(|own| own < row)
+                && rows().any(|own| own > row)
+        };
+        self.nets.iter().filter(passes).count()
+    }
+
+    /// Puts each group above what it uses, as far as its neighbors allow. Returns the number of rows.
+    fn place_outside_users(&mut self, width: f64) -> usize {
+        let mut users = self.cell(None, None);
+        for &id in &users {
+            let nets = || self.nets.iter().filter(|net| net.sources.contains(&id));
+            let used = nets().filter(|net| nets().all(|other| net.kind <= other.kind)).flat_map(|net| &net.targets);
+            self.items[id.0].x = Span::around(mean_x(used.map(|id| &self.items[id.0])), self.items[id.0].width);
+        }
+        users.sort_by_key(|id| self.items[id.0].x.middle() as i64);
+        let lines = wrap(users, width - 2.0 * MARGIN, |&id| self.width_of(&[id]));
+        for (row, line) in lines.iter().enumerate() {
+            let mut left = MARGIN;
+            for (index, id) in line.iter().enumerate() {
+                let rightmost = width - MARGIN - self.width_of(&line[index..]) + CARD_GAP;
+                let item = &mut self.items[id.0];
+                (item.x, item.row) = (Span::new(item.x.from.min(rightmost).max(left), item.width), row);
+                left = item.x.to + CARD_GAP;
+            }
+        }
+        lines.len()
+    }
+}
+
+/// 0 without items.
+fn mean_x<'a>(items: impl Iterator<Item = &'a Item>) -> f64 {
+    let (sum, count) = items.fold((0.0, 0.0), |(sum, count), item| (sum + item.x.middle(), count + 1.0));
+    sum / f64::max(count, 1.0)
+}

@@ -1,0 +1,174 @@
+//! The boxes of a diagram: one for each user group, and one for each service in each of its sites.
+
+use super::scene::Scene;
+use crate::phrase::plural;
+use crate::results::Kind;
+use crate::results::amount::{count, percent};
+use crate::results::topology::{Caller, InstanceGroup, Role, Service, ServiceState, Site, Status, Usage, UserGroup};
+use crate::view::table::Ink;
+use std::collections::BTreeSet;
+
+/// A card with more hosts or remote callers summarizes them.
+const LISTED: usize = 2;
+
+pub(in crate::view) struct Card<'a> {
+    pub of: Caller,
+    /// None: users outside all sites.
+    pub site: Option<&'a str>,
+    pub title: String,
+    pub notes: Vec<(Ink, String)>,
+    pub instances: Vec<&'a InstanceGroup>,
+    pub is_single_point: bool,
+}
+
+/// Users first, then services by tier.
+pub(in crate::view) fn cards<'a>(scene: &'a Scene) -> Vec<Card<'a>> {
+    let topology = scene.topology;
+    let users = topology.users.iter().map(|users| of_users(users, scene));
+    let services =
+        topology.services.iter().flat_map(|own| topology.sites.iter().filter_map(|site| of_service(own, site, scene)));
+    users.chain(services).collect()
+}
+
+fn of_users<'a>(users: &UserGroup, scene: &'a Scene) -> Card<'a> {
+    let size = (Ink::Faint, format!("{} {}", count(users.count), users.unit));
+    Card {
+        of: Caller::Users(users.name.clone()),
+        site: users.place.as_ref().and_then(|place| scene.topology.site_of(place)).map(|site| &*site.name),
+        title: users.name.clone(),
+        notes: std::iter::once(size).chain(impact(users, scene)).collect(),
+        instances: Vec::new(),
+        is_single_point: false,
+    }
+}
+
+/// `33% down, 67% degraded`.
+pub(super) fn impact(users: &UserGroup, scene: &Scene) -> Option<(Ink, String)> {
+    let impact = scene.state.users.get(&users.name)?;
+    let shares = [(impact.down, "down"), (impact.degraded, "degraded")].into_iter().filter(|(share, _)| *share > 0.0);
+    let shares: Vec<String> = shares.map(|(share, word)| format!("{} {word}", percent(share))).collect();
+    Some((if impact.down > 0.0 { Ink::Bad } else { Ink::Doubtful }, shares.join(", ")))
+}
+
+/// None if the service has nothing in the site.
+fn of_service<'a>(service: &Service, site: &'a Site, scene: &'a Scene) -> Option<Card<'a>> {
+    let state = scene.service(&service.name);
+    let instances: Vec<_> = state.instances.iter().filter(|group| site.contains(&group.place)).collect();
+    let backups = service.backups.iter().filter(|(_, place)| site.contains(place));
+    let backups: Vec<_> = backups.map(|(name, _)| (Ink::Faint, format!("backup: {name}"))).collect();
+    let is_group = state.instances.is_empty() && service.site == site.name;
+    let runs_here = is_group || !instances.is_empty();
+    if !runs_here && backups.is_empty() {
+        return None;
+    }
+    let kind = if is_group { Some("group of services") } else { service.managed.then_some("managed") };
+    let facts = [load(service, site, scene), kind.map(String::from), hosts(&instances)];
+    let mut notes: Vec<_> = facts.into_iter().flatten().map(|fact| (Ink::Faint, fact)).chain(backups).collect();
+    notes.extend(remote_callers(state, site).into_iter().map(|text| (Ink::Doubtful, text)));
+    let is_evident = !is_group && instances.iter().all(|group| group.status == Status::Down);
+    notes.extend(condition(service, state).filter(|_| !is_evident).map(|(ink, text)| (ink, text.into())));
+    Some(Card {
+        of: Caller::Service(service.name.clone()),
+        site: Some(&site.name),
+        title: service.name.strip_suffix(&format!("@{}", site.name)).unwrap_or(&service.name).into(),
+        notes,
+        instances,
+        is_single_point: runs_here && scene.is_single_point(Kind::Service, &service.name),
+    })
+}
+
+/// What is unusual about a service as a whole.
+pub(super) fn condition(service: &Service, state: &ServiceState) -> Option<(Ink, &'static str)> {
+    match (state.status, service.usage) {
+        (Status::Down, _) => Some((Ink::Bad, "unavailable")),
+        (Status::Corrupted, _) => Some((Ink::Bad, "data corrupted or lost")),
+        (Status::Degraded, _) => Some((Ink::Doubtful, "degraded")),
+        (Status::Up, Usage::Unreached) => Some((Ink::Doubtful, "no user reaches it")),
+        (Status::Up, Usage::Runbooks) => Some((Ink::Faint, "used by runbooks")),
+        (Status::Up, Usage::Users) => None,
+    }
+}
+
+/// `1,200 users`, or `0 → 1,200 users` if the failure changed it.
+fn load(service: &Service, site: &Site, scene: &Scene) -> Option<String> {
+    let [before, now] = [scene.normally(&service.name), scene.service(&service.name)].map(|state| {
+        let groups =
+            state.instances.iter().filter(|group| site.contains(&group.place) && group.role != Some(Role::Host));
+        groups.fold(0.0, |sum, group| sum + group.load * f64::from(group.count))
+    });
+    let mut loads = vec![count(before), count(now)];
+    loads.dedup();
+    (before + now > 0.0).then(|| format!("{} {}", loads.join(" → "), service.unit))
+}
+
+fn hosts(instances: &[&InstanceGroup]) -> Option<String> {
+    let mut hosts: BTreeSet<&str> = instances.iter().filter_map(|group| group.host.as_deref()).collect();
+    if hosts.len() > LISTED {
+        hosts = hosts.into_iter().filter_map(|host| host.split(['@', '/']).next()).collect();
+    }
+    (!hosts.is_empty()).then(|| format!("on {}", Vec::from_iter(hosts).join(", ")))
+}
+
+/// `400 from app@dc1`, the largest first.
+fn remote_callers(state: &ServiceState, site: &Site) -> Vec<String> {
+    let mut remote: Vec<_> =
+        state.inbound.iter().filter(|own| own.crossing().is_some_and(|(_, to)| to == site.name)).collect();
+    remote.sort_by(|a, b| b.load.total_cmp(&a.load));
+    let listed = remote.iter().take(LISTED).map(|own| format!("{} from {}", count(own.load), own.from.name()));
+    listed.chain((remote.len() > LISTED).then(|| plural(remote.len() - LISTED, "more remote caller"))).collect()
+}
+
+pub(super) fn role(role: &Role) -> String {
+    let name = match role {
+        Role::Primary => "primary",
+        Role::Standby => "standby",
+        Role::SyncReplica => "sync replica",
+        Role::AsyncReplica => "async replica",
+        Role::Witness => "witness",
+        Role::Host => "host",
+        Role::Partitions { primary, replica } => {
+            return format!("primary of {}/{}", primary.count, primary.count.saturating_add(replica.count));
+        }
+    };
+    name.into()
+}
+
+/// One instance in a few words: `75%`, `primary, 40%`, `down`.
+fn label(group: &InstanceGroup) -> String {
+    let utilization = group.utilization.filter(|_| group.load > 0.0).map(percent);
+    let what = match (group.status, &group.role) {
+        (Status::Down, _) => return "down".into(),
+        (Status::Degraded, _) => Some("faulty".into()),
+        (_, Some(Role::Host)) => Some(plural(group.load as usize, "guest")),
+        (_, Some(own)) => Some(role(own)),
+        (_, None) if group.load == 0.0 => Some("idle".into()),
+        (_, None) => utilization.is_none().then(|| count(group.load)),
+    };
+    what.into_iter().chain(utilization).collect::<Vec<_>>().join(", ")
+}
+
+/// Instances with the same label.
+pub(in crate::view) struct Tally<'a> {
+    pub label: String,
+    pub count: u32,
+    pub first: &'a InstanceGroup,
+}
+
+impl Tally<'_> {
+    /// `4 × 75%`.
+    pub fn text(&self) -> String {
+        if self.count == 1 { self.label.clone() } else { format!("{} × {}", count(self.count.into()), self.label) }
+    }
+}
+
+pub(in crate::view) fn tally<'a>(groups: impl IntoIterator<Item = &'a InstanceGroup>) -> Vec<Tally<'a>> {
+    let mut tallies: Vec<Tally> = Vec::new();
+    for group in groups {
+        let label = label(group);
+        match tallies.iter_mut().find(|known| known.label == label) {
+            Some(known) => known.count = known.count.saturating_add(group.count),
+            None => tallies.push(Tally { label, count: group.count, first: group }),
+        }
+    }
+    tallies
+}

@@ -1,0 +1,113 @@
+//! The arrows of a diagram.
+
+use super::cards::Card;
+use super::scene::Scene;
+use crate::results::topology::{Caller, Dependency, DependencyKind, Role};
+use std::collections::BTreeMap;
+
+/// An index into the cards of a diagram.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::view) struct CardId(pub usize);
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::view) enum EdgeKind {
+    Traffic,
+    CrossSite,
+    /// A dependency that never carries users, such as a host or a witness.
+    Support,
+    Replication,
+    /// A dependency or a fallback without traffic at this time.
+    Idle,
+}
+
+/// By source and target.
+pub(in crate::view) type Edges = BTreeMap<(CardId, CardId), EdgeKind>;
+
+pub(in crate::view) fn edges(cards: &[Card], scene: &Scene) -> Edges {
+    let mut index = Index { cards, by_owner: BTreeMap::new() };
+    cards.iter().enumerate().for_each(|(id, card)| index.by_owner.entry(&card.of).or_default().push(CardId(id)));
+    let mut edges = Edges::new();
+    for (name, state) in &scene.state.services {
+        let service = Caller::Service(name.clone());
+        for traffic in &state.inbound {
+            let from = index.exactly(&traffic.from, traffic.from_site.as_deref());
+            let ends = from.zip(index.exactly(&service, traffic.to_site.as_deref()));
+            let kind = if traffic.crossing().is_some() { EdgeKind::CrossSite } else { EdgeKind::Traffic };
+            if let Some(ends) = ends {
+                edges.entry(ends).and_modify(|known| *known = kind.max(*known)).or_insert(kind);
+            }
+        }
+        if let Some(primary) = index.primary(&service) {
+            let replicas = index.of(&service).filter(|&id| id != primary && index.has_role(id, is_replica));
+            edges.extend(replicas.map(|replica| ((primary, replica), EdgeKind::Replication)));
+        }
+    }
+    scene.topology.dependencies.iter().for_each(|dependency| add_unused(dependency, &index, &mut edges));
+    edges
+}
+
+/// Of the alternatives, only fallbacks and members are drawn: those of `@any` would connect every site to every other.
+fn add_unused(dependency: &Dependency, index: &Index, edges: &mut Edges) {
+    let (kind, is_each_drawn) = match dependency.kind {
+        DependencyKind::Entry | DependencyKind::Members => (EdgeKind::Idle, true),
+        DependencyKind::Required | DependencyKind::Optional | DependencyKind::Feature(_) => (EdgeKind::Idle, false),
+        _ => (EdgeKind::Support, false),
+    };
+    let targets: Vec<Caller> = dependency.to.iter().cloned().map(Caller::Service).collect();
+    let sources: Vec<CardId> = match (&dependency.kind, index.primary(&dependency.from)) {
+        (DependencyKind::Vote, Some(primary)) => vec![primary],
+        _ => index.running(&dependency.from).collect(),
+    };
+    for from in sources {
+        let site = index.cards[from.0].site;
+        for choice in targets.chunks(if is_each_drawn { 1 } else { usize::MAX }) {
+            if choice.iter().flat_map(|target| index.of(target)).any(|to| edges.contains_key(&(from, to))) {
+                continue;
+            }
+            let local = index.running(&choice[0]).find(|to| index.cards[to.0].site == site);
+            let to = match dependency.kind {
+                DependencyKind::Host => local,
+                _ => index.primary(&choice[0]).or(local).or_else(|| index.running(&choice[0]).next()),
+            };
+            edges.extend(to.map(|to| ((from, to), kind)));
+        }
+    }
+}
+
+fn is_replica(role: &Role) -> bool {
+    matches!(role, Role::SyncReplica | Role::AsyncReplica)
+}
+
+struct Index<'a> {
+    cards: &'a [Card<'a>],
+    by_owner: BTreeMap<&'a Caller, Vec<CardId>>,
+}
+
+impl Index<'_> {
+    fn of(&self, owner: &Caller) -> impl Iterator<Item = CardId> {
+        self.by_owner.get(owner).into_iter().flatten().copied()
+    }
+
+    fn has_instances(&self, owner: &Caller) -> bool {
+        self.of(owner).any(|id| !self.cards[id.0].instances.is_empty())
+    }
+
+    /// Without the cards that only hold backups.
+    fn running(&self, owner: &Caller) -> impl Iterator<Item = CardId> {
+        let has_instances = self.has_instances(owner);
+        self.of(owner).filter(move |id| !has_instances || !self.cards[id.0].instances.is_empty())
+    }
+
+    /// The card in a site. Users and groups of services have one card for all sites.
+    fn exactly(&self, owner: &Caller, site: Option<&str>) -> Option<CardId> {
+        self.running(owner).find(|id| site.is_none() || self.cards[id.0].site == site || !self.has_instances(owner))
+    }
+
+    fn has_role(&self, id: CardId, matches: impl Fn(&Role) -> bool) -> bool {
+        self.cards[id.0].instances.iter().flat_map(|group| &group.role).any(matches)
+    }
+
+    fn primary(&self, owner: &Caller) -> Option<CardId> {
+        self.of(owner).find(|&id| self.has_role(id, |role| *role == Role::Primary))
+    }
+}

@@ -1,0 +1,81 @@
+//! The topology as a Mermaid flowchart. Identifiers are generated, and names occur only in escaped labels.
+
+use super::cards::{Card, cards, tally};
+use super::edges::{EdgeKind, edges};
+use super::scene::{Scene, TopologyError, link_label};
+use crate::phrase::one_line;
+use crate::results::topology::{Caller, Status};
+use crate::results::{Kind, Report};
+use crate::view::table::Ink;
+use std::collections::BTreeSet;
+
+/// The topology in normal operation, or during the failure `when`.
+pub fn mermaid(report: &Report, when: Option<&str>) -> Result<String, TopologyError> {
+    let scene = Scene::new(report, when)?;
+    let (cards, sites) = (cards(&scene), &scene.topology.sites);
+    let nodes = |site| {
+        cards.iter().enumerate().filter(move |(_, card)| card.site == site).map(|(id, card)| node(id, card, &scene))
+    };
+    let mut lines = vec![format!("%% {}", escape(&scene.caption()))];
+    lines.extend(nodes(None));
+    for (id, site) in sites.iter().enumerate() {
+        lines
+            .push(format!("subgraph s{id}[\"{}\"]", escape(&flagged(&site.name, scene.alert(Kind::Site, &site.name)))));
+        lines.extend(nodes(Some(&*site.name)).map(|node| format!("  {node}")));
+        lines.push("end".into());
+    }
+    lines.extend(
+        edges(&cards, &scene).into_iter().map(|((from, to), kind)| format!("n{} {} n{}", from.0, arrow(kind), to.0)),
+    );
+    for link in &scene.topology.links {
+        if let [Some(a), Some(b)] = link.between.each_ref().map(|end| sites.iter().position(|site| site.name == *end)) {
+            let label = flagged(&link_label(link), scene.alert(Kind::Link, &link.name));
+            lines.push(format!("s{a} ---|\"{}\"| s{b}", escape(&label)));
+        }
+    }
+    lines.push("classDef alert stroke:#a51c30,stroke-width:3px".into());
+    Ok(format!("flowchart TB\n  {}\n", lines.join("\n  ")))
+}
+
+fn node(id: usize, card: &Card, scene: &Scene) -> String {
+    let mut lines = vec![flagged(&card.title, card.is_single_point.then_some("SPOF"))];
+    lines.extend(card.notes.iter().map(|(_, note)| note.clone()));
+    let mut is_alert = card.is_single_point || card.notes.iter().any(|(ink, _)| *ink == Ink::Bad);
+    for place in card.instances.iter().map(|group| &*group.place).collect::<BTreeSet<_>>() {
+        for own in tally(card.instances.iter().copied().filter(|group| group.place == place)) {
+            is_alert |= own.first.status == Status::Down;
+            let zone = flagged(place, scene.alert(Kind::Zone, place));
+            lines.push(if card.site == Some(place) { own.text() } else { format!("{zone}: {}", own.text()) });
+        }
+    }
+    let label = lines.iter().map(|line| escape(line)).collect::<Vec<_>>().join("<br>");
+    let (open, close) = if matches!(card.of, Caller::Users(_)) { ("([", "])") } else { ("[", "]") };
+    format!("n{id}{open}\"{label}\"{close}{}", if is_alert { ":::alert" } else { "" })
+}
+
+fn flagged(name: &str, alert: Option<&str>) -> String {
+    alert.map_or_else(|| name.into(), |alert| format!("{name} ({alert})"))
+}
+
+fn arrow(kind: EdgeKind) -> &'static str {
+    match kind {
+        EdgeKind::Traffic => "-->",
+        EdgeKind::CrossSite => "==>|cross-site|",
+        EdgeKind::Support => "-.->|relies on|",
+        EdgeKind::Replication => "-.->|replication|",
+        EdgeKind::Idle => "-.->",
+    }
+}
+
+/// Writes as entity codes all punctuation that Mermaid, Markdown or HTML could interpret.
+fn escape(text: &str) -> String {
+    let mut previous = ' ';
+    let code = |letter: char| {
+        let before = std::mem::replace(&mut previous, letter);
+        let is_plain = !letter.is_ascii_punctuation()
+            || ",/(".contains(letter)
+            || "-%".contains(letter) && before.is_alphanumeric();
+        if is_plain { letter.to_string() } else { format!("#{};", u32::from(letter)) }
+    };
+    one_line(text).chars().map(code).collect()
+}

@@ -1,0 +1,13 @@
+//! The topology as text and as Mermaid, and the content that `chart::topology` draws.
+
+pub(super) mod cards;
+pub(super) mod edges;
+mod mermaid;
+pub(super) mod scene;
+mod text;
+
+pub use mermaid::mermaid;
+pub use scene::TopologyError;
+pub use text::topology;
+#[cfg(feature = "charts")]
+pub(super) use text::{single_point_names, tables};

@@ -1,0 +1,93 @@
+//! A topology in one of its states.
+
+use crate::phrase::{plural, quote};
+use crate::results::amount::{count, time};
+use crate::results::topology::{Link, ServiceState, State, Topology};
+use crate::results::{Kind, Report};
+use crate::view::terms;
+use crate::view::which::which;
+use std::sync::LazyLock;
+
+/// Why a topology cannot be shown.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum TopologyError {
+    #[error("this result has no topology: pass the scenario instead, or run it again with this version")]
+    Missing,
+    #[error("{0}")]
+    UnknownFailure(String),
+    /// A large system stores only its most severe failures. Run it with this name in `Asked::only`.
+    #[error("this result does not store the state during {}: pass the scenario instead", quote(.0))]
+    NotStored(String),
+    #[error("cannot draw the diagram: {0}")]
+    Drawing(String),
+}
+
+pub(in crate::view) struct Scene<'a> {
+    pub report: &'a Report,
+    pub topology: &'a Topology,
+    /// None: normal operation.
+    pub when: Option<&'a str>,
+    pub state: State,
+}
+
+impl<'a> Scene<'a> {
+    pub fn new(report: &'a Report, when: Option<&str>) -> Result<Self, TopologyError> {
+        let topology = report.topology.as_ref().ok_or(TopologyError::Missing)?;
+        let when = when.map(|when| which(report, Some(when))).transpose().map_err(TopologyError::UnknownFailure)?;
+        let state = match when {
+            Some(when) => topology.during(when).ok_or_else(|| TopologyError::NotStored(when.into()))?,
+            None => topology.normal.clone(),
+        };
+        Ok(Self { report, topology, when, state })
+    }
+
+    pub fn service(&self, name: &str) -> &ServiceState {
+        state_of(&self.state, name)
+    }
+
+    pub fn normally(&self, name: &str) -> &ServiceState {
+        state_of(&self.topology.normal, name)
+    }
+
+    /// Marked in normal operation only, so that red means "down" in a failure.
+    pub fn is_single_point(&self, kind: Kind, name: &str) -> bool {
+        self.when.is_none() && self.topology.single_points.iter().any(|point| point.kind == kind && point.of == name)
+    }
+
+    /// `Normal operation: 2 sites, 4 services, 13 instances`, or the failure and the time of its state.
+    pub fn caption(&self) -> String {
+        if let Some(failure) = self.topology.failures.iter().find(|failure| Some(&*failure.when) == self.when) {
+            return format!("State {} (at {})", terms::occasion(self.report, &failure.when), time(failure.at));
+        }
+        let sites = self.topology.sites.iter().filter(|site| !site.external).count();
+        let groups = self.state.services.values().flat_map(|service| &service.instances);
+        let instances: f64 = groups.map(|group| f64::from(group.count)).sum();
+        let instances = format!("{} instance{}", count(instances), if instances == 1.0 { "" } else { "s" });
+        format!(
+            "Normal operation: {}, {}, {instances}",
+            plural(sites, "site"),
+            plural(self.topology.services.len(), "service")
+        )
+    }
+
+    /// `DOWN` or `SPOF`, for a site, zone or link.
+    pub fn alert(&self, kind: Kind, name: &str) -> Option<&'static str> {
+        let down = if kind == Kind::Link { &self.state.links_down } else { &self.state.places_down };
+        if down.contains(name) { Some("DOWN") } else { self.is_single_point(kind, name).then_some("SPOF") }
+    }
+}
+
+/// `wan, 5 ms`.
+pub(in crate::view) fn link_label(link: &Link) -> String {
+    match link {
+        Link { implied: true, .. } => "implied link".into(),
+        Link { latency: 0.0, .. } => link.name.clone(),
+        _ => format!("{}, {}", link.name, time(link.latency)),
+    }
+}
+
+fn state_of<'s>(state: &'s State, name: &str) -> &'s ServiceState {
+    static EMPTY: LazyLock<ServiceState> = LazyLock::new(ServiceState::default);
+    state.services.get(name).unwrap_or(&EMPTY)
+}

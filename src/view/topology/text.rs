@@ -1,0 +1,232 @@
+//! The topology as tables.
+
+use super::cards::{condition, impact, role};
+use super::scene::{Scene, TopologyError};
+use crate::phrase::{one_line, plural};
+use crate::results::Report;
+use crate::results::amount::{count, percent, time};
+use crate::results::overload::FULL;
+use crate::results::topology::{Caller, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Usage};
+use crate::view::load;
+use crate::view::table::{Cell, Ink, Table, WIDTH};
+use crate::view::title::title;
+use std::collections::{BTreeMap, BTreeSet};
+
+const TIE_BREAK: &str = "Ties go to what the file lists first (host assignment, @any, DR copies, runbooks, repairs).";
+/// A list of more user groups is only counted.
+const GROUPS_NAMED: usize = 4;
+
+/// The topology in normal operation, or what differs from that during the failure `when`.
+pub fn topology(report: &Report, when: Option<&str>, color: bool) -> Result<String, TopologyError> {
+    let scene = Scene::new(report, when)?;
+    let mut text = format!("{}{}\n", title(report, color), one_line(&scene.caption()));
+    for table in tables(&scene) {
+        // Names are what this output is read for, so none is shortened.
+        text += &format!("\n{}", table.print(table.width().max(WIDTH), color));
+    }
+    if let Some(own) = scene.when.and_then(|when| load::find(report, when)) {
+        let table = load::table(own);
+        text += &load::print(report, own, &table, table.width().max(WIDTH), color);
+    }
+    Ok(text)
+}
+
+pub(in crate::view) fn tables(scene: &Scene) -> Vec<Table> {
+    let sections: &[fn(&Scene) -> Option<Table>] = match scene.when {
+        None => &[sites, links, users, placement, dependencies, cross_site, unreached, single_points],
+        Some(_) => &[down, users, placement, cross_site],
+    };
+    sections.iter().filter_map(|section| section(scene)).collect()
+}
+
+/// None without rows.
+fn table(head: &[&str], rows: impl IntoIterator<Item = Vec<Cell>>) -> Option<Table> {
+    let (mut table, mut rows) = (Table::text(head), rows.into_iter().peekable());
+    rows.peek()?;
+    rows.for_each(|row| table.row(row));
+    Some(table)
+}
+
+fn item(name: &str) -> Cell {
+    format!("  {name}").into()
+}
+
+fn note(text: &str) -> Vec<Cell> {
+    vec![Cell::new(format!("  {text}"), Ink::Faint)]
+}
+
+fn sites(scene: &Scene) -> Option<Table> {
+    let sites = scene.topology.sites.iter().filter(|site| !site.external);
+    table(&["SITES", "zones"], sites.map(|site| vec![item(&site.name), site.zones.join(", ").into()]))
+}
+
+fn links(scene: &Scene) -> Option<Table> {
+    let links = &scene.topology.links;
+    let rows = links.iter().map(|link| {
+        let latency = if link.latency > 0.0 { time(link.latency) } else { String::new() };
+        let implied = Cell::new(if link.implied { "implied" } else { "" }, Ink::Doubtful);
+        vec![item(&link.name), link.between.join(", ").into(), latency.into(), implied]
+    });
+    let rule = "A site that no link names gets an implied link to every other site.";
+    table(&["LINKS", "between", "latency", ""], rows.chain(links.iter().any(|link| link.implied).then(|| note(rule))))
+}
+
+fn users(scene: &Scene) -> Option<Table> {
+    let rows = scene.topology.users.iter().map(|users| {
+        let served = (Ink::Good, scene.when.map_or("", |_| "served").into());
+        let (ink, status) = impact(users, scene).unwrap_or(served);
+        let size = format!("{} {}", count(users.count), users.unit);
+        vec![
+            item(&users.name),
+            size.into(),
+            users.place.as_deref().unwrap_or("anywhere").into(),
+            Cell::new(status, ink),
+        ]
+    });
+    table(&["USERS", "peak", "location", "status"], rows)
+}
+
+fn down(scene: &Scene) -> Option<Table> {
+    let places = scene.state.places_down.iter().filter_map(|place| match scene.topology.site_of(place)? {
+        site if site.name == *place => Some(format!("site {place}")),
+        site => (!scene.state.places_down.contains(&site.name)).then(|| format!("zone {place}")),
+    });
+    let links = scene.state.links_down.iter().map(|link| format!("link {link}"));
+    let mut rows: Vec<_> = places.chain(links).map(|name| vec![item(&name), Cell::new("down", Ink::Bad)]).collect();
+    for service in &scene.topology.services {
+        let state = scene.service(&service.name);
+        let condition = condition(service, state).filter(|_| state.status != Status::Up);
+        rows.extend(
+            condition.map(|(ink, text)| vec![item(&format!("service {}", service.name)), Cell::new(text, ink)]),
+        );
+    }
+    table(&["AFFECTED", "status"], rows)
+}
+
+fn placement(scene: &Scene) -> Option<Table> {
+    let mut rows = Vec::new();
+    for service in &scene.topology.services {
+        let groups = &scene.service(&service.name).instances;
+        if scene.when.is_none() || *groups != scene.normally(&service.name).instances {
+            rows.extend(groups.iter().map(|group| instances(group, service)));
+        }
+        for (name, place) in service.backups.iter().filter(|_| scene.when.is_none()) {
+            rows.push(vec![item(&service.name), "".into(), place.into(), "".into(), format!("backup: {name}").into()]);
+        }
+    }
+    let heading = if scene.when.is_some() { "CHANGED INSTANCES" } else { "PLACEMENT" };
+    table(&[heading, "count", "place", "host", "role", "load per instance"], rows)
+}
+
+fn instances(group: &InstanceGroup, service: &Service) -> Vec<Cell> {
+    let role = match &group.role {
+        Some(Role::Partitions { primary, replica }) => {
+            let lists = [("primary", primary), ("replica", replica)].into_iter().filter(|(_, list)| list.count > 0);
+            let lists: Vec<_> = lists.map(|(role, list)| format!("{role} of {}", list.numbers)).collect();
+            if lists.is_empty() { "no partitions".into() } else { format!("partitions: {}", lists.join("; ")) }
+        }
+        Some(own) => role(own),
+        None if service.managed => "managed".into(),
+        None => String::new(),
+    };
+    let (count, host) = (count(group.count.into()), group.host.as_deref().unwrap_or_default());
+    vec![
+        item(&group.name),
+        count.into(),
+        (&group.place).into(),
+        host.into(),
+        role.into(),
+        load_cell(group, &service.unit),
+    ]
+}
+
+fn load_cell(group: &InstanceGroup, unit: &str) -> Cell {
+    let load = match group.role {
+        Some(Role::Host) => plural(group.load as usize, "guest"),
+        _ => format!("{} {unit}", count(group.load)),
+    };
+    match (group.status, group.utilization) {
+        (Status::Down, _) => Cell::new("down", Ink::Bad),
+        (Status::Degraded, _) => Cell::new(format!("{load}, faulty"), Ink::Doubtful),
+        _ if group.load == 0.0 => Cell::new("idle", Ink::Faint),
+        (_, Some(share)) => {
+            Cell::new(format!("{load} ({})", percent(share)), if share > FULL { Ink::Bad } else { Ink::Plain })
+        }
+        (_, None) => load.into(),
+    }
+}
+
+fn dependencies(scene: &Scene) -> Option<Table> {
+    let ranks: BTreeMap<_, _> =
+        scene.topology.services.iter().map(|own| Caller::Service(own.name.clone())).zip(0..).collect();
+    let mut all: Vec<_> = scene.topology.dependencies.iter().collect();
+    all.sort_by_key(|dependency| ranks.get(&dependency.from));
+    let rows = all.chunk_by(|a, b| a.from == b.from).flat_map(|own| own.iter().enumerate()).map(|(index, own)| {
+        let from = if index == 0 { item(own.from.name()) } else { Cell::default() };
+        vec![from, relation(&own.kind).into(), own.to.join(" or ").into()]
+    });
+    table(&["DEPENDENCIES", "type", "on (in order of preference)"], rows.chain([note(TIE_BREAK)]))
+}
+
+fn relation(kind: &DependencyKind) -> String {
+    let name = match kind {
+        DependencyKind::Entry => "entry",
+        DependencyKind::Members => "members",
+        DependencyKind::Required => "required",
+        DependencyKind::Optional => "degraded without",
+        DependencyKind::Feature(name) => return format!("feature: {name}"),
+        DependencyKind::Startup => "at startup",
+        DependencyKind::Host => "host",
+        DependencyKind::Rescheduling => "for rescheduling",
+        DependencyKind::Vote => "quorum vote",
+        DependencyKind::ReplicationStore => "replication store",
+    };
+    name.into()
+}
+
+fn cross_site(scene: &Scene) -> Option<Table> {
+    let rows = scene.topology.services.iter().flat_map(|service| {
+        let inbound = &scene.service(&service.name).inbound;
+        inbound.iter().filter_map(move |traffic| {
+            let (from, to) = traffic.crossing()?;
+            let total: f64 = inbound.iter().filter(|other| other.from == traffic.from).map(|other| other.load).sum();
+            Some(vec![
+                item(&format!("{} → {}", traffic.from.name(), service.name)),
+                format!("{from} → {to}").into(),
+                format!("{} {}", count(traffic.load), service.unit).into(),
+                percent(traffic.load / total.max(f64::MIN_POSITIVE)).into(),
+            ])
+        })
+    });
+    table(&["CROSS-SITE TRAFFIC", "sites", "load", "share"], rows)
+}
+
+fn unreached(scene: &Scene) -> Option<Table> {
+    let rows = scene.topology.services.iter().filter_map(|service| {
+        let advice = match service.usage {
+            Usage::Users => return None,
+            Usage::Runbooks => Cell::new("used by runbooks", Ink::Faint),
+            Usage::Unreached => Cell::new("is a `needs` or `fallback` missing?", Ink::Doubtful),
+        };
+        Some(vec![item(&service.name), advice])
+    });
+    table(&["NOT REACHED BY ANY USER", ""], rows)
+}
+
+fn single_points(scene: &Scene) -> Option<Table> {
+    let list = |names: &BTreeSet<String>| Vec::from_iter(names.iter().cloned()).join(", ");
+    let points = &scene.topology.single_points;
+    let rows = points.iter().zip(single_point_names(points)).map(|(point, name)| {
+        let users =
+            if point.users.len() > GROUPS_NAMED { plural(point.users.len(), "user group") } else { list(&point.users) };
+        let effect =
+            if point.features.is_empty() { "outage".into() } else { format!("unavailable: {}", list(&point.features)) };
+        vec![Cell::new(format!("  {name}"), Ink::Bad), effect.into(), users.into()]
+    });
+    let none = points.is_empty().then(|| vec![item("none found"), Cell::default()]);
+    table(&["SINGLE POINTS OF FAILURE", "until repaired", "affected"], rows.chain(none))
+}
+
+pub(in crate::view) fn single_point_names(points: &[SinglePoint]) -> impl Iterator<Item = String> {
+    points.iter().map(|point| format!("{} {}", point.kind, point.of))
+}

@@ -1,0 +1,159 @@
+//! Reads diagrams back from their SVG, and checks that nothing overlaps.
+
+use super::{simulate, topology};
+use ab_glyph::{Font, FontRef};
+use hadr::Report;
+use hadr::view::chart::{self, Format};
+use serde_json::json;
+
+#[derive(Clone, Copy, Debug)]
+struct Bounds {
+    x: [f32; 2],
+    y: [f32; 2],
+}
+
+impl Bounds {
+    fn of_shape(element: &str) -> Self {
+        let numbers: Vec<f32> = attribute(element, "points").split([' ', ',']).flat_map(str::parse).collect();
+        let range = |axis| {
+            numbers.iter().skip(axis).step_by(2).fold([f32::MAX, f32::MIN], |[a, b], &at| [a.min(at), b.max(at)])
+        };
+        Self { x: range(0), y: range(1) }
+    }
+
+    fn of_text(element: &str, text: &str) -> Self {
+        let font: &[u8] = match attribute(element, "font-weight") {
+            "bold" => include_bytes!("../../assets/HadrSans-Bold.ttf"),
+            _ => include_bytes!("../../assets/HadrSans.ttf"),
+        };
+        let font = FontRef::try_from_slice(font).expect("a font");
+        let [x, y, size] = ["x", "y", "font-size"].map(|name| number(element, name));
+        let units: f32 = text.chars().map(|letter| font.h_advance_unscaled(font.glyph_id(letter))).sum();
+        let width = size * units / font.units_per_em().expect("an em");
+        let left = if attribute(element, "text-anchor") == "middle" { x - width / 2.0 } else { x };
+        Self { x: [left, left + width], y: [y - size / 2.0, y + size / 2.0] }
+    }
+
+    fn overlaps(self, other: Self) -> bool {
+        [(self.x, other.x), (self.y, other.y)].iter().all(|(a, b)| a[0] < b[1] && b[0] < a[1])
+    }
+
+    fn contains(self, other: Self) -> bool {
+        [(self.x, other.x), (self.y, other.y)].iter().all(|(a, b)| a[0] <= b[0] && b[1] <= a[1])
+    }
+
+    /// Whether two lines share a stretch, rather than cross.
+    fn runs_along(self, other: Self) -> bool {
+        let shared = [(self.x, other.x), (self.y, other.y)].map(|(a, b)| a[1].min(b[1]) - a[0].max(b[0]));
+        shared[0].min(shared[1]) >= 0.0 && shared[0].max(shared[1]) > 1.0
+    }
+}
+
+fn attribute<'a>(element: &'a str, name: &str) -> &'a str {
+    element.split_once(&format!(" {name}=\"")).and_then(|(_, rest)| rest.split('"').next()).unwrap_or_default()
+}
+
+fn number(element: &str, name: &str) -> f32 {
+    attribute(element, name).parse().expect("a number")
+}
+
+fn pairs<T>(items: &[T]) -> impl Iterator<Item = (&T, &T)> {
+    items.iter().enumerate().flat_map(move |(index, a)| items[..index].iter().map(move |b| (a, b)))
+}
+
+/// Returns the number of cards.
+fn check(report: &Report, when: Option<&str>) -> usize {
+    let svg = String::from_utf8(chart::topology(report, when, Format::Svg).expect("a diagram")).expect("UTF-8");
+    let elements = |tag: &'static str| svg.split('<').filter(move |element| element.starts_with(tag));
+    let texts = elements("text").filter_map(|element| element.split_once('>'));
+    let texts: Vec<_> = texts.map(|(element, text)| (Bounds::of_text(element, text.trim()), text)).collect();
+    let cards: Vec<_> =
+        elements("polygon").filter(|own| attribute(own, "fill") == "#FFFFFF").map(Bounds::of_shape).collect();
+    let lines: Vec<_> = elements("polyline").map(Bounds::of_shape).collect();
+    let (page, name) =
+        (Bounds { x: [0.0, number(&svg, "width")], y: [0.0, number(&svg, "height")] }, (&report.title, when));
+    assert!(!cards.is_empty() && texts.len() > cards.len() && !lines.is_empty(), "{name:?}");
+    pairs(&texts).for_each(|(a, b)| assert!(!a.0.overlaps(b.0), "{name:?}: {a:?} overlaps {b:?}"));
+    pairs(&cards).for_each(|(a, b)| assert!(!a.overlaps(*b), "{name:?}: card {a:?} overlaps {b:?}"));
+    pairs(&lines).for_each(|(a, b)| assert!(!a.runs_along(*b), "{name:?}: line {a:?} hides {b:?}"));
+    for &(bounds, text) in &texts {
+        assert!(
+            cards.iter().all(|card| card.contains(bounds) || !card.overlaps(bounds)),
+            "{name:?}: {text} sticks out"
+        );
+    }
+    for bounds in cards.iter().chain(texts.iter().map(|(bounds, _)| bounds)) {
+        assert!(page.contains(*bounds), "{name:?}: {bounds:?} is cut off");
+        assert!(!lines.iter().any(|line| line.overlaps(*bounds)), "{name:?}: a line crosses {bounds:?}");
+    }
+    assert!(lines.iter().all(|line| page.contains(*line)), "{name:?}: a line is cut off");
+    cards.len()
+}
+
+/// Each service needs up to three later ones, and runs in two sites.
+fn generated(services: usize, sites: usize, zones: usize, prefix: &str) -> Report {
+    let [service, site] =
+        [("svc", services), ("site", sites)].map(|(kind, all)| move |n: usize| format!("{prefix}{kind}-{}", n % all));
+    let mut scenario = json!({"hadr": 1, "title": format!("{services} services, {sites} sites, {zones} zones")});
+    for n in 0..sites {
+        scenario["places"][site(n)] = if zones > 0 { json!({"zones": zones}) } else { json!({}) };
+        scenario["users"][format!("{prefix}users-{n}")] = json!({"count": 1_000_000, "enter": service(n)});
+    }
+    for n in 0..services {
+        let needs: Vec<_> =
+            [2 * n + 1, 2 * n + 2, 3 * n + 7].into_iter().filter(|&to| to < services).map(service).collect();
+        let (places, instances) = ((n..n + sites.min(2)).map(site).collect::<Vec<_>>(), [40, 3, 2][n % 3]);
+        let own = &mut scenario["services"][service(n)];
+        *own = json!({"in": places, "instances": instances, "capacity_each": "900000 users", "needs": needs});
+        if instances == 3 {
+            own["failover"] = json!("etcd");
+        }
+    }
+    simulate(&scenario.to_string())
+}
+
+#[test]
+fn nothing_overlaps_at_30_services() {
+    let long = "WWW-customer-identity-and-access-management-";
+    for (sites, zones, prefix) in [(1, 0, ""), (1, 3, ""), (2, 12, long), (4, 2, long)] {
+        let report = generated(30, sites, zones, prefix);
+        let worst = worst_failure(&report);
+        assert_eq!([None, Some(worst)].map(|when| check(&report, when)), [30 * sites.min(2) + sites; 2]);
+    }
+}
+
+fn worst_failure(report: &Report) -> &str {
+    hadr::view::which(report, None).expect("something fails")
+}
+
+#[test]
+fn a_system_too_large_for_one_picture_says_what_is_left_out() {
+    let report = generated(4, 13, 0, "");
+    check(&report, None);
+    let svg = chart::topology(&report, None, Format::Svg).expect("a diagram");
+    assert!(String::from_utf8_lossy(&svg).contains("4 of 13 sites"));
+}
+
+/// Also compares each state with the load table, which is recorded in another trial.
+#[test]
+fn every_shipped_scenario_has_a_clean_diagram() {
+    let paths = std::fs::read_dir("scenarios").expect("the folder").flatten().map(|entry| entry.path());
+    for path in paths.filter(|path| path.extension().is_some_and(|suffix| suffix == "yaml")) {
+        let report = simulate(&std::fs::read_to_string(&path).expect("a scenario"));
+        check(&report, None);
+        check(&report, Some(worst_failure(&report)));
+        for load in &report.redistribution {
+            let state = topology(&report).during(&load.when).expect("a small system stores every failure");
+            for pool in &load.pools {
+                let drawn: f64 =
+                    state.services[&pool.pool].instances.iter().map(|own| own.load * f64::from(own.count)).sum();
+                assert!(
+                    (drawn - pool.stages.during.load).abs() < 1e-3,
+                    "{path:?}, {}: {drawn} on {}",
+                    load.when,
+                    pool.pool
+                );
+            }
+        }
+    }
+}

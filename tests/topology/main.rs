@@ -1,0 +1,143 @@
+//! `hadr show`: the stored topology, its text, and its diagrams.
+
+#[cfg(feature = "charts")]
+mod geometry;
+
+use hadr::results::topology::{Role, Topology, Usage};
+use hadr::{Model, Report, Study, view};
+use std::process::Command;
+
+const TWO_SITES: &str = include_str!("two-sites.yaml");
+
+fn simulate(scenario: &str) -> Report {
+    let model = Model::parse("test.yaml", scenario).unwrap_or_else(|error| panic!("{error}")).without_variants();
+    Study::new(&model).trials(0).without_annual_estimate().run().expect("it runs")
+}
+
+fn topology(report: &Report) -> &Topology {
+    report.topology.as_ref().expect("a run has a topology")
+}
+
+#[track_caller]
+fn assert_shows(report: &Report, when: Option<&str>, lines: &[&str]) {
+    let text = view::topology(report, when, false).expect("the state is stored");
+    for line in lines {
+        assert!(text.lines().any(|own| own.split_whitespace().eq(line.split_whitespace())), "no `{line}` in\n{text}");
+    }
+}
+
+#[test]
+fn normal_operation_has_placement_load_and_cross_site_traffic() {
+    let lines = [
+        "dc1 to dc2   dc1, dc2   implied",
+        "app@dc1/1-4   4   dc1   300 users (75%)",
+        "app@dc2/1-2   2   dc2   idle",
+        "sql/1   1   dc1   primary   1,200 users",
+        "share/1   1   dc1   witness   idle",
+        "staff   entry   app@dc1 or app@dc2",
+        // One of three directory servers is remote.
+        "app@dc1 → directory   dc1 → dc2   400 users   33%",
+        "archive   is a `needs` or `fallback` missing?",
+        "none found",
+    ];
+    assert_shows(&simulate(TWO_SITES), None, &lines);
+}
+
+#[test]
+fn a_failure_shows_what_is_down_and_where_the_load_went() {
+    let report = simulate(TWO_SITES);
+    let saved = hadr::read_report("result.json", view::json(&report).as_bytes()).expect("it reads back");
+    assert_eq!(saved.topology, report.topology);
+    let lines = [
+        "site dc1   down",
+        "app@dc1/1-4 4 dc1 down",
+        "app@dc2/1-2 2 dc2 600 users (150%)",
+        "sql/dc2 1 dc2 primary 1,200 users",
+    ];
+    assert_shows(&saved, Some("site dc1"), &lines);
+    assert_shows(&saved, Some("link"), &["link dc1 to dc2   down", "directory/1,3   2   dc1   600 users"]);
+}
+
+#[test]
+fn single_points_include_features_and_links() {
+    let report = simulate(
+        "hadr: 1\nplaces: [main, branch]\nusers: {staff: {count: 10, in: branch, enter: web}}\n\
+         features: {search: {needs: index}}\n\
+         services: {web: {in: main, instances: 2, needs: db}, db: {in: main}, index: {in: main}}",
+    );
+    let mut points: Vec<_> = topology(&report).single_points.iter().map(|point| &*point.of).collect();
+    points.sort_unstable();
+    assert_eq!(points, ["branch to main", "db", "index", "main"]);
+    assert_shows(&report, None, &["service db   outage   staff", "service index   unavailable: search   staff"]);
+    assert_shows(&report, Some("db/1"), &["service web   unavailable", "staff   10 users   branch   100% down"]);
+}
+
+#[test]
+fn hosts_witnesses_and_control_planes_count_as_reached() {
+    let report = simulate(
+        "hadr: 1\nusers: {staff: {count: 10, enter: db}}\nservices:\n  \
+         db: {runs_on: node, instances: 2, failover: {witness: share}}\n  \
+         node: {instances: 2, reschedule: {like: kubernetes, needs: control}}\n  \
+         share: {}\n  control: {}\n  batch: {needs: queue}\n  queue: {}",
+    );
+    let unreached = topology(&report).services.iter().filter(|service| service.usage == Usage::Unreached);
+    assert_eq!(unreached.map(|service| &*service.name).collect::<Vec<_>>(), ["batch", "queue"]);
+    assert!(view::answer(&report, false).contains("no user reaches batch, queue"));
+    let hosts = topology(&report).normal.services["db"].instances.iter().flat_map(|group| &group.host);
+    assert_eq!(hosts.collect::<Vec<_>>(), ["node/1", "node/2"]);
+}
+
+#[test]
+fn each_partition_has_one_primary_and_its_copies() {
+    let report = simulate(
+        "hadr: 1\nusers: {staff: {count: 600, enter: db}}\n\
+         services: {db: {instances: 6, failover: {partitions: {count: 12, copies: 3}}}}",
+    );
+    let copies = topology(&report).normal.services["db"].instances.iter().map(|group| match &group.role {
+        Some(Role::Partitions { primary, replica }) => (primary.count, replica.count),
+        other => panic!("{other:?}"),
+    });
+    assert_eq!(copies.fold((0, 0), |sum, own| (sum.0 + own.0, sum.1 + own.1)), (12, 24));
+}
+
+#[test]
+fn the_topology_of_a_pool_does_not_grow_with_its_servers() {
+    let report = simulate(
+        "hadr: 1\nplaces: {east: {zones: 2}}\nusers: {staff: {count: 50000, enter: web}}\nservices: {web: {instances: 5000}}",
+    );
+    assert_shows(&report, None, &["web/1,3,5,…,4999   2,500   east-a   10 users"]);
+    assert!(serde_json::to_string(&report.topology).expect("it is JSON").len() < 4_000);
+}
+
+#[test]
+fn mermaid_has_each_edge_and_escapes_names() {
+    let text = view::mermaid(&simulate(TWO_SITES), None).expect("it has a topology");
+    let counts = ["subgraph", " --> ", "|cross-site|", "|replication|"].map(|part| text.matches(part).count());
+    assert_eq!(counts, [2, 3, 1, 1], "{text}");
+    let text = view::mermaid(&simulate(include_str!("markup.yaml")), None).expect("it has a topology");
+    assert!(text.contains("#60;em#62;#34;#93;#38;amp#59;") && !text.replace("<br>", "").contains('<'), "{text}");
+}
+
+#[test]
+fn the_command_takes_settings_variants_and_several_outputs() {
+    let show = |args: &[&str]| {
+        let output = Command::new(env!("CARGO_BIN_EXE_hadr")).arg("show").args(args).output().expect("hadr starts");
+        (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+    };
+    let (folder, file) = (tempfile::tempdir().expect("a folder"), "tests/topology/two-sites.yaml");
+    let [a, b] = ["a.txt", "b.mmd"].map(|name| folder.path().join(name).display().to_string());
+    let args =
+        [file, "--variant", "full-size DR", "-P", "users.staff.count=800", "--when", "site dc1", "-o", &a, "-o", &b];
+    assert_eq!(show(&args).0, Some(0));
+    for (path, load) in [(a, "200 users (50%)"), (b, "4 × 50%")] {
+        assert!(std::fs::read_to_string(path).is_ok_and(|text| text.contains(load)), "{load}");
+    }
+    for (args, message) in [
+        (&[file, "--when", "site dc3"][..], "site dc1"),
+        (&[file, "-o", "a.dot"], ".mmd"),
+        (&["tests/compat/v0.2/run.json"], "no topology"),
+    ] {
+        let (code, error) = show(args);
+        assert!(code == Some(2) && error.contains(message), "{error}");
+    }
+}
