@@ -293,8 +293,7 @@ fn a_page_begins_with_the_answer_and_needs_nothing_beside_it() {
         }
     }
     let page = view::page(&report("web-shop"));
-    let parts =
-        ["1 of 2 objectives missed", "site eu-west", "<svg", "Look first", "Each loss", "Sources and assumptions"];
+    let parts = ["1 of 2 met", "AVAILABILITY", "Top risks", "Key assumptions", "<svg", "Sources and assumptions"];
     let places: Vec<_> = parts.iter().map(|part| page.find(part).unwrap_or_else(|| panic!("no `{part}`"))).collect();
     assert!(places.is_sorted(), "{places:?}");
 }

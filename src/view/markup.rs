@@ -1,16 +1,4 @@
-//! Texts inside HTML and Markdown: what would be read as markup there is made harmless.
-
-/// A text as HTML shows it.
-pub fn html(text: &str) -> String {
-    let letter = |letter| match letter {
-        '&' => "&amp;".into(),
-        '<' => "&lt;".into(),
-        '>' => "&gt;".into(),
-        '"' => "&quot;".into(),
-        _ => String::from(letter),
-    };
-    text.chars().map(letter).collect()
-}
+//! Escapes text for Markdown.
 
 /// A text as Markdown shows it, also in a table.
 pub fn markdown(text: &str) -> String {

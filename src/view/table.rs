@@ -1,5 +1,8 @@
 //! Text in columns: for a terminal, a web page or Markdown.
 
+#[cfg(feature = "charts")]
+mod html;
+
 use super::markup;
 use crate::phrase::{cut, length, one_line, prefix};
 
@@ -30,18 +33,6 @@ impl Ink {
             Self::Faint => "2",
         };
         if color && !code.is_empty() && !text.is_empty() { format!("\x1b[{code}m{text}\x1b[0m") } else { text.into() }
-    }
-
-    /// Its class on a web page.
-    pub fn class(self) -> &'static str {
-        match self {
-            Self::Plain => "plain",
-            Self::Heading => "heading",
-            Self::Good => "good",
-            Self::Doubtful => "doubtful",
-            Self::Bad => "bad",
-            Self::Faint => "faint",
-        }
     }
 }
 
@@ -149,28 +140,6 @@ impl Table {
     /// Whether a column stands at the left.
     fn is_text(&self, at: usize) -> bool {
         !self.has_figures || at == 0 || at + 1 == self.head.len()
-    }
-
-    /// For a web page.
-    pub fn html(&self) -> String {
-        let widths = self.widths(usize::MAX);
-        let columns = widths.iter().filter(|width| **width > 0).count();
-        let cell = |cell: &Cell, name: &str, more: &str| {
-            let (text, indent) = cell.indented();
-            let indent = if indent > 0 { format!(" style=\"padding-left:{}em\"", indent + 1) } else { String::new() };
-            format!("<{name} class=\"{}{more}{indent}>{}</{name}>", cell.ink.class(), markup::html(text))
-        };
-        let row = |row: &Vec<Cell>, name: &str| match &row[..] {
-            [only] if only.text.is_empty() => String::new(),
-            [only] => format!("<tr>{}</tr>\n", cell(only, name, &format!("\" colspan=\"{columns}\""))),
-            cells => {
-                let shown = cells.iter().enumerate().filter(|(at, _)| widths[*at] > 0);
-                let side = |at| if self.is_text(at) { "\"" } else { " figure\"" };
-                format!("<tr>{}</tr>\n", shown.map(|(at, own)| cell(own, name, side(at))).collect::<String>())
-            }
-        };
-        let rows: String = self.rows.iter().map(|cells| row(cells, "td")).collect();
-        format!("<table>\n<thead>{}</thead>\n<tbody>\n{rows}</tbody>\n</table>\n", row(&self.head, "th"))
     }
 
     /// As GitHub and others draw it. What runs across all columns follows the table, except for headings.

@@ -132,6 +132,7 @@ pub(super) fn without_load(report: &Report, course: &Course) -> Redistribution {
         .filter(|own| own.metric == Metric::TimeToRecover && own.when.as_ref() == Some(&course.when));
     Redistribution {
         when: course.when.clone(),
+        during_at: None,
         repaired_at: course.down.iter().map(|(.., to)| *to).reduce(f64::max).filter(|to| to.is_finite()),
         pools: Vec::new(),
         moves: Vec::new(),

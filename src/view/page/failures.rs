@@ -1,0 +1,59 @@
+//! The failures, and a panel for the chosen one. Radio buttons and CSS do the choosing, so it needs no script.
+
+use super::parts::{diagram, each, figure, within};
+use crate::results::Report;
+use crate::view::alike::{Alike, fold};
+use crate::view::chart::{self, Format};
+use crate::view::cost::Cost;
+use crate::view::story::{story, summary};
+use crate::view::{impact, load};
+use maud::{Markup, html};
+
+/// With more failures, similar ones share a row and a panel.
+const FAILURES: usize = 40;
+/// No panel is added beyond this total size.
+const PANEL_BYTES: usize = 2_500_000;
+const TABLE_ROWS: usize = 80;
+const NAME_LENGTH: usize = 60;
+
+pub(super) fn section(report: &Report, costs: &[Cost]) -> Markup {
+    // A large system does not store the state of every failure. The worst one always gets a panel.
+    let is_stored =
+        |name: &str| report.topology.iter().all(|own| own.failures.iter().any(|failure| failure.when == name));
+    let stored = costs.iter().enumerate().filter(|(rank, cost)| *rank == 0 || is_stored(&cost.loss.name));
+    let groups = fold(&stored.map(|(_, cost)| cost.clone()).collect::<Vec<_>>(), FAILURES);
+    let panels = within(PANEL_BYTES, groups.iter().enumerate().map(|(index, group)| choice(index, group, report)));
+    html! {
+        @if !costs.is_empty() {
+            section #failures {
+                h2 { "Failures" }
+                (impact::table(costs, [FAILURES; 2], "see hadr run --full"))
+                h3.screen #choose { "Choose a failure" }
+                div.chooser role="radiogroup" aria-labelledby="choose" { (each(&panels)) }
+                @if panels.len() < costs.len() {
+                    p.faint.screen {
+                        (panels.len()) " of " (costs.len()) " failures can be chosen. For the others, use "
+                        code { "hadr show --when" } " and " code { "hadr run --timeline" } "."
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn choice(index: usize, group: &Alike, report: &Report) -> Markup {
+    let (id, cost) = (format!("failure-{index}"), &group.0[0]);
+    let when = &*cost.loss.name;
+    let tables = [load::find(report, when).map(load::table), story(report, when, true)];
+    html! {
+        input type="radio" name="failure" id=(id) checked[index == 0];
+        label.bad[cost.grave] for=(id) { (group.name(NAME_LENGTH)) }
+        article {
+            h3 { (summary(cost)) }
+            (diagram(report, Some(when)))
+            (figure("chart", "Load", chart::load(report, Some(when), Format::Svg)
+                .or_else(|_| chart::timeline(report, Some(when), Format::Svg))))
+            @for table in tables.into_iter().flatten() { (table.first(TABLE_ROWS, "see hadr run --timeline --full")) }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! A table in the HTML report.
+
+use super::{Cell, Ink, Table};
+use maud::{Markup, Render, html};
+
+impl Ink {
+    /// Its CSS class.
+    pub fn class(self) -> &'static str {
+        match self {
+            Self::Plain => "plain",
+            Self::Heading => "heading",
+            Self::Good => "good",
+            Self::Doubtful => "doubtful",
+            Self::Bad => "bad",
+            Self::Faint => "faint",
+        }
+    }
+}
+
+impl Table {
+    /// At most so many rows, and one that says where to find the others.
+    pub fn first(mut self, rows: usize, hint: &str) -> Self {
+        if self.rows.len() > rows + 1 {
+            let hidden = self.rows.split_off(rows).len();
+            self.more(hidden, hint);
+        }
+        self
+    }
+}
+
+impl Render for Table {
+    fn render(&self) -> Markup {
+        let widths = self.widths(usize::MAX);
+        let shown: Vec<usize> = (0..widths.len()).filter(|&at| widths[at] > 0).collect();
+        let row = |cells: &[Cell]| match cells {
+            [only] if only.text.is_empty() => html! {},
+            [only] => html! { tr { (only.html(false, Some(shown.len()))) } },
+            _ => {
+                html! { tr { @for &at in &shown { (cells.get(at).unwrap_or(&Cell::default()).html(!self.is_text(at), None)) } } }
+            }
+        };
+        html! {
+            div.table {
+                table {
+                    thead { tr { @for &at in &shown { th.figure[!self.is_text(at)] { (self.head[at].text.trim()) } } } }
+                    tbody { @for cells in &self.rows { (row(cells)) "\n" } }
+                }
+            }
+        }
+    }
+}
+
+impl Cell {
+    fn html(&self, is_figure: bool, columns: Option<usize>) -> Markup {
+        let (text, indent) = self.indented();
+        let classes = [(self.ink != Ink::Plain).then(|| self.ink.class()), is_figure.then_some("figure")];
+        let class = classes.into_iter().flatten().map(String::from).reduce(|all, next| all + " " + &next);
+        let style = (indent > 0).then(|| format!("padding-left:{}em", indent + 1));
+        html! { td class=[class] colspan=[columns] style=[style] { (text) } }
+    }
+}
