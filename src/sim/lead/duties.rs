@@ -12,7 +12,7 @@ impl Look<'_> {
     pub(super) fn mind_leaders(&mut self, at: &mut Moment) {
         // Where each decides for itself, nobody tells of leaders elsewhere.
         let voters_tell = self.led.needed(self.is) > 1;
-        for node in self.members().filter(|&node| self.role(node) != Role::Follows).collect::<Vec<_>>() {
+        for node in each(self.led.awake & self.led.claimants) {
             let newer = self.led.leaders().filter(|&other| {
                 let shared = self.led.reach[usize::from(node)] & self.led.reach[usize::from(other)] & self.led.counted;
                 let term = |node: Node| self.led.members[usize::from(node)].term;
@@ -35,18 +35,23 @@ impl Look<'_> {
                 continue;
             }
             let votes = self.is.is_ordered || self.led.has_votes(self.is, node);
-            let next = leader::next_message(self.is, node, self.led, at);
+
             if self.is.recounts() && self.is.votes.is_none() && self.led.leads(node) {
                 self.count_anew(node, at);
             }
             if votes {
                 self.forget(node, |step| matches!(step, Step::StepsDown));
             } else if self.led.leads(node) && self.is.step_down.is_finite() {
-                self.plan(node, Step::StepsDown, next + self.is.step_down, at);
+                self.plan(
+                    node,
+                    Step::StepsDown,
+                    leader::next_message(self.is, node, self.led, at) + self.is.step_down,
+                    at,
+                );
             }
             if votes && self.role(node) == Role::Stopped {
                 if self.highest_term(node) <= own {
-                    self.plan(node, Step::LeadsAgain, next, at);
+                    self.plan(node, Step::LeadsAgain, leader::next_message(self.is, node, self.led, at), at);
                 } else if !self.reaches_successor(node) {
                     // Others have stood in vain since: now it may stand as well.
                     at.orders.push(Order::Resign(self.group, node));
@@ -70,7 +75,9 @@ impl Look<'_> {
     /// Who misses what the leader writes, is waited for no longer, or catches up.
     pub(super) fn mind_copies(&mut self, at: &mut Moment) {
         for leader in self.led.leaders() {
-            self.fence(leader, at);
+            if self.is.fencing.is_some() {
+                self.fence(leader, at);
+            }
             self.drop(leader, at);
             if self.is.replaced_after.is_finite() {
                 self.place_copies(leader, at);
@@ -78,7 +85,7 @@ impl Look<'_> {
         }
         let term = |node: &Node| self.led.members[usize::from(*node)].term;
         let newest = self.led.leaders().max_by_key(term);
-        for node in 0..self.is.members {
+        for node in each((self.led.holders | self.led.claimants | self.led.claims) & self.is.member_set()) {
             if self.role(node) != Role::Follows || self.led.claims & bit(node) != 0 {
                 // Who leads misses nothing, unless a newer one leads elsewhere.
                 if self.awake(node) {
@@ -119,13 +126,23 @@ impl Look<'_> {
         }
     }
 
-    /// The members that should have the copies: a leader and the first ones that it reaches, and then those that have
-    /// one and are `lost`.
+    /// The members that should have the copies: the primary, the original holders that it reaches, other reachable
+    /// members in the least used sites and zones, and, with `lost`, unreachable holders.
     pub(super) fn copies_beside(&self, leader: Node, lost: bool) -> Nodes {
-        let there = self.led.reach[usize::from(leader)] & ((1 << self.is.members) - 1);
+        let (count, there) = (self.is.holders.count_ones(), self.led.reach[usize::from(leader)] & self.is.member_set());
         let lost = if lost { self.led.holders & !there } else { 0 };
-        let order = [leader].into_iter().chain(each(there & !bit(leader))).chain(each(lost));
-        order.take(self.is.holders.count_ones() as usize).fold(0, |set, node| set | bit(node))
+        let domain = |node: Node| self.is.domains[usize::from(node)];
+        let mut chosen = bit(leader);
+        for candidates in [there & self.is.holders, there, lost] {
+            if (chosen | candidates).count_ones() <= count {
+                chosen |= candidates;
+            }
+            while chosen.count_ones() < count && candidates & !chosen != 0 {
+                let overlap = |&node: &Node| domain(node).overlap(each(chosen & self.is.member_set()).map(domain));
+                chosen |= each(candidates & !chosen).min_by_key(overlap).map_or(0, bit);
+            }
+        }
+        chosen
     }
 
     /// A partition gets another copy for each one that is lost for long.
@@ -170,11 +187,9 @@ impl Look<'_> {
         let enough = matches!(wait_for, Enough::Count(count) if answer.count_ones() >= *count);
         // Who may still take over has to be switched off first.
         let sure = if self.is.fencing.is_some() { self.led.fenced | self.led.refuse } else { Nodes::MAX };
-        for node in 0..self.is.members {
-            if !votes || list & !answer & sure & bit(node) == 0 {
-                self.forget(leader, |step| *step == Step::Drops(node));
-                continue;
-            }
+        let silent = if votes { list & !answer & sure & self.is.member_set() } else { 0 };
+        self.forget(leader, |step| matches!(*step, Step::Drops(node) if silent & bit(node) == 0));
+        for node in each(silent) {
             let known_down = self.led.departed | if self.is.drop_on_reset { self.led.refuse } else { 0 };
             let wait = match &self.is.drop_lagging_after {
                 _ if enough || known_down & bit(node) != 0 => 0.0,

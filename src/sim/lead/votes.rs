@@ -11,7 +11,8 @@ impl Look<'_> {
     /// Without elections the best candidate takes over: the one that is least behind, then the first. Who has just come
     /// back may be the best one, and needs a moment longer to miss a leader.
     pub(super) fn take_over(&mut self, at: &mut Moment) {
-        for node in 0..self.is.members {
+        let tracks_cut_off = matches!(self.is.detect.how, How::Heartbeat { rejoins: false, .. });
+        for node in 0..if tracks_cut_off { self.is.members } else { 0 } {
             let leader = self.listeners[usize::from(node)].leader;
             if node == leader || self.led.reaches(node, leader) {
                 self.state.cut_off &= !bit(node);
@@ -19,7 +20,12 @@ impl Look<'_> {
                 self.state.cut_off |= bit(node);
             }
         }
-        let able = |&node: &Node| self.may_succeed_now(node) && self.agreed(node) && !self.reaches_successor(node);
+        if !self.listeners.iter().any(|listener| listener.lost) {
+            return;
+        }
+        let able = |&node: &Node| {
+            self.holds(node) && self.agreed(node) && self.may_succeed_now(node) && !self.reaches_successor(node)
+        };
         if let Some(node) = (0..self.is.members).filter(able).find(|&node| !self.reaches_better(node)) {
             let term = self.highest_term(node) + 1;
             self.succeed(node, term, at);

@@ -15,6 +15,8 @@ struct Piece {
 pub struct Copies {
     members: Vec<Vec<Piece>>,
     acknowledged: Vec<Piece>,
+    /// Members without a copy, one bit each. Old writes are forgotten without waiting for them.
+    ignored: u64,
 }
 
 impl Copies {
@@ -22,6 +24,10 @@ impl Copies {
         self.members.resize_with(members, Vec::new);
         self.members.iter_mut().for_each(Vec::clear);
         self.acknowledged.clear();
+    }
+
+    pub(super) fn ignore(&mut self, members: u64) {
+        self.ignored = members;
     }
 
     /// A leader has written all the time.
@@ -39,7 +45,8 @@ impl Copies {
         let mut history = std::mem::take(&mut self.members[standby]);
         // Most pieces are old, and both have them.
         let same = history.iter().zip(&self.members[leader]).take_while(|(own, other)| own == other).count();
-        let old: SmallVec<[Piece; 4]> = history.drain(same..).collect();
+        let old = SmallVec::<[Piece; 4]>::from_slice(&history[same..]);
+        history.truncate(same);
         for &piece in &self.members[leader][same..] {
             let known = old.iter().find(|known| known.term == piece.term && known.from == piece.from);
             let to = piece.to.min(known.map_or(then, |known| known.to.max(then)));
@@ -70,12 +77,15 @@ impl Copies {
     fn forget(&mut self) {
         while self.acknowledged.len() > 8 {
             let first = self.acknowledged[0];
-            if self.members.iter().any(|history| history.first() != Some(&first)) {
+            if (0..)
+                .zip(&self.members)
+                .any(|(node, history)| self.ignored >> node & 1 == 0 && history.first() != Some(&first))
+            {
                 return;
             }
             self.acknowledged.remove(0);
             for history in &mut self.members {
-                history.remove(0);
+                history.retain(|piece| (piece.term, piece.from) != (first.term, first.from));
             }
         }
     }
@@ -104,8 +114,11 @@ impl Copies {
 }
 
 fn missing(of: &[Piece], in_: &[Piece]) -> f64 {
+    let same = of.iter().zip(in_).take_while(|(own, other)| own == other).count();
     let held = |piece: &Piece| in_.iter().find(|held| held.term == piece.term && held.from == piece.from);
-    of.iter().map(|piece| piece.to - held(piece).map_or(piece.from, |held| held.to.min(piece.to))).sum()
+    of[same..]
+        .iter()
+        .fold(0.0, |sum, piece| sum + (piece.to - held(piece).map_or(piece.from, |held| held.to.min(piece.to))))
 }
 
 #[cfg(test)]

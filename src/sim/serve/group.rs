@@ -12,11 +12,16 @@ impl Serve {
     /// Returns whether anything changed.
     pub(super) fn settle_group(&mut self, group: Group, at: &mut Moment, system: &System, health: &Health) -> bool {
         self.account(group, at, system, health);
-        let mut changed = self.update_nodes(group, system, health);
+        let changed = self.update_nodes(group, system, health);
         self.update_votes(group, system);
+        self.update_roles(group, system, health) || changed
+    }
+
+    /// Determines who writes and who replicates, once nodes and votes are up to date. Returns whether anything changed.
+    pub(super) fn update_roles(&mut self, group: Group, system: &System, health: &Health) -> bool {
         let (is, led) = (&system.groups[group as usize], &mut self.groups[group as usize]);
-        let writers = subset(led.awake, |node| led.leads(node) && led.can_write(is, node));
-        changed |= std::mem::replace(&mut led.writers, writers) != writers;
+        let writers = subset(led.awake & led.claimants, |node| led.leads(node) && led.can_write(is, node));
+        let mut changed = std::mem::replace(&mut led.writers, writers) != writers;
         self.update_sources(group, system);
         changed |= self.update_clients(group, system, health);
         std::mem::take(&mut self.groups[group as usize].turned) || changed
@@ -68,10 +73,15 @@ impl Serve {
         for node in 0..led.members.len() as Node {
             let holds = node >= is.members || led.holders & !led.behind & bit(node) != 0;
             let receives = led.members[usize::from(node)].role == Role::Follows && holds && store;
+            if !receives {
+                led.members[usize::from(node)].source = None;
+                continue;
+            }
             let near = led.reach[usize::from(node)] & led.writers;
             let term = |&leader: &Node| led.members[usize::from(leader)].term;
-            let source = each(near).max_by_key(term).filter(|_| receives);
-            let apart = receives && led.leader_of(node).is_some_and(|leader| led.is_apart(is, node, leader));
+            let source = each(near).max_by_key(term);
+            let apart = is.diverged == Diverged::Manual
+                && led.leader_of(node).is_some_and(|leader| led.is_apart(is, node, leader));
             if apart {
                 led.behind |= bit(node);
             }

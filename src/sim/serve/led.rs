@@ -104,9 +104,10 @@ pub struct Led {
     pub missing: f64,
     /// Whether somebody has begun to lead or to follow, or votes count anew, since the group was last looked at.
     pub(super) turned: bool,
-    /// Whether somebody in it has noticed something or has to act, and when something was last different in it.
-    pub(super) called: bool,
-    pub(super) changed: f64,
+    /// Members whose role is not `Follows`, running or not.
+    pub(crate) claimants: Nodes,
+    /// Counts the changes that all partitions share. Another partition is up to date if it has the value of the first.
+    pub(super) epoch: u64,
 }
 
 impl Led {
@@ -119,6 +120,7 @@ impl Led {
             voters,
             counted: if is.dynamic_quorum { odd(voters, 0) } else { voters },
             holders: is.holders,
+            claimants: bit(0),
             lists: vec![(0, is.holders); is.nodes.len()],
             away: vec![false; views],
             reach: vec![0; is.nodes.len()],
@@ -127,6 +129,12 @@ impl Led {
         };
         self.members[0].role = Role::Leads;
         self.copies.start(members);
+        self.copies.ignore(is.member_set() & !is.holders);
+    }
+
+    pub(super) fn set_role(&mut self, node: Node, role: Role) {
+        self.members[usize::from(node)].role = role;
+        self.claimants = if role == Role::Follows { self.claimants & !bit(node) } else { self.claimants | bit(node) };
     }
 
     /// The voters that somebody reaches.
@@ -205,7 +213,7 @@ impl Led {
 
     /// Members that lead, as far as they know, and are there.
     pub fn leaders(&self) -> impl Iterator<Item = Node> {
-        each(self.awake).filter(|&node| self.leads(node))
+        each(self.awake & self.claimants).filter(|&node| self.leads(node))
     }
 
     /// The member that leads in the highest term, there or not.

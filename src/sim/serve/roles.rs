@@ -18,7 +18,8 @@ impl Serve {
         led.missing += lacks;
         led.last_primary = node;
         let member = &mut led.members[number];
-        (member.role, member.term, member.since) = (Role::Leads, term, at.now);
+        (member.term, member.since) = (term, at.now);
+        led.set_role(node, Role::Leads);
         led.behind &= !bit(node);
         led.limited &= !bit(node);
         let list = (led.reach[number] | bit(node)) & led.holders;
@@ -39,8 +40,8 @@ impl Serve {
         let led = &mut self.groups[group as usize];
         let lacks = led.copies.lacks(usize::from(new), usize::from(node));
         let term = led.members[usize::from(new)].term;
-        let member = &mut led.members[usize::from(node)];
-        (member.role, member.term) = (Role::Follows, term);
+        led.members[usize::from(node)].term = term;
+        led.set_role(node, Role::Follows);
         led.behind |= bit(node);
         let diverged = system.groups[group as usize].diverged;
         if lacks > 0.0 && diverged == Diverged::Lost {
@@ -71,8 +72,7 @@ impl Serve {
         health: &Health,
     ) {
         self.account(group, at, system, health);
-        let member = &mut self.groups[group as usize].members[usize::from(node)];
-        member.role = if stops { Role::Stopped } else { Role::Leads };
+        self.groups[group as usize].set_role(node, if stops { Role::Stopped } else { Role::Leads });
         self.turn(group, system);
         at.say(|| {
             format!(
@@ -87,7 +87,7 @@ impl Serve {
     pub fn resign(&mut self, group: Group, node: Node, at: &mut Moment, system: &System, health: &Health) {
         self.account(group, at, system, health);
         let led = &mut self.groups[group as usize];
-        led.members[usize::from(node)].role = Role::Follows;
+        led.set_role(node, Role::Follows);
         led.claims &= !bit(node);
         led.resigned |= bit(node);
         self.turn(group, system);
@@ -101,7 +101,7 @@ impl Serve {
         if led.behind & bit(new) == 0 {
             led.copies.hand_over(usize::from(old), usize::from(new));
         }
-        led.members[usize::from(old)].role = Role::Follows;
+        led.set_role(old, Role::Follows);
         self.turn(group, system);
         at.say(|| format!("{} switches over to {}", name(system, group, old), name(system, group, new)));
     }

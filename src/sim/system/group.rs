@@ -1,5 +1,6 @@
 //! The settings of a failover group, ready to be calculated with.
 
+use super::layout::Domain;
 use super::{CheckIs, Group, Instance, Law, Service, Site};
 use crate::scenario::model::{self, Failover, OrNever};
 use std::ops::Range;
@@ -61,6 +62,10 @@ pub struct GroupIs {
     pub is_forced: bool,
     /// How long it takes to make a copy lead.
     pub copy_promotion: Law,
+    /// How many equal partitions it stands for.
+    pub(crate) weight: u32,
+    /// Where each member starts.
+    pub(crate) domains: Vec<Domain>,
     pub(crate) cross_site_promotion: Option<Law>,
     pub(crate) locality: Locality,
     /// Whether an automatic failover needs an external voter.
@@ -91,6 +96,8 @@ pub struct Shared {
     pub nodes: Vec<Node>,
     /// Whether members vote: then only one side of a cut has the votes.
     pub inside: bool,
+    /// The inverse of `nodes`.
+    pub(crate) order: Vec<Node>,
 }
 
 #[derive(Clone)]
@@ -272,6 +279,8 @@ impl GroupIs {
         Self {
             service,
             votes: None,
+            weight: 1,
+            domains: Vec::new(),
             holders: 0,
             few: false,
             replaced_after: failover.partitions.replaced_after.map_or(f64::INFINITY, |time| time.0),
@@ -331,25 +340,6 @@ impl GroupIs {
         self.start_with = model::by_size(&failover.start_with, members).unwrap_or(0);
         let copies = failover.partitions.copies.map_or(members, |copies| copies as usize);
         (self.holders, self.few) = ((1 << members.min(copies)) - 1, copies > members);
-    }
-
-    /// Another partition: the same nodes, and another member leads. The orders in which members take over differ, so
-    /// that the load of a lost one is spread.
-    pub fn partition(&self, first: Group, number: u32) -> Self {
-        let (many, number) = (usize::from(self.members), number as usize);
-        let mut order: Vec<Node> = (0..self.nodes.len() as Node).collect();
-        order[..many].rotate_left(number % many);
-        order[1..many].rotate_left(number / many % (many - 1).max(1));
-        let mut nodes = order.clone();
-        (0..).zip(&order).for_each(|(here, &there)| nodes[usize::from(there)] = here);
-        let voters = self.voters.iter().map(|&voter| nodes[usize::from(voter)]).collect();
-        let votes = Some(Shared { with: first, nodes, inside: self.voters.contains(&0) });
-        Self {
-            votes,
-            voters,
-            nodes: order.iter().map(|&node| self.nodes[usize::from(node)].clone()).collect(),
-            ..self.clone()
-        }
     }
 
     /// The nodes that can become primary without an operator, one bit each.

@@ -4,6 +4,7 @@ mod build;
 pub mod data;
 pub(crate) mod graph;
 mod group;
+mod layout;
 mod placement;
 pub mod runbook;
 mod ways;
@@ -119,7 +120,7 @@ pub struct ServiceIs {
     pub min_available: u32,
     /// Its place in `System::order`.
     pub depth: u32,
-    /// The groups in which its instances lead: one for each partition. None: nobody leads.
+    /// Its failover groups: one for each distinct partition. Empty without `failover`.
     pub partitions: Range<Group>,
     /// Whether it matters to others which instances work, and not only whether there are enough.
     pub each_counts: bool,
@@ -386,10 +387,10 @@ impl System {
 
     /// The group whose votes a node of another one uses, and what it is there.
     pub fn voting(&self, group: Group, node: Node) -> (Group, Node) {
-        self.groups[group as usize].votes.as_ref().map_or((group, node), |shared| {
-            let there = shared.nodes.iter().position(|&here| here == node);
-            (shared.with, there.map_or(0, |there| there as Node))
-        })
+        self.groups[group as usize]
+            .votes
+            .as_ref()
+            .map_or((group, node), |shared| (shared.with, shared.order.get(usize::from(node)).copied().unwrap_or(0)))
     }
 
     /// The groups in which the instances of a service lead: one for each partition.

@@ -198,8 +198,8 @@ impl Observer for Weighted<'_> {
 
     #[inline]
     fn after(&mut self, trial: &Trial) {
-        let partitions: usize = trial.serve.changed().iter().map(|&service| trial.system.led(service).len()).sum();
-        let quarters = 1 + trial.health.changed().len() + 4 * trial.traffic.changed().len() + 8 * partitions;
+        let quarters =
+            1 + trial.health.changed().len() + 4 * trial.traffic.changed().len() + 8 * trial.serve.updates().len();
         self.work += f64::from(quarters as u32) / 4.0;
         if !self.plan.is_empty() {
             self.update(trial);

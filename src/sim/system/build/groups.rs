@@ -88,9 +88,6 @@ impl Build<'_> {
         part_of.sort_unstable();
         part_of.dedup();
         part_of.iter().for_each(|&service| self.system.services[service as usize].groups.push(first));
-        let others =
-            (1..self.system.led(at).len() as u32).map(|number| group.partition(first, number)).collect::<Vec<_>>();
-        self.system.groups.push(group);
-        self.system.groups.extend(others);
+        self.system.groups.extend(self.layouts[&at].groups(group, first));
     }
 }

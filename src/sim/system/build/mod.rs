@@ -5,6 +5,7 @@ mod failures;
 mod groups;
 mod hosts;
 mod operations;
+mod partitions;
 mod places;
 mod recovery;
 mod services;
@@ -24,6 +25,7 @@ impl System {
             places: BTreeMap::new(),
             hosting: Hosting::new(scenario),
             stacks: Vec::new(),
+            layouts: BTreeMap::new(),
 
             groups: 0,
             services: scenario.services.keys().zip(0..).map(|(name, at)| (name.as_str(), at)).collect(),
@@ -67,6 +69,7 @@ struct Build<'s> {
     hosting: Hosting<'s>,
     /// By spot: the host pools below it, nearest first.
     stacks: Vec<Vec<&'s str>>,
+    layouts: BTreeMap<Service, layout::Layout>,
 
     /// How many groups there are so far.
     groups: Group,

@@ -47,10 +47,7 @@ impl<'s> Build<'s> {
             |amount: &Option<crate::scenario::value::Amount>| amount.as_ref().map_or(f64::INFINITY, |a| a.value);
         let base = name.split('@').next().unwrap_or_default();
 
-        let partitions = service.failover.as_ref().map_or(0, |failover| {
-            let many = members.max(service.members.len());
-            model::by_size(&failover.partitions.count, many).unwrap_or(1)
-        });
+        let partitions = self.lay_out(at, service, &stands[..members]);
         self.system.services.push(ServiceIs {
             name: name.to_owned(),
             base: base.to_owned(),

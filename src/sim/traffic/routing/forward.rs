@@ -119,9 +119,14 @@ fn members(edge: EdgeId, id: ViewId, pools: &Pools, views: &Views, cx: &Context)
     if pool.kind != PoolKind::Members(None) {
         let only = [views.all[id].leader];
         let leaders = if spec.partitions.is_empty() { &only } else { views.partition_leaders(id, cx.graph) };
-        let count = leaders.iter().flatten().count().max(1) as f64;
-        let led_by = |member| leaders.iter().flatten().filter(|(node, _)| usize::from(*node) == member).count();
-        return (0..routes.len()).map(|member| led_by(member) as f64 / count).collect();
+        let mut led: Split = smallvec![0.0; routes.len()];
+        for (leader, group) in leaders.iter().zip(cx.system.led(spec.pool.0)) {
+            if let Some(count) = leader.and_then(|(node, _)| led.get_mut(usize::from(node))) {
+                *count += f64::from(cx.system.groups[group as usize].weight);
+            }
+        }
+        let total = led.iter().sum::<f64>().max(1.0);
+        return led.iter().map(|count| count / total).collect();
     }
     let describe = |(member, route): (usize, RouteId)| {
         let view = spec.members[member];

@@ -82,7 +82,8 @@ impl Views {
     pub(super) fn refresh_partitions(&mut self, id: ViewId, cx: &Context) -> bool {
         let (spec, view) = (&cx.graph.views[id], &mut self.all[id]);
         let leaders = &mut self.partition_leaders[spec.partitions.clone()];
-        let share = (leaders.len() as f64).recip();
+        let weight = |group: Group| cx.system.groups[group as usize].weight;
+        let share = f64::from(cx.system.led(spec.pool.0).map(weight).sum::<u32>()).recip();
         // A pool of members has one class.
         let class_of = |node: Node| if cx.graph.pools[spec.pool].per_instance { usize::from(node) } else { 0 };
         let mut counts: SmallVec<[PartitionCounts; 16]> = smallvec![PartitionCounts::default(); spec.targets.len()];
@@ -92,12 +93,14 @@ impl Views {
             let leader = cx.serve.leader(group, spec.from, cx.system, cx.health);
             let leader = leader.map(|(node, level)| (cx.system.voting(group, node).1, level));
             if let Some((node, _)) = *known {
-                counts[class_of(node)].before += 1;
-                counts[class_of(node)].lost += u32::from(*known != leader);
+                counts[class_of(node)].before += weight(group);
+                counts[class_of(node)].lost += weight(group) * u32::from(*known != leader);
             }
             match leader {
-                Some((node, _)) => counts[class_of(node)].now += 1,
-                None => view.blocked.push((Obstacle::Leaderless(group), Shares::both(share))),
+                Some((node, _)) => counts[class_of(node)].now += weight(group),
+                None => {
+                    view.blocked.push((Obstacle::Leaderless(group), Shares::both(f64::from(weight(group)) * share)))
+                }
             }
             changed |= replace(known, leader);
         }

@@ -1,0 +1,141 @@
+//! Assigns the copies of partitions to members: spread over sites and zones, and balanced also after failures.
+
+use super::{Group, GroupIs, Node, Place, Shared, Site};
+use std::collections::BTreeMap;
+
+/// The first three members of each partition are varied, which balances the primaries through any two failures. With
+/// n members there are then at most n(n - 1)(n - 2) distinct partitions.
+const VARIED: usize = 3;
+
+/// The failure domains of a member.
+#[derive(Clone, Copy)]
+pub(crate) struct Domain {
+    pub site: Site,
+    pub zone: Place,
+}
+
+impl Domain {
+    /// How many of these copies share its site, and its zone. The next copy goes where this is least.
+    pub fn overlap(self, copies: impl Iterator<Item = Self>) -> (u32, u32) {
+        copies.fold((0, 0), |(site, zone), copy| {
+            (site + u32::from(copy.site == self.site), zone + u32::from(copy.zone == self.zone))
+        })
+    }
+}
+
+/// Equal partitions, which are simulated as one group.
+struct Assignment {
+    /// All members in order of preference. The first ones have the copies.
+    order: Vec<Node>,
+    count: u32,
+}
+
+/// The partitions of one service.
+
+pub(super) struct Layout {
+    domains: Vec<Domain>,
+    copies: usize,
+    assignments: Vec<Assignment>,
+}
+
+/// How often each choice has been made so far.
+struct Tally {
+    domains: Vec<Domain>,
+    /// For the start of an order: how often each member has come next.
+    successors: BTreeMap<Vec<Node>, Vec<u32>>,
+    /// For each position in an order: how often each member has had it.
+    positions: Vec<Vec<u32>>,
+}
+
+impl Layout {
+    /// `is_rebuilt`: lost copies are replaced, so the order of members without a copy matters too.
+    pub fn new(domains: Vec<Domain>, count: u32, copies: usize, is_rebuilt: bool) -> Self {
+        let (members, copies) = (domains.len(), copies.min(domains.len()));
+        let varied = VARIED.min(if is_rebuilt { members } else { copies });
+        let positions = vec![vec![0; members]; members];
+        // If every member has a copy, there is nothing to spread, and only balance decides the order.
+        let spread = if copies < members { domains.clone() } else { vec![Domain { site: 0, zone: 0 }; members] };
+        let mut tally = Tally { domains: spread, successors: BTreeMap::new(), positions };
+        let (mut known, mut assignments) = (BTreeMap::new(), Vec::<Assignment>::new());
+        for _ in 0..count {
+            let mut order: Vec<Node> = (0..members as Node).collect();
+            tally.arrange(&mut order, 0..varied);
+            let index = *known.entry(order[..varied].to_vec()).or_insert(assignments.len());
+            if index == assignments.len() {
+                tally.arrange(&mut order, varied..copies);
+                assignments.push(Assignment { order, count: 0 });
+            }
+            assignments[index].count += 1;
+        }
+        Self { domains, copies, assignments }
+    }
+
+    /// The number of distinct partitions.
+    pub fn len(&self) -> u32 {
+        self.assignments.len() as u32
+    }
+
+    /// One group for each distinct partition. The first one, with index `first`, keeps the quorum for all, and numbers
+    /// its members as the service does.
+    pub fn groups(&self, mut template: GroupIs, first: Group) -> Vec<GroupIs> {
+        let total: u32 = self.assignments.iter().map(|own| own.count).sum();
+        template.domains.clone_from(&self.domains);
+        let group = |(index, Assignment { order, count }): (usize, &Assignment)| {
+            let group = if index == 0 {
+                let holders = order[..self.copies].iter().fold(0, |set, node| set | 1 << node);
+                GroupIs { holders, ..template.clone() }
+            } else {
+                template.reordered(first, order)
+            };
+            let write_rate = group.write_rate.map(|rate| rate * f64::from(*count) / f64::from(total));
+            GroupIs { weight: *count, write_rate, ..group }
+        };
+        self.assignments.iter().enumerate().map(group).collect()
+    }
+}
+
+impl Tally {
+    /// Fills positions of an order. Ties go to the member after the previous one, cyclically.
+    fn arrange(&mut self, order: &mut [Node], positions: std::ops::Range<usize>) {
+        for position in positions {
+            let (chosen, rest) = order.split_at_mut(position);
+            let mut unvaried = vec![0; self.domains.len()];
+            let successors = match position {
+                ..VARIED => self.successors.entry(chosen.to_vec()).or_insert(unvaried),
+                _ => &mut unvaried,
+            };
+            let uses = &mut self.positions[position];
+            let copies = chosen.iter().map(|&node| self.domains[usize::from(node)]);
+            let cost = |member: usize| (self.domains[member].overlap(copies.clone()), successors[member], uses[member]);
+            rest.rotate_left((0..rest.len()).min_by_key(|&index| cost(rest[index].into())).unwrap_or(0));
+            successors[usize::from(rest[0])] += 1;
+            uses[usize::from(rest[0])] += 1;
+        }
+    }
+}
+
+impl GroupIs {
+    /// A partition that shares the quorum of `first`, with its members renumbered in this order.
+    fn reordered(&self, first: Group, members: &[Node]) -> Self {
+        let order: Vec<Node> = members.iter().copied().chain(self.members..self.nodes.len() as Node).collect();
+        let mut nodes = order.clone();
+        (0..).zip(&order).for_each(|(here, &there)| nodes[usize::from(there)] = here);
+        Self {
+            voters: self.voters.iter().map(|&voter| nodes[usize::from(voter)]).collect(),
+            nodes: order.iter().map(|&node| self.nodes[usize::from(node)].clone()).collect(),
+            domains: members.iter().filter_map(|&node| self.domains.get(usize::from(node)).copied()).collect(),
+            votes: Some(Shared { with: first, nodes, inside: self.voters.contains(&0), order }),
+            ..self.clone()
+        }
+    }
+
+    /// Another partition, with its members rotated by `number`.
+    #[deprecated(note = "it ignores sites and zones; `System::new` lays out the partitions")]
+    pub fn partition(&self, first: Group, number: u32) -> Self {
+        let (count, number) = (usize::from(self.members), number as usize);
+        let mut order: Vec<Node> = (0..self.members).collect();
+        order.rotate_left(number % count);
+        order[1..].rotate_left(number / count % (count - 1).max(1));
+        self.reordered(first, &order)
+    }
+}
