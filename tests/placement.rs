@@ -1,4 +1,4 @@
-//! The layout of partitions, and that skipping unconcerned partitions changes no result.
+//! The layout of partitions, and that skipping partitions or reusing trials changes no result.
 
 use hadr::results::Report;
 use hadr::scenario::{self, Design};
@@ -90,6 +90,25 @@ fn skipping_partitions_changes_nothing() {
         assert_eq!(skipping.len(), exhaustive.len(), "{product}: {crashes}");
         for (a, b) in skipping.iter().zip(&exhaustive) {
             assert!(a.value == b.value || (a.value - b.value).abs() < 1e-3, "{product}: {crashes}: {a:?}, not {b:?}");
+        }
+    }
+}
+
+#[test]
+fn reusing_trials_of_another_design_changes_nothing() {
+    let designs = designs(
+        "services: {db: {instances: 2}}, study: {year: {trials: 1}},
+         incidents: {one: {crash: db/1}, both: {crash: db, for: 1 h}},
+         what_if: {longer: {incidents: {both: {crash: db, for: 2 h}}}, larger: {services: {db: {instances: 3}}}}",
+    );
+    let stop = AtomicBool::new(false);
+    let mut runner = study::Runner::new(&stop);
+    for seed in [1, 2] {
+        let asked = Asked { trials: Some(20), seed: Some(seed), ..Asked::default() };
+        for design in &designs {
+            let [shared, alone] = [runner.run(design, &asked), study::run(design, &asked, &stop)]
+                .map(|report| serde_json::to_string(&report).unwrap());
+            assert!(shared == alone, "{}", design.name);
         }
     }
 }

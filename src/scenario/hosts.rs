@@ -204,9 +204,7 @@ pub fn room(host: &Service) -> usize {
 impl Service {
     /// How many instances it has.
     pub fn count(&self, scenario: &Scenario) -> usize {
-        /// The checks count before they have refused a larger scenario, whose placement would exhaust memory.
-        const MAX_INSTANCES: usize = 1_000_000;
-        if !self.is_on_each_host() || scenario.services.values().map(Self::stated).sum::<usize>() > MAX_INSTANCES {
+        if !self.is_on_each_host() {
             return self.stated();
         }
         // The places of virtual hosts follow from their own placement.

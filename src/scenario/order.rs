@@ -73,6 +73,16 @@ impl FileOrder {
         (position(&[SERVICES, name]), place)
     }
 
+    /// All names outside one section, depth first. Equal for designs that break their ties alike.
+    pub(crate) fn names_without(&self, section: &str) -> Vec<&str> {
+        let mut children: Vec<_> = self.children.iter().filter(|(name, _)| *name != section).collect();
+        children.sort_by_key(|(_, child)| child.position);
+        children
+            .into_iter()
+            .flat_map(|(name, child)| std::iter::once(name.as_str()).chain(child.names_without("")))
+            .collect()
+    }
+
     fn at(&self, path: &[&str]) -> Option<&Self> {
         path.iter().try_fold(self, |parent, name| parent.children.get(base(name)))
     }

@@ -1,6 +1,7 @@
 //! What all phases of a study share.
 
 use super::progress::Progress;
+use super::reuse::Memo;
 use crate::checkpoint::{Checkpoint, Role, Unit};
 use crate::phrase::all;
 use crate::results::Goal;
@@ -15,6 +16,7 @@ pub(super) struct Context<'a> {
     pub system: &'a System,
     pub goals: &'a [Goal<'a>],
     pub checkpoint: Option<Checkpoint<'a>>,
+    pub memo: Option<&'a Memo>,
     pub seed: u64,
     pub threads: usize,
     pub stop: &'a AtomicBool,
@@ -46,6 +48,18 @@ impl Context<'_> {
         })?;
         self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);
         Some(value)
+    }
+
+    /// Does some work, unless an earlier design with the same system has. `key` names all else that it depends on.
+    pub fn reused<T: Clone + Send + 'static>(&self, key: Option<String>, compute: impl FnOnce() -> T) -> T {
+        let Some((memo, key)) = self.memo.zip(key) else { return compute() };
+        memo.get(&key).unwrap_or_else(|| {
+            let result = compute();
+            if !self.is_stopped() && self.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty()) {
+                memo.insert(key, result.clone());
+            }
+            result
+        })
     }
 
     pub fn report(&self, progress: Progress) {

@@ -18,6 +18,8 @@ use std::ops::Range;
 const MINOR_TRIALS: u32 = 50;
 /// Trials that a thread runs at a time.
 const BLOCK: u32 = 10;
+/// Trials of each incident that are kept for other designs. The limit bounds memory.
+const REUSED_TRIALS: u32 = 1000;
 /// How long a trial continues after its last scripted event: two weeks, or a year if a repair may have to wait.
 const FOLLOW_UP: f64 = 14.0 * 86_400.0;
 const LONG_FOLLOW_UP: f64 = 365.0 * 86_400.0;
@@ -134,13 +136,15 @@ impl<'a> FailureStudy<'a> {
         });
         let run = |trial: &mut Trial, (index, numbers): (usize, Range<u32>)| {
             let case = &self.cases[index];
+            let is_kept = case.loss.kind == Kind::Incident && numbers.end <= reported[index].min(REUSED_TRIALS);
+            let key = is_kept.then(|| format!("{:?}", (&case.loss, &case.script, &numbers)));
             let results = numbers.map_while(|number| {
                 let detail = if number < reported[index] { Detail::Figures } else { Detail::Verdicts };
                 let history = self.simulate(trial, case, Chance::trial(context.seed, number + 1), detail);
                 // An interrupted trial has not seen its recovery.
                 (!context.is_stopped()).then(|| (number, self.figures(case, &history)))
             });
-            (index, results.collect::<Vec<_>>())
+            (index, context.reused(key, || results.collect::<Vec<_>>()))
         };
         work::share(
             context.threads,

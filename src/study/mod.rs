@@ -8,6 +8,7 @@ pub mod losses;
 mod options;
 mod peaks;
 mod progress;
+mod reuse;
 mod timeline;
 mod topology;
 mod work;
@@ -20,6 +21,7 @@ use annual::Baseline;
 use context::Context;
 pub use options::Asked;
 pub use progress::{Phase, Progress};
+use reuse::Memo;
 use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
 
@@ -55,6 +57,8 @@ pub struct Runner<'a> {
     on_failures: &'a dyn Fn(&Report),
     shares_plan: bool,
     baseline: Option<Baseline>,
+    /// Results of the first design, for variants that change only incidents.
+    memo: Option<Memo>,
     /// Where the next design's work is saved.
     pub(crate) checkpoint: Option<Checkpoint<'a>>,
     pub(crate) skips_year: bool,
@@ -69,6 +73,7 @@ impl<'a> Runner<'a> {
             on_failures: &|_| {},
             shares_plan: false,
             baseline: None,
+            memo: None,
             checkpoint: None,
             skips_year: false,
         }
@@ -92,14 +97,16 @@ impl<'a> Runner<'a> {
 
     /// Simulates a design, and again for other values of its uncertain inputs.
     pub fn run(&mut self, design: &Design, asked: &Asked) -> Report {
-        let (report, baseline) = self.simulate(&design.scenario, asked);
+        let reuses =
+            design.among > 1 && self.checkpoint.is_none() && !self.shares_plan && self.adopt_memo(design, asked);
+        let (report, baseline) = self.simulate(&design.scenario, asked, self.memo.as_ref().filter(|_| reuses));
         let mut report = describe(report, design, asked);
-        let mut alternative = Runner { on_failures: &|_| {}, baseline, ..*self };
+        let mut alternative = Runner { on_failures: &|_| {}, memo: None, baseline, ..*self };
         let briefly = Asked { trials: Some(asked.trials.unwrap_or(1).min(1)), verdicts_only: true, ..asked.clone() };
         let mut guesses = Vec::new();
         for scenario in &design.guesses {
             alternative.checkpoint.iter_mut().for_each(|checkpoint| checkpoint.alternative += 1);
-            let (guess, _) = alternative.simulate(scenario, &briefly);
+            let (guess, _) = alternative.simulate(scenario, &briefly, None);
             if guess.interrupted {
                 report.interrupted = true;
                 break;
@@ -115,13 +122,22 @@ impl<'a> Runner<'a> {
         report
     }
 
-    fn simulate(&self, scenario: &Scenario, asked: &Asked) -> (Report, Option<Baseline>) {
+    /// Returns whether the memo is for the system of this design. The first design creates it.
+    fn adopt_memo(&mut self, design: &Design, asked: &Asked) -> bool {
+        let own = Memo::new(&design.scenario, asked.seed);
+        let applies = self.memo.as_ref().is_none_or(|memo| memo.has_same_system(&own));
+        self.memo.get_or_insert(own);
+        applies
+    }
+
+    fn simulate(&self, scenario: &Scenario, asked: &Asked, memo: Option<&Memo>) -> (Report, Option<Baseline>) {
         let system = System::new(scenario);
         let cores = || std::thread::available_parallelism().map_or(1, usize::from);
         let context = Context {
             system: &system,
             goals: &Goal::all(scenario, &system),
             checkpoint: self.checkpoint,
+            memo,
             seed: asked.seed.unwrap_or(scenario.study.seed),
             threads: if asked.threads == 0 { cores() } else { asked.threads },
             stop: self.stop,
@@ -130,7 +146,9 @@ impl<'a> Runner<'a> {
         };
         let mut report = impact::report(&context, scenario, asked).inspect(self.on_failures).unwrap_or_default();
         let year = Some(&scenario.study.year).filter(|_| !self.skips_year);
-        let annual = year.and_then(|year| annual::run(&context, year, self.baseline.as_ref()));
+        let annual = year.and_then(|year| {
+            context.reused(Some("year".into()), || annual::run(&context, year, self.baseline.as_ref()))
+        });
         let (result, baseline) = annual.map(|annual| (annual.result, annual.baseline)).unzip();
         if let Some((estimates, summary)) = result.flatten() {
             report.rows.extend(results::annual::rows(&estimates, &system));

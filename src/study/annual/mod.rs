@@ -44,6 +44,7 @@ pub(super) struct Baseline {
     trials: u32,
 }
 
+#[derive(Clone)]
 pub(super) struct Annual {
     /// None if this process lacks some of the trials.
     pub result: Option<(Estimates, SamplingSummary)>,

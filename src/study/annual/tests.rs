@@ -33,6 +33,7 @@ fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
         system: &system,
         goals: &[],
         checkpoint: None,
+        memo: None,
         seed: 1,
         threads: 1,
         stop: &stop,
