@@ -1,8 +1,14 @@
 //! Random small systems with failures that overlap, looked at after every instant. `HADR_SYSTEMS=100000` plays so many;
 //! `HADR_SYSTEM=7` plays one, and prints its scenario; `HADR_SYSTEM=FILE` plays that.
 
+#[path = "generated/cycles.rs"]
+mod cycles;
+#[path = "generated/disasters.rs"]
+mod disasters;
 #[path = "generated/load.rs"]
 mod load;
+#[path = "generated/renaming.rs"]
+mod renaming;
 
 use hadr::results::History;
 use hadr::scenario::{self, Scenario};
@@ -20,19 +26,23 @@ static NEVER: AtomicBool = AtomicBool::new(false);
 
 #[test]
 fn small_systems_keep_their_books_and_recover() {
-    play_all(USUAL, system);
+    check_all(USUAL, system, play);
 }
 
 #[test]
 fn load_features_keep_the_invariants_in_combination() {
-    play_all(USUAL / 8, |seed| load::scenario(&mut Dice(mix(seed))));
+    check_all(USUAL / 8, load_system, play);
 }
 
-fn play_all(usual: u64, system: fn(u64) -> String) {
+fn load_system(seed: u64) -> String {
+    load::scenario(&mut Dice(mix(seed)))
+}
+
+fn check_all(usual: u64, system: fn(u64) -> String, check: impl Fn(u64, &str) + Sync) {
     if let Ok(one) = std::env::var("HADR_SYSTEM") {
         let text = std::fs::read_to_string(&one).unwrap_or_else(|_| system(one.parse().expect("a number or a file")));
         println!("{text}");
-        return play(one.parse().unwrap_or(0), &text);
+        return check(one.parse().unwrap_or(0), &text);
     }
     let many = std::env::var("HADR_SYSTEMS").map_or(usual, |many| many.parse().expect("a number"));
     let next = AtomicU64::new(0);
@@ -43,7 +53,7 @@ fn play_all(usual: u64, system: fn(u64) -> String) {
             if seed >= many {
                 return broken;
             }
-            if catch_unwind(|| play(seed, &system(seed))).is_err() {
+            if catch_unwind(AssertUnwindSafe(|| check(seed, &system(seed)))).is_err() {
                 broken.push(seed);
             }
         }
@@ -78,9 +88,11 @@ fn play(seed: u64, text: &str) {
             let (one, back) = follow(&mut trial, &begin, last + 14.0 * 86_400.0, &what);
             let (again, _) = follow(&mut trial, &begin, last + 14.0 * 86_400.0, &what);
             assert_eq!(format!("{one:?}"), format!("{again:?}"), "{what}: the same again");
-            // An order stays, demand may have changed, and a pool that crashes under load may do so again.
-            let lasts = ["remove_witness", "demand:", "overload: crash"].iter().any(|key| text.contains(key));
-            assert!(back || lasts, "{what}: some users do not come back");
+            // An order stays, demand may have changed, a pool may crash under load again, and a cycle may deadlock.
+            let lasts =
+                ["remove_witness", "demand:", "overload: crash", "title: cycle"].iter().any(|key| text.contains(key));
+            let is_gone = text.contains("destroy") && one.data.iter().any(|(_, lost, _)| lost.is_infinite());
+            assert!(back || lasts || is_gone, "{what}: some users do not come back");
         }
     }
     let begin =

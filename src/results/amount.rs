@@ -122,7 +122,9 @@ pub fn by_inputs(row: &Row) -> Option<String> {
 
 fn of_metric(metric: Metric, unit: &str, value: f64, digits: i32) -> String {
     match (metric, unit) {
-        (Metric::DataLost | Metric::DataMissing, _) if value.is_infinite() => "all data".into(),
+        (Metric::DataLost | Metric::DataMissing | Metric::DisasterDataLoss, _) if value.is_infinite() => {
+            "all data".into()
+        }
         (Metric::TimeToRecover | Metric::DoneAfter, _) if value.is_infinite() => "never".into(),
         _ if value.is_infinite() => "unbounded".into(),
         (Metric::Unavailability, _) => availability_in(value, digits),

@@ -62,6 +62,7 @@ impl Compared {
         let before = self.change.map_or(self.row.value, |change| change.before);
         let told = |value, other| match self.row.metric {
             Metric::PeakLoad => beside(Metric::PeakLoad, "%", 100.0 * value, 100.0 * other),
+            Metric::DataLost | Metric::DisasterDataLoss if f64::is_infinite(value) => "all data".into(),
             metric => times_beside(value * scale(metric), other * scale(metric)),
         };
         [told(self.row.value, before), told(before, self.row.value)]
@@ -110,6 +111,16 @@ impl Comparison {
                 // A loss that only one of them has cannot be compared, but may be its worst.
                 let worst = comparison.rows.iter().filter(|one| one.design == other.title && count(one));
                 changes.splice(0..0, worst.cloned().collect::<Vec<_>>());
+            }
+            if let Some(disaster) = other.disaster_change(first, matters).filter(count) {
+                // A design without replicas waits for its disks, and so loses fewer writes. That is no gain.
+                let is_worse = disaster.change.is_some_and(|change| change.is == Judged::Worse);
+                let own = changes.iter_mut().chain(&mut comparison.rows).filter(|one| one.design == other.title);
+                let losses =
+                    own.filter(|one| is_worse && one.row.metric == Metric::DataLost).flat_map(|one| &mut one.change);
+                losses.filter(|change| change.is == Judged::Better).for_each(|change| change.is = Judged::Same);
+                changes
+                    .insert(if is_worse { 0 } else { changes.iter().take_while(|one| count(one)).count() }, disaster);
             }
             comparison.designs.push(other.summary(other.sentence(first, &changes, matters), &all));
             comparison.changes.extend(changes.into_iter().filter(count));
@@ -234,7 +245,7 @@ fn name(row: &Row) -> String {
 fn quantity(metric: Metric) -> &'static str {
     match metric {
         Metric::Unavailability => "downtime/year",
-        Metric::DataLost => "data loss",
+        Metric::DataLost | Metric::DisasterDataLoss => "data loss",
         Metric::PeakLoad => "peak utilization",
         Metric::TimeLimited => "time degraded",
         _ => "recovery time",
@@ -290,7 +301,9 @@ impl<'a> Found<'a> {
         let missed =
             self.report.objectives.iter().filter(|own| own.verdict == Held::Missed && in_all(&own.name)).count();
         let left_out: BTreeSet<&str> = until_repaired(self.report).map(|(_, out)| &*out.when).collect();
-        let single = self.lost.iter().filter(|(_, loss)| loss.kind != Kind::Incident && left_out.contains(&*loss.name));
+        let single = self.lost.iter().filter(|(_, loss)| {
+            !matches!(loss.kind, Kind::Incident | Kind::Disaster) && left_out.contains(&*loss.name)
+        });
         let single_points = single.map(|(thing, _)| (*thing).to_owned()).collect();
         Summary {
             title: self.title.to_owned(),
@@ -343,6 +356,12 @@ impl<'a> Found<'a> {
         };
         changes.sort_by(|a, b| order(a).partial_cmp(&order(b)).unwrap_or(Ordering::Equal));
         changes.into_iter().map(|(_, change)| change).collect()
+    }
+
+    /// The greatest data loss of any site's destruction, if both designs hold data.
+    fn disaster_change(&self, first: &Self, matters: f64) -> Option<Compared> {
+        let (before, row) = first.report.disaster_rows().next().zip(self.report.disaster_rows().next())?;
+        Some(Compared { design: self.title.into(), change: Some(Change::new(&before, &row, matters)), row })
     }
 
     /// What this design changes most, and because of what.
@@ -400,7 +419,7 @@ impl<'a> Found<'a> {
 fn thing(loss: &Loss) -> &str {
     let role = loss.kind.to_string();
     let own = loss.name.strip_prefix(&role).map(str::trim_start);
-    own.filter(|_| loss.kind != Kind::Incident).unwrap_or(&loss.name)
+    own.filter(|_| !matches!(loss.kind, Kind::Incident | Kind::Disaster)).unwrap_or(&loss.name)
 }
 
 /// The rows of the table. Of all users who do the same, those count who go without it longest in any design.

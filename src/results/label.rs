@@ -48,7 +48,11 @@ pub(crate) fn failure(report: &Report, name: &str) -> String {
 
 /// `after site dc1 fails`, `during "fire"` or `in normal operation`.
 pub(crate) fn occasion(report: &Report, name: &str) -> String {
-    match report.losses.iter().find(|loss| loss.name == name) {
+    let loss = report.losses.iter().find(|loss| loss.name == name);
+    if let Some(what) = name.strip_prefix("disaster ").filter(|_| loss.is_none_or(|loss| loss.kind == Kind::Disaster)) {
+        return format!("if {what} is destroyed");
+    }
+    match loss {
         Some(loss) if loss.names_component() => format!("after {} fails", loss.label()),
         None if name == ALWAYS => "in normal operation".into(),
         _ => format!("during \"{}\"", failure(report, name)),

@@ -8,6 +8,7 @@ pub(crate) mod annual;
 mod binomial;
 mod comparison;
 mod difference;
+mod disaster;
 mod figures;
 pub mod findings;
 mod goal;
@@ -29,6 +30,7 @@ pub use crate::scenario::Assumption;
 pub use crate::scenario::model::Kind;
 pub use annual::{Caveat, CaveatKind, Counted, LIMITS, PLANNED, SamplingSummary};
 pub use comparison::{Change, Compared, Comparison, Effect, Judged, Line, Summary};
+pub use disaster::{Disaster, DisasterLoss};
 pub use figures::{Figures, Key, Of, Outcome, acts, figures, given};
 pub use goal::Goal;
 pub use history::{History, Went};
@@ -81,6 +83,9 @@ pub struct Report {
     /// Where the load went in each failure and incident.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub redistribution: Vec<Redistribution>,
+    /// The data loss if each site were destroyed. Empty if no service holds data.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub disasters: Vec<Disaster>,
     /// What the file left open.
     pub assumed: Vec<Assumption>,
     /// This design, and others beside it.

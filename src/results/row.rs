@@ -140,4 +140,6 @@ pub enum Metric {
     Moved,
     /// When that move was complete.
     MovedWithin,
+    /// Mean seconds of acknowledged writes that are lost if a site is destroyed.
+    DisasterDataLoss,
 }

@@ -26,7 +26,12 @@ pub struct Scorecard {
 
 impl Scorecard {
     pub fn of(report: &Report) -> Self {
-        let rows = |metric| report.rows.iter().filter(move |row| row.metric == metric && row.because.is_none());
+        let rows = |metric| {
+            report
+                .rows
+                .iter()
+                .filter(move |row| row.metric == metric && row.because.is_none() && !report.is_unjudged_disaster(row))
+        };
         let outages = |metric| rows(metric).filter(|row| row.feature.as_deref() != Some(FULL_SERVICE)).cloned();
         let capacity: BTreeMap<&str, f64> = rows(Metric::Capacity).map(|row| (&*row.of, row.value)).collect();
         let utilizations = rows(Metric::PeakLoad).filter_map(|row| {
@@ -37,7 +42,7 @@ impl Scorecard {
             unavailability: worst(outages(Metric::Unavailability)),
             recovery: worst(outages(Metric::TimeToRecover)),
             data_loss: worst(rows(Metric::DataLost).cloned()),
-            disaster_data_loss: None,
+            disaster_data_loss: report.disaster_rows().next(),
             utilization: worst(utilizations),
             objectives: report.objectives.clone(),
         }

@@ -33,6 +33,7 @@ mod setting;
 mod shape;
 pub mod slo;
 mod spell;
+mod stateful;
 mod tree;
 pub mod value;
 mod variants;

@@ -3,7 +3,7 @@
 //! The maps of a scenario are sorted by name, but a name must never decide a result. Where equal candidates cannot
 //! share, the one that the file declares first wins.
 
-use super::model::{Copy, Map, Scenario};
+use super::model::{Copy, Map, Scenario, ServiceName};
 use super::problem::Place;
 use super::tree::Node;
 use std::collections::BTreeMap;
@@ -12,6 +12,8 @@ use std::fmt;
 /// Names are at most this deep: `services.web.copies.dr`.
 const DEPTH: usize = 4;
 const SERVICES: &str = "services";
+const ORDERED: [&str; 11] =
+    ["places", "links", SERVICES, "users", "runbooks", "in_each", "split", "needs", "failures", "copies", "backups"];
 
 /// Where each name was first declared.
 #[derive(Clone, Default)]
@@ -39,11 +41,19 @@ impl FileOrder {
         order
     }
 
-    /// The same order, followed by the names that only this design has.
+    /// The order of a design. Names that only it has come last.
     pub(super) fn extended(&self, design: &Node<'_>) -> Self {
-        let mut order = self.clone();
+        let mut order = Self::default();
         order.record(design, Position::Added, DEPTH);
+        order.inherit(self);
         order
+    }
+
+    fn inherit(&mut self, file: &Self) {
+        self.position = file.position;
+        for (name, child) in &mut self.children {
+            file.children.get(name).into_iter().for_each(|declared| child.inherit(declared));
+        }
     }
 
     fn record(&mut self, node: &Node<'_>, position: fn(Place) -> Position, depth: usize) {
@@ -94,6 +104,14 @@ impl FileOrder {
 }
 
 impl Scenario {
+    /// Puts the members that `split` implies into file order.
+    pub(super) fn order_split_members(&mut self) {
+        for (name, service) in self.services.iter_mut().filter(|(_, service)| !service.split.is_empty()) {
+            let members = self.order.sorted(&[SERVICES, name, "split"], &service.split);
+            service.members = members.into_iter().map(|(member, _)| ServiceName(member.clone())).collect();
+        }
+    }
+
     /// The `copies` of a service in file order, which is also the order of their instances.
     pub(crate) fn copies<'s>(&'s self, service: &str) -> impl Iterator<Item = (&'s String, &'s Copy)> + use<'s> {
         let sorted =
@@ -107,9 +125,15 @@ fn base(name: &str) -> &str {
     name.split_once('@').map_or(name, |(base, _)| base)
 }
 
-/// Byte offsets are left out, because they differ between files with the same meaning.
+/// Lists the orders that can break a tie, and no byte offsets: work directories identify a scenario by this text.
 impl fmt::Debug for FileOrder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("FileOrder").finish_non_exhaustive()
+        let mut sections = f.debug_map();
+        for (section, names) in
+            self.children.iter().filter(|(key, own)| ORDERED.contains(&key.as_str()) && !own.children.is_empty())
+        {
+            sections.entry(section, &names.sorted(&[], &names.children));
+        }
+        sections.finish()
     }
 }

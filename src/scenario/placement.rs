@@ -28,6 +28,11 @@ impl Service {
 
     /// Whether its instances can come to run in another place.
     pub(crate) fn is_mobile(&self) -> bool {
-        self.runs_on.is_some() || self.replacement_time().is_some()
+        self.runs_on.is_some() || self.replacement_time().is_some() || self.recovery_place().is_some()
+    }
+
+    /// `restore.to`.
+    pub(crate) fn recovery_place(&self) -> Option<&str> {
+        self.restore.as_ref()?.to.as_deref()
     }
 }

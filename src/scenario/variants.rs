@@ -5,6 +5,7 @@ use super::limits::Total;
 use super::order::FileOrder;
 use super::problem::{Lines, Problems};
 use super::setting::{Change, Setting};
+use super::stateful::Protected;
 use super::tree::{Entry, Kind, Node};
 use super::{currency, effect, lay};
 use crate::phrase::{nearest, quote};
@@ -17,6 +18,7 @@ pub fn designs<'t>(
     lines: &Lines<'_>,
     problems: &mut Problems,
 ) -> Option<Vec<Design>> {
+    let protected = Protected::of(&file);
     let variants = file.take("what_if").map_or(Node::empty(file.place), |entry| entry.value);
     let order = FileOrder::of(&file);
     let shared = apply(settings, None, &variants, &mut file, problems);
@@ -38,7 +40,11 @@ pub fn designs<'t>(
         draft.finish(&order, lines, problems)
     };
     let designs: Vec<Option<Design>> = drafts.into_iter().map(finish).collect();
-    let designs: Vec<Design> = designs.into_iter().collect::<Option<_>>()?;
+    let mut designs: Vec<Design> = designs.into_iter().collect::<Option<_>>()?;
+    for scenario in designs.iter_mut().flat_map(|design| design.guesses.iter_mut().chain([&mut design.scenario])) {
+        protected.mark(scenario);
+        scenario.order_split_members();
+    }
     problems.variant.clear();
     let changed = written.iter().map(|(tree, _)| tree);
     currency::check([&file].into_iter().chain(variants.children()).chain(changed), problems);

@@ -4,7 +4,7 @@ use super::context::Context;
 use super::losses::{self, Case};
 use super::options::Asked;
 use super::progress::{Phase, Progress};
-use super::{timeline, work};
+use super::{disasters, timeline, work};
 use crate::results::load::{Recorder, Redistribution, summarize};
 use crate::results::{ALWAYS, Figures, Goal, History, Key, Kind, Outcome, acts, figures};
 use crate::scenario::model::{Horizon, Scenario};
@@ -27,6 +27,7 @@ const LONG_FOLLOW_UP: f64 = 365.0 * 86_400.0;
 /// The single failures, then the incidents. Rows are keyed by name, so an incident whose name is taken gets a prefix.
 pub(super) fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
     let mut cases = losses::drill(system);
+    cases.extend(disasters::cases(scenario, system));
     let reserved = [ALWAYS, "year", "month"].map(String::from);
     let mut taken: BTreeSet<String> = cases.iter().map(|case| case.loss.name.clone()).chain(reserved).collect();
     for mut incident in losses::incidents(scenario, system) {

@@ -1,6 +1,7 @@
 //! The part of a report that needs no annual estimate: normal operation, single failures and incidents.
 
 use super::context::Context;
+use super::disasters;
 use super::failures::{self, FailureStudy};
 use super::losses::Case;
 use super::options::Asked;
@@ -42,6 +43,7 @@ fn simulate(context: &Context, scenario: &Scenario, asked: &Asked) -> Report {
         goal.judge_normal_load(&mut verdict, &normal, system);
         report.objectives.push(verdict);
     }
+    disasters::assess(scenario, system, context.goals, &mut report);
     if !asked.verdicts_only {
         report.topology = Some(topology::record(scenario, context, asked, (&cases, &outcomes), &report));
     }

@@ -1,12 +1,13 @@
 //! One of everything is lost in turn, and then what the file's own incidents say.
 
+use super::disasters;
 use super::peaks::Peaks;
 use crate::results::{Kind, Loss};
 use crate::scenario::model::{Event, Scenario};
-use crate::sim::Deed;
 use crate::sim::system::graph::PoolId;
 use crate::sim::system::runbook::commands;
 use crate::sim::system::{Command, Instance, Part, Service, ServiceIs, System, Thing};
+use crate::sim::{Deed, Timing};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -118,7 +119,7 @@ fn initial_instances(service: Service, system: &System) -> Range<Instance> {
 }
 
 /// What ends a loss: people who repair it, if that may have to wait, or else time alone.
-fn end(what: Thing, at: f64, lasts: f64, system: &System) -> (f64, Deed) {
+pub(super) fn end(what: Thing, at: f64, lasts: f64, system: &System) -> (f64, Deed) {
     system.waits_for_repair(what).map_or((at + lasts, Deed::Mend(what)), |part| (at, Deed::Repair(part)))
 }
 
@@ -147,6 +148,7 @@ fn classes(script: &[(f64, Deed)], system: &System) -> (Vec<Kind>, bool) {
             match *deed {
                 Deed::Lose(what, _) => _ = lost.insert(what),
                 Deed::Mend(what) => _ = lost.remove(&what),
+                Deed::Destroy(..) => _ = all.insert(Kind::Disaster),
                 Deed::Corrupt(_) => _ = all.insert(Kind::Data),
                 Deed::Repair(part) => _ = repaired.insert(system.parts[part as usize].what),
                 Deed::Order(Command::Fail(part)) => _ = all.insert(kind(system.parts[part as usize].what, system)),
@@ -163,7 +165,7 @@ fn classes(script: &[(f64, Deed)], system: &System) -> (Vec<Kind>, bool) {
     (all.into_iter().collect(), !lost.is_subset(&repaired))
 }
 
-fn kind(what: Thing, system: &System) -> Kind {
+pub(super) fn kind(what: Thing, system: &System) -> Kind {
     match what {
         Thing::Instance(instance) | Thing::Work(instance) => {
             let is_managed = system.services[system.service_of(instance) as usize].is_managed;
@@ -193,10 +195,21 @@ fn happen(event: &Event, scenario: &Scenario, system: &System, script: &mut Vec<
     }
     let places = system.places.iter().zip(0..).map(|(place, number)| (&place.name, Thing::Place(number), place.repair));
     let links = system.links.iter().zip(0..).map(|(link, number)| (&link.name, Thing::Link(number), link.repair));
-    let is_lost = |name: &str| event.outage.iter().any(|lost| **lost == *name);
-    let is_cut = |name: &str| event.cut.iter().any(|cut| **cut == *name);
-    let places = places.filter(|(name, ..)| is_lost(name));
+
+    // The ends of an implied link may be written in either order.
+    let reversed = |name: &str| {
+        name.split_once(" to ").filter(|_| !scenario.links.contains_key(name)).map(|(a, b)| format!("{b} to {a}"))
+    };
+    let is_cut = |name: &str| event.cut.iter().any(|cut| **cut == *name || reversed(cut).as_deref() == Some(name));
+    let places = event.outage.iter().filter_map(|lost| places.clone().find(|(name, ..)| **name == **lost));
     places.chain(links.filter(|(name, ..)| is_cut(name))).for_each(|(_, what, repair)| lose(what, false, repair));
+    for name in &event.destroy {
+        let place = (0..).zip(&system.places).find(|(_, place)| place.name == **name);
+        let instances = || system.named(name).into_iter().map(Thing::Instance).collect();
+        for what in place.map_or_else(instances, |(place, _)| vec![Thing::Place(place)]) {
+            script.extend(disasters::script(what, at, event.lasts.map(|lasts| lasts.0), Timing::Exact, system));
+        }
+    }
     let is_meant = |is: &ServiceIs, name: &str| is.name == name || is.base == name;
     let bad = (0..).zip(&system.services).filter(|(_, is)| event.corrupt.iter().any(|name| is_meant(is, name)));
     script.extend(bad.map(|(service, _)| (at, Deed::Corrupt(service))));

@@ -2,6 +2,7 @@
 
 mod annual;
 mod context;
+mod disasters;
 mod failures;
 mod impact;
 pub mod losses;

@@ -106,7 +106,7 @@ pub(super) fn down(case: &Case, history: &History, system: &System) -> Vec<(Stri
                 let open = down.iter_mut().rev().find(|(own, ..)| *own == name);
                 open.into_iter().for_each(|(.., to)| *to = at - case.at);
             }
-            Deed::Repair(_) | Deed::Corrupt(_) | Deed::Order(_) => {}
+            Deed::Repair(_) | Deed::Corrupt(_) | Deed::Destroy(..) | Deed::Order(_) => {}
         }
     }
     down

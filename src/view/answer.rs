@@ -3,7 +3,7 @@
 use super::cost::{Cost, costs};
 use super::table::{Ink, WIDTH};
 use super::title::{inventory, title};
-use super::{designs, findings, impact, load, objectives, sampling, year};
+use super::{designs, disaster, findings, impact, load, objectives, sampling, year};
 use crate::phrase::{cut, length, one_line};
 use crate::results::Report;
 
@@ -30,6 +30,7 @@ pub fn answer(report: &Report, color: bool) -> String {
         Section::new([impact::ROWS[0], 5, 2, 2], |rows| {
             format!("\n{}", impact::print(&costs, [rows, rows / 2 + 1], color))
         }),
+        Section::new([disaster::ROWS, 2, 1, 1], |sites| disaster::print(report, sites, color)),
         Section::new([load::POOLS, 2, 0, 0], pools),
         Section::new([15, 3, 1, 1], availability),
         Section::new([6, 3, 2, 2], |lines| clip(&sampling::warnings(report, color), lines, color)),

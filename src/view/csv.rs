@@ -12,7 +12,12 @@ pub fn csv(report: &Report) -> String {
     let objectives = report.objectives.iter().map(|objective| fields(variant, &row(objective), Some(objective), None));
     let designs = report.comparison.iter().flat_map(|comparison| &comparison.rows).filter(|one| one.change.is_some());
     let designs = designs.map(|one| fields(&one.design, &one.row, None, one.change));
-    let loads = report.redistribution.iter().flat_map(|load| load.rows()).map(|row| fields(variant, &row, None, None));
+    let loads = report
+        .redistribution
+        .iter()
+        .flat_map(|load| load.rows())
+        .chain(report.disaster_rows())
+        .map(|row| fields(variant, &row, None, None));
     write(COLUMNS, rows.chain(objectives).chain(designs).chain(loads))
 }
 

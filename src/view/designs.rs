@@ -52,7 +52,7 @@ pub fn differences(comparison: &Comparison, name: &str, which: impl Fn(Judged) -
         let design = if comparison.designs.len() > 2 { format!("{}: ", one.design) } else { String::new() };
         let what = match one.row.metric {
             Metric::PeakLoad => ", peak utilization",
-            Metric::DataLost => ", data loss",
+            Metric::DataLost | Metric::DisasterDataLoss => ", data loss",
             _ => "",
         };
         let name = format!("  {design}{}{feature}{what}", one.row.of);
@@ -145,7 +145,7 @@ pub fn figure(one: Option<&Compared>) -> (String, Judged) {
 pub fn words(row: &Row) -> String {
     match row.metric {
         Metric::Unavailability => yearly(row.value, row.interval).time,
-        Metric::DataLost => data(row.value),
+        Metric::DataLost | Metric::DisasterDataLoss => data(row.value),
         Metric::PeakLoad => percent(row.value),
         _ => time(row.value),
     }

@@ -4,7 +4,7 @@ use super::assumed::assumptions;
 use super::cost::costs;
 use super::table::{Cell, Table};
 use super::title::{inventory, title};
-use super::{designs, findings, impact, load, objectives, outages, sampling, terms, year};
+use super::{designs, disaster, findings, impact, load, objectives, outages, sampling, terms, year};
 use crate::phrase::one_line;
 use crate::results::amount::{by_inputs, figure, percent, times, yearly};
 use crate::results::{Metric, Report, Row};
@@ -20,7 +20,8 @@ pub fn full(report: &Report, color: bool) -> String {
     let (ink, tally, overload) = objectives::headline(report);
     text += &format!("\n{}\n", ink.paint(format!("{tally} {overload}").trim_end(), color));
     let failures = impact::table(&costs(report), [usize::MAX; 2], "");
-    let summaries = [objectives::table(report), Some(failures), year::table(report, usize::MAX)];
+    let summaries =
+        [objectives::table(report), Some(failures), disaster::table(report), year::table(report, usize::MAX)];
     for table in summaries.into_iter().flatten().chain(outages::tables(report)).chain(figures(report)) {
         text += &format!("\n{}", table.print(usize::MAX, color));
     }

@@ -6,7 +6,7 @@ use super::markup::markdown as plain;
 use super::sampling::caveats;
 use super::scorecards::{self, Layout};
 use super::title::{doubts, inventory};
-use super::{findings, impact, load, objectives, optimization, recommendation, year};
+use super::{disaster, findings, impact, load, objectives, optimization, recommendation, year};
 use crate::phrase::one_line;
 use crate::results::{Comparison, Judged, Report};
 
@@ -23,7 +23,11 @@ pub fn markdown(report: &Report) -> String {
         text += &format!("\n{}", optimization::table(search, optimization::ROWS).markdown());
     }
     text += &objectives::table(report).map(|table| format!("\n{}", table.markdown())).unwrap_or_default();
-    let all = [Some(impact::table(&costs(report), impact::ROWS, "see --full")), year::table(report, usize::MAX)];
+    let all = [
+        Some(impact::table(&costs(report), impact::ROWS, "see --full")),
+        disaster::table(report),
+        year::table(report, usize::MAX),
+    ];
     let mut all: String = all.iter().flatten().map(|table| format!("\n{}", table.markdown())).collect();
     all.extend(load::worst(report, &costs(report)).map(|own| {
         format!("\n**{}**\n\n{}", plain(&load::heading(report, own)), load::brief(own, load::POOLS).markdown())

@@ -11,6 +11,7 @@ pub mod chart;
 mod cost;
 mod csv;
 mod designs;
+mod disaster;
 mod findings;
 mod full;
 mod impact;

@@ -1,16 +1,20 @@
-//! Incidents and objectives: that they are about something.
+//! Checks the targets of incidents, destructions and objectives.
 
-use super::Checker;
+use super::{Checker, places};
 use crate::phrase::{instead, plural, quote};
-use crate::scenario::find::each;
-use crate::scenario::model::{Event, InstanceName, Objective};
+use crate::scenario::find::{Unclear, each, find, ground, site};
+use crate::scenario::model::{Event, InstanceName, Objective, Service};
 use std::collections::BTreeSet;
 
 pub fn check(checker: &mut Checker<'_>) {
     for (name, events) in &checker.scenario.incidents {
         let path = format!("incidents.{name}");
         if events.is_empty() && !checker.is_broken(&path) {
-            checker.error(&path, format!("nothing happens in {}", quote(name)), "write it like `{crash: web/1}`");
+            checker.error(
+                &path,
+                format!("incident {} has no events", quote(name)),
+                "add one, such as `{crash: web/1}`",
+            );
         }
         for (at, event) in (1..).zip(events) {
             one(checker, &format!("{path}.{at}"), event);
@@ -19,14 +23,74 @@ pub fn check(checker: &mut Checker<'_>) {
     for (name, objective) in &checker.scenario.objectives {
         aim(checker, name, objective);
     }
+    destruction(checker);
+}
+
+/// `destroys` where nothing is stored, and copies that would survive a disaster in vain.
+fn destruction(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    let links = scenario.links.iter().flat_map(|(name, link)| {
+        link.failures.iter().flatten().map(move |(mode, _)| format!("links.{name}.failures.{mode}"))
+    });
+    for path in links.chain(["assume.link", "assume.sla"].map(String::from)) {
+        checker.without_effect(&path, "destroys", "use it in a failure mode of a site, a zone or a service");
+    }
+    let has_destruction = scenario.has_destruction();
+    for (name, service) in &scenario.services {
+        for (mode, _) in service.failures.iter().flatten().filter(|(_, mode)| mode.fails.is_some()) {
+            let help = "a gray failure leaves the instance running; remove `fails` or `destroys`";
+            checker.without_effect(&format!("services.{name}.failures.{mode}"), "destroys", help);
+        }
+        recovery_place(checker, name, service);
+        let unused = service.copies.iter().filter(|(_, copy)| *copy.promoted_by == *"nobody" && copy.restore.is_none());
+        for (copy, _) in unused.filter(|_| has_destruction && service.restore.is_none()) {
+            let message = format!("replica {} is neither promoted nor restored after a disaster", quote(copy));
+            checker.warn(&format!("services.{name}.copies.{copy}"), message, "give it a restore time: `restore: 4 h`");
+        }
+    }
+    if has_destruction
+        && checker.problems.errors() == 0
+        && !scenario.services.keys().any(|name| scenario.holds_data(name))
+    {
+        let help = "add `stateful: true`, `backups` or replication to the services that do";
+        checker.warn("services", "no service holds data, so a destruction loses none", help);
+    }
+}
+
+/// Servers in `restore.to` must be the service's own, and find their dependencies from there.
+fn recovery_place(checker: &mut Checker<'_>, name: &str, service: &Service) {
+    let scenario = checker.scenario;
+    let Some(place) = service.recovery_place().filter(|place| site(scenario, place).is_some()) else { return };
+    if service.runs_on.is_some() {
+        let help = "a guest is restored wherever it is rescheduled; give it hosts in that place";
+        return checker.without_effect(&format!("services.{name}.restore"), "to", help);
+    }
+    let is_unclear = |need: &&String| {
+        ground(scenario, place).iter().any(|zone| matches!(find(scenario, need, Some(zone)), Err(Unclear::Which(_))))
+    };
+    for need in service.needs.keys().filter(is_unclear) {
+        let message = format!("the dependency {} has no instance in {}", quote(need), quote(place));
+        checker.error(&format!("services.{name}.restore.to"), message, format!("add one there, or write `{need}@any`"));
+    }
 }
 
 fn one(checker: &mut Checker<'_>, path: &str, event: &Event) {
     for (word, names) in [("crash", &event.crash), ("kill", &event.kill), ("start", &event.orders.start)] {
         instances(checker, &format!("{path}.{word}"), names);
     }
-    if event.crash.is_empty() && event.kill.is_empty() && event.outage.is_empty() && event.cut.is_empty() {
-        checker.without_effect(path, "for", "only what is lost or cut comes back after a time");
+    for (at, name) in (1..).zip(&event.destroy) {
+        let (path, scenario) = (format!("{path}.destroy.{at}"), checker.scenario);
+        let is_service =
+            name.contains(['/', '@']) || scenario.services.contains_key(&**name) || !each(scenario, name).is_empty();
+        if is_service && site(scenario, name).is_none() {
+            instance(checker, &path, name);
+        } else {
+            places::known(checker, &path, name);
+        }
+    }
+    let failures = event.crash.len() + event.kill.len() + event.outage.len() + event.destroy.len() + event.cut.len();
+    if failures == 0 && !checker.is_broken(path) {
+        checker.without_effect(path, "for", "only `crash`, `kill`, `outage`, `destroy` and `cut` have a duration");
     }
 }
 
@@ -43,15 +107,15 @@ fn instance(checker: &mut Checker<'_>, path: &str, name: &str) {
     let exact = each(scenario, service).first().map_or(service, |(name, _)| *name);
     let Some(is) = scenario.services.get(exact) else { return checker.unknown_service(path, name) };
     if let Some(member) = is.members.first() {
-        let help = format!("name one of them, such as {}", quote(member));
-        return checker.error(path, format!("{} is made of others", quote(service)), help);
+        let help = format!("name a member, such as {}", quote(member));
+        return checker.error(path, format!("{} has members, and no instances of its own", quote(service)), help);
     }
     let count = is.count(scenario);
     let is_known = number
         .is_none_or(|number| number.parse().is_ok_and(|at| (1..=count).contains(&at) && at.to_string() == number));
     if !is_known && !checker.is_broken(&format!("services.{exact}.instances")) {
-        let help = format!("{} has {}, counted from 1", quote(service), plural(count, "instance"));
-        checker.error(path, format!("there is no {}", quote(name)), help);
+        let help = format!("{} has {}, numbered from 1", quote(service), plural(count, "instance"));
+        checker.error(path, format!("unknown instance {}", quote(name)), help);
     }
 }
 
@@ -69,6 +133,6 @@ fn aim(checker: &mut Checker<'_>, name: &str, objective: &Objective) {
     if let Some(of) = of.as_deref().filter(|of| !known.contains(of)) {
         let help = instead(of, known);
         let path = format!("objectives.{name}.{word}.of");
-        checker.error(&path, format!("nothing that is served is called {}", quote(of)), help);
+        checker.error(&path, format!("this objective cannot apply to {}", quote(of)), help);
     }
 }

@@ -34,6 +34,7 @@ pub use recovery::*;
 use schemars::JsonSchema;
 use serde::Deserialize;
 pub use service::*;
+use std::collections::BTreeSet;
 pub use study::*;
 pub use users::*;
 
@@ -79,6 +80,9 @@ pub struct Scenario {
     /// The order of declaration, which breaks ties.
     #[serde(skip)]
     pub order: FileOrder,
+    /// Services whose data only another design of the same file replicates or backs up.
+    #[serde(skip)]
+    pub unprotected: BTreeSet<String>,
 }
 
 /// Defaults for components that do not state their own values.

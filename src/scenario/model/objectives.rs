@@ -15,6 +15,18 @@ pub enum Objective {
     Utilization(Utilization),
 }
 
+impl Objective {
+    /// The kind of failure to which it is restricted.
+    pub(crate) fn after(&self) -> Option<Kind> {
+        match self {
+            Self::Rto(Rto { after, .. })
+            | Self::Rpo(Rpo { after, .. })
+            | Self::Utilization(Utilization { after, .. }) => *after,
+            Self::Availability(_) => None,
+        }
+    }
+}
+
 /// The highest load of any server, as a share of its capacity.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-bare" = "at_most", "x-positive" = ["at_most", "confidence"]))]
@@ -78,6 +90,8 @@ pub struct Availability {
     pub hours: Option<Hours>,
     /// Whether downtime for planned maintenance counts.
     pub planned: Planned,
+    /// The period that the target is agreed for. The verdict uses the annual average, and notes this.
+    pub window: Option<Span>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]

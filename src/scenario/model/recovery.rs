@@ -50,4 +50,6 @@ pub struct Restore {
     pub decided_by: PersonName,
     /// The time to restore the data onto a working server.
     pub duration: Law,
+    /// Where new servers are launched if the place of the old ones is destroyed; by default, nowhere.
+    pub to: Option<PlaceName>,
 }

@@ -3,7 +3,8 @@
 use super::recovery::failure_duration;
 use super::{Damage, Failure, Health, Source};
 use crate::sim::engine::Law;
-use crate::sim::order::{Event, Moment};
+use crate::sim::order::{Event, Moment, Order};
+use crate::sim::system::data::Timing;
 use crate::sim::system::{Found, Instance, Part, System, Thing};
 
 impl Health {
@@ -16,6 +17,9 @@ impl Health {
             }
             if system.mode_of(part).gray.is_some() {
                 return self.turn_gray(part, at, system);
+            }
+            if system.mode_of(part).destroys && !self.failed[part as usize] {
+                at.orders.push(Order::Destroy(system.parts[part as usize].what, Timing::Exact));
             }
         }
         let failed = !self.failed[part as usize];

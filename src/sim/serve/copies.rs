@@ -107,6 +107,20 @@ impl Copies {
         missing(&self.acknowledged, &self.members[member])
     }
 
+    /// All members begin again with the same restored data.
+    pub(super) fn restart(&mut self) {
+        self.members.iter_mut().for_each(|history| history.clear());
+        self.acknowledged.clear();
+    }
+
+    /// Seconds of writes before `time` that even the member with the latest write lacks.
+    pub(super) fn lost_before(&self, time: f64) -> f64 {
+        let latest = (0..self.members.len()).reduce(|best, next| if self.is_behind(best, next) { next } else { best });
+        let earlier = self.acknowledged.iter().filter(|piece| piece.from < time);
+        let earlier: Vec<Piece> = earlier.map(|&piece| Piece { to: piece.to.min(time), ..piece }).collect();
+        latest.map_or(0.0, |member| missing(&earlier, &self.members[member]))
+    }
+
     /// A planned change of hands: the new leader has all that the old one has.
     pub fn hand_over(&mut self, from: usize, to: usize) {
         self.members[to] = self.members[from].clone();

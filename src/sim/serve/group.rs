@@ -29,9 +29,10 @@ impl Serve {
 
     /// Determines which nodes run and reach each other. Returns whether that changed.
     fn update_nodes(&mut self, group: Group, system: &System, health: &Health) -> bool {
+        let empty = self.reseed(group, system, health);
         let (is, before) = (&system.groups[group as usize], &self.groups[group as usize]);
         let all = (1 << is.nodes.len()) - 1;
-        let mut awake = subset(all, |node| self.awake(is, node, system, health));
+        let mut awake = subset(all & !empty, |node| self.awake(is, node, system, health));
         // A member with a failed dependency is down, unless all have one: then a failover would not help.
         let able = subset(awake, |node| self.has_needs(is, node, system, health));
         if able & is.member_set() != 0 {

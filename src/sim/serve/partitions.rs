@@ -51,8 +51,11 @@ impl Serve {
         let now = Cluster::of(&self.groups[first as usize]);
         let before = self.clusters.insert(service, now).unwrap_or_default();
         // Otherwise, partitions can differ in which nodes run or reach each other.
-        let is_uniform =
-            !health.parted() && !health.reach_changed() && spec.fencing.is_none() && spec.restart_first == 0.0;
+        let is_uniform = !health.parted()
+            && !health.reach_changed()
+            && spec.fencing.is_none()
+            && spec.restart_first == 0.0
+            && !self.has_destruction;
         self.groups[first as usize].epoch += u64::from(service_changed || !is_uniform || now != before);
         let concerns_all =
             service_changed || now.votes != before.votes || !is_uniform && first_changed || health.reach_changed();

@@ -22,7 +22,7 @@ impl Serve {
         if two {
             led.two_led += now - from;
         }
-        if is.replication.is_none() {
+        if is.replication.is_none() && is.copies == 0 {
             return;
         }
         for writer in each(write) {
@@ -63,10 +63,12 @@ impl Serve {
     /// Seconds of writes that a new leader lacked, that are lost as things stand now, and in which two led; of several
     /// partitions the most. If no copy is left, all are lost.
     pub fn data(&mut self, service: Service, at: &Moment, system: &System, health: &Health) -> (f64, f64, f64) {
-        let bad = self.lost_as_bad(service);
+        let bad = self.lost_in_restores(service);
         let all = system.led(service).map(|group| self.data_of(group, at, system, health));
         let most = all.reduce(|a, b| (a.0.max(b.0), a.1.max(b.1), a.2.max(b.2))).unwrap_or_default();
-        (most.0 + bad, most.1 + bad, most.2)
+        let lost =
+            if self.has_destruction { self.lost_after_destruction(service, at, system, health) } else { most.1 + bad };
+        (most.0 + bad, lost, most.2)
     }
 
     /// What a leader lacks that is a group itself is lacking here too.
@@ -75,8 +77,8 @@ impl Serve {
         let (is, led) = (&system.groups[group as usize], &self.groups[group as usize]);
         let leader = led.leaders().max_by_key(|&node| led.members[usize::from(node)].term);
         let lost = match is.replication {
-            None => 0.0,
-            Some(_) => {
+            None if is.copies == 0 => 0.0,
+            _ => {
                 let best = leader.map(|node| led.copies.lost(usize::from(node)));
                 let other =
                     each(led.awake & ((1 << led.members.len()) - 1)).map(|node| led.copies.lost(usize::from(node)));

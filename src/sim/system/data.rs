@@ -1,39 +1,57 @@
-//! What is known of the data of a service: how bad ones are found, and what they can be replaced by.
+//! Which services hold data, where their copies are, and what a destruction hits.
 
-use super::{Instance, Law, Place, Service, System};
-use crate::scenario::find::ground;
+use super::{Group, Instance, Law, Node, Place, Service, Spot, System, Thing, Who};
 use crate::scenario::model::{self, Scenario};
 use crate::sim::engine::owner;
 
-/// Data that somebody can replace.
+use std::collections::BTreeSet;
+
+const NEVER: Law = Law::Fixed(f64::INFINITY);
+
+/// Data that can be corrupted or destroyed.
 pub struct DataIs {
-    /// From when they are bad until somebody knows.
+    /// The time to detect corruption.
     pub noticed_after: Law,
     pub sources: Vec<SourceIs>,
+    pub is_destructible: bool,
+    /// Where a restore may launch new servers.
+    pub recovery_spots: Vec<Spot>,
 }
 
-/// Something that holds the data as they were.
+/// A backup schedule or one of the `copies`, as the source of a restore.
 pub struct SourceIs {
     pub name: String,
-    /// The copy; none: backups, which are there while their place stands.
+    /// None for backups, which are available while their place is up.
     pub copy: Option<Instance>,
     pub place: Place,
     pub holds: Holds,
-    /// How long it takes to replace the data by it.
+    /// The duration of a restore.
     pub takes: Law,
     pub key: u64,
 }
 
-/// What a source holds of the past; times in seconds.
+/// The recovery points that a source offers. Times are in seconds.
 #[derive(Clone, Copy)]
 pub enum Holds {
-    /// All changes, and it applies them so much later.
+    /// It receives every change, and applies it this much later.
     Delayed(f64),
-    /// A backup now and then, `at` one of which began if that is said. Each is complete after it `lasts`.
+    /// `at` is the start of one backup, if stated, and `lasts` the time to complete one.
     Backups { every: f64, at: Option<f64>, lasts: f64, keep: f64 },
 }
 
+/// How the time of a destruction relates to the backup schedules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Timing {
+    /// It occurs at its time on the clock.
+    #[default]
+    Exact,
+    /// It stands for any time, so the start time of each schedule is random.
+    Any,
+}
+
 impl DataIs {
+    /// None for a service without `restore`.
     pub fn new(
         service: &model::Service,
         of: Service,
@@ -42,31 +60,101 @@ impl DataIs {
         system: &System,
     ) -> Option<Self> {
         let restore = service.restore.as_ref()?;
-        let is = &system.services[of as usize];
-        let usual = Law::new(&restore.duration);
-        let copies =
-            is.copies.clone().zip(scenario.copies(&is.name)).map(|(instance, (name, copy)): (Instance, _)| SourceIs {
-                name: format!("the copy `{name}`"),
-                copy: Some(instance),
-                place: system.spots[system.first_spot_of(instance) as usize].place,
-                holds: Holds::Delayed(copy.delay.0 + Law::new(&copy.lag).mean()),
-                takes: copy.restore.as_ref().map_or(usual, Law::new),
-                key: system.key_of(instance),
-            });
-        let home = is.spots.clone().next().map_or(0, |spot| system.spots[spot as usize].place);
-        let backups = service.backups.iter().map(|(name, backup)| SourceIs {
-            name: format!("a backup of `{name}`"),
+        let (spec, takes) = (&system.services[of as usize], Law::new(&restore.duration));
+        let home = spec.spots.clone().next().map_or(0, |spot| system.spots[spot as usize].place);
+        let backups = scenario.order.sorted(&["services", &spec.name, "backups"], &service.backups);
+        let mut sources = copies(of, takes, scenario, system);
+        sources.extend(backups.into_iter().map(|(name, backup)| SourceIs {
+            name: format!("backup {name}"),
             copy: None,
-            place: backup.place.as_ref().map_or(home, |place| places(&ground(scenario, place)[0])),
+            place: backup.place.as_ref().map_or(home, |place| places(place)),
             holds: Holds::Backups {
                 every: backup.every.0,
                 at: backup.at.map(|at| at.0),
                 lasts: backup.duration.0,
                 keep: backup.keep.0,
             },
-            takes: usual,
-            key: is.key ^ owner(name),
-        });
-        Some(Self { noticed_after: Law::new(&restore.noticed_after), sources: copies.chain(backups).collect() })
+            takes,
+            key: spec.key ^ owner(name),
+        }));
+        let to = service.recovery_place().map(|place| Thing::Place(places(place)));
+        let recovery_spots = spec
+            .spots
+            .clone()
+            .filter(|&spot| to.is_some_and(|to| system.contains(to, system.spots[spot as usize].place)))
+            .collect();
+        Some(Self { recovery_spots, noticed_after: Law::new(&restore.noticed_after), sources, is_destructible: false })
+    }
+}
+
+fn copies(of: Service, takes: Law, scenario: &Scenario, system: &System) -> Vec<SourceIs> {
+    let spec = &system.services[of as usize];
+    let sources = spec.copies.clone().zip(scenario.copies(&spec.name)).map(|(instance, (name, copy))| SourceIs {
+        name: format!("replica {name}"),
+        copy: Some(instance),
+        place: system.spots[system.first_spot_of(instance) as usize].place,
+        holds: Holds::Delayed(copy.delay.0 + Law::new(&copy.lag).mean()),
+        takes: copy.restore.as_ref().map_or(takes, Law::new),
+        key: system.key_of(instance),
+    });
+    sources.collect()
+}
+
+/// The services that hold data, with their members.
+pub(crate) fn stateful(scenario: &Scenario, system: &System) -> BTreeSet<Service> {
+    let spec = |service: Service| &system.services[service as usize];
+    let mut open: Vec<Service> =
+        (0..system.services.len() as Service).filter(|&own| scenario.holds_data(&spec(own).name)).collect();
+    let mut all = BTreeSet::new();
+    while let Some(service) = open.pop() {
+        if scenario.services[&spec(service).name].stateful != Some(false) && all.insert(service) {
+            open.extend(&spec(service).members);
+        }
+    }
+    all
+}
+
+/// Tracks the data of all stateful services. That slows trials down, so it is done only if anything destroys data.
+pub(super) fn allow_destruction(scenario: &Scenario, system: &mut System) {
+    if !scenario.has_destruction() {
+        return;
+    }
+    for service in stateful(scenario, system) {
+        let sources = copies(service, NEVER, scenario, system);
+        let spec = &mut system.services[service as usize];
+        if !spec.spots.is_empty() {
+            let unprotected =
+                DataIs { noticed_after: NEVER, sources, is_destructible: true, recovery_spots: Vec::new() };
+            spec.data.get_or_insert(unprotected).is_destructible = true;
+        }
+    }
+}
+
+impl System {
+    /// Whether a service sends its writes to replicas.
+    pub(crate) fn replicates(&self, service: Service) -> bool {
+        let first = self.led(service).next().map(|group| &self.groups[group as usize]);
+        first.is_some_and(|group| group.replication.is_some() || group.copies > 0)
+    }
+
+    /// The groups that replicate a service as a member, or as part of one, and that member's node.
+    pub(crate) fn replicating(&self, service: Service) -> Vec<(Group, Node)> {
+        let mut owners = self.services[service as usize].owners.clone();
+
+        owners.sort_by_key(|&owner| self.rank(owner));
+        let node_in = |group: Group| {
+            let position = self.groups[group as usize].nodes.iter().position(|node| node.who == Who::Service(service));
+            Some((group, position? as Node))
+        };
+        let groups = |owner| {
+            if self.replicates(owner) { self.led(owner).filter_map(node_in).collect() } else { self.replicating(owner) }
+        };
+        owners.into_iter().flat_map(groups).collect()
+    }
+
+    /// Whether something is this place, or its site.
+    pub(crate) fn contains(&self, what: Thing, place: Place) -> bool {
+        let site = self.sites.get(self.places[place as usize].site as usize);
+        matches!(what, Thing::Place(outer) if outer == place || Some(&outer) == site)
     }
 }

@@ -487,7 +487,9 @@ impl System {
     pub fn named(&self, name: &str) -> Vec<Instance> {
         let (service, number) = name.split_once('/').map_or((name, None), |(service, number)| (service, Some(number)));
         let own = |is: &&ServiceIs| is.name == service || is.base == service;
-        let all = self.services.iter().filter(own).flat_map(|is| is.instances.clone());
+        let mut services: Vec<_> = (0..).zip(&self.services).filter(|(_, is)| own(is)).collect();
+        services.sort_by_key(|(service, _)| self.rank(*service));
+        let all = services.into_iter().flat_map(|(_, is)| is.instances.clone());
         match number.map(str::parse::<usize>) {
             None => all.collect(),
             Some(number) => all.skip(number.unwrap_or(0).wrapping_sub(1)).take(1).collect(),

@@ -292,7 +292,10 @@ fn decisions(scenario: &Scenario, system: &System) -> Vec<RunbookIs> {
             let reconciles = decides.or(on_call).filter(|_| failover.diverged == Diverged::Manual);
             decide(reconciles, When::Apart(group), all(Command::Reconcile), Vec::new(), is.key);
         }
-        let replaces = service.restore.as_ref().and_then(|restore| person(scenario, &restore.decided_by));
+        let replaces = service
+            .restore
+            .as_ref()
+            .map_or(on_call.filter(|_| is.data.is_some()), |restore| person(scenario, &restore.decided_by));
         decide(replaces, When::Bad(of), vec![Command::Restore(of)], Vec::new(), is.key);
     }
     all
@@ -300,7 +303,12 @@ fn decisions(scenario: &Scenario, system: &System) -> Vec<RunbookIs> {
 
 /// Somebody changes a record by hand.
 pub fn records(system: &mut System) {
-    for (kind, is) in (0..).zip(&system.kinds) {
+    redirects(0..system.kinds.len() as Kind, system);
+}
+
+/// The same for user groups in the order in which a busy operator attends to them.
+pub(super) fn redirects(kinds: impl IntoIterator<Item = Kind>, system: &mut System) {
+    for (kind, is) in kinds.into_iter().map(|kind| (kind, &system.kinds[kind as usize])) {
         let SentBy::Person(by) = is.sent_by else { continue };
         let step = StepIs { commands: vec![Command::Redirect(kind)], success: 1.0, ..StepIs::default() };
         let entries = is.doors.iter().flat_map(|door| &door.options);

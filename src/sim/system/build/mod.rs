@@ -42,11 +42,16 @@ impl System {
         scenario.services.values().zip(0..).for_each(|(service, at)| build.recovery(at, service));
         build.maintenance();
         build.releases();
+        data::allow_destruction(scenario, &mut build.system);
         runbook::write(scenario, &mut build.system);
         build.order();
         scenario.services.values().zip(0..).for_each(|(service, at)| build.group(at, service));
         build.users();
-        runbook::records(&mut build.system);
+        let kinds = scenario.users.keys().cloned().zip(0..).collect();
+        runbook::redirects(
+            scenario.order.sorted(&["users"], &kinds).into_iter().map(|(_, &kind)| kind),
+            &mut build.system,
+        );
         build.share_loads();
         graph::build(scenario, &mut build.system);
         let system = &mut build.system;

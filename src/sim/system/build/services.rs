@@ -42,6 +42,9 @@ impl<'s> Build<'s> {
         for stack in if service.is_mobile() { find::stacks(self.scenario, service) } else { Vec::new() } {
             self.spot(at, self.place_named(&stack.place), stack.hosts, first_spot);
         }
+        for zone in service.recovery_place().into_iter().flat_map(|place| ground(self.scenario, place)) {
+            self.spot(at, self.place_named(&zone), Vec::new(), first_spot);
+        }
         let middle = start + members as Instance;
         let amount =
             |amount: &Option<crate::scenario::value::Amount>| amount.as_ref().map_or(f64::INFINITY, |a| a.value);
@@ -120,6 +123,9 @@ impl<'s> Build<'s> {
         let data = DataIs::new(service, at, places, self.scenario, &self.system);
         for source in data.iter().flat_map(|data| &data.sources) {
             self.system.places[source.place as usize].keeps |= source.copy.is_none();
+        }
+        for &spot in data.iter().flat_map(|data| &data.recovery_spots) {
+            self.system.places[self.system.spots[spot as usize].place as usize].keeps = true;
         }
         self.commons(service, first, &modes, key);
         let is_gray = modes.iter().any(|&mode| self.system.modes[mode as usize].gray.is_some());

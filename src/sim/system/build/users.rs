@@ -22,7 +22,11 @@ impl Build<'_> {
             let place = users.place.as_ref().and_then(|place| self.places.get(&**place).copied());
             let site = place.map_or(self.system.anywhere(), |place| self.system.places[place as usize].site);
             let here = users.place.as_deref();
-            let primary = users.split.keys().map(String::as_str).chain(users.split.is_empty().then_some(&*users.enter));
+            let split = scenario.order.sorted(&["users", name, "split"], &users.split);
+            let primary = split
+                .into_iter()
+                .map(|(entry, _)| entry.as_str())
+                .chain(users.split.is_empty().then_some(&*users.enter));
             let names = primary.chain(users.fallback.iter().map(|name| &**name));
             let entries: Vec<Service> = names.flat_map(|name| self.find(name, here)).collect();
             let served = self.served_at(&entries);

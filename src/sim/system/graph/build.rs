@@ -13,7 +13,7 @@ pub(in crate::sim::system) fn build(scenario: &Scenario, system: &mut System) {
     let mut builder = Builder { system, graph, flow_of: vec![FlowId::default(); system.crowds.len()] };
     builder.add_flows();
     builder.add_branches();
-    scenario.users.values().zip(&system.kinds).for_each(|(stated, users)| builder.add_group(stated, users));
+    scenario.users.values().zip(&system.kinds).for_each(|(stated, users)| builder.add_group(stated, users, scenario));
     builder.link_flows();
     builder.link_views();
     let mut graph = builder.graph;
@@ -111,9 +111,10 @@ impl Builder<'_> {
         self.graph.routes[routes].iter().fold(0, |set, route| set | self.graph.flows[route.to].downstream)
     }
 
-    fn add_group(&mut self, stated: &Users, users: &KindIs) {
+    fn add_group(&mut self, stated: &Users, users: &KindIs, scenario: &Scenario) {
         let (group, first_entry) = (UserGroupId::new(self.graph.groups.len()), self.graph.entries.len());
-        let weights: Vec<f64> = stated.split.values().copied().collect();
+        let split = scenario.order.sorted(&["users", &users.name, "split"], &stated.split);
+        let weights: Vec<f64> = split.into_iter().map(|(_, weight)| *weight).collect();
         let has_feature_needs = users.needs.iter().any(|needs| !needs.is_empty());
         for (number, entry) in users.doors.iter().enumerate() {
             let edge = self.add_edge(None, &entry.options, if number == 0 { &weights } else { &[] });

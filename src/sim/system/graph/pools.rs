@@ -52,7 +52,7 @@ fn describe(stated: &model::Service, service: &ServiceIs, scenario: &Scenario) -
         sign_in_rate: service.sign_in_rate,
         overload: if service.capacity.is_finite() { service.overload } else { Overload::Serve },
         sticky: stated.sticky,
-        weights: stated.split.values().copied().collect(),
+        weights: stated.members.iter().filter_map(|member| stated.split.get(&**member)).copied().collect(),
         balances_members: !stated.split.is_empty() || stated.spill_over.is_some(),
         spill_over: stated.spill_over.map(|rule| match rule {
             model::SpillOver::Overprovisioning(factor) => SpillOver::Overprovisioning(factor),

@@ -1,10 +1,13 @@
-//! Objectives: what one history says of them, and whether they hold.
+//! Objectives: their value in one trial, and their verdict.
 
-use super::amount::{availability, beside, count};
-use super::annual::{Estimate, Estimates, PERIODS};
+mod availability;
+mod durability;
+
+use super::amount::{beside, count};
+
 use super::binomial::BinomialTest;
 use super::row::ALWAYS;
-use super::{Counted, Held, History, Key, Kind, Loss, Metric, Outcome, Row, RtoMark, Verdict, Went, Years};
+use super::{Held, History, Key, Kind, Loss, Metric, Outcome, RtoMark, Verdict, Went, Years};
 use crate::scenario::model::{Availability, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
 use crate::scenario::value::Share;
 use crate::sim::system::{Service, System};
@@ -55,32 +58,6 @@ impl<'s> Goal<'s> {
         if let Subject::Services(services) = &self.of { services } else { &[] }
     }
 
-    /// What an availability counts of the time of some users, if it speaks of them.
-    fn counts(&self, kind: usize, system: &System) -> Option<Counted> {
-        let Objective::Availability(about) = self.objective else { return None };
-        let column = match self.of {
-            Subject::Feature(feature) => {
-                system.kinds[kind].features.iter().position(|&one| one == feature).map(|at| at + 2)?
-            }
-            Subject::Users(own) if own != kind => return None,
-            _ => usize::from(about.level == ServedAt::Full),
-        };
-        let planned = (about.planned == Planned::Excluded && !system.maintenance.is_empty()).then_some(false);
-        Some(Counted { column, hours: about.hours, planned, allowed: Some(1.0 - about.at_least.0) })
-    }
-
-    /// What a year has to count, by kind of users: what they lack, what objectives ask for, and what planned work costs.
-    pub fn counted(goals: &[Self], system: &System) -> Vec<Vec<Counted>> {
-        let planned = Counted { planned: Some(true), ..Counted::default() };
-        let all = |kind: usize| {
-            let columns = 0..2 + system.kinds[kind].features.len();
-            let own = goals.iter().filter_map(|goal| goal.counts(kind, system));
-            let all = columns.map(|column| Counted { column, ..Counted::default() }).chain(own);
-            all.chain((!system.maintenance.is_empty()).then_some(planned)).collect()
-        };
-        (0..system.kinds.len()).map(all).collect()
-    }
-
     /// The services that hold the data.
     fn keepers(&self, system: &System) -> Vec<Service> {
         match &self.of {
@@ -91,12 +68,10 @@ impl<'s> Goal<'s> {
 
     /// Whether this loss is one that the objective speaks of.
     pub fn concerns(&self, loss: &Loss, history: &History) -> bool {
-        let after = match self.objective {
-            Objective::Rto(rto) => rto.after,
-            Objective::Rpo(rpo) => rpo.after,
-            Objective::Utilization(utilization) => utilization.after,
-            Objective::Availability(_) => return false,
-        };
+        let after = self.objective.after();
+        if matches!(self.objective, Objective::Availability(_)) || loss.is_hypothetical() {
+            return after == Some(Kind::Disaster);
+        }
         let is_back = history.works.iter().any(|work| work.gives_back);
         after.is_none_or(|after| {
             loss.kind == after || loss.classes.contains(&after) || after == Kind::Failback && is_back
@@ -205,7 +180,7 @@ impl<'s> Goal<'s> {
     /// The verdict over all losses that it speaks of.
     pub fn judge(&self, number: u32, outcomes: &[Outcome], years: Option<&Years>, system: &System) -> Verdict {
         let at_most = |limit: &dyn Display, confidence: Share| {
-            let sure = if confidence.0 == 0.95 { String::new() } else { format!(" in {confidence} of the cases") };
+            let sure = if confidence.0 == 0.95 { String::new() } else { format!(" in {confidence} of trials") };
             format!("at most {limit}{sure}")
         };
         let (metric, limit, unit, asks) = match self.objective {
@@ -216,7 +191,7 @@ impl<'s> Goal<'s> {
             }
             Objective::Availability(Availability { at_least, hours, planned, .. }) => {
                 let hours = if hours.is_some() { " in service hours" } else { "" };
-                let planned = if *planned == Planned::Excluded { " without planned work" } else { "" };
+                let planned = if *planned == Planned::Excluded { " excluding maintenance" } else { "" };
                 (Metric::Unavailability, 1.0 - at_least.0, "1", format!("at least {at_least}{hours}{planned}"))
             }
         };
@@ -263,7 +238,7 @@ impl<'s> Goal<'s> {
         verdict.verdict = held;
         verdict.note = test.filter(|_| held == Held::Undecided).map(|test| {
             let [within, all] = [test.trials - test.violations, test.trials].map(|trials| count(trials.into()));
-            format!("held in {within} of {all} trials, needs {}", Share(confidence))
+            format!("met in {within} of {all} trials, {} required", Share(confidence))
         });
         if metric == Metric::Utilization {
             match self.busiest(&outcome.history, system) {
@@ -273,7 +248,7 @@ impl<'s> Goal<'s> {
                 }
                 None => {
                     (verdict.verdict, verdict.note) =
-                        (Held::Untested, Some("no covered pool has a capacity for traffic".into()))
+                        (Held::Untested, Some("no pool that it covers has a `capacity_each`".into()))
                 }
             }
         }
@@ -282,7 +257,7 @@ impl<'s> Goal<'s> {
             is.data.is_none() && is.group().is_none_or(|group| system.groups[group as usize].replication.is_none())
         };
         if value == 0.0 && metric == Metric::DataLost && self.keepers(system).into_iter().all(has_no_data) {
-            verdict.note = Some("no service says how its data are copied".into());
+            verdict.note = Some("no replication or backup is defined".into());
             verdict.verdict = Held::Untested;
         }
         verdict
@@ -303,50 +278,6 @@ impl<'s> Goal<'s> {
         (verdict.value, verdict.when) = (value, Some(ALWAYS.into()));
         let (pool, value) = (&system.services[pool as usize].name, beside(verdict.metric, "1", value, verdict.limit));
         verdict.note = Some(format!("{pool} at {value} ({})", verdict.asks));
-    }
-
-    /// The estimates of the user groups that an availability objective covers.
-    fn covered<'e>(&self, estimates: &'e Estimates, system: &System) -> impl Iterator<Item = &'e Estimate> {
-        estimates.all.iter().filter(|own| self.counts(own.group as usize, system) == Some(own.measure))
-    }
-
-    fn worst<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
-        self.covered(estimates, system).max_by(|a, b| a.value().total_cmp(&b.value()))
-    }
-
-    /// An availability is met if the intervals of all its user groups are within the limit.
-    pub(crate) fn judge_availability(&self, verdict: &mut Verdict, estimates: &Estimates, system: &System) {
-        let Some(worst) = self.worst(estimates, system) else { return };
-        if worst.unavailability.weight() == 0.0 {
-            verdict.note = Some("its hours lie outside `study.year.horizon`".into());
-            return;
-        }
-        let intervals = self.covered(estimates, system).map(Estimate::interval);
-        let (low, high) = intervals.fold((0.0, 0.0), |(low, high), own| (own.0.max(low), own.1.max(high)));
-        verdict.value = worst.value();
-        verdict.verdict = match () {
-            () if high <= verdict.limit => Held::Met,
-            () if low > verdict.limit => Held::Missed,
-            () => Held::Undecided,
-        };
-        verdict.when = Some("year".into());
-        if verdict.value == 0.0 && high > 0.0 {
-            verdict.note = Some(format!("no outage seen: over {} ({})", availability(high), verdict.asks));
-        }
-    }
-
-    /// How often a month, and a year, breaches an availability.
-    pub fn breaches(&self, years: &Years, system: &System) -> Vec<Row> {
-        self.breach_rows(&years.estimates(system), system)
-    }
-
-    pub(crate) fn breach_rows(&self, estimates: &Estimates, system: &System) -> Vec<Row> {
-        let shares = self.worst(estimates, system).into_iter().flat_map(|worst| worst.breach).zip(PERIODS);
-        let rows = shares.filter_map(|(mean, (_, period))| {
-            let (share, interval) = mean.proportion()?;
-            Some(Row { interval: Some(interval), ..Row::new(period, self.name, Metric::Breach, share, "1") })
-        });
-        rows.collect()
     }
 }
 

@@ -1,0 +1,82 @@
+//! Judges availability objectives by the annual estimate.
+
+use super::{Goal, Subject};
+use crate::results::amount::availability;
+use crate::results::annual::{Estimate, Estimates, PERIODS};
+use crate::results::{Counted, Held, Metric, Row, Verdict, Years};
+use crate::scenario::model::{Availability, Objective, Planned, ServedAt};
+use crate::sim::system::System;
+
+impl Goal<'_> {
+    /// What an availability counts of the time of some users, if it speaks of them.
+    fn counts(&self, kind: usize, system: &System) -> Option<Counted> {
+        let Objective::Availability(about) = self.objective else { return None };
+        let column = match self.of {
+            Subject::Feature(feature) => {
+                system.kinds[kind].features.iter().position(|&one| one == feature).map(|at| at + 2)?
+            }
+            Subject::Users(own) if own != kind => return None,
+            _ => usize::from(about.level == ServedAt::Full),
+        };
+        let planned = (about.planned == Planned::Excluded && !system.maintenance.is_empty()).then_some(false);
+        Some(Counted { column, hours: about.hours, planned, allowed: Some(1.0 - about.at_least.0) })
+    }
+
+    /// What a year has to count, by kind of users: what they lack, what objectives ask for, and what planned work costs.
+    pub fn counted(goals: &[Self], system: &System) -> Vec<Vec<Counted>> {
+        let planned = Counted { planned: Some(true), ..Counted::default() };
+        let all = |kind: usize| {
+            let columns = 0..2 + system.kinds[kind].features.len();
+            let own = goals.iter().filter_map(|goal| goal.counts(kind, system));
+            let all = columns.map(|column| Counted { column, ..Counted::default() }).chain(own);
+            all.chain((!system.maintenance.is_empty()).then_some(planned)).collect()
+        };
+        (0..system.kinds.len()).map(all).collect()
+    }
+
+    /// The estimates of the user groups that an availability objective covers.
+    fn covered<'e>(&self, estimates: &'e Estimates, system: &System) -> impl Iterator<Item = &'e Estimate> {
+        estimates.all.iter().filter(|own| self.counts(own.group as usize, system) == Some(own.measure))
+    }
+
+    fn worst<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        self.covered(estimates, system).max_by(|a, b| a.value().total_cmp(&b.value()))
+    }
+
+    /// An availability is met if the intervals of all its user groups are within the limit.
+    pub(crate) fn judge_availability(&self, verdict: &mut Verdict, estimates: &Estimates, system: &System) {
+        let Some(worst) = self.worst(estimates, system) else { return };
+        if worst.unavailability.weight() == 0.0 {
+            verdict.note = Some("its service hours are outside `study.year.horizon`".into());
+            return;
+        }
+        let intervals = self.covered(estimates, system).map(Estimate::interval);
+        let (low, high) = intervals.fold((0.0, 0.0), |(low, high), own| (own.0.max(low), own.1.max(high)));
+        verdict.value = worst.value();
+        verdict.verdict = match () {
+            () if high <= verdict.limit => Held::Met,
+            () if low > verdict.limit => Held::Missed,
+            () => Held::Undecided,
+        };
+        verdict.when = Some("year".into());
+        if verdict.value == 0.0 && high > 0.0 {
+            verdict.note = Some(format!("no outage observed: over {} ({})", availability(high), verdict.asks));
+        } else if let Objective::Availability(Availability { window: Some(window), .. }) = self.objective {
+            verdict.note = Some(format!("evaluated on the annual average, not per {window}"));
+        }
+    }
+
+    /// How often a month, and a year, breaches an availability.
+    pub fn breaches(&self, years: &Years, system: &System) -> Vec<Row> {
+        self.breach_rows(&years.estimates(system), system)
+    }
+
+    pub(crate) fn breach_rows(&self, estimates: &Estimates, system: &System) -> Vec<Row> {
+        let shares = self.worst(estimates, system).into_iter().flat_map(|worst| worst.breach).zip(PERIODS);
+        let rows = shares.filter_map(|(mean, (_, period))| {
+            let (share, interval) = mean.proportion()?;
+            Some(Row { interval: Some(interval), ..Row::new(period, self.name, Metric::Breach, share, "1") })
+        });
+        rows.collect()
+    }
+}

@@ -1,0 +1,49 @@
+//! Flags an RPO that is met only because failed servers return with their data.
+
+use super::Goal;
+use crate::results::amount::time;
+use crate::results::{Held, Kind, Verdict};
+use crate::scenario::model::Objective;
+use crate::sim::Exposure;
+use crate::sim::system::{Service, System, Thing};
+
+impl Goal<'_> {
+    /// Adds a note if the objective would be missed were one of its failures a destruction.
+    pub(crate) fn note_durability(&self, verdict: &mut Verdict, exposure: &Exposure) {
+        let (Objective::Rpo(rpo), system) = (self.objective, exposure.system) else { return };
+        let services = if rpo.of.is_some() { self.keepers(system) } else { exposure.data_sets().collect() };
+        let losses = services.into_iter().flat_map(|service| {
+            let destroyed = destructible(rpo.after, service, system).into_iter();
+            destroyed.map(move |what| (exposure.survivor(service, what), what, service))
+        });
+        let missed = losses.filter(|(survivor, ..)| survivor.loss(rpo.confidence.0) > verdict.limit);
+        let worst = missed.min_by(|a, b| b.0.loss(1.0).total_cmp(&a.0.loss(1.0)));
+        let Some((survivor, what, service)) = worst else { return };
+        let amount = Some(survivor.loss(1.0)).filter(|loss| loss.is_finite());
+        let amount = amount.map_or("all data".into(), |loss| format!("up to {}", time(loss)));
+        let cost =
+            format!("destroying {} loses {amount} of {}", system.name_of(what), system.services[service as usize].name);
+        match (verdict.verdict, &mut verdict.note) {
+            (Held::Met, note) => *note = Some(format!("only because the disks come back: {cost}")),
+            (Held::Untested, Some(note)) => *note = format!("{note}: {cost}"),
+            _ => {}
+        }
+    }
+}
+
+/// The components whose outage an RPO covers.
+fn destructible(after: Option<Kind>, service: Service, system: &System) -> Vec<Thing> {
+    match after {
+        None | Some(Kind::Site | Kind::Service | Kind::Incident) => {
+            system.sites.iter().copied().map(Thing::Place).collect()
+        }
+        Some(Kind::Zone) => {
+            let zones = (0..).zip(&system.places).filter(|(_, place)| place.is_zone && place.repair.is_some());
+            zones.map(|(zone, _)| Thing::Place(zone)).collect()
+        }
+        Some(Kind::Instance | Kind::Leader) => {
+            system.services[service as usize].instances.clone().take(1).map(Thing::Instance).collect()
+        }
+        Some(Kind::Link | Kind::Data | Kind::Release | Kind::Failback | Kind::Disaster) => Vec::new(),
+    }
+}

@@ -1,0 +1,65 @@
+//! Which services hold data, and whether anything destroys it.
+
+use super::data;
+use super::model::{Kind, Objective, Rates, Scenario};
+use super::tree::Node;
+use std::collections::BTreeSet;
+
+impl Scenario {
+    /// Whether a service says that it holds data, protects any, or is the subject of an RPO.
+    pub(crate) fn holds_data(&self, name: &str) -> bool {
+        let Some(service) = self.services.get(name) else { return false };
+        let is_meant = |other: &str| other == name || name.split('@').next() == Some(other);
+        let is_subject =
+            |objective: &Objective| matches!(objective, Objective::Rpo(rpo) if rpo.of.as_deref().is_some_and(is_meant));
+        service.stateful.unwrap_or_else(|| {
+            service.restore.is_some()
+                || self.unprotected.contains(name)
+                || !service.copies.is_empty()
+                || service.failover.as_ref().is_some_and(|failover| failover.replication.is_some())
+                || self.objectives.values().any(is_subject)
+        })
+    }
+
+    /// Whether an objective says `after: disaster`.
+    pub(crate) fn judges_disasters(&self) -> bool {
+        self.objectives.values().any(|objective| objective.after() == Some(Kind::Disaster))
+    }
+
+    /// Whether any trial destroys data.
+    pub(crate) fn has_destruction(&self) -> bool {
+        let stated =
+            self.places.values().map(|own| &own.failures).chain(self.services.values().map(|own| &own.failures));
+        let assumed = [&self.assume.server, &self.assume.zone, &self.assume.site];
+        let mut modes = stated.flatten().flat_map(|modes| modes.values()).chain(assumed);
+        self.judges_disasters()
+            || modes.any(|mode: &Rates| mode.destroys)
+            || self.incidents.values().flatten().any(|event| !event.destroy.is_empty())
+    }
+}
+
+/// The services whose data any design of a file protects. They hold data in every design, so that a variant cannot
+/// hide its data loss by removing the replicas.
+pub(super) struct Protected(BTreeSet<String>);
+
+impl Protected {
+    pub fn of(file: &Node<'_>) -> Self {
+        let variants = file.get("what_if").into_iter().flat_map(Node::entries).map(|variant| &variant.value);
+        let services = variants.chain([file]).filter_map(|design| design.get("services")).flat_map(Node::entries);
+        Self(services.filter(|service| protects(&service.value)).map(|service| service.name.to_string()).collect())
+    }
+
+    pub fn mark(&self, scenario: &mut Scenario) {
+        let is_protected = |name: &&String| name.split('@').next().is_some_and(|base| self.0.contains(base));
+        let names = scenario.services.keys().filter(is_protected).filter(|name| !scenario.holds_data(name));
+        scenario.unprotected = names.cloned().collect();
+    }
+}
+
+fn protects(service: &Node<'_>) -> bool {
+    let failover = service.get("failover");
+    let product = failover.and_then(|failover| data::product("failover", failover.get("like")?.text()?));
+    ["copies", "backups"].iter().any(|key| service.get(key).is_some_and(|all| !all.entries().is_empty()))
+        || failover.into_iter().chain(product).any(|settings| settings.get("replication").is_some())
+        || service.get("in_each").is_some_and(|each| each.entries().iter().any(|own| protects(&own.value)))
+}

@@ -1,0 +1,157 @@
+//! The data that a destruction would cost in normal operation. This follows from the placement, and needs no trial.
+
+use super::system::data::{Holds, stateful};
+use super::system::{Group, Instance, Node, Replication, Service, Site, System, Thing, Who};
+use super::{Trial, serve};
+use crate::scenario::Scenario;
+use std::collections::BTreeSet;
+
+/// The newest copy that survives.
+#[derive(Clone, Debug)]
+pub(crate) struct Survivor {
+    /// Seconds of writes that it lacks at least, with mean lags. Infinite if nothing survives.
+    lag: f64,
+    /// A periodic copy lacks up to this many seconds more, uniformly distributed.
+    interval: f64,
+    /// None if the primary survives, or nothing does.
+    pub name: Option<String>,
+}
+
+impl Survivor {
+    const PRIMARY: Self = Self { lag: 0.0, interval: 0.0, name: None };
+    const NONE: Self = Self { lag: f64::INFINITY, interval: 0.0, name: None };
+
+    /// A quantile of the data loss, in seconds. The median is also the mean.
+    pub fn loss(&self, quantile: f64) -> f64 {
+        self.lag + quantile * self.interval
+    }
+
+    pub fn is_primary(&self) -> bool {
+        self.lag == 0.0 && self.name.is_none()
+    }
+
+    fn newest(all: impl Iterator<Item = Self>) -> Self {
+        all.fold(Self::NONE, |best, next| if next.loss(0.5) < best.loss(0.5) { next } else { best })
+    }
+
+    fn oldest(all: impl Iterator<Item = Self>) -> Self {
+        all.fold(
+            Self::PRIMARY,
+            |worst, next| if worst.is_primary() || next.loss(0.5) > worst.loss(0.5) { next } else { worst },
+        )
+    }
+}
+
+/// The stateful services of a healthy system.
+pub(crate) struct Exposure<'s> {
+    pub system: &'s System,
+    trial: Trial<'s>,
+    stateful: BTreeSet<Service>,
+}
+
+impl<'s> Exposure<'s> {
+    /// None if no service holds data.
+    pub fn new(scenario: &Scenario, system: &'s System) -> Option<Self> {
+        let stateful = Some(stateful(scenario, system)).filter(|all| !all.is_empty())?;
+        let mut trial = Trial::new(system);
+        trial.health.start(&mut trial.at, system, false);
+        Some(Self { system, trial, stateful })
+    }
+
+    /// Each data set once: members of a replicated service are left to it, and other members stand for themselves.
+    pub fn data_sets(&self) -> impl Iterator<Item = Service> {
+        let system = self.system;
+        let stores = move |&own: &Service| system.services[own as usize].members.is_empty() || system.replicates(own);
+        self.stateful.iter().copied().filter(stores).filter(move |&own| system.replicating(own).is_empty())
+    }
+
+    pub fn survivor(&self, service: Service, destroyed: Thing) -> Survivor {
+        let (system, spec) = (self.system, &self.system.services[service as usize]);
+        if !self.stateful.contains(&service) {
+            return Survivor::PRIMARY;
+        }
+        let replica = if system.replicates(service) {
+            Survivor::oldest(system.led(service).map(|group| self.of_group(group, destroyed)))
+        } else if spec.members.is_empty() {
+            self.of_pool(service, destroyed)
+        } else {
+            Survivor::oldest(spec.members.iter().map(|&member| self.survivor(member, destroyed)))
+        };
+        if replica.is_primary() {
+            return replica;
+        }
+        Survivor::newest(std::iter::once(replica).chain(self.backups(service, destroyed)))
+    }
+
+    /// Without replication, the instances in the site of the first one share the data.
+    fn of_pool(&self, service: Service, destroyed: Thing) -> Survivor {
+        let instances = self.system.services[service as usize].instances.clone();
+        let site = |instance| self.site(Who::Instance(instance));
+        match instances.clone().find(|&one| site(one) == site(instances.start) && self.survives(one, destroyed)) {
+            None => Survivor::NONE,
+            Some(first) if first == instances.start => Survivor::PRIMARY,
+            Some(other) => Survivor { name: Some(self.system.name_of(Thing::Instance(other))), ..Survivor::PRIMARY },
+        }
+    }
+
+    fn of_group(&self, group: Group, destroyed: Thing) -> Survivor {
+        let spec = &self.system.groups[group as usize];
+        let stored = |node: Node| match spec.nodes[usize::from(node)].who {
+            Who::Service(member) => self.survivor(member, destroyed),
+            Who::Instance(instance) if self.survives(instance, destroyed) => Survivor::PRIMARY,
+            Who::Instance(_) | Who::Managed => Survivor::NONE,
+        };
+        let primary = stored(0);
+        if primary.is_primary() {
+            return primary;
+        }
+        let holders = (1..spec.members + spec.copies)
+            .filter(|&node| node >= spec.members || spec.holders & serve::bit(node) != 0);
+        let replicas = holders.map(|node| {
+            let (own, (lag, interval)) = (stored(node), self.lag(group, node));
+            let name = own.name.or_else(|| Some(format!("replica {}", serve::name(self.system, group, node))));
+            Survivor { lag: own.lag + lag, interval: own.interval + interval, name }
+        });
+        Survivor::newest(std::iter::once(primary).chain(replicas))
+    }
+
+    /// The `lag` and `interval` of a replica.
+    fn lag(&self, group: Group, node: Node) -> (f64, f64) {
+        let spec = &self.system.groups[group as usize];
+        let [from, to] = [0, node].map(|node| self.site(spec.nodes[usize::from(node)].who));
+        let latency = || self.trial.health.latency(self.system, from, to);
+        match &spec.replication {
+            _ if !self.trial.health.joined(from, to) => (f64::INFINITY, 0.0),
+            _ if node >= spec.members => (spec.nodes[usize::from(node)].lag.mean() + latency(), 0.0),
+            None if from != to => (f64::INFINITY, 0.0),
+            None | Some(Replication::Synchronous { .. }) => (0.0, 0.0),
+            Some(Replication::Asynchronous { lag }) => (lag.mean() + latency(), 0.0),
+            Some(Replication::Batches { every, duration, .. }) => (*duration, *every),
+        }
+    }
+
+    fn backups(&self, service: Service, destroyed: Thing) -> impl Iterator<Item = Survivor> {
+        let sources = self.system.services[service as usize].data.iter().flat_map(|data| &data.sources);
+        sources.filter_map(move |source| {
+            let Holds::Backups { every, lasts, keep, .. } = source.holds else { return None };
+            let place = &self.system.places[source.place as usize];
+            let is_made = self.trial.health.joined(self.site(Who::Service(service)), place.site);
+            // A backup that expires before the next one is complete cannot be relied on.
+            let survives = is_made && keep >= every + lasts && !self.system.contains(destroyed, source.place);
+            survives.then(|| Survivor {
+                lag: lasts,
+                interval: every,
+                name: Some(format!("{} in {}", source.name, place.name)),
+            })
+        })
+    }
+
+    fn survives(&self, instance: Instance, destroyed: Thing) -> bool {
+        self.trial.health.is_provisioned(instance)
+            && !serve::erases(destroyed, instance, self.system, &self.trial.health)
+    }
+
+    fn site(&self, who: Who) -> Site {
+        self.trial.serve.site(who, self.system, &self.trial.health)
+    }
+}

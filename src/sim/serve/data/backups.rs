@@ -1,0 +1,98 @@
+//! Which backups exist. None is simulated as an event: they follow from the schedule and from when it could not run.
+
+use crate::sim::order::Moment;
+use crate::sim::system::data::{Holds, SourceIs, Timing};
+
+/// Steps back past the start of a backup, in seconds.
+const EARLIER: f64 = 1e-3;
+
+/// Disjoint periods in order of time. The last one may still be open.
+#[derive(Clone, Default)]
+pub(super) struct Periods(Vec<(f64, f64)>);
+
+impl Periods {
+    /// Opens or closes a period.
+    pub fn set(&mut self, is_open: bool, now: f64) {
+        match self.0.last_mut().filter(|last| last.1 == f64::INFINITY) {
+            None if is_open => self.0.push((now, f64::INFINITY)),
+            Some(open) if !is_open => open.1 = now,
+            _ => {}
+        }
+    }
+
+    /// Adds a past period, and merges those that it touches.
+    pub fn cover(&mut self, from: f64, to: f64) {
+        let (first, end) = (self.0.partition_point(|own| own.1 < from), self.0.partition_point(|own| own.0 <= to));
+        let merged = self.0[first..end].iter().fold((from, to), |all, own| (all.0.min(own.0), all.1.max(own.1)));
+        self.0.splice(first..end, [merged]);
+    }
+
+    /// The start of the last period that overlaps an interval.
+    fn overlapping(&self, from: f64, to: f64) -> Option<f64> {
+        self.0.iter().rev().find(|own| own.0 <= to && own.1 > from).map(|own| own.0)
+    }
+
+    /// How many seconds of an interval lie in no period.
+    pub fn outside(&self, from: f64, to: f64) -> f64 {
+        to - from - self.0.iter().map(|own| (own.1.min(to) - own.0.max(from)).max(0.0)).sum::<f64>()
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Schedule {
+    /// When no backup could be made.
+    pub missed: Periods,
+    /// All backups that began before this time are destroyed.
+    pub destroyed_at: f64,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct BackupLog {
+    /// When there are no writes to lose: none were accepted, or a restore has discarded them already.
+    pub idle: Periods,
+    pub corrupt: Periods,
+    /// By source.
+    pub schedules: Vec<Schedule>,
+    pub timing: Timing,
+}
+
+/// The damage that a backup must predate.
+#[derive(Clone, Copy)]
+pub(super) struct Damage {
+    pub since: f64,
+    /// When the data was destroyed. That aborts a running backup, and older ones stop expiring.
+    pub destroyed_at: Option<f64>,
+}
+
+impl BackupLog {
+    pub fn new(sources: usize) -> Self {
+        let schedule = Schedule { missed: Periods::default(), destroyed_at: f64::NEG_INFINITY };
+        Self { schedules: vec![schedule; sources], ..Self::default() }
+    }
+
+    /// The latest recovery point that a source offers, and when it is ready for a restore.
+    pub fn newest(&self, number: usize, source: &SourceIs, damage: Damage, at: &Moment) -> Option<(f64, f64)> {
+        let (since, schedule) = (damage.since, &self.schedules[number]);
+        let (every, stated, lasts, keep) = match source.holds {
+            // A delayed replica can roll forward to just before the corruption.
+            Holds::Delayed(delay) => return (at.now < since + delay).then_some((since, at.now)),
+            Holds::Backups { every, at, lasts, keep } => (every, at, lasts, keep),
+        };
+        // With mean times, the last usable backup began half an interval before the latest time at which one could.
+        let latest = damage.destroyed_at.map_or(since, |destroyed| since.min(destroyed - lasts));
+        let stated = stated.filter(|_| self.timing == Timing::Exact);
+        let first = stated.unwrap_or(latest - at.chance.phase(source.key, 0.0) * every);
+        let mut last = since;
+        loop {
+            let began = last - (last - first).rem_euclid(every);
+            if began + keep < damage.destroyed_at.unwrap_or(at.now) || began <= schedule.destroyed_at {
+                return None;
+            }
+            let missed = schedule.missed.overlapping(began, began + lasts).map(|from| from - lasts);
+            match self.corrupt.overlapping(began, began).filter(|from| *from < began).or(missed) {
+                Some(before) => last = before.min(began) - EARLIER,
+                None => return Some((began, at.now.max(began + lasts))),
+            }
+        }
+    }
+}

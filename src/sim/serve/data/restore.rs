@@ -1,0 +1,322 @@
+//! Restores the newest usable copy onto a working server.
+
+use super::backups::Damage;
+use super::{Shard, Store};
+use crate::sim::order::{Event, Moment, Order};
+use crate::sim::serve::led::subset;
+use crate::sim::serve::{Role, Serve, bit, each, name};
+use crate::sim::system::{Command, Group, Instance, Node, Service, Site, Spot, System, Who};
+
+/// Data losses within this many seconds are equal.
+const ROUNDING: f64 = 1e-6;
+
+#[derive(Clone, Copy, Default)]
+pub(super) enum Restore {
+    /// None is needed, or it lacks a source or a server.
+    #[default]
+    Idle,
+    /// It waits for a person's decision.
+    Possible,
+    /// It has been decided, and new servers may be starting.
+    Ordered,
+    Running {
+        plan: Plan,
+        done: f64,
+    },
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Origin {
+    /// A backup or a delayed replica: an index into `DataIs::sources`.
+    Source(usize),
+    /// A surviving replica, of the service itself or of one that it is a member of.
+    Node(Group, Node),
+}
+
+/// A copy of the data that could be restored. Times are in seconds.
+#[derive(Clone, Copy)]
+pub(super) struct Candidate {
+    pub origin: Origin,
+    /// The recovery point.
+    pub point: f64,
+    /// The writes that it lacks.
+    pub loss: f64,
+    /// When a restore that starts now would end.
+    done: f64,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Plan {
+    shard: Shard,
+    pub copy: Candidate,
+    server: Instance,
+}
+
+impl Serve {
+    /// A person orders the restore.
+    pub fn restore(&mut self, service: Service, _: &mut Moment, system: &System) {
+        self.touch(service, system);
+        if let Some(data) = self.data.get_mut(&service).filter(|data| matches!(data.restore, Restore::Possible)) {
+            data.restore = Restore::Ordered;
+        }
+    }
+
+    /// Cancels a restore that a failover has made needless, or finds out whether one could start.
+    pub(super) fn review_restore(&mut self, store: Store, at: &Moment) {
+        let data = &self.data[&store.service];
+        self.data_mut(store).restore = match data.restore {
+            _ if data.damaged_since().is_none() => Restore::Idle,
+            Restore::Idle | Restore::Possible
+                if self.plan(store, at).is_some() || !self.launches(store, at).is_empty() =>
+            {
+                Restore::Possible
+            }
+            Restore::Possible => Restore::Idle,
+            under_way => under_way,
+        };
+    }
+
+    pub(super) fn continue_restore(&mut self, store: Store, at: &mut Moment) {
+        self.data_mut(store).restore = match self.data[&store.service].restore {
+            Restore::Ordered => self.begin_restore(store, at),
+            Restore::Running { plan, .. } if !self.can_restore(store, plan.copy.origin, plan.server) => {
+                at.say(|| format!("{}: restore aborted, its server or source is unavailable", store.name()));
+                Restore::Idle
+            }
+            Restore::Running { plan, done } if done <= at.now => {
+                self.finish_restore(store, plan, at);
+                Restore::Idle
+            }
+            unchanged => unchanged,
+        };
+    }
+
+    fn begin_restore(&self, store: Store, at: &mut Moment) -> Restore {
+        let launches = self.launches(store, at);
+        at.orders.extend(launches.iter().map(|&(instance, spot)| Order::Relaunch(instance, spot)));
+        match self.plan(store, at) {
+            Some(plan) => Restore::Running { plan, done: at.at(plan.copy.done, Event::Called(store.service)) },
+            None if !launches.is_empty() || store.members().any(|one| store.health.starts(one)) => Restore::Ordered,
+            None => Restore::Idle,
+        }
+    }
+
+    /// New servers for the empty instances whose place is down: in `restore.to`, or else back where they began.
+    fn launches(&self, store: Store, at: &Moment) -> Vec<(Instance, Spot)> {
+        let Store { spec, system, health, .. } = store;
+        let Some(shard) = self.stranded(store).next().filter(|_| !spec.recovery_spots.is_empty()) else {
+            return Vec::new();
+        };
+        let copies = self.acceptable(store, shard, at);
+        let site = |spot: Spot| system.spots[spot as usize].site;
+        let is_up =
+            |spot: Spot| health.stands(system.spots[spot as usize].place) && health.joined(site(spot), site(spot));
+        let is_usable =
+            |&spot: &Spot| is_up(spot) && copies.iter().any(|copy| self.can_read_from(store, copy.origin, site(spot)));
+        let mut zones = spec.recovery_spots.iter().copied().filter(is_usable).cycle();
+        let homeless = store
+            .members()
+            .filter(|&one| self.data[&store.service].is_empty(shard, one) && !is_up(health.spot_of(one, system)));
+        homeless
+            .filter_map(|one| Some((one, zones.next().or(Some(system.first_spot_of(one)).filter(is_usable))?)))
+            .collect()
+    }
+
+    /// All shards are restored together, so the slowest one determines the plan.
+    fn plan(&self, store: Store, at: &Moment) -> Option<Plan> {
+        let plans = self.damaged(store).into_iter().filter_map(|shard| self.plan_shard(store, shard, at));
+        plans.max_by(|a, b| a.copy.done.total_cmp(&b.copy.done))
+    }
+
+    pub(super) fn damaged(&self, store: Store) -> Vec<Shard> {
+        if self.data[&store.service].is_known_corrupt() {
+            store.shards().collect()
+        } else {
+            self.stranded(store).collect()
+        }
+    }
+
+    fn plan_shard(&self, store: Store, shard: Shard, at: &Moment) -> Option<Plan> {
+        let servers = self.servers(store, shard);
+        self.acceptable(store, shard, at).into_iter().find_map(|copy| {
+            let server = servers.iter().copied().find(|&server| self.can_restore(store, copy.origin, server))?;
+            Some(Plan { shard, copy, server })
+        })
+    }
+
+    /// The copies that a person would restore, best first. After a destruction, the newest is worth waiting for.
+    fn acceptable(&self, store: Store, shard: Shard, at: &Moment) -> Vec<Candidate> {
+        let mut copies = self.own_copies(store, shard, at);
+        if !self.data[&store.service].is_known_corrupt() {
+            copies.extend(self.peer_copies(store, at));
+            let least = copies.iter().map(|copy| copy.loss).fold(f64::INFINITY, f64::min);
+            copies.retain(|copy| copy.loss <= least + ROUNDING && copy.done.is_finite());
+        }
+        copies.sort_by(|a, b| b.point.total_cmp(&a.point).then(a.done.total_cmp(&b.done)));
+        copies
+    }
+
+    /// The service's own surviving backups and replicas, reachable or not.
+    pub(super) fn own_copies(&self, store: Store, shard: Shard, at: &Moment) -> Vec<Candidate> {
+        let data = &self.data[&store.service];
+        let Some(since) = data.damaged_since() else { return Vec::new() };
+        let damage = Damage { since, destroyed_at: data.stranded_since };
+        let sources = store.spec.sources.iter().enumerate();
+        let usable =
+            sources.filter(|(_, own)| own.copy.is_none_or(|one| data.is_known_corrupt() && !data.is_empty(shard, one)));
+        let rollbacks = usable.filter_map(|(number, source)| {
+            let (point, ready) = data.backups.newest(number, source, damage, at)?;
+            let (loss, done) =
+                (self.rollback_loss(store, shard, point, at.now), ready + at.takes(&source.takes, source.key));
+            Some(Candidate { origin: Origin::Source(number), point, loss, done })
+        });
+        let replicas = shard.filter(|_| !data.is_known_corrupt()).map(|group| self.replicas(store, group, None, at));
+        rollbacks.chain(replicas.into_iter().flatten()).collect()
+    }
+
+    /// The other members of a group that replicates this service. Their loss is relative to this member's.
+    fn peer_copies(&self, store: Store, at: &Moment) -> Vec<Candidate> {
+        let Some(&(group, own)) = store.system.replicating(store.service).first() else { return Vec::new() };
+        let behind = self.groups[group as usize].copies.lost(usize::from(own));
+        let peers = self.replicas(store, group, Some(own), at).into_iter();
+        peers.map(|peer| Candidate { loss: peer.loss - behind, ..peer }).collect()
+    }
+
+    /// A member is restarted as a new cluster, which takes as long as a promotion. One of the `copies` is copied back.
+    fn replicas(&self, store: Store, group: Group, except: Option<Node>, at: &Moment) -> Vec<Candidate> {
+        let spec = &store.system.groups[group as usize];
+        let candidate = |node: Node| {
+            let (who, key) = (spec.nodes[usize::from(node)].who, spec.nodes[usize::from(node)].key);
+            let source = store.spec.sources.iter().find(|source| source.copy.map(Who::Instance) == Some(who));
+            let takes = at.takes(source.map_or(&spec.copy_promotion, |source| &source.takes), key);
+            let loss = self.node_loss(group, node, at, store.system, store.health);
+            Candidate { origin: Origin::Node(group, node), point: at.now, loss, done: at.now + takes }
+        };
+        let nodes = (0..spec.members + spec.copies).filter(|&node| Some(node) != except);
+        nodes.map(candidate).filter(|copy| copy.loss.is_finite()).collect()
+    }
+
+    /// Seconds of writes that a return to `point` loses, including those that earlier failovers lost.
+    fn rollback_loss(&self, store: Store, shard: Shard, point: f64, now: f64) -> f64 {
+        let data = &self.data[&store.service];
+        let earlier = shard.map_or(0.0, |group| self.groups[group as usize].copies.lost_before(point));
+        earlier + data.backups.idle.outside(point, data.stranded_since.unwrap_or(now))
+    }
+
+    /// The instances that need the data and could be primary afterwards.
+    fn servers(&self, store: Store, shard: Shard) -> Vec<Instance> {
+        let Some(group) = shard else { return store.members().collect() };
+        let spec = &store.system.groups[group as usize];
+        let mut eligible = self.groups[group as usize].holders | spec.promoted;
+        if !self.data[&store.service].is_known_corrupt() {
+            eligible &= self.empty_nodes(group, store.system);
+        }
+        let nodes = each(eligible).map(|node| spec.nodes[usize::from(node)].who);
+        nodes.filter_map(|who| if let Who::Instance(instance) = who { Some(instance) } else { None }).collect()
+    }
+
+    fn can_restore(&self, store: Store, origin: Origin, server: Instance) -> bool {
+        store.health.up(server) && self.can_read_from(store, origin, store.site_of(server))
+    }
+
+    fn can_read_from(&self, Store { spec, system, health, .. }: Store, origin: Origin, from: Site) -> bool {
+        match origin {
+            Origin::Source(number) => {
+                let source = &spec.sources[number];
+                let is_up = source.copy.map_or_else(|| health.stands(source.place), |copy| health.up(copy));
+                is_up && health.joined(from, system.places[source.place as usize].site)
+            }
+            Origin::Node(group, node) => {
+                self.awake(&system.groups[group as usize], node, system, health)
+                    && self.reaches(group, node, from, system, health)
+            }
+        }
+    }
+
+    fn finish_restore(&mut self, store: Store, plan: Plan, at: &mut Moment) {
+        let is_corrupt = self.data[&store.service].is_known_corrupt();
+        store.shards().flatten().for_each(|group| self.account(group, at, store.system, store.health));
+        let plan_of = |shard| {
+            if is_corrupt || shard == plan.shard {
+                Some(Plan { shard, ..plan })
+            } else {
+                self.plan_shard(store, shard, at)
+            }
+        };
+        let plans: Vec<Plan> = self.damaged(store).into_iter().filter_map(plan_of).collect();
+        let stranded: Vec<Shard> = self.stranded(store).collect();
+        for own in plans {
+            self.load(store, own, at);
+            if stranded.contains(&own.shard) {
+                self.restart(store, own, at);
+            }
+        }
+        self.data_mut(store).stranded_since = None;
+        at.say(|| {
+            let origin = match plan.copy.origin {
+                Origin::Source(number) => store.spec.sources[number].name.clone(),
+                Origin::Node(group, node) => name(store.system, group, node),
+            };
+            format!("{}: data restored from {origin}", store.name())
+        });
+    }
+
+    /// Gives a shard the writes of the restored copy.
+    fn load(&mut self, store: Store, Plan { shard, copy, .. }: Plan, at: &Moment) {
+        match copy.origin {
+            Origin::Node(group, source) if shard == Some(group) => {
+                for node in each(self.empty_nodes(group, store.system)) {
+                    self.groups[group as usize].copies.hand_over(usize::from(source), usize::from(node));
+                }
+                return;
+            }
+            Origin::Node(group, peer) => {
+                self.load_from_peer(store, store.system.groups[group as usize].nodes[usize::from(peer)].who, at)
+            }
+            Origin::Source(_) => {
+                let loss = self.rollback_loss(store, shard, copy.point, at.now);
+                let data = self.data_mut(store);
+                data.lost += loss;
+                data.backups.idle.cover(copy.point, data.stranded_since.unwrap_or(at.now));
+                data.backups.corrupt.set(false, at.now);
+                data.corruption = None;
+            }
+        }
+        if let Some(led) = shard.map(|group| &mut self.groups[group as usize]) {
+            led.copies.restart();
+        }
+    }
+
+    fn load_from_peer(&mut self, store: Store, peer: Who, at: &Moment) {
+        let Store { system, health, .. } = store;
+        self.data_mut(store).lost =
+            if let Who::Service(peer) = peer { self.stored_loss(peer, at, system, health) } else { 0.0 };
+        for (group, own) in system.replicating(store.service) {
+            self.account(group, at, system, health);
+            let spec = &system.groups[group as usize];
+            if let Some(source) =
+                spec.nodes[..usize::from(spec.members + spec.copies)].iter().position(|node| node.who == peer)
+            {
+                self.groups[group as usize].copies.hand_over(source, usize::from(own));
+            }
+        }
+    }
+
+    /// Starts a destroyed shard again on the servers that are there. The person forces a quorum if they are too few.
+    fn restart(&mut self, store: Store, plan: Plan, at: &mut Moment) {
+        let (system, site) = (store.system, store.site_of(plan.server));
+        let data = self.data_mut(store);
+        data.site = site;
+        let Some(group) = plan.shard else { return data.fill(None, plan.server) };
+        let is_near = |node| self.can_read_from(store, Origin::Node(group, node), site);
+        let restored = subset(self.empty_nodes(group, system), is_near);
+        for node in each(restored) {
+            let led = &mut self.groups[group as usize];
+            led.set_role(node, Role::Follows);
+            led.fenced &= !bit(node);
+        }
+        self.fill_nodes(group, restored, system);
+        self.turn(group, system);
+        at.orders.push(Order::Command(Command::FailOver(group)));
+    }
+}

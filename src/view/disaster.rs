@@ -1,0 +1,60 @@
+//! The data loss if a site is destroyed.
+
+use super::table::{Cell, Ink, Table, WIDTH};
+use crate::results::amount::{data, time};
+use crate::results::{Disaster, DisasterLoss, Report};
+
+/// Sites on the first screen.
+pub(super) const ROWS: usize = 3;
+
+/// Every site and service. None if no service holds data.
+pub(super) fn table(report: &Report) -> Option<Table> {
+    let mut table = heading(report)?;
+    for disaster in &report.disasters {
+        if disaster.services.is_empty() {
+            table.row(unaffected(disaster));
+        }
+        disaster.services.iter().for_each(|loss| table.row(cells(disaster, loss, &loss.service)));
+    }
+    Some(table)
+}
+
+/// The greatest loss of at most so many sites.
+pub(super) fn print(report: &Report, sites: usize, color: bool) -> String {
+    let Some(mut table) = heading(report) else { return String::new() };
+    for disaster in report.disasters.iter().take(sites) {
+        let Some(worst) = disaster.services.first() else {
+            table.row(unaffected(disaster));
+            continue;
+        };
+        let others = disaster.services[1..].iter().filter(|other| other.mean > 0.0).count();
+        let more = if others > 0 { format!(" (+{others})") } else { String::new() };
+        table.row(cells(disaster, worst, &format!("{}{more}", worst.service)));
+    }
+    table.more(report.disasters.len().saturating_sub(sites), "see --full");
+    format!("\n{}", table.print(WIDTH, color))
+}
+
+fn heading(report: &Report) -> Option<Table> {
+    let columns = ["IF A SITE IS DESTROYED", "data loss", "service", "newest surviving copy"];
+    (!report.disasters.is_empty()).then(|| Table::text(&columns).keeping(1))
+}
+
+fn unaffected(disaster: &Disaster) -> Vec<Cell> {
+    vec![format!("  {}", disaster.site).into(), "none".into(), "".into(), "".into()]
+}
+
+fn cells(disaster: &Disaster, loss: &DisasterLoss, service: &str) -> Vec<Cell> {
+    let amount = match loss.mean {
+        0.0 => "none".into(),
+        f64::INFINITY => Cell::new("all data", Ink::Bad),
+        mean if loss.worst > mean => format!("{}, up to {}", time(mean), data(loss.worst)).into(),
+        mean => time(mean).into(),
+    };
+    vec![
+        format!("  {}", disaster.site).into(),
+        amount,
+        service.into(),
+        loss.survivor.as_deref().unwrap_or("none").into(),
+    ]
+}

@@ -1,0 +1,59 @@
+//! Services that depend on each other in every way. Each system is refused for its cycle, or all its trials settle.
+
+use super::Dice;
+use hadr::scenario;
+use hadr::sim::engine::mix;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+
+/// `NEXT` is the next service of a ring, and `ANY` a random one.
+const EDGES: [&str; 11] = [
+    "needs: NEXT",
+    "needs: {NEXT: {only: start}}",
+    "start: 1 min, needs: {NEXT: {only: start}}",
+    "needs: {NEXT: {tolerate: 1 min, then: limited}}",
+    "failover: {witness: NEXT, replication: synchronous}",
+    "failover: {voters: NEXT, detect: lease}",
+    "failover: {voters: ANY}, needs: NEXT",
+    "failover: {witness: ANY, dynamic_quorum: true}, needs: {NEXT: {only: start}}",
+    "failover: {replication: {batches: {every: 5 min, duration: 1 s, store: NEXT}}}",
+    "runs_on: host, needs: {NEXT: {only: start}}",
+    "members: [NEXT, spare]",
+];
+
+fn ring(seed: u64) -> String {
+    let mut dice = Dice(mix(seed));
+    let size = 2 + dice.below(3);
+    let mut text = String::from(
+        "hadr: 1
+title: cycle
+assume: {server: {mtbf: 10 days}, link: {mtbf: 20 days}}
+places: [hill, dale]
+users: {staff: {count: 10, enter: s0}}
+incidents: {blackout: {outage: [hill, dale], for: 1 h}}
+services:
+  spare: {in: dale}
+  host: {in: [hill, dale], reschedule: {needs: s0}, needs: {s1: {only: start}}}
+  agent: {runs_on: host}
+",
+    );
+    for number in 0..size {
+        let edge = dice.pick(&EDGES).replace("NEXT", &format!("s{}", (number + 1) % size));
+        let edge = edge.replace("ANY", &format!("s{}", dice.below(size)));
+        let places = dice.pick(&["in: hill, instances: 2, ", "in: [hill, dale], ", "in: [dale, hill], instances: 3, "]);
+        text += &format!("  s{number}: {{{}{edge}}}\n", if edge.starts_with("members") { "" } else { places });
+    }
+    text
+}
+
+#[test]
+fn a_dependency_cycle_gives_an_answer_or_an_error() {
+    let answered = AtomicU32::new(0);
+    super::check_all(60, ring, |seed, text| match scenario::read("cycle.yaml", text.as_bytes()) {
+        Ok(_) => {
+            super::play(seed, text);
+            answered.fetch_add(1, Relaxed);
+        }
+        Err(problems) => assert!(problems.render(false).contains(" -> "), "system {seed}: {}", problems.render(false)),
+    });
+    assert!(answered.into_inner() > 0, "every cycle was refused");
+}

@@ -1,0 +1,40 @@
+//! Generated systems in which places and servers are destroyed.
+
+use hadr::results::Metric;
+use hadr::scenario;
+use hadr::study::{self, Asked};
+
+/// A generated system whose site outages and some of whose server failures destroy data.
+pub fn scenario(seed: u64) -> String {
+    let text = super::system(seed);
+    let vault = ["road", "dale"].into_iter().find(|site| text.contains(site)).unwrap_or("hill");
+    text.replace("outage:", "destroy:")
+        .replace("crash: s1", "destroy: s1")
+        .replace("crash: host/1", "destroy: host/1")
+        .replace("mttr: 2 h}", "mttr: 2 h, destroys: true}")
+        .replace("duration: 3 h}", &format!("duration: 3 h, in: {vault}}}"))
+        .replacen("restore: {", &format!("restore: {{to: {vault}, "), 1)
+}
+
+#[test]
+fn destruction_keeps_the_invariants_and_recovers_whatever_survives() {
+    super::check_all(30, scenario, super::play);
+}
+
+/// The two figures are computed independently: one from the placement, the other by a trial.
+#[test]
+fn a_simulated_disaster_loses_all_data_exactly_if_no_copy_survives() {
+    super::check_all(40, super::system, |seed, text| {
+        let text = format!("{text}\nobjectives: {{data: {{rpo: {{at_most: 1 h, after: disaster}}}}}}");
+        let mut design = scenario::read("generated.yaml", text.as_bytes()).expect("it is valid").designs.remove(0);
+        design.scenario.study.year.trials = Some(0);
+        let asked = Asked { trials: Some(0), threads: 1, only: Some("disaster hill".into()), ..Asked::default() };
+        let report = study::run(&design, &asked, &super::NEVER);
+        let hill = report.disasters.iter().find(|disaster| disaster.site == "hill").expect("every site is listed");
+        for loss in &hill.services {
+            let row = report.rows.iter().find(|row| row.metric == Metric::DataLost && row.of == loss.service);
+            let simulated = row.map_or(0.0, |row| row.value);
+            assert_eq!(simulated.is_infinite(), loss.mean.is_infinite(), "system {seed}: {simulated} for {loss:?}");
+        }
+    });
+}
