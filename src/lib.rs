@@ -31,7 +31,10 @@
 //! language. Charts and HTML need the default feature `charts`.
 
 mod checkpoint;
+mod draft;
 mod facade;
+pub mod import;
+pub mod legacy;
 #[doc(hidden)]
 pub mod phrase;
 pub mod results;

@@ -1,6 +1,7 @@
 //! A checked scenario, with its source, so that values can be changed and checked again.
 
 use super::error::Error;
+use crate::legacy::Current;
 use crate::phrase::instead;
 use crate::scenario::{self, Design, Document, Problems, Setting};
 use serde::{Deserialize, Serialize};
@@ -43,14 +44,14 @@ impl Model {
         Self::parse(&path.to_string_lossy(), bytes)
     }
 
-    /// Reads a scenario from memory. `name` appears in errors.
+    /// Reads a scenario from memory. `name` appears in errors. A scenario of hadr 0.1 is converted, with a warning.
     pub fn parse(name: &str, bytes: impl AsRef<[u8]>) -> Result<Self, Error> {
         Self::parse_with(name, bytes.as_ref(), &[])
     }
 
     /// Reads a scenario with some values changed. Only the changed scenario has to be valid.
     pub fn parse_with(name: &str, bytes: &[u8], settings: &[Setting]) -> Result<Self, Error> {
-        let document = Arc::new(scenario::read_with(name, bytes, settings)?);
+        let document = Arc::new(Current::new(name, bytes, settings)?.read()?);
         let text = crate::text::decode(bytes).into_owned();
         Ok(Self {
             source: Source { name: name.into(), text, settings: settings.into(), variant: None },
@@ -108,13 +109,18 @@ impl Model {
     /// One design with further settings, whether or not they suit the other variants.
     pub(super) fn derive(&self, variant: &str, settings: &[Setting]) -> Result<Design, Problems> {
         let Source { name, text, settings: own, .. } = &self.source;
-        scenario::read_design(name, text.as_bytes(), &[own, settings].concat(), variant)
+        let settings = [own, settings].concat();
+        let current = Current::new(name, text.as_bytes(), &settings)?;
+        scenario::read_design(&current.name, &current.bytes, &current.settings, variant)
     }
 
     /// The rates and times that the file or a setting states.
     pub(super) fn stated(&self) -> Vec<Setting> {
         let Source { name, text, settings, .. } = &self.source;
-        let mut stated = scenario::stated(name, text.as_bytes());
+        let Ok(Current { name, bytes, settings, .. }) = Current::new(name, text.as_bytes(), settings) else {
+            return Vec::new();
+        };
+        let mut stated = scenario::stated(&name, &bytes);
         for setting in settings.iter().filter(|setting| setting.is_input()) {
             stated.retain(|own| own.path != setting.path && !own.path.starts_with(&format!("{}.", setting.path)));
             stated.push(setting.clone());

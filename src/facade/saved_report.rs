@@ -1,12 +1,17 @@
 //! Reads saved results.
 
 use super::error::Error;
-use crate::results::Report;
+use crate::results::{FormatVersion, Report};
 
 /// Reads a result that was saved as JSON. `name` appears in errors.
 pub fn read_report(name: &str, bytes: &[u8]) -> Result<Report, Error> {
-    serde_json::from_str(&crate::text::decode(bytes)).map_err(|error| Error::Result {
-        name: name.into(),
-        reason: format!("{error}\nmake one with `hadr run FILE -o result.json`"),
-    })
+    let text = crate::text::decode(bytes);
+    let report = match crate::legacy::convert_result(&text) {
+        Some(converted) => converted.map_err(|error| error.to_string()),
+        None => serde_json::from_str(&text).map_err(|error| {
+            let damaged = || format!("{error}\nmake one with `hadr run FILE -o result.json`");
+            FormatVersion::too_new(&text).unwrap_or_else(damaged)
+        }),
+    };
+    report.map_err(|reason| Error::Result { name: name.into(), reason })
 }

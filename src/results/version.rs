@@ -16,6 +16,27 @@ impl FormatVersion {
     pub(super) fn unmarked() -> Self {
         Self(2)
     }
+
+    /// Explains an unreadable result that has a newer format, or that a newer release wrote.
+    pub(crate) fn too_new(json: &str) -> Option<String> {
+        #[derive(Deserialize)]
+        struct Header {
+            #[serde(default)]
+            hadr: String,
+            #[serde(default)]
+            format_version: u32,
+        }
+        let Header { hadr, format_version } = serde_json::from_str(json).ok()?;
+        Self::try_from(format_version).err().or_else(|| Some(format!("{}: upgrade hadr", Self::newer_release(&hadr)?)))
+    }
+
+    /// Says so if `release`, the `hadr` field of a result, is a later major or minor release than this one.
+    pub fn newer_release(release: &str) -> Option<String> {
+        const OWN: &str = env!("CARGO_PKG_VERSION");
+        let numbers = |release: &str| release.split('.').take(2).map_while(|n| n.parse().ok()).collect::<Vec<u32>>();
+        let name = crate::phrase::quote(release);
+        (numbers(release) > numbers(OWN)).then(|| format!("it was written by a newer hadr, {name}, and this is {OWN}"))
+    }
 }
 
 impl Default for FormatVersion {

@@ -72,7 +72,7 @@ const KEPT: usize = 1_000;
 const LONGEST_LINE: usize = 10_000;
 
 impl Problems {
-    pub(super) fn of(name: &str) -> Self {
+    pub(crate) fn of(name: &str) -> Self {
         Self { name: name.to_owned(), ..Self::default() }
     }
 
@@ -83,6 +83,13 @@ impl Problems {
 
     pub(super) fn warn(&mut self, place: Place, message: impl Into<String>, help: impl Into<String>) {
         self.push(Severity::Warning, place, message.into(), help.into());
+    }
+
+    /// Adds a problem that spans from a byte of the attached text to the end of its line.
+    pub(crate) fn on_line(&mut self, severity: Severity, start: usize, message: &str, help: &str) {
+        let length = self.text.get(start..).and_then(|rest| rest.lines().next()).map_or(0, str::len);
+        let place = Place { start: start as u32, end: (start + length) as u32, ..Place::default() };
+        self.push(severity, place, message.into(), help.into());
     }
 
     pub(super) fn push(&mut self, severity: Severity, place: Place, message: String, help: String) {
@@ -97,7 +104,7 @@ impl Problems {
     }
 
     /// Attaches the text that they are about.
-    pub(super) fn about(self, text: &str) -> Self {
+    pub(crate) fn about(self, text: &str) -> Self {
         Self { text: text.to_owned(), ..self }
     }
 

@@ -117,6 +117,11 @@ fn known_language<'t>(mut tree: Node<'t>, problems: &mut Problems) -> Option<Nod
     entries.retain(|entry| !is_extension(&entry.name));
     let version = tree.take("hadr");
     let place = version.as_ref().map_or(start, |version| version.value.place);
+    if let Some(format @ 2..) = version.as_ref().and_then(|version| version.value.text()?.parse::<u32>().ok()) {
+        let help = "this version reads format 1: upgrade hadr, or write `hadr: 1` if the number is a mistake";
+        problems.error(place, format!("scenario format {format} needs a newer hadr"), help);
+        return None;
+    }
     if version.is_none_or(|version| version.value.text() != Some("1")) {
         problems.error(place, "the language version is missing or unknown", "write `hadr: 1`");
     }

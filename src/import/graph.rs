@@ -1,0 +1,77 @@
+//! Makes the guessed dependencies valid, and finds what they leave out.
+
+use super::topology::{Entry, Origin, ServiceId, Topology};
+use std::cmp::Reverse;
+use std::collections::HashSet;
+
+/// Stays below the language's limit of 100 layers, with room for pools and hosts.
+const MAX_LAYERS: usize = 90;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Visit {
+    New,
+    Open,
+    /// With the number of layers below it.
+    Done(usize),
+}
+
+fn edges(entry: &Entry) -> impl DoubleEndedIterator<Item = ServiceId> {
+    entry.uses.iter().chain(entry.needs.keys()).copied()
+}
+
+/// Without a public entry point, users enter the top-level service with the most dependencies.
+pub(super) fn ensure_users(topology: &mut Topology) {
+    let used: HashSet<ServiceId> = topology.services.iter().flat_map(edges).collect();
+    let rank = |id: &ServiceId| (topology[*id].is_supporting, used.contains(id), Reverse(topology[*id].needs.len()));
+    let top = (0..topology.services.len()).map(ServiceId).min_by_key(rank);
+    if let Some(top) = top.filter(|_| topology.users.is_empty()) {
+        topology.add_users(top, "guessed", Origin::Guessed("no public entry point was found"));
+        topology.warn_about("no public entry point was found, so users are assumed to enter", top);
+    }
+}
+
+/// Searches from the users inward, so that each cycle loses the dependency that points back toward them.
+pub(super) fn break_cycles(topology: &mut Topology) {
+    let mut visits = vec![Visit::New; topology.services.len()];
+    let roots: Vec<_> = topology.users.iter().flat_map(edges).chain((0..visits.len()).map(ServiceId)).collect();
+    let mut stack: Vec<(ServiceId, bool)> = roots.into_iter().rev().map(|root| (root, false)).collect();
+    while let Some((id, is_leaving)) = stack.pop() {
+        if is_leaving {
+            let layers = |need: ServiceId| if let Visit::Done(below) = visits[need.0] { below + 1 } else { 0 };
+            drop_needs(topology, id, "dependencies dropped from a chain of over 90", |_, need| {
+                layers(need) > MAX_LAYERS
+            });
+            visits[id.0] = Visit::Done(edges(&topology[id]).map(layers).max().unwrap_or(0));
+        } else if visits[id.0] == Visit::New {
+            visits[id.0] = Visit::Open;
+            // A pool cannot give up a member, so the dependency on the pool goes instead.
+            let closes_cycle = |topology: &Topology, need: ServiceId| match visits[need.0] {
+                Visit::New => topology[need].uses.iter().any(|member| visits[member.0] == Visit::Open),
+                visit => visit == Visit::Open,
+            };
+            drop_needs(topology, id, "dependencies dropped to break a cycle", closes_cycle);
+            stack.push((id, true));
+            stack.extend(edges(&topology[id]).rev().map(|next| (next, false)));
+        }
+    }
+}
+
+fn drop_needs(topology: &mut Topology, by: ServiceId, why: &'static str, test: impl Fn(&Topology, ServiceId) -> bool) {
+    let dropped: Vec<ServiceId> = topology[by].needs.keys().copied().filter(|need| test(topology, *need)).collect();
+    for need in dropped {
+        topology[by].needs.remove(&need);
+        topology.warn(why, &format!("{} -> {}", topology[by].name, topology[need].name));
+    }
+}
+
+/// The names of the services whose failure no user would notice.
+pub(super) fn unreached(topology: &Topology) -> Vec<String> {
+    let mut reached = vec![false; topology.services.len()];
+    let mut open: Vec<ServiceId> = topology.users.iter().flat_map(edges).collect();
+    while let Some(id) = open.pop() {
+        if !std::mem::replace(&mut reached[id.0], true) {
+            open.extend(edges(&topology[id]));
+        }
+    }
+    topology.services.iter().zip(reached).filter(|(_, reached)| !reached).map(|(one, _)| one.name.clone()).collect()
+}

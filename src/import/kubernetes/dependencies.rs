@@ -1,0 +1,134 @@
+//! Guesses dependencies from the host names in a pod's environment, arguments and ConfigMaps.
+//!
+//! Values are only compared with known names. They may be secret, so warnings name the variable instead.
+
+use super::endpoints::Endpoints;
+use super::objects::{Kind, Name, Objects};
+use super::services::Service;
+use crate::import::document::Json;
+use crate::import::topology::{Origin, ServiceId, Topology};
+use std::collections::{BTreeMap, BTreeSet};
+
+const HOST_WORDS: [&str; 8] = ["host", "addr", "url", "uri", "server", "endpoint", "broker", "upstream"];
+const SECRET_WORDS: [&str; 5] = ["user", "pass", "secret", "token", "key"];
+
+/// A ConfigMap, or one of its keys.
+type Configuration<'a> = (Name<'a>, Option<&'a str>);
+
+pub(super) fn import<'a>(
+    objects: &Objects<'a>,
+    services: &[Service<'a>],
+    endpoints: &Endpoints,
+    topology: &mut Topology,
+) {
+    let mut readers: BTreeMap<Configuration, BTreeSet<ServiceId>> = BTreeMap::new();
+    for &(id, workload) in services {
+        let spec = workload.pod.get("spec");
+        let mut scan = Scan { endpoints, owner: workload.id, found: BTreeSet::new() };
+        for container in spec.get("containers").items().iter().chain(spec.get("initContainers").items()) {
+            scan.container(container, topology);
+        }
+        topology.need(id, scan.found, Origin::Guessed("host name in env or args"));
+        configurations(workload.id, spec).for_each(|one| _ = readers.entry(one).or_default().insert(id));
+    }
+    for ((name, key), readers) in readers {
+        let Some(map) = objects.get(Kind::ConfigMap, name) else {
+            topology.warn("used but not in the input, so dependencies may be missing", &name.label());
+            continue;
+        };
+        let mut scan = Scan { endpoints, owner: name, found: BTreeSet::new() };
+        let data = map.get("data");
+        for (key, value) in key.map_or_else(|| data.entries().collect(), |key| vec![(key, data.get(key))]) {
+            scan.value(key, value.text().unwrap_or_default(), topology);
+        }
+        if key.is_none() && readers.len() > 1 && !scan.found.is_empty() {
+            topology.warn("shared by several workloads, so some dependencies may be false", &name.label());
+        }
+        for reader in readers {
+            topology.need(reader, scan.found.iter().copied(), Origin::Guessed("host name in a ConfigMap"));
+        }
+    }
+}
+
+fn configurations<'a>(owner: Name<'a>, spec: &'a Json<'a>) -> impl Iterator<Item = Configuration<'a>> {
+    let entries = spec.descendants().flat_map(Json::entries);
+    let references = entries.filter(|(key, _)| matches!(*key, "configMap" | "configMapRef" | "configMapKeyRef"));
+    references.filter_map(move |(_, reference)| {
+        // Every pod mounts the cluster's certificate.
+        let name = reference.get("name").text().filter(|name| *name != "kube-root-ca.crt")?;
+        Some((Name { kind: "ConfigMap", name, ..owner }, reference.get("key").text()))
+    })
+}
+
+struct Scan<'e, 'a> {
+    endpoints: &'e Endpoints<'e>,
+    owner: Name<'a>,
+    found: BTreeSet<ServiceId>,
+}
+
+impl Scan<'_, '_> {
+    fn container(&mut self, container: &Json, topology: &mut Topology) {
+        for variable in container.get("env").items() {
+            let name = variable.get("name").text().unwrap_or_default();
+            self.value(name, variable.get("value").text().unwrap_or_default(), topology);
+            if let Some(secret) = variable.at("valueFrom.secretKeyRef.name").text().filter(|_| has(name, &HOST_WORDS)) {
+                match self.endpoints.resolve(self.owner.namespace, secret).filter(|_| secret.ends_with("-app")) {
+                    Some(database) => _ = self.found.insert(database),
+                    None => {
+                        self.warn("addresses in Secrets are not read, so dependencies may be missing", name, topology)
+                    }
+                }
+            }
+        }
+        for key in ["command", "args"] {
+            self.value(key, &container.get(key).strings().collect::<Vec<_>>().join(" "), topology);
+        }
+    }
+
+    fn value(&mut self, key: &str, value: &str, topology: &mut Topology) {
+        let (names_host, is_secret) = (has(key, &HOST_WORDS), has(key, &SECRET_WORDS));
+        for line in value.lines().filter(|line| !line.trim_start().starts_with('#')) {
+            let is_about_hosts = names_host || has(line, &HOST_WORDS);
+            for (word, is_address) in words(line) {
+                let is_bare = word == value && !is_secret && key != "command";
+                if !(is_address || is_about_hosts || is_bare || word.contains(".svc")) {
+                    continue;
+                }
+                match self.endpoints.resolve(self.owner.namespace, word) {
+                    Some(service) => _ = self.found.insert(service),
+                    None if (is_address || names_host && is_bare) && is_remote(word) => {
+                        self.warn("these hold an address that matches no workload in the input", key, topology);
+                    }
+                    None => {}
+                }
+            }
+        }
+    }
+
+    fn warn(&self, message: &'static str, variable: &str, topology: &mut Topology) {
+        // A name that is mistakenly written as `NAME=value` must not reveal the value.
+        let variable = variable.split(['=', ':', ' ']).next().unwrap_or_default();
+        topology.warn(message, &format!("{variable} of {}", self.owner.label()));
+    }
+}
+
+fn has(text: &str, words: &[&str]) -> bool {
+    let text = text.to_ascii_lowercase();
+    words.iter().any(|word| text.contains(word))
+}
+
+fn is_remote(host: &str) -> bool {
+    host.starts_with(|c: char| c.is_ascii_lowercase()) && !["localhost", "true", "false"].contains(&host)
+}
+
+/// The words of a line that may be hosts, and whether a port or a URL shows that they are.
+fn words(line: &str) -> impl Iterator<Item = (&str, bool)> {
+    line.split(|c: char| c.is_whitespace() || "\"',;=()[]{}<>".contains(c)).filter_map(|token| {
+        let url = token.split_once("://").map(|(_, rest)| rest);
+        let authority = url.unwrap_or(token).rsplit('@').next()?.split(['/', '?']).next()?;
+        let (host, port) = authority.split_once(':').unwrap_or((authority, ""));
+        let is_address = url.is_some() || port.parse::<u16>().is_ok();
+        // `name:` is a key.
+        (!host.is_empty() && (is_address || !token.ends_with(':'))).then_some((host, is_address))
+    })
+}

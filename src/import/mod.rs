@@ -1,0 +1,145 @@
+//! Builds a scenario from Terraform JSON, Kubernetes manifests, or a scenario of hadr 0.1.
+//!
+//! Inputs often hold secrets. Only names and numbers reach the scenario, and errors never quote the input.
+//!
+//! ```
+//! let manifest = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 3}}";
+//! let imported = hadr::import::import(&[("web.yaml", manifest.as_bytes())])?;
+//! assert!(imported.scenario.contains("instances: 3"));
+//! # Ok::<(), hadr::import::Error>(())
+//! ```
+
+mod document;
+mod graph;
+mod kubernetes;
+mod parse;
+mod terraform;
+mod topology;
+mod write;
+
+use crate::legacy;
+use document::Json;
+use parse::BadLine;
+use std::collections::BTreeSet;
+use topology::Topology;
+
+/// The limit on all inputs together, in bytes.
+pub const MAX_BYTES: usize = 128 << 20;
+
+/// A scenario, and an account of the input.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Imported {
+    /// Commented YAML.
+    pub scenario: String,
+    /// What to review, one line each. Long lists are cut short; the scenario's comments have them in full.
+    pub warnings: Vec<String>,
+    /// How many resources were read.
+    pub imported: usize,
+    /// How many resources have no bearing on availability.
+    pub irrelevant: usize,
+    /// The remaining resources.
+    pub not_understood: Vec<String>,
+    /// Services that no user depends on. If a dependency was missed, the results are too optimistic.
+    pub unreached: Vec<String>,
+}
+
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum Error {
+    #[error("`{name}` is not valid JSON or YAML at line {line}, or nests too deeply: {help}")]
+    Syntax { name: String, line: usize, help: &'static str },
+    #[error("`{name}` cannot be imported: {help}")]
+    Format { name: String, help: &'static str },
+    #[error("`{name}`: {source}")]
+    Legacy { name: String, source: legacy::Error },
+    #[error("the input is larger than 128 MiB: import one namespace or one state at a time")]
+    TooLarge,
+    #[error("the input has no servers, workloads or databases to simulate{}", list("; not understood", not_understood))]
+    Empty { not_understood: BTreeSet<String> },
+}
+
+const FROM_TERRAFORM: &str = "import the output of `terraform show -json`, for the state or for a saved plan";
+const FORMATS: &str = "expected the output of `terraform show -json`, Kubernetes manifests, or a hadr 0.1 scenario";
+
+/// Imports files, given as names and contents, into one scenario. Formats are recognized by content.
+pub fn import(files: &[(&str, &[u8])]) -> Result<Imported, Error> {
+    if files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > MAX_BYTES {
+        return Err(Error::TooLarge);
+    }
+    let texts: Vec<_> = files.iter().map(|(name, bytes)| (*name, crate::text::decode(bytes))).collect();
+    if let [(name, text)] = &texts[..]
+        && let Some(converted) = legacy::convert_scenario(name, text, &[])
+    {
+        let converted = converted.map_err(|source| Error::Legacy { name: (*name).into(), source })?;
+        return Ok(Imported { warnings: converted.warnings(), scenario: converted.scenario, ..Imported::default() });
+    }
+    let documents = texts.iter().map(|(name, text)| documents(name, text)).collect::<Result<Vec<_>, _>>()?;
+    let (plans, manifests): (Vec<&Json>, Vec<&Json>) = documents.iter().flatten().partition(|one| terraform::is(one));
+    let mut topology = Topology::default();
+    kubernetes::import(&manifests, &mut topology);
+    terraform::import(&plans, &mut topology);
+    let title = match (plans.is_empty(), manifests.is_empty()) {
+        (true, _) => "Imported from Kubernetes",
+        (_, true) => "Imported from Terraform",
+        _ => "Imported from Terraform and Kubernetes",
+    };
+    finish(topology, title)
+}
+
+fn documents<'t>(name: &str, text: &'t str) -> Result<Vec<Json<'t>>, Error> {
+    let refuse = |help| Error::Format { name: name.into(), help };
+    // HCL, or a binary plan.
+    let is_terraform =
+        || ["resource \"", "module \"", "PK\u{3}"].iter().any(|start| text.lines().any(|l| l.starts_with(start)));
+    let documents = parse::parse(text).map_err(|BadLine(line)| match text.contains("{{") {
+        _ if is_terraform() => refuse(FROM_TERRAFORM),
+        true => Error::Syntax { name: name.into(), line, help: "render templates first, as with `helm template`" },
+        false => Error::Syntax { name: name.into(), line, help: "check that the file is complete" },
+    })?;
+    let Some(unknown) = documents.iter().find(|one| !terraform::is(one) && !kubernetes::is(one)) else {
+        return Ok(documents);
+    };
+    let has = |key| unknown.get(key).exists();
+    Err(refuse(match () {
+        () if has("hadr") => "it is already a hadr scenario or result",
+        () if has("schema") && has("system") => "a hadr 0.1 scenario must be the only input",
+        () if has("services") => "Compose files state no zones or failover; start with `hadr init`",
+        () if has("terraform_version") || has("@module") || is_terraform() => FROM_TERRAFORM,
+        () => FORMATS,
+    }))
+}
+
+fn finish(mut topology: Topology, title: &str) -> Result<Imported, Error> {
+    let not_understood = std::mem::take(&mut topology.not_understood);
+    if topology.services.is_empty() {
+        return Err(Error::Empty { not_understood: not_understood.into_iter().collect() });
+    }
+    graph::ensure_users(&mut topology);
+    graph::break_cycles(&mut topology);
+    let unreached = graph::unreached(&topology);
+    not_understood.iter().for_each(|name| topology.warn("not understood, and left out", name));
+    for name in &unreached {
+        topology
+            .warn("no user reaches these services; add any missing `needs`, or the results are too optimistic", name);
+    }
+    Ok(Imported {
+        scenario: write::scenario(&topology, title),
+        warnings: topology.warnings.iter().map(|(message, names)| format!("{message}{}", list("", names))).collect(),
+        imported: topology.imported,
+        irrelevant: topology.irrelevant.values().sum(),
+        not_understood,
+        unreached,
+    })
+}
+
+/// `heading: a, b, c`; nothing if there are no names.
+fn list(heading: &str, names: &BTreeSet<String>) -> String {
+    const SHOWN: usize = 10;
+    let shown = names.iter().take(SHOWN).map(String::as_str).collect::<Vec<_>>().join(", ");
+    match names.len() {
+        0 => String::new(),
+        1..=SHOWN => format!("{heading}: {shown}"),
+        all => format!("{heading}: {shown} and {} more", all - SHOWN),
+    }
+}

@@ -1,0 +1,76 @@
+//! The resource types that the importer knows.
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum Kind {
+    AutoScalingGroup,
+    Instance,
+    EcsService,
+    /// A launch template, launch configuration or task definition.
+    Template,
+    LoadBalancer,
+    Listener,
+    ListenerRule,
+    TargetGroup,
+    Attachment,
+    Database,
+    Cluster,
+    ClusterInstance,
+    GlobalCluster,
+    Cache,
+    Record,
+    HealthCheck,
+    ElasticIp,
+    Subnet,
+    SubnetGroup,
+    NatGateway,
+    Route,
+    RouteTable,
+    RouteAssociation,
+    SecurityGroup,
+    SecurityRule,
+    Irrelevant,
+    Unknown,
+}
+
+/// Access control, monitoring, plain configuration, and Terraform's own helpers.
+const IRRELEVANT_PREFIXES: &str = "aws_iam_ aws_kms_ aws_acm_ aws_cloudwatch_ aws_cloudtrail aws_ssm_ aws_secretsmanager_ \
+    aws_default_ aws_network_acl aws_ebs_ aws_s3_bucket_ aws_ecr_ aws_appautoscaling_ aws_vpc_dhcp_ aws_ecs_cluster \
+    random_ null_ time_ tls_ local_ template_ terraform_";
+const IRRELEVANT_SUFFIXES: &str = "_policy _parameter_group _option_group _egress_rule _certificate _snapshot \
+    _internet_gateway aws_vpc aws_key_pair aws_flow_log aws_route53_zone aws_volume_attachment";
+
+impl Kind {
+    pub fn of(type_name: &str) -> Self {
+        match type_name.strip_prefix("aws_").unwrap_or_default() {
+            "autoscaling_group" => Self::AutoScalingGroup,
+            "instance" => Self::Instance,
+            "ecs_service" => Self::EcsService,
+            "launch_template" | "launch_configuration" | "ecs_task_definition" => Self::Template,
+            "lb" | "alb" | "elb" => Self::LoadBalancer,
+            "lb_listener" | "alb_listener" => Self::Listener,
+            "lb_listener_rule" | "alb_listener_rule" => Self::ListenerRule,
+            "lb_target_group" | "alb_target_group" => Self::TargetGroup,
+            "lb_target_group_attachment" | "alb_target_group_attachment" | "elb_attachment" => Self::Attachment,
+            "autoscaling_attachment" | "autoscaling_traffic_source_attachment" => Self::Attachment,
+            "db_instance" => Self::Database,
+            "rds_cluster" => Self::Cluster,
+            "rds_cluster_instance" => Self::ClusterInstance,
+            "rds_global_cluster" => Self::GlobalCluster,
+            "elasticache_replication_group" => Self::Cache,
+            "route53_record" => Self::Record,
+            "route53_health_check" => Self::HealthCheck,
+            "eip" => Self::ElasticIp,
+            "subnet" | "default_subnet" => Self::Subnet,
+            "db_subnet_group" | "elasticache_subnet_group" => Self::SubnetGroup,
+            "nat_gateway" => Self::NatGateway,
+            "route" => Self::Route,
+            "route_table" => Self::RouteTable,
+            "route_table_association" => Self::RouteAssociation,
+            "security_group" => Self::SecurityGroup,
+            "security_group_rule" | "vpc_security_group_ingress_rule" => Self::SecurityRule,
+            _ if IRRELEVANT_PREFIXES.split(' ').any(|prefix| type_name.starts_with(prefix)) => Self::Irrelevant,
+            _ if IRRELEVANT_SUFFIXES.split(' ').any(|suffix| type_name.ends_with(suffix)) => Self::Irrelevant,
+            _ => Self::Unknown,
+        }
+    }
+}

@@ -1,0 +1,213 @@
+//! What the importers find, before it is written as a scenario.
+
+use crate::phrase::cut;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::{Index, IndexMut};
+
+/// Shared security groups and ConfigMaps would otherwise link every service to every other.
+pub(super) const MAX_NEEDS: usize = 50;
+const MAX_NAME: usize = 63;
+
+/// Where a value comes from. The texts are constants, so they cannot leak the input.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Origin {
+    /// The attribute that states it.
+    Read(&'static str),
+    /// The reason for the guess.
+    Guessed(&'static str),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct ServiceId(pub usize);
+
+/// A named entry of a scenario section: a service, a user group or a maintenance.
+#[derive(Default)]
+pub(super) struct Entry {
+    pub name: String,
+    /// The resource that it stands for.
+    pub source: String,
+    pub settings: Vec<(&'static str, Value, Origin)>,
+    pub needs: BTreeMap<ServiceId, Origin>,
+    /// The services that its settings name: entries, members, hosts and voters.
+    pub uses: Vec<ServiceId>,
+    /// Infrastructure, which users never enter.
+    pub is_supporting: bool,
+}
+
+impl Entry {
+    /// Sets a key, unless it has a value or the new one is null.
+    pub fn set(&mut self, key: &'static str, value: impl Into<Value>, origin: Origin) -> &mut Self {
+        let value = value.into();
+        if !value.is_null() && self.get(key).is_none() {
+            self.settings.push((key, value, origin));
+        }
+        self
+    }
+
+    pub fn get(&self, key: &str) -> Option<&Value> {
+        self.settings.iter().find(|(own, ..)| *own == key).map(|(_, value, _)| value)
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Site {
+    pub zones: BTreeSet<String>,
+    pub origin: Option<Origin>,
+}
+
+/// What became of an input resource.
+#[derive(Clone, Copy)]
+pub(super) enum Disposition {
+    Imported,
+    /// It has no bearing on availability.
+    Irrelevant,
+    NotUnderstood,
+}
+
+#[derive(Default)]
+pub(super) struct Topology {
+    pub sites: BTreeMap<String, Site>,
+    pub services: Vec<Entry>,
+    pub users: Vec<Entry>,
+    pub maintenance: Vec<Entry>,
+    /// Each message with the resources that it concerns, in the order of their first use.
+    pub warnings: Vec<(&'static str, BTreeSet<String>)>,
+    pub imported: usize,
+    /// Counts by resource type.
+    pub irrelevant: BTreeMap<String, usize>,
+    pub not_understood: Vec<String>,
+    /// How often each name has been asked for.
+    names: HashMap<String, usize>,
+    pools: HashMap<Vec<ServiceId>, ServiceId>,
+}
+
+impl Topology {
+    pub fn add_service(&mut self, name: &str, source: &str) -> ServiceId {
+        let entry = self.entry(name, source);
+        self.services.push(entry);
+        ServiceId(self.services.len() - 1)
+    }
+
+    /// Adds a user group. No input tells its size.
+    pub fn add_users(&mut self, enter: ServiceId, source: &str, origin: Origin) -> &mut Entry {
+        let mut group = self.entry(&format!("{}-users", self[enter].name), source);
+        group.set("rate", "100 requests/s", Origin::Guessed("the input has no load figures"));
+        group.set("enter", self[enter].name.clone(), origin).uses.push(enter);
+        let index = self.users.len();
+        self.users.push(group);
+        &mut self.users[index]
+    }
+
+    /// The one service that stands for several that share traffic, in proportion to their instances.
+    pub fn pool(&mut self, name: &str, source: &str, members: BTreeSet<ServiceId>) -> Option<ServiceId> {
+        let members: Vec<ServiceId> = members.into_iter().collect();
+        if members.len() < 2 {
+            return members.first().copied();
+        }
+        if let Some(&pool) = self.pools.get(&members) {
+            return Some(pool);
+        }
+        let weight = |member: &Entry| member.get("instances").and_then(Value::as_u64).unwrap_or(1);
+        let split: Value = members.iter().map(|&member| (&self[member].name, weight(&self[member]))).collect();
+        let pool = self.add_service(&format!("{name}-pool"), source);
+        self[pool].set("split", split, Origin::Read("its targets, by their instances")).uses.clone_from(&members);
+        self.pools.insert(members, pool);
+        Some(pool)
+    }
+
+    /// Adds dependencies, but never of a service on itself.
+    pub fn need(&mut self, by: ServiceId, needs: impl IntoIterator<Item = ServiceId>, origin: Origin) {
+        for need in needs {
+            if self[by].needs.len() >= MAX_NEEDS && !self[by].needs.contains_key(&need) {
+                return self.warn_about("only the first 50 dependencies were kept", by);
+            }
+            if need != by && self[need].uses.binary_search(&by).is_err() {
+                self[by].needs.entry(need).or_insert(origin);
+            }
+        }
+    }
+
+    pub fn add_zone(&mut self, site: &str, zone: &str, origin: Origin) {
+        let site = self.sites.entry(site.into()).or_default();
+        if site.zones.insert(zone.into()) {
+            site.origin = site.origin.max(Some(origin));
+        }
+    }
+
+    pub fn warn(&mut self, message: &'static str, subject: &str) {
+        let subject = (!subject.is_empty()).then(|| label(subject));
+        match self.warnings.iter_mut().find(|(known, _)| *known == message) {
+            Some((_, subjects)) => subjects.extend(subject),
+            None => self.warnings.push((message, subject.into_iter().collect())),
+        }
+    }
+
+    pub fn warn_about(&mut self, message: &'static str, service: ServiceId) {
+        self.warn(message, &self[service].name.clone());
+    }
+
+    /// Whether there is anything to simulate; warns if not.
+    pub fn has_instances(&mut self, count: usize, source: &str) -> bool {
+        if count == 0 {
+            self.warn("left out for having no instances", source);
+        }
+        count > 0
+    }
+
+    pub fn account(&mut self, kind: &str, source: &str, disposition: Disposition) {
+        match disposition {
+            Disposition::Imported => self.imported += 1,
+            Disposition::Irrelevant => *self.irrelevant.entry(label(kind)).or_default() += 1,
+            Disposition::NotUnderstood => self.not_understood.push(label(source)),
+        }
+    }
+
+    /// An entry with a name that nothing else has.
+    pub fn entry(&mut self, name: &str, source: &str) -> Entry {
+        let base = identifier(name);
+        let mut name = base.clone();
+        while self.names.contains_key(&name) || self.sites.contains_key(&name) || name == "managed" {
+            let uses = self.names.entry(base.clone()).or_insert(1);
+            *uses += 1;
+            name = format!("{base}-{uses}");
+        }
+        self.names.insert(name.clone(), 1);
+        Entry { name, source: label(source), ..Entry::default() }
+    }
+}
+
+impl Index<ServiceId> for Topology {
+    type Output = Entry;
+
+    fn index(&self, id: ServiceId) -> &Entry {
+        &self.services[id.0]
+    }
+}
+
+impl IndexMut<ServiceId> for Topology {
+    fn index_mut(&mut self, id: ServiceId) -> &mut Entry {
+        &mut self.services[id.0]
+    }
+}
+
+/// A name that is valid in a scenario and in a `-P` path.
+pub(super) fn identifier(name: &str) -> String {
+    let words: Vec<&str> = name.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|w| !w.is_empty()).collect();
+    if words.is_empty() { "unnamed".into() } else { words.join("-").chars().take(MAX_NAME).collect() }
+}
+
+/// A resource's name, safe for a terminal or a comment.
+fn label(text: &str) -> String {
+    cut(&crate::draft::printable(text), 160)
+}
+
+/// One name or a list. Instances go to places in turn, so a repeating list is cut to its period.
+pub(super) fn rotation<T: AsRef<str> + PartialEq>(places: &[T]) -> Value {
+    let period = places.iter().skip(1).position(|place| *place == places[0]).map_or(places.len(), |at| at + 1);
+    match if places.iter().zip(&places[period..]).all(|(a, b)| a == b) { &places[..period] } else { places } {
+        [] => Value::Null,
+        [only] => only.as_ref().into(),
+        several => several.iter().map(T::as_ref).collect(),
+    }
+}

@@ -1,0 +1,108 @@
+//! Failure modes, repairs and common causes.
+
+use super::context::{Source, Target};
+use super::distribution::Distribution;
+use super::field::Field;
+use super::layout::service_name;
+use super::quantity::{NEVER, share};
+use crate::legacy::units::parse_seconds;
+use serde_json::{Value, json};
+
+/// The `failures` of a component, place or link.
+pub(super) fn modes(source: &Source, owner: Field) -> Value {
+    let mut modes = json!({});
+    for mode in owner.get("fails").items() {
+        let (kind, field) = mode.choice();
+        if kind == "degraded" {
+            mode.omit("a failure cannot reduce an instance's capacity");
+            continue;
+        }
+        let mut converted = rates(source, field.get("life"), field.get("repair").or(owner.get("repair")));
+        converted["fails"] = field.get("fails").share().into();
+        if kind == "latent" {
+            converted["tested"] = field.get("test").get("every").time().unwrap_or_else(|| "never".into()).into();
+            field.get("test").get("takes").accept();
+        }
+        field.get("ages").accept_word("while_up");
+        modes[field.get("name").text().unwrap_or(kind)] = converted;
+    }
+    modes
+}
+
+fn rates(source: &Source, life: Field, repair: Field) -> Value {
+    let mttr = uncertain_mean(source, repair.get("takes")).filter(|_| !repair.get("delay").exists());
+    json!({
+        "mtbf": uncertain_mean(source, life).or_else(|| Some(source.distribution(life)?.as_rate())),
+        "mttr": mttr.unwrap_or_else(|| repair_time(source, repair).unwrap_or(Distribution::fixed(NEVER)).as_rate()),
+        "repair": resources(source, repair),
+    })
+}
+
+/// In `mtbf` and `mttr`, `between` is the uncertain mean of an exponential distribution.
+fn uncertain_mean(source: &Source, law: Field) -> Option<Value> {
+    if law.get("between").exists() {
+        law.approximate("an uncertain fixed time becomes the uncertain mean of an exponential distribution");
+    }
+    let mean = law.get("exponential").or(law);
+    if mean.get("between").exists() { source.law(mean) } else { None }
+}
+
+pub(super) fn repair_time(source: &Source, repair: Field) -> Option<Distribution> {
+    let delay = repair.get("delay");
+    Some(source.distribution(repair.get("takes"))?.plus(source.distribution(delay), delay))
+}
+
+fn resources(source: &Source, repair: Field) -> Option<Value> {
+    repair.get("starts").accept_word("failure");
+    let (by, spares) = (repair.get("crew").or(repair.get("by")).text(), repair.get("spares").text());
+    let crew = source.section("crews").get(by.or(spares)?);
+    let priority = if crew.get("order").peek() == "priority" { repair.get("priority").count() } else { None };
+    Some(json!({"by": by, "spares": spares, "priority": priority}))
+}
+
+pub(super) fn shocks(source: &Source, target: &mut Target) {
+    for (name, shock) in source.section("shocks").entries() {
+        let converted = match shock.get("beta") {
+            beta if beta.exists() => beta_factor(source, target, beta),
+            _ => shared_failure(source, target, name, shock),
+        };
+        if converted.is_none() {
+            shock.omit("a common cause must hit all instances of a service");
+        }
+    }
+}
+
+fn beta_factor<'a>(source: &Source<'a>, target: &mut Target, beta: Field<'a>) -> Option<()> {
+    let holders = source.holders(&source.scope(beta.get("of")));
+    let name = holders.first().filter(|_| holders.len() == 1)?;
+    let [(_, count)] = source.layout.units.get(name)?[..] else { return None };
+    let factor = beta.get("factor").fraction()?;
+    // If each of n members can trigger it, the common rate is n·β·λ beside (1 − β)·λ for each member alone.
+    let per_member = beta.get("share").text()? == "of_each_member";
+    let common = if per_member { factor * count as f64 } else { factor };
+    let total = 1.0 - factor + common;
+    let modes = target.service(name)["failures"].as_object_mut()?.values_mut();
+    for mode in modes.filter(|mode| mode["fails"].is_null() && mode["tested"].is_null()) {
+        if per_member {
+            beta.get("share").approximate("the rate of common failures stays constant while members are down");
+            mode["mtbf"] = Distribution::fixed(parse_seconds(mode["mtbf"].as_str()?)? / total).value;
+        }
+        mode["beta"] = share(common / total).into();
+    }
+    Some(())
+}
+
+fn shared_failure<'a>(source: &Source<'a>, target: &mut Target, name: &str, shock: Field<'a>) -> Option<()> {
+    let scope = source.scope(shock.get("scope"));
+    let is_whole = |part| source.layout.instances(part) == source.layout.holders(part);
+    let holders = source.holders(&scope);
+    let components: usize = holders.iter().filter_map(|name| source.layout.units.get(name)).map(Vec::len).sum();
+    let covers_units = scope.iter().copied().all(is_whole) || components == scope.len() && components > holders.len();
+    let first = source.layout.owner(*scope.first()?).filter(|_| shock.get("size").peek() == "all" && covers_units)?;
+    let failure = rates(source, shock.get("life"), shock.get("repair").or(first.field.get("repair")));
+    let name = service_name(name);
+    *target.service(&name) = json!({"in": source.sites.site(first.place), "failures": {"shock": failure}});
+    holders.iter().for_each(|holder| target.service(holder)["needs"][&name] = json!({}));
+    shock.approximate("it becomes a service that its scope needs, so one repair restores all members");
+    Some(())
+}

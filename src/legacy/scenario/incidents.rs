@@ -1,0 +1,109 @@
+//! Scripted incidents.
+
+use super::context::{Source, Target, list};
+use super::data::holder;
+use super::failures::repair_time;
+use super::field::Field;
+use super::layout::{Part, service_name};
+use super::quantity::time;
+use super::runbooks::{Subjects, order, trigger};
+use serde_json::{Value, json};
+
+const FAILURES: [&str; 5] = ["crash", "hang", "latent", "disaster", "cut"];
+
+pub(super) fn convert(source: &Source, target: &mut Target) {
+    let rounds = maintenance_rounds(source);
+    for (name, script) in source.root.get("incidents").entries() {
+        let mut events = Vec::new();
+        for field in script.items() {
+            for mut event in event(source, target, script, field) {
+                event["at"] = field.get("at").time().into();
+                events.push(event);
+            }
+        }
+        if events.is_empty() {
+            script.omit("none of its events has an equivalent; gray failure modes are simulated without an incident");
+        } else {
+            target.0["incidents"][name] = events.into_iter().chain(rounds.clone()).collect();
+        }
+    }
+}
+
+/// Maintenance used to run during incidents. Now an incident has to order it.
+fn maintenance_rounds(source: &Source) -> Vec<Value> {
+    let horizon = source.root.get("study").get("incidents").get("horizon").seconds();
+    let round = |(name, work): (&str, Field)| {
+        let at = work.get("first").or(work.get("every")).seconds().filter(|at| Some(*at) < horizon)?;
+        Some(json!({"at": time(at), "maintain": name}))
+    };
+    source.section("maintenance").entries().filter(|_| horizon.is_some()).filter_map(round).collect()
+}
+
+fn event<'a>(source: &Source<'a>, target: &Target, script: Field<'a>, event: Field<'a>) -> Vec<Value> {
+    let (kind, of) = event.get("do").choice();
+    let each = |convert: &dyn Fn(&'a str) -> Option<Value>| of.names().into_iter().filter_map(convert).collect();
+    let exists = |section: &str, name: &str| !target.0[section][name].is_null();
+    match kind {
+        _ if FAILURES.contains(&kind) => each(&|name| failure(source, script, event, name)),
+        "restore" if of.names().iter().all(|name| mentions(source, script, &FAILURES, name).next().is_some()) => {
+            Vec::new()
+        }
+        "corrupt" => each(&|name| Some(json!({"corrupt": holder(source, name)}))),
+        "change" => each(&|name| match exists("bad_releases", name) {
+            true => Some(json!({"release": name})),
+            false => event.omitted("its change has no equivalent"),
+        }),
+        "shock" => each(&|name| shock(source, target, event, name)),
+        "start" => each(&|name| match exists("services", &trigger(name)) {
+            true => Some(json!({"crash": trigger(name)})),
+            false => event.omitted("the runbook starts by itself, or has no steps left"),
+        }),
+        _ => order(source, event.get("do"), Subjects::default()).into_iter().collect(),
+    }
+}
+
+fn shock<'a>(source: &Source<'a>, target: &Target, event: Field<'a>, name: &str) -> Option<Value> {
+    let mut hit = source.holders(&source.scope(source.section("shocks").get(name).get("beta").get("of")));
+    hit.extend(Some(service_name(name)).filter(|name| !target.0["services"][name].is_null()));
+    if hit.is_empty() {
+        return event.omitted("its shock has no equivalent");
+    }
+    Some(json!({"crash": list(hit), "for": event.get("for").time()}))
+}
+
+fn failure<'a>(source: &Source<'a>, script: Field<'a>, event: Field<'a>, name: &'a str) -> Option<Value> {
+    let (mut converted, owner) = match event.get("do").choice() {
+        ("cut", _) => (json!({"cut": name}), source.section("links").get(name)),
+        ("disaster", _) if source.sites.site(name) == name => (json!({"outage": name}), Field::default()),
+        ("disaster", _) => (json!({"crash": service_name(name)}), Field::default()),
+        (kind, of) => {
+            let part = source.layout.component(name).or_else(|| of.invalid("the name of a component"))?;
+            if kind == "latent" {
+                event.get("do").approximate("an incident cannot hide a failure, so its repair starts at once");
+            }
+            // A `crash` of 0.1 refused connections, as `kill` does now; today's `crash` is silent.
+            let key = if kind == "crash" { "kill" } else { "crash" };
+            (json!({key: list(source.layout.instances(part))}), source.layout.owner(part)?.field)
+        }
+    };
+    let at = event.get("at").seconds()?;
+    let restored = mentions(source, script, &["restore"], name).map(|then| then - at).filter(|wait| *wait > 0.0);
+    let stated = restored.chain(event.get("for").seconds()).reduce(f64::min);
+    // Without a failure mode there is no `mttr` to fall back on.
+    let repair = if owner.get("fails").items().next().is_none() { owner.get("repair") } else { Field::default() };
+    converted["for"] = stated.or_else(|| Some(repair_time(source, repair)?.mean)).map(time).into();
+    Some(converted)
+}
+
+/// The times of a script's events of some kinds that cover a part.
+fn mentions<'a>(source: &Source<'a>, script: Field<'a>, kinds: &[&str], name: &'a str) -> impl Iterator<Item = f64> {
+    let covers = move |other: &'a str| match (source.layout.component(other), source.layout.component(name)) {
+        (Some(Part::Component(all)), Some(Part::Instance(stem, _))) => all == stem,
+        (Some(other), Some(own)) => other == own,
+        _ => other == name,
+    };
+    script.items().filter_map(move |event| {
+        let (kind, of) = event.get("do").choice();
+        (kinds.contains(&kind) && of.names().into_iter().any(covers)).then(|| event.get("at").seconds())?
+    })
+}
