@@ -2,8 +2,9 @@
 
 use super::end::Failure;
 use super::output::{color, say};
+use hadr::results::FormatVersion;
 use hadr::scenario::Problems;
-use hadr::{Model, Report};
+use hadr::{Model, Report, legacy};
 use std::fs::File;
 use std::io::{self, Read};
 
@@ -42,10 +43,19 @@ pub fn warn(problems: &Problems) {
 
 /// For commands that take a result or a scenario: the result, or none if the file is meant as a scenario.
 pub fn saved_result(file: &str, bytes: &[u8]) -> Result<Option<Report>, Failure> {
-    hadr::read_report(file, bytes).map(Some).or_else(|error| {
+    hadr::read_report(file, bytes).inspect(|report| warn_of_version(file, report)).map(Some).or_else(|error| {
         let text = hadr::text::decode(bytes);
         let is_yaml = [".yaml", ".yml"].iter().any(|suffix| file.to_lowercase().ends_with(suffix));
-        let is_scenario = is_yaml || text.contains("services") && !text.contains("\"losses\"");
+        let is_result = text.contains("\"losses\"") || text.contains("\"format_version\"") || legacy::is_result(&text);
+        let is_scenario = is_yaml || text.contains("services") && !is_result;
         if is_scenario || Model::parse(file, bytes).is_ok() { Ok(None) } else { Err(error.into()) }
     })
+}
+
+fn warn_of_version(file: &str, report: &Report) {
+    if let Some(note) = legacy::result_note(report) {
+        say(&format!("note: {note}"));
+    } else if let Some(newer) = FormatVersion::newer_release(&report.hadr) {
+        say(&format!("warning: parts of `{file}` may not be shown: {newer}"));
+    }
 }

@@ -35,6 +35,9 @@ impl Job<'_> {
         }
         let report = analyze(self.study(), &self.analysis)?;
         self.sinks.write(&report, &self.analysis)?;
-        Ok(End::of(&report, &self.analysis))
+        Ok(match End::of(&report, &self.analysis) {
+            End::Fine if super::old_flags::get().rejects(&report) => End::Missed,
+            end => end,
+        })
     }
 }

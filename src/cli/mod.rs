@@ -5,11 +5,16 @@ mod batch;
 mod chart;
 mod check;
 mod compare;
+mod completions;
 mod end;
+mod import;
+mod init;
 mod input;
 mod interrupt;
 mod job;
 mod merge;
+mod new_scenario;
+mod old_flags;
 mod optimize;
 mod options;
 mod output;
@@ -30,7 +35,7 @@ mod supervise;
 mod sweep;
 mod target;
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory, Parser, Subcommand};
 use std::process::ExitCode;
 
 const START: &str = "\
@@ -47,6 +52,8 @@ struct Args {
 
 #[derive(Subcommand)]
 enum Verb {
+    Init(init::Init),
+    Import(import::Import),
     #[command(flatten)]
     Study(studies::Studies),
     Show(show::Show),
@@ -60,11 +67,16 @@ enum Verb {
     Batch(batch::Batch),
     Resume(resume::Resume),
     Merge(merge::Merge),
+    Completions(completions::Completions),
 }
 
-pub fn main() -> ExitCode {
-    interrupt::listen();
-    let end = match Args::parse().verb {
+fn run() -> Result<end::End, end::Failure> {
+    let arguments = old_flags::read().map_err(|error| end::Failure::usage(error.to_string()))?;
+    arguments.warnings.iter().for_each(|warning| output::say(&format!("warning: {warning}")));
+    match Args::parse_from(std::env::args_os().take(1).chain(arguments.words.clone())).verb {
+        Verb::Init(init) => init.run(),
+        Verb::Import(import) => import.run(),
+        Verb::Completions(completions) => completions.run(Args::command()),
         Verb::Study(study) => study.job().and_then(job::Job::run),
         Verb::Batch(batch) => batch.run(),
         Verb::Resume(resume) => resume.run(),
@@ -77,10 +89,15 @@ pub fn main() -> ExitCode {
         Verb::Chart(chart) => chart.run(),
         #[cfg(feature = "charts")]
         Verb::Report(report) => report.run(),
-    };
-    end.unwrap_or_else(|failure| {
-        output::say(&failure.render(output::color(&std::io::stderr())));
-        failure.end
-    })
-    .into()
+    }
+}
+
+pub fn main() -> ExitCode {
+    interrupt::listen();
+    run()
+        .unwrap_or_else(|failure| {
+            output::say(&failure.render(output::color(&std::io::stderr())));
+            failure.end
+        })
+        .into()
 }

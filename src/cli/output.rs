@@ -120,5 +120,6 @@ pub fn say(text: &str) {
 /// Colours are for terminals, and for those who want them: https://no-color.org.
 pub fn color(stream: &impl IsTerminal) -> bool {
     let set = |name| std::env::var_os(name).filter(|value| !value.is_empty());
-    stream.is_terminal() && set("NO_COLOR").is_none() && set("TERM").is_none_or(|term| term != "dumb")
+    let is_wanted = stream.is_terminal() && set("NO_COLOR").is_none() && set("TERM").is_none_or(|term| term != "dumb");
+    super::old_flags::get().color.unwrap_or(is_wanted)
 }

@@ -28,7 +28,8 @@ struct State {
 impl Bar {
     pub fn new() -> Self {
         let style = ProgressStyle::with_template("{prefix}{spinner} {bar:16} {msg}").expect("the template is valid");
-        let bar = ProgressBar::new(1).with_style(style).with_finish(ProgressFinish::AndClear);
+        let bar = if super::old_flags::get().hides_progress { ProgressBar::hidden() } else { ProgressBar::new(1) };
+        let bar = bar.with_style(style).with_finish(ProgressFinish::AndClear);
         if !bar.is_hidden() {
             bar.enable_steady_tick(REFRESH);
         }

@@ -20,7 +20,7 @@ pub struct Report {
 impl Report {
     pub fn run(&self) -> Result<End, Failure> {
         let suffix = suffix(&self.output).unwrap_or_default();
-        if suffix != "html" {
+        if suffix != "html" && self.output.as_os_str() != "-" {
             return Err(refused(&suffix, ".html"));
         }
         let output = Output::new(Some(&self.output), &[&self.file])?;

@@ -1,0 +1,22 @@
+use super::end::{End, Failure};
+use super::output::Output;
+use clap::{Args, Command};
+use clap_complete::Shell;
+
+/// Print a completion script for a shell
+#[derive(Args)]
+#[command(after_help = "Examples:
+  hadr completions bash > ~/.local/share/bash-completion/completions/hadr
+  hadr completions fish > ~/.config/fish/completions/hadr.fish")]
+pub struct Completions {
+    #[arg(value_enum, ignore_case = true)]
+    shell: Shell,
+}
+
+impl Completions {
+    pub fn run(&self, mut command: Command) -> Result<End, Failure> {
+        let mut script = Vec::new();
+        clap_complete::generate(self.shell, &mut command, "hadr", &mut script);
+        Output::STANDARD.write(&script).map(|()| End::Fine)
+    }
+}

@@ -1,0 +1,68 @@
+use super::end::{End, Failure};
+use super::input::{read, warn};
+use super::new_scenario::{announce, check_suffix, create};
+use super::output::{Output, say};
+use clap::Args;
+use hadr::import::{Imported, import};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Write a scenario from Terraform JSON (AWS), Kubernetes manifests, or a hadr 0.1 scenario
+#[derive(Args)]
+#[command(after_help = "Examples:
+  terraform show -json | hadr import - -o scenario.yaml
+  kubectl get nodes,all,ingress,configmap,pdb -o json | hadr import - -o scenario.yaml")]
+pub struct Import {
+    /// The inputs, recognized by their content; `-` is the standard input
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<String>,
+    /// The scenario to write; the standard output by default
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+    /// Replace the output file if it exists
+    #[arg(long, requires = "output")]
+    force: bool,
+}
+
+impl Import {
+    pub fn run(&self) -> Result<End, Failure> {
+        let output = Output::new(self.output.as_deref(), &self.files)?;
+        let path = self.output.as_deref().filter(|_| output.is_file());
+        path.map(check_suffix).transpose()?;
+        let imported = self.import()?;
+        match path.filter(|path| !self.may_replace(path, &imported.scenario)) {
+            Some(path) => create(path, &imported.scenario, "choose another name, or replace it with `--force`")?,
+            None => output.write(imported.scenario.as_bytes())?,
+        }
+        summarize(&imported);
+        // The file is kept even if it has errors, so that they can be fixed by hand.
+        let name = path.unwrap_or(Path::new("-")).to_string_lossy();
+        warn(hadr::Model::parse(&name, &imported.scenario)?.warnings());
+        path.into_iter().for_each(announce);
+        Ok(End::Fine)
+    }
+
+    fn import(&self) -> Result<Imported, Failure> {
+        let contents = self.files.iter().map(|file| read(file)).collect::<Result<Vec<_>, _>>()?;
+        let files: Vec<(&str, &[u8])> =
+            self.files.iter().zip(&contents).map(|(name, bytes)| (&**name, &**bytes)).collect();
+        import(&files).map_err(|error| Failure { end: End::Invalid, ..Failure::usage(error.to_string()) })
+    }
+
+    /// Nothing is lost by writing to a device, an empty file, or a file with the same text.
+    fn may_replace(&self, path: &Path, scenario: &str) -> bool {
+        let is_same = || fs::read(path).is_ok_and(|old| old == scenario.as_bytes());
+        self.force || path.metadata().is_ok_and(|old| old.len() == 0 || old.len() == scenario.len() as u64 && is_same())
+    }
+}
+
+fn summarize(imported: &Imported) {
+    imported.warnings.iter().for_each(|warning| say(&format!("warning: {warning}")));
+    let Imported { imported, irrelevant, not_understood, .. } = imported;
+    if *imported > 0 {
+        say(&format!(
+            "Resources: {imported} imported, {irrelevant} irrelevant, {} not understood.",
+            not_understood.len()
+        ));
+    }
+}

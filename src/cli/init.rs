@@ -1,0 +1,72 @@
+use super::end::{End, Failure};
+use super::new_scenario::{announce, check_suffix, create};
+use super::output::Output;
+use clap::{Args, ValueEnum};
+use std::path::{Path, PathBuf};
+
+/// Write a short, commented scenario to start from
+#[derive(Args)]
+pub struct Init {
+    /// The kind of system
+    #[arg(value_enum, ignore_case = true, default_value_t = Template::Web)]
+    template: Template,
+    /// The file to create, which must not exist; `-` is the standard output
+    #[arg(short, long, value_name = "FILE", default_value = "scenario.yaml")]
+    output: PathBuf,
+    /// List the templates
+    #[arg(long, conflicts_with_all = ["template", "output"])]
+    list: bool,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Template {
+    /// Web servers and a replicated database in three zones
+    Web,
+    /// One load-balanced pool, with costs and a variant
+    Pool,
+    /// A mirrored SQL Server with a witness, and an incident
+    Database,
+    /// A web shop with DNS failover and a remote replica
+    TwoRegions,
+    /// Pods on nodes in three zones
+    Kubernetes,
+    /// Two paired Lync Server pools with manual failover
+    PairedPools,
+}
+
+impl Template {
+    fn text(self) -> &'static str {
+        match self {
+            Self::Web => include_str!("templates/web.yaml"),
+            Self::Pool => include_str!("templates/pool.yaml"),
+            Self::Database => include_str!("templates/database.yaml"),
+            Self::TwoRegions => include_str!("templates/two-regions.yaml"),
+            Self::Kubernetes => include_str!("templates/kubernetes.yaml"),
+            Self::PairedPools => include_str!("templates/paired-pools.yaml"),
+        }
+    }
+}
+
+const HEADER: &str = "\
+# Simulate this file with `hadr run FILE`, and validate edits with `hadr check FILE`.
+# Anything not stated has a default: `hadr run FILE --assumed` lists them with their sources.
+";
+
+impl Init {
+    pub fn run(&self) -> Result<End, Failure> {
+        let text = if self.list { list() } else { [HEADER, self.template.text()].concat() };
+        if self.list || self.output == Path::new("-") {
+            Output::STANDARD.write(text.as_bytes())?;
+        } else {
+            check_suffix(&self.output)?;
+            create(&self.output, &text, "choose another name with `-o FILE`")?;
+            announce(&self.output);
+        }
+        Ok(End::Fine)
+    }
+}
+
+fn list() -> String {
+    let templates = Template::value_variants().iter().filter_map(Template::to_possible_value);
+    templates.map(|one| format!("{:<14}{}\n", one.get_name(), one.get_help().cloned().unwrap_or_default())).collect()
+}

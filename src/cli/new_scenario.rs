@@ -1,0 +1,29 @@
+//! Writes a scenario for the user to edit, without replacing one that exists.
+
+use super::end::Failure;
+use super::output::{quoted, refused, say, suffix};
+use std::fs::File;
+use std::io::{ErrorKind, Write};
+use std::path::Path;
+
+/// Scenarios are read by their suffix, and comments need YAML.
+pub fn check_suffix(path: &Path) -> Result<(), Failure> {
+    match suffix(path) {
+        Some(suffix) if suffix != "yaml" && suffix != "yml" => Err(refused(&suffix, ".yaml")),
+        _ => Ok(()),
+    }
+}
+
+/// `help` says what to do if the file exists.
+pub fn create(path: &Path, text: &str, help: &str) -> Result<(), Failure> {
+    // The first error is the one to report, so a failure to remove the partial file is ignored.
+    let write = |mut file: File| file.write_all(text.as_bytes()).inspect_err(|_| _ = std::fs::remove_file(path));
+    File::create_new(path).and_then(write).map_err(|error| match error.kind() {
+        ErrorKind::AlreadyExists => Failure::input_output(format!("`{}` already exists: {help}", path.display())),
+        _ => Failure::input_output(format!("cannot write `{}`: {error}", path.display())),
+    })
+}
+
+pub fn announce(path: &Path) {
+    say(&format!("Wrote {0}. Review it, then simulate it with: hadr run {0}", quoted(path)));
+}

@@ -1,0 +1,32 @@
+hadr: 1
+title: Two paired Lync Server pools
+
+places: [lisbon, porto]
+
+users:
+  lisbon staff: {count: 9000, enter: registrar@lisbon}
+  porto staff: {count: 7000, enter: registrar@porto}
+
+features:
+  calls: {works_in_limited_mode: true}   # the backup pool offers these before the failover
+  presence: {}
+
+services:
+  registrar:
+    in_each: [lisbon, porto]
+    members: front-end@any        # the local pool, then the other one
+    failover: {like: lync-pool-pairing, decided_by: admin}
+  front-end:
+    in_each: [lisbon, porto]
+    instances: 4
+    capacity_each: 6660 users
+    needs: {sql: {tolerate: 30 min, then: limited}}   # degraded after 30 min without SQL
+  sql: {in_each: [lisbon, porto], instances: 2, failover: {like: sql-mirroring, witness: witness}}
+  witness: {in_each: [lisbon, porto]}
+
+people:
+  admin: {notice: 5 min, decide: 10 min, act: 10 min}
+
+objectives:
+  calls restored: {rto: {at_most: 10 min, after: site, of: calls}}
+  full service: {rto: {at_most: 30 min, after: site, level: full}}
