@@ -52,7 +52,11 @@ impl Show {
                 Format::Text => view::topology(&report, when, output.color()).map(String::into_bytes),
                 Format::Mermaid => view::mermaid(&report, when).map(String::into_bytes),
                 #[cfg(feature = "charts")]
-                Format::Picture(format) => view::chart::topology(&report, when, format),
+                Format::Picture(format) => view::chart::topology(&report, when, format).inspect(|picture| {
+                    view::chart::warning(picture)
+                        .iter()
+                        .for_each(|text| super::output::say(&format!("warning: {text}")));
+                }),
             };
             output.write(&content.map_err(|error| Failure::usage(error.to_string()))?)?;
         }

@@ -57,7 +57,7 @@ pub struct UserGroup {
 #[non_exhaustive]
 pub struct Service {
     pub name: String,
-    /// The length of the longest chain of services that depend on it.
+    /// Its row in a diagram, from 0: below the services that depend on it.
     pub tier: u32,
     /// The site of its first instance or member.
     pub site: String,
@@ -98,6 +98,9 @@ pub struct Dependency {
     pub kind: DependencyKind,
     /// The services that can satisfy it, in order of preference.
     pub to: Vec<String>,
+    /// The places whose instances have this dependency. Empty if all do.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub places: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -90,7 +90,7 @@ fn check(report: &Report, when: Option<&str>) -> usize {
     cards.len()
 }
 
-/// Each service needs up to three later ones, and runs in two sites.
+/// Each service runs in two sites and needs up to three later ones. The first needs half of all.
 fn generated(services: usize, sites: usize, zones: usize, prefix: &str) -> Report {
     let [service, site] =
         [("svc", services), ("site", sites)].map(|(kind, all)| move |n: usize| format!("{prefix}{kind}-{}", n % all));
@@ -100,8 +100,8 @@ fn generated(services: usize, sites: usize, zones: usize, prefix: &str) -> Repor
         scenario["users"][format!("{prefix}users-{n}")] = json!({"count": 1_000_000, "enter": service(n)});
     }
     for n in 0..services {
-        let needs: Vec<_> =
-            [2 * n + 1, 2 * n + 2, 3 * n + 7].into_iter().filter(|&to| to < services).map(service).collect();
+        let is_needed = |to: &usize| [2 * n + 1, 2 * n + 2, 3 * n + 7].contains(to) || n == 0 && to.is_multiple_of(2);
+        let needs: Vec<_> = (1..services).filter(is_needed).map(service).collect();
         let (places, instances) = ((n..n + sites.min(2)).map(site).collect::<Vec<_>>(), [40, 3, 2][n % 3]);
         let own = &mut scenario["services"][service(n)];
         *own = json!({"in": places, "instances": instances, "capacity_each": "900000 users", "needs": needs});

@@ -73,6 +73,23 @@ fn single_points_include_features_and_links() {
 }
 
 #[test]
+fn a_local_dependency_is_drawn_only_within_its_site() {
+    let report = simulate(
+        "hadr: 1\nplaces: [a, b]\nusers: {staff: {count: 10, in: a, enter: web}}\n\
+         services: {web: {in: [a, b], needs: db}, db: {in_each: [a, b], instances: 2}}",
+    );
+    assert_shows(&report, None, &["web   required   db@a   a", "required   db@b   b", "none found"]);
+    assert!(view::mermaid(&report, None).is_ok_and(|text| !text.contains("-.->")));
+}
+
+#[test]
+fn weighted_entries_show_their_shares() {
+    let report = simulate(include_str!("../../scenarios/active-active.yaml"));
+    let text = view::topology(&report, None, false).expect("it has a topology");
+    assert!(["web@east (70%)", "web@west (20%)", "web@south (10%)"].iter().all(|share| text.contains(share)), "{text}");
+}
+
+#[test]
 fn hosts_witnesses_and_control_planes_count_as_reached() {
     let report = simulate(
         "hadr: 1\nusers: {staff: {count: 10, enter: db}}\nservices:\n  \

@@ -1,24 +1,42 @@
 //! The dependency graph of a system: its edges, its tiers, and what users reach.
 
 use crate::results::topology::{DependencyKind, Usage};
-use crate::sim::system::{Condition, Options, Replication, Service, Spot, System, Who};
+use crate::sim::system::{Condition, Options, Place, Replication, Service, Spot, System, Who};
 use crate::sim::traffic::Origin;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A caller, and the services that can satisfy one of its dependencies.
 pub(super) type Edge = (Origin, DependencyKind, Vec<Service>);
 
-pub(super) fn edges(system: &System) -> BTreeSet<Edge> {
-    let mut edges = of_users(system);
-    for id in 0..system.services.len() as Service {
-        let own = of_placements(id, system).into_iter().chain(of_service(id, system));
-        edges.extend(own.map(|(kind, to)| (Origin::Service(id), kind, to)));
-    }
-    for (from, _, to) in &mut edges {
+/// Each edge with the places whose instances have it; none if all instances do.
+pub(super) fn edges(system: &System) -> BTreeMap<Edge, BTreeSet<Place>> {
+    let mut edges: BTreeMap<Edge, BTreeSet<Place>> = BTreeMap::new();
+    let mut add = |(from, kind, mut to): Edge, place: Option<Place>| {
         let mut seen = BTreeSet::new();
-        to.retain(|&id| *from != Origin::Service(id) && seen.insert(id));
+        to.retain(|&id| from != Origin::Service(id) && seen.insert(id));
+        if !to.is_empty() {
+            edges.entry((from, kind, to)).or_default().extend(place);
+        }
+    };
+    of_users(system).into_iter().for_each(|edge| add(edge, None));
+    for (id, service) in (0..).zip(&system.services) {
+        of_service(id, system).into_iter().for_each(|(kind, to)| add((Origin::Service(id), kind, to), None));
+        for spot in service.spots.clone() {
+            let place = Some(system.spots[spot as usize].place);
+            of_placement(spot, system).into_iter().for_each(|(kind, to)| add((Origin::Service(id), kind, to), place));
+        }
     }
-    edges.into_iter().filter(|(.., to)| !to.is_empty()).collect()
+    for ((from, ..), places) in &mut edges {
+        if let Origin::Service(id) = *from
+            && system.services[id as usize]
+                .spots
+                .clone()
+                .all(|spot| places.contains(&system.spots[spot as usize].place))
+        {
+            places.clear();
+        }
+    }
+    edges
 }
 
 fn of_users(system: &System) -> Vec<Edge> {
@@ -40,17 +58,15 @@ fn of_users(system: &System) -> Vec<Edge> {
     edges
 }
 
-fn of_placements(id: Service, system: &System) -> Vec<(DependencyKind, Vec<Service>)> {
-    let mut edges = Vec::new();
-    for spot in system.services[id as usize].spots.clone() {
-        let placement = &system.spots[spot as usize];
-        for need in placement.needs.iter().filter(|need| need.all().any(|to| owner(spot, to, system) == id)) {
-            let kind = if need.limits { DependencyKind::Optional } else { DependencyKind::Required };
-            edges.push((kind, need.all().collect()));
-        }
-        edges.extend(placement.to_start.iter().map(|need| (DependencyKind::Startup, need.all().collect())));
-        edges.extend(placement.hosts.map(|hosts| (DependencyKind::Host, vec![system.spots[hosts as usize].service])));
+fn of_placement(spot: Spot, system: &System) -> Vec<(DependencyKind, Vec<Service>)> {
+    let (placement, mut edges) = (&system.spots[spot as usize], Vec::new());
+    for need in placement.needs.iter().filter(|need| need.all().any(|to| owner(spot, to, system) == placement.service))
+    {
+        let kind = if need.limits { DependencyKind::Optional } else { DependencyKind::Required };
+        edges.push((kind, need.all().collect()));
     }
+    edges.extend(placement.to_start.iter().map(|need| (DependencyKind::Startup, need.all().collect())));
+    edges.extend(placement.hosts.map(|hosts| (DependencyKind::Host, vec![system.spots[hosts as usize].service])));
     edges
 }
 
@@ -100,7 +116,7 @@ pub(super) struct Graph {
 }
 
 impl Graph {
-    pub fn new(edges: &BTreeSet<Edge>, system: &System) -> Self {
+    pub fn new<'a>(edges: impl Iterator<Item = &'a Edge>, system: &System) -> Self {
         let mut graph = Self { entries: Vec::new(), targets: vec![Vec::new(); system.services.len()] };
         for (from, _, to) in edges {
             match *from {
@@ -141,6 +157,13 @@ impl Graph {
             placed[from as usize] = true;
             for &to in targets[from as usize].iter().filter(|&&to| !placed[to as usize]) {
                 tiers[to as usize] = tiers[to as usize].max(tiers[from as usize] + 1);
+            }
+        }
+        // What nothing depends on sits directly above its dependencies, and leaves the top tier to the entries.
+        let entries: BTreeSet<usize> = self.entries.iter().map(|&id| first[id as usize] as usize).collect();
+        for (id, own) in targets.iter().enumerate().filter(|(id, _)| !entries.contains(id)) {
+            if tiers[id] == 0 {
+                tiers[id] = own.iter().map(|&to| tiers[to as usize]).min().unwrap_or(0).max(1) - 1;
             }
         }
         first.iter().map(|&id| tiers[id as usize]).collect()

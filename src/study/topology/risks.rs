@@ -21,7 +21,7 @@ pub(super) fn single_points(report: &Report, system: &System) -> Vec<SinglePoint
     };
     let mut points: BTreeMap<(Kind, &str), SinglePoint> = BTreeMap::new();
     for row in until_repaired(report).map(|(_, row)| row).chain(report.rows.iter().filter(lacks_feature)) {
-        let Some(loss) = single.get(&*row.when) else { continue };
+        let Some(loss) = single.get(&*row.when).filter(|loss| !hits_own_place(loss, &row.of, system)) else { continue };
         let kind = if matches!(loss.kind, Kind::Instance | Kind::Leader) { Kind::Service } else { loss.kind };
         let point = points.entry((kind, &loss.of)).or_insert_with(|| point(kind, &loss.of));
         // Outages come first, and hide lost features.
@@ -31,6 +31,17 @@ pub(super) fn single_points(report: &Report, system: &System) -> Vec<SinglePoint
         }
     }
     points.into_values().chain(only_site(system)).collect()
+}
+
+/// No design can serve users whose own site or zone is down.
+fn hits_own_place(loss: &Loss, users: &str, system: &System) -> bool {
+    let group = system.kinds.iter().find(|group| group.name == users);
+    let place = match loss.kind {
+        Kind::Site => group.and_then(|group| system.sites.get(group.site as usize).copied()),
+        Kind::Zone => group.and_then(|group| group.place),
+        _ => None,
+    };
+    place.is_some_and(|place| system.places[place as usize].name == loss.of)
 }
 
 /// The failure of the only site is not simulated, because nothing survives it.

@@ -8,8 +8,9 @@ use crate::sim::traffic::Origin;
 
 pub(super) fn describe(scenario: &Scenario, system: &System) -> Topology {
     let edges = dependencies::edges(system);
-    let services = services(&Graph::new(&edges, system), scenario, system);
-    let dependencies = edges.into_iter().map(|(from, kind, to)| Dependency {
+    let services = services(&Graph::new(edges.keys(), system), scenario, system);
+    let dependencies = edges.into_iter().map(|((from, kind, to), places)| Dependency {
+        places: places.into_iter().map(|place| system.places[place as usize].name.clone()).collect(),
         from: caller(from, system),
         kind,
         to: to.into_iter().map(|id| system.services[id as usize].name.clone()).collect(),

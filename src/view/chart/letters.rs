@@ -21,11 +21,6 @@ pub struct Letters {
 pub const INK: RGBColor = RGBColor(34, 34, 34);
 pub const SOFT: RGBColor = RGBColor(100, 100, 100);
 
-pub const PLAIN: Letters = Letters { size: 13.0, bold: false, color: INK };
-pub const BOLD: Letters = Letters { bold: true, ..PLAIN };
-pub const SMALL: Letters = Letters { size: 11.5, color: SOFT, ..PLAIN };
-pub const TITLE: Letters = Letters { size: 17.0, ..BOLD };
-
 impl Letters {
     pub fn scaled(self, scale: f64) -> Self {
         Self { size: self.size * scale, ..self }

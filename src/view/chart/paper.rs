@@ -14,15 +14,6 @@ use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{Color, FontTransform, TextStyle};
 use std::collections::BTreeSet;
 
-/// Colours whose greys differ as well.
-pub const LINE: RGBColor = RGBColor(214, 214, 214);
-pub const GROUND: RGBColor = RGBColor(243, 243, 243);
-pub const OUT: RGBColor = RGBColor(165, 28, 48);
-pub const LIMITED: RGBColor = RGBColor(247, 178, 90);
-pub const DOWN: RGBColor = RGBColor(84, 110, 140);
-pub const BETTER: RGBColor = RGBColor(190, 217, 242);
-pub const WORSE: RGBColor = RGBColor(242, 158, 126);
-
 /// Which end of a text stands at its place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum At {
@@ -49,10 +40,6 @@ pub struct Paper {
 impl Paper {
     pub fn area(&mut self, points: Vec<(f64, f64)>, color: RGBColor) {
         self.shapes.push(Shape::Area(points, color));
-    }
-
-    pub fn rectangle(&mut self, (left, top): (f64, f64), (right, bottom): (f64, f64), color: RGBColor) {
-        self.area(vec![(left, top), (right, top), (right, bottom), (left, bottom)], color);
     }
 
     pub fn line(&mut self, points: Vec<(f64, f64)>, width: f64, color: RGBColor) {

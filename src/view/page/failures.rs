@@ -51,8 +51,7 @@ fn choice(index: usize, group: &Alike, report: &Report) -> Markup {
         article {
             h3 { (summary(cost)) }
             (diagram(report, Some(when)))
-            (figure("chart", "Load", chart::load(report, Some(when), Format::Svg)
-                .or_else(|_| chart::timeline(report, Some(when), Format::Svg))))
+            (figure("chart", "Load", chart::timeline(report, Some(when), Format::Svg)))
             @for table in tables.into_iter().flatten() { (table.first(TABLE_ROWS, "see hadr run --timeline --full")) }
         }
     }

@@ -22,7 +22,8 @@ pub(super) fn designs(report: &Report) -> Markup {
             section #optimization {
                 h2 { "Cheapest design" }
                 (list(recommendation(report)))
-                (optimization::table(search, TABLE_ROWS))
+                (figure("chart", "Cost against downtime", chart::cost(report, Format::Svg)))
+                (optimization::table(search, optimization::ROWS))
             }
         }
         @if let Some(comparison) = &report.comparison {

@@ -6,7 +6,7 @@ use crate::view::cost::Cost;
 use crate::view::recommendation::recommendation;
 use crate::view::title::{doubts, inventory};
 use crate::view::topology::single_point_names;
-use crate::view::{impact, objectives, sampling, year};
+use crate::view::{impact, objectives, sampling, terms, year};
 use maud::{Markup, html};
 
 // These limits keep the summary on one printed page. Later sections are complete.
@@ -56,7 +56,7 @@ fn assumptions(report: &Report) -> Markup {
     html! {
         ul.columns {
             @for own in all.iter().take(ASSUMPTIONS) {
-                li { (own.path) ": " b { (own.value) } @if own.assumed { " (assumed)" } @else { " (default)" } }
+                li { (terms::parameter(&own.path)) ": " b { (own.value) } @if own.assumed { " (assumed)" } @else { " (default)" } }
             }
         }
         @if all.is_empty() { p { "The scenario states every value." } }

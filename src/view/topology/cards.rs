@@ -2,9 +2,9 @@
 
 use super::scene::Scene;
 use crate::phrase::plural;
-use crate::results::Kind;
-use crate::results::amount::{count, percent};
+use crate::results::amount::{beside, count, percent};
 use crate::results::topology::{Caller, InstanceGroup, Role, Service, ServiceState, Site, Status, Usage, UserGroup};
+use crate::results::{Kind, Metric};
 use crate::view::table::Ink;
 use std::collections::BTreeSet;
 
@@ -70,11 +70,16 @@ fn of_service<'a>(service: &Service, site: &'a Site, scene: &'a Scene) -> Option
     Some(Card {
         of: Caller::Service(service.name.clone()),
         site: Some(&site.name),
-        title: service.name.strip_suffix(&format!("@{}", site.name)).unwrap_or(&service.name).into(),
+        title: local_name(&service.name, &site.name).into(),
         notes,
         instances,
         is_single_point: runs_here && scene.is_single_point(Kind::Service, &service.name),
     })
+}
+
+/// `web` for `web@lisbon` in `lisbon`.
+fn local_name<'a>(name: &'a str, site: &str) -> &'a str {
+    name.strip_suffix(&format!("@{site}")).unwrap_or(name)
 }
 
 /// What is unusual about a service as a whole.
@@ -109,12 +114,15 @@ fn hosts(instances: &[&InstanceGroup]) -> Option<String> {
     (!hosts.is_empty()).then(|| format!("on {}", Vec::from_iter(hosts).join(", ")))
 }
 
-/// `400 from app@dc1`, the largest first.
+/// `400 from dc1 (app)`, the largest first.
 fn remote_callers(state: &ServiceState, site: &Site) -> Vec<String> {
     let mut remote: Vec<_> =
         state.inbound.iter().filter(|own| own.crossing().is_some_and(|(_, to)| to == site.name)).collect();
     remote.sort_by(|a, b| b.load.total_cmp(&a.load));
-    let listed = remote.iter().take(LISTED).map(|own| format!("{} from {}", count(own.load), own.from.name()));
+    let listed = remote.iter().take(LISTED).map(|own| {
+        let from = own.from_site.as_deref().unwrap_or_default();
+        format!("{} from {from} ({})", count(own.load), local_name(own.from.name(), from))
+    });
     listed.chain((remote.len() > LISTED).then(|| plural(remote.len() - LISTED, "more remote caller"))).collect()
 }
 
@@ -127,15 +135,20 @@ pub(super) fn role(role: &Role) -> String {
         Role::Witness => "witness",
         Role::Host => "host",
         Role::Partitions { primary, replica } => {
-            return format!("primary of {}/{}", primary.count, primary.count.saturating_add(replica.count));
+            return format!("primary for {} of {}", primary.count, primary.count.saturating_add(replica.count));
         }
     };
     name.into()
 }
 
+/// With enough digits to tell a slight overload from 100%.
+pub(super) fn utilization(share: f64) -> String {
+    beside(Metric::Utilization, "1", share, 1.0)
+}
+
 /// One instance in a few words: `75%`, `primary, 40%`, `down`.
 fn label(group: &InstanceGroup) -> String {
-    let utilization = group.utilization.filter(|_| group.load > 0.0).map(percent);
+    let utilization = group.utilization.filter(|_| group.load > 0.0).map(utilization);
     let what = match (group.status, &group.role) {
         (Status::Down, _) => return "down".into(),
         (Status::Degraded, _) => Some("faulty".into()),

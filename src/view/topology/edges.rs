@@ -3,7 +3,7 @@
 use super::cards::Card;
 use super::scene::Scene;
 use crate::results::topology::{Caller, Dependency, DependencyKind, Role};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// An index into the cards of a diagram.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,13 +26,18 @@ pub(in crate::view) type Edges = BTreeMap<(CardId, CardId), EdgeKind>;
 pub(in crate::view) fn edges(cards: &[Card], scene: &Scene) -> Edges {
     let mut index = Index { cards, by_owner: BTreeMap::new() };
     cards.iter().enumerate().for_each(|(id, card)| index.by_owner.entry(&card.of).or_default().push(CardId(id)));
+    // Traffic into a group of services crosses sites if the group passes it to a remote member.
+    let remote = scene.state.services.values().flat_map(|state| &state.inbound).filter(|own| own.crossing().is_some());
+    let forwarded: BTreeSet<_> = remote.map(|own| (&own.from, &own.from_site)).collect();
     let mut edges = Edges::new();
     for (name, state) in &scene.state.services {
         let service = Caller::Service(name.clone());
         for traffic in &state.inbound {
             let from = index.exactly(&traffic.from, traffic.from_site.as_deref());
             let ends = from.zip(index.exactly(&service, traffic.to_site.as_deref()));
-            let kind = if traffic.crossing().is_some() { EdgeKind::CrossSite } else { EdgeKind::Traffic };
+            let is_remote = traffic.crossing().is_some()
+                || forwarded.contains(&(&service, &traffic.from_site)) && state.instances.is_empty();
+            let kind = if is_remote { EdgeKind::CrossSite } else { EdgeKind::Traffic };
             if let Some(ends) = ends {
                 edges.entry(ends).and_modify(|known| *known = kind.max(*known)).or_insert(kind);
             }
@@ -58,7 +63,11 @@ fn add_unused(dependency: &Dependency, index: &Index, edges: &mut Edges) {
         (DependencyKind::Vote, Some(primary)) => vec![primary],
         _ => index.running(&dependency.from).collect(),
     };
-    for from in sources {
+    let applies = |id: &CardId| {
+        dependency.places.is_empty()
+            || index.cards[id.0].instances.iter().any(|own| dependency.places.contains(&own.place))
+    };
+    for from in sources.into_iter().filter(applies) {
         let site = index.cards[from.0].site;
         for choice in targets.chunks(if is_each_drawn { 1 } else { usize::MAX }) {
             if choice.iter().flat_map(|target| index.of(target)).any(|to| edges.contains_key(&(from, to))) {

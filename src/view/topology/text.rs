@@ -1,12 +1,14 @@
 //! The topology as tables.
 
-use super::cards::{condition, impact, role};
+use super::cards::{condition, impact, role, utilization};
 use super::scene::{Scene, TopologyError};
 use crate::phrase::{one_line, plural};
 use crate::results::Report;
 use crate::results::amount::{count, percent, time};
 use crate::results::overload::FULL;
-use crate::results::topology::{Caller, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Usage};
+use crate::results::topology::{
+    Caller, Dependency, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Usage,
+};
 use crate::view::load;
 use crate::view::table::{Cell, Ink, Table, WIDTH};
 use crate::view::title::title;
@@ -114,7 +116,7 @@ fn placement(scene: &Scene) -> Option<Table> {
             rows.push(vec![item(&service.name), "".into(), place.into(), "".into(), format!("backup: {name}").into()]);
         }
     }
-    let heading = if scene.when.is_some() { "CHANGED INSTANCES" } else { "PLACEMENT" };
+    let heading = if scene.when.is_some() { "CHANGED SERVICES" } else { "PLACEMENT" };
     table(&[heading, "count", "place", "host", "role", "load per instance"], rows)
 }
 
@@ -150,7 +152,7 @@ fn load_cell(group: &InstanceGroup, unit: &str) -> Cell {
         (Status::Degraded, _) => Cell::new(format!("{load}, faulty"), Ink::Doubtful),
         _ if group.load == 0.0 => Cell::new("idle", Ink::Faint),
         (_, Some(share)) => {
-            Cell::new(format!("{load} ({})", percent(share)), if share > FULL { Ink::Bad } else { Ink::Plain })
+            Cell::new(format!("{load} ({})", utilization(share)), if share > FULL { Ink::Bad } else { Ink::Plain })
         }
         (_, None) => load.into(),
     }
@@ -163,9 +165,23 @@ fn dependencies(scene: &Scene) -> Option<Table> {
     all.sort_by_key(|dependency| ranks.get(&dependency.from));
     let rows = all.chunk_by(|a, b| a.from == b.from).flat_map(|own| own.iter().enumerate()).map(|(index, own)| {
         let from = if index == 0 { item(own.from.name()) } else { Cell::default() };
-        vec![from, relation(&own.kind).into(), own.to.join(" or ").into()]
+        vec![from, relation(&own.kind).into(), targets(own, scene).into(), own.places.join(", ").into()]
     });
-    table(&["DEPENDENCIES", "type", "on (in order of preference)"], rows.chain([note(TIE_BREAK)]))
+    table(&["DEPENDENCIES", "type", "on (in order of preference)", "for instances in"], rows.chain([note(TIE_BREAK)]))
+}
+
+/// With the share of each, if users or a group split their traffic.
+fn targets(dependency: &Dependency, scene: &Scene) -> String {
+    let load = |name: &String| -> f64 {
+        scene.service(name).inbound.iter().filter(|own| own.from == dependency.from).map(|own| own.load).sum()
+    };
+    let total: f64 = dependency.to.iter().map(load).sum();
+    let can_split = matches!(dependency.kind, DependencyKind::Entry | DependencyKind::Members);
+    let names = dependency.to.iter().map(|name| match load(name) {
+        own if can_split && 0.0 < own && own < total => format!("{name} ({})", percent(own / total)),
+        _ => name.clone(),
+    });
+    names.collect::<Vec<_>>().join(" or ")
 }
 
 fn relation(kind: &DependencyKind) -> String {
@@ -228,5 +244,9 @@ fn single_points(scene: &Scene) -> Option<Table> {
 }
 
 pub(in crate::view) fn single_point_names(points: &[SinglePoint]) -> impl Iterator<Item = String> {
-    points.iter().map(|point| format!("{} {}", point.kind, point.of))
+    points.iter().map(|point| match point.kind.to_string() {
+        // The site of a scenario without places is named `site`.
+        kind if kind == point.of => kind,
+        kind => format!("{kind} {}", point.of),
+    })
 }

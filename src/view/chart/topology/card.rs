@@ -1,9 +1,10 @@
 //! The inside of a card: its title, its notes, and a chip for each instance.
 
-use super::style::{BLUE, GRAY, Label, NAME, NOTE, ORANGE, RED, Span, outlined, panel, wrap};
+use super::style::{Label, NAME, NOTE, ORANGE, RED, Span, outlined, panel, wrap};
 use crate::results::overload::FULL;
-use crate::results::topology::{InstanceGroup, Role, Status};
+use crate::results::topology::{Caller, InstanceGroup, Role, Status};
 use crate::view::chart::letters::Letters;
+use crate::view::chart::palette::{BLUE, SLATE};
 use crate::view::chart::paper::{At, Paper};
 use crate::view::table::Ink;
 use crate::view::topology::cards::{Card, Tally, tally};
@@ -77,7 +78,12 @@ impl Shape {
         }
         let is_alert = card.is_single_point || card.notes.iter().any(|(ink, _)| *ink == Ink::Bad);
         let lines = wrap(labels(card, inner.length()), inner.length() + NOTE_GAP, |label| label.width() + NOTE_GAP);
-        Self { x, border: if is_alert { (RED, 2.0) } else { (GRAY, 1.0) }, lines, chips }
+        let border = match card.of {
+            _ if is_alert => (RED, 2.0),
+            Caller::Users(_) => (NAME.color, 2.0),
+            Caller::Service(_) => (SLATE, 1.0),
+        };
+        Self { x, border, lines, chips }
     }
 
     pub fn height(&self) -> f64 {

@@ -3,11 +3,12 @@
 use super::card::ChipKind;
 use super::grid::Grid;
 use super::select::Selection;
-use super::style::{GRAY, Label, MARGIN, NOTE, ORANGE, Pen, RED, Span, Tracks, badge, wrap};
+use super::style::{Label, MARGIN, NOTE, ORANGE, Pen, RED, Span, Tracks, badge, wrap};
 use crate::phrase::plural;
 use crate::results::Kind;
 use crate::results::topology::Link;
 use crate::view::chart::letters::Letters;
+use crate::view::chart::palette::SLATE;
 use crate::view::chart::paper::{At, Paper};
 use crate::view::topology::edges::{EdgeKind, Edges};
 use crate::view::topology::scene::{Scene, link_label};
@@ -58,7 +59,7 @@ fn draw_link(link: &Link, x: Span, y: f64, scene: &Scene, paper: &mut Paper) {
     let alert = scene.alert(Kind::Link, &link.name);
     let label = Label::new(&link_label(link), NOTE, alert, x.length() - 24.0);
     let text = Span::around(x.middle(), label.width());
-    let pen = Pen { color: alert.map_or(GRAY, |_| RED), width: 2.0, is_dashed: false };
+    let pen = Pen { color: alert.map_or(SLATE, |_| RED), width: 2.0, is_dashed: false };
     for (end, inner) in [(x.from, text.from - 6.0), (x.to, text.to + 6.0)] {
         pen.line((end, y - 0.7 * LINE_HEIGHT), (end, y), paper);
         pen.line((end, y), (inner, y), paper);
@@ -84,13 +85,13 @@ fn legend(selection: &Selection, edges: &Edges, scene: &Scene) -> Vec<Key> {
 impl Key {
     fn text(self) -> &'static str {
         match self {
-            Self::Chip(ChipKind::Active) => "instance, with utilization or load",
+            Self::Chip(ChipKind::Active) => "instance and its load",
             Self::Chip(ChipKind::Idle) => "no load",
             Self::Chip(ChipKind::Impaired) => "overloaded or faulty",
             Self::Chip(ChipKind::Down) => "down",
             Self::Edge(EdgeKind::Traffic) => "traffic",
             Self::Edge(EdgeKind::CrossSite) => "cross-site traffic",
-            Self::Edge(EdgeKind::Support) => "host, vote or other support",
+            Self::Edge(EdgeKind::Support) => "host, vote or startup",
             Self::Edge(EdgeKind::Replication) => "replication",
             Self::Edge(EdgeKind::Idle) => "fallback or unused",
             Self::SinglePoint => "single point of failure",

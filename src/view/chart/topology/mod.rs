@@ -37,11 +37,11 @@ pub(in crate::view) fn draw(scene: &Scene, title: &str, format: Format) -> Resul
     let width = grid.width.max(routes.right() + MARGIN);
 
     let (mut paper, mut y) = (Paper::default(), MARGIN / 2.0);
-    for (text, letters) in
-        [(title, TITLE), (&scene.caption(), CAPTION)].into_iter().filter(|(text, _)| !text.is_empty())
-    {
-        paper.text(&letters.fit(text, width - 2.0 * MARGIN), (MARGIN, y + letters.size), At::Left, letters);
-        y += 1.6 * letters.size;
+    for (text, letters) in [(title, TITLE), (&scene.caption(), CAPTION)] {
+        for line in letters.lines(text, width - 2.0 * MARGIN, 2).iter().filter(|line| !line.is_empty()) {
+            paper.text(line, (MARGIN, y + letters.size), At::Left, letters);
+            y += 1.5 * letters.size;
+        }
     }
     let mut rows = Vec::new();
     for row in 0..grid.rows {

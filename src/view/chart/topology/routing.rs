@@ -14,7 +14,7 @@ use std::ops::RangeInclusive;
 /// Between a track and the cards: enough for an arrowhead.
 const STUB: f64 = 14.0;
 /// Between a trunk and what it passes.
-const CLEARANCE: f64 = 7.0;
+const CLEARANCE: f64 = 5.9;
 
 /// A vertical line at a multiple of `PITCH`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,6 +38,21 @@ struct Terminal {
     /// Where on the edge of the card it can be.
     range: Span,
     is_target: bool,
+}
+
+impl Terminal {
+    /// Of a trunk at `x`: the way to it, a bend, and far less for being off center.
+    fn cost(&self, x: f64) -> f64 {
+        let distance = self.range.distance(x);
+        let bend = if distance == 0.0 {
+            0.0
+        } else if self.is_target {
+            8.0 * PITCH
+        } else {
+            4.0 * PITCH
+        };
+        1e5 * (distance + bend) + (self.range.middle() - x).powi(2).min(self.range.length().powi(2))
+    }
 }
 
 /// The part of a net in one gap.
@@ -94,11 +109,7 @@ impl Routes {
         let is_free = |lane: &Lane| {
             !rows.iter().chain(self.gaps[gaps.clone()].iter().map(|gap| &gap.taken)).any(|lanes| lanes.contains(lane))
         };
-        let cost = |lane: &Lane| {
-            let own =
-                |end: &Terminal| 1e3 * end.range.distance(lane.x()) + (end.range.middle() - lane.x()).powi(2) / 1e1;
-            terminals.iter().map(own).sum::<f64>() as u64
-        };
+        let cost = |lane: &Lane| terminals.iter().map(|end| end.cost(lane.x())).sum::<f64>() as u64;
         (1..beyond.0).map(Lane).filter(is_free).min_by_key(cost).unwrap_or(beyond)
     }
 

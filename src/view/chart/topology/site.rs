@@ -9,8 +9,8 @@ use crate::view::chart::paper::Paper;
 use crate::view::topology::scene::Scene;
 use plotters::style::RGBColor;
 
-/// Between cards, and between the cards of neighboring zones.
-pub(super) const CARD_GAP: f64 = 20.0;
+/// Between cards, and between the cards of neighboring zones: enough for one line to pass.
+pub(super) const CARD_GAP: f64 = 22.0;
 const NAME_WIDTH: f64 = 260.0;
 const HEADING_HEIGHT: f64 = 26.0;
 
@@ -51,7 +51,7 @@ impl<'a> Column<'a> {
 
     /// Each label with its left end and its line.
     fn headings(&self) -> Vec<(Label, f64, usize)> {
-        let (scene, name, left) = (self.scene, &self.site.name, self.frame.from + 12.0);
+        let (scene, name, left) = (self.scene, &self.site.name, self.content.from);
         let title = Label::new(name, Letters { size: 16.0, ..NAME }, scene.alert(Kind::Site, name), NAME_WIDTH);
         let alert = |zone: &str| scene.alert(Kind::Zone, zone).filter(|_| !scene.state.places_down.contains(name));
         let mut labels = vec![(title, left, 0)];

@@ -1,6 +1,7 @@
 //! Colors, fonts and basic shapes of the diagram. Lengths are in pixels.
 
-use crate::view::chart::letters::Letters;
+use crate::view::chart::letters::{INK, Letters};
+use crate::view::chart::palette::{BLUE, GREEN, SLATE};
 use crate::view::chart::paper::{At, Paper};
 use crate::view::topology::edges::EdgeKind;
 use plotters::style::{RGBColor, WHITE};
@@ -9,15 +10,12 @@ pub(super) const MARGIN: f64 = 24.0;
 /// The distance between parallel lines.
 pub(super) const PITCH: f64 = 10.0;
 
-const DARK: RGBColor = RGBColor(34, 34, 34);
-pub(super) const GRAY: RGBColor = RGBColor(104, 112, 124);
-pub(super) const BLUE: RGBColor = RGBColor(0, 114, 178);
+// Darker than the colors of the charts, because they are used for small text.
 pub(super) const ORANGE: RGBColor = RGBColor(190, 84, 0);
 pub(super) const RED: RGBColor = RGBColor(165, 28, 48);
-const GREEN: RGBColor = RGBColor(0, 158, 115);
 
-pub(super) const TITLE: Letters = Letters { size: 22.0, bold: true, color: DARK };
-pub(super) const CAPTION: Letters = Letters { size: 14.0, bold: false, color: GRAY };
+pub(super) const TITLE: Letters = Letters { size: 22.0, bold: true, color: INK };
+pub(super) const CAPTION: Letters = Letters { size: 14.0, bold: false, color: SLATE };
 pub(super) const NAME: Letters = Letters { size: 14.0, ..TITLE };
 pub(super) const NOTE: Letters = Letters { size: 12.0, ..CAPTION };
 
@@ -156,11 +154,11 @@ pub(super) struct Pen {
 impl Pen {
     pub fn of(kind: EdgeKind) -> Self {
         let (color, width, is_dashed) = match kind {
-            EdgeKind::Traffic => (DARK, 1.4, false),
+            EdgeKind::Traffic => (INK, 1.4, false),
             EdgeKind::CrossSite => (ORANGE, 2.5, false),
             EdgeKind::Support => (GREEN, 1.0, false),
             EdgeKind::Replication => (BLUE, 1.5, true),
-            EdgeKind::Idle => (GRAY, 1.0, true),
+            EdgeKind::Idle => (SLATE, 1.0, true),
         };
         Self { color, width, is_dashed }
     }
@@ -185,8 +183,7 @@ impl Pen {
     }
 
     /// Marks where lines join rather than cross.
-    pub fn junction(self, (x, y): Point, paper: &mut Paper) {
-        let octagon = [(-1, -3), (1, -3), (3, -1), (3, 1), (1, 3), (-1, 3), (-3, 1), (-3, -1)];
-        paper.area(octagon.map(|(dx, dy)| (x + f64::from(dx), y + f64::from(dy))).into(), self.color);
+    pub fn junction(self, at: Point, paper: &mut Paper) {
+        paper.dot(at, 3.0, self.color);
     }
 }
