@@ -1,8 +1,10 @@
-//! The layout of partitions, and that skipping partitions or reusing trials changes no result.
+//! The layout of partitions, that placement rules always hold, and that
+//! skipping partitions or reusing trials changes no result.
 
 use hadr::results::Report;
 use hadr::scenario::{self, Design};
-use hadr::sim::engine::mix;
+use hadr::sim::engine::{Chance, mix};
+use hadr::sim::{Begin, Observer, Trial};
 
 use hadr::sim::system::{System, Who};
 use hadr::study::{self, Asked};
@@ -111,4 +113,58 @@ fn reusing_trials_of_another_design_changes_nothing() {
             assert!(shared == alone, "{}", design.name);
         }
     }
+}
+
+const CLUSTER: &str = "
+    places: {eu: {zones: 3}},
+    assume: {server: {mtbf: 10 h, mttr: 1 h}, zone: {mtbf: 10 h, mttr: 2 h}, site: {mtbf: 50 h, mttr: 1 h}},
+    maintenance: {patch: {of: [server, node], every: 12 h, duration: 10 min, drain: 1 min, only_if: always}},
+    services: {
+        server: {instances: 3, replaced_after: {exponential: 20 min}, reschedule: vmware-ha},
+        metal: {instances: 2, replaced_after: 30 min, reschedule: kubernetes, placement: {anti_affinity: zone}},
+        node: {runs_on: server, instances: 5, capacity_each: 3 instances, reschedule: kubernetes},
+        db: {runs_on: [node, metal], instances: 3, needs: [cache, queue], placement: {anti_affinity: host, evict_after: 0 s}},
+        cache: {runs_on: [metal, node], instances: 2, restart: 1 min, failures: {crash: {}}, placement: {anti_affinity: zone}},
+        queue: {runs_on: node, failover: etcd, instances: 1, placement: {within: zone, apart_from: db, evict_after: 1 min}}}";
+
+/// Checks the rules of `CLUSTER`, and collects each instance with the hosts and zones that it has had.
+#[derive(Default)]
+struct Rules(BTreeSet<(u32, Option<u32>, u32)>);
+
+impl Observer for Rules {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        let (system, health) = (trial.system, &trial.health);
+        let zone = |instance| system.spots[health.spot_of(instance, system) as usize].place;
+        let zones = |name| system.named(name).into_iter().map(zone).collect::<BTreeSet<_>>();
+        let hosts = |name| system.named(name).into_iter().map(|one| health.host_of(one)).collect::<BTreeSet<_>>();
+        assert_eq!((hosts("db").len(), zones("cache").len(), zones("metal").len()), (3, 2, 2));
+        assert!(hosts("db").is_disjoint(&hosts("queue")));
+        assert!(system.named("queue").into_iter().all(|one| health.spot_of(one, system) == system.first_spot_of(one)));
+        assert!(system.named("node").into_iter().all(|node| health.guests_of(node).len() <= 3));
+        let mut up = vec![0; system.spots.len()];
+        for one in 0..system.instances.len() as u32 {
+            assert!(
+                health.host_of(one).is_none_or(|host| zone(host) == zone(one) && health.up(host) >= health.up(one))
+            );
+            assert!(health.stands(zone(one)) || !health.up(one));
+            up[health.spot_of(one, system) as usize] += u32::from(health.up(one));
+            self.0.insert((one, health.host_of(one), zone(one)));
+        }
+        assert!((0..).zip(up).all(|(spot, count)| health.up_at(spot) == count));
+        trial.traffic.assert_invariants(&trial.at, system, &trial.rooms());
+    }
+}
+
+#[test]
+fn rules_hold_through_random_failures() {
+    let system = System::new(&designs(CLUSTER)[0].scenario);
+    let (mut trial, mut rules, stop) = (Trial::new(&system), Rules::default(), &AtomicBool::new(false));
+    for number in 1..=5 {
+        let begin =
+            Begin { chance: Chance::trial(1, number), start: 0.0, failures: true, script: &[], story: false, stop };
+        assert_eq!(trial.run(&begin, 200.0 * 3600.0, &mut rules), Ok(()));
+    }
+    assert!(rules.0.len() > 4 * system.instances.len(), "too few moves: {}", rules.0.len());
 }

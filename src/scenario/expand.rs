@@ -21,6 +21,7 @@ pub fn expand(design: &mut Node<'_>, budget: &mut Budget, problems: &mut Problem
     }
     for service in section(design, "services") {
         instances_per_place(&mut service.value, &sites, budget, problems)?;
+        guest_policy(&mut service.value);
     }
     section(design, "incidents").iter_mut().for_each(|incident| clock_times(&mut incident.value, problems));
     if let Some(services) = design.get_mut("services") {
@@ -99,6 +100,18 @@ fn instances_per_place(
     service.put(Entry::new("instances", place, total.into_choice()));
     service.put(Entry::new("in", place, Node::new(place, Kind::List(locations))));
     Some(())
+}
+
+/// On a guest, `reschedule: never` becomes `placement: {reschedule: never}`, and so do the other policies.
+fn guest_policy(service: &mut Node<'_>) {
+    let Some([Entry { name, value, .. }]) = service.get("reschedule").map(Node::entries) else { return };
+    let mut placement = service.get("placement").cloned().unwrap_or(Node::empty(value.place));
+    let is_policy = name == "like" && value.read::<model::ReschedulePolicy>().is_ok();
+    if is_policy && service.get("runs_on").is_some() && placement.get("reschedule").is_none() {
+        placement.put(Entry::new("reschedule", value.place, value.clone()));
+        service.take("reschedule");
+        service.put(Entry::new("placement", placement.place, placement));
+    }
 }
 
 /// `witness: PLACE` becomes a server of its own in that place.

@@ -184,7 +184,8 @@ fn stacks_within<'s>(scenario: &'s Scenario, service: &Service, layers: usize) -
         return own_spots(scenario, service).into_iter().map(|place| Stack { place, hosts: Vec::new() }).collect();
     }
     let (mut stacks, mut seen) = (Vec::new(), BTreeSet::new());
-    for place in said(service) {
+    let mut places = BTreeSet::new();
+    for place in said(service).into_iter().filter(|&place| places.insert(place)) {
         for pool in carriers(scenario, service, place) {
             for mut stack in stacks_within(scenario, &scenario.services[pool], layers - 1) {
                 stack.hosts.insert(0, pool);

@@ -157,10 +157,17 @@ impl<'s> Hosting<'s> {
     ) -> Option<()> {
         let entry = |&host: &usize| Reverse((0, self.hosts[host].carries, host));
         let zone = |hosts: &Vec<usize>| Zone { placed: 0, hosts: hosts.iter().map(entry).collect() };
-        let mut places: Vec<Vec<Zone>> = candidates.iter().map(|zones| zones.iter().map(zone).collect()).collect();
+        // A place may repeat in `in`.
+        let mut places: BTreeMap<_, Vec<Zone>> = BTreeMap::new();
+        for zones in candidates {
+            places.entry(Rc::as_ptr(zones)).or_insert_with(|| zones.iter().map(zone).collect());
+        }
         let mut placed = 0;
         while placed < scenario.services[name].stated() {
-            let zones = places[placed % candidates.len()].iter_mut().filter(|zone| !zone.hosts.is_empty());
+            let zones = places
+                .get_mut(&Rc::as_ptr(&candidates[placed % candidates.len()]))?
+                .iter_mut()
+                .filter(|zone| !zone.hosts.is_empty());
             let zone = zones
                 .min_by_key(|zone| zone.hosts.peek().map(|&Reverse((own, all, host))| (own, zone.placed, all, host)))?;
             let Reverse((own, all, host)) = zone.hosts.pop()?;

@@ -35,11 +35,11 @@ fn a_zone_failure_ends_with_a_replacement_in_another_zone() {
     assert_unavailability("zones: 2", "app: {replaced_after: 10 min, failures: {}}", capped(87_660.0, 4.0, 1.0 / 6.0));
 }
 
-/// Of 120 triples of servers, only one matters.
+/// Of 10 triples of servers, only one matters.
 #[test]
 fn guests_fail_with_the_hosts_that_are_listed() {
-    let services = "server: {instances: 10, failures: {crash: {mtbf: 999 h, mttr: 1 h}}},
-        node: {runs_on: server, instances: 10},
-        app: {runs_on: node, instances: 3, placement: {hosts: [node/2, node/5, node/9]}}";
+    let services = "server: {instances: 5, failures: {crash: {mtbf: 999 h, mttr: 1 h}}},
+        node: {runs_on: server, instances: 5},
+        app: {runs_on: node, instances: 3, placement: {hosts: [node/1, node/2, node/4]}}";
     assert_unavailability("", services, 1e-9);
 }

@@ -14,10 +14,11 @@ incidents:
   zone: {outage: eu-a, for: 1 h}
   patch: {maintain: patch}
 what_if:
-  never: {services: {app: {placement: {reschedule: never}}}}
+  never: {services: {app: {reschedule: never}}}
   on drain: {services: {app: {placement: {reschedule: on_drain}}}}
   zonal: {services: {app: {placement: {within: zone}}}}
   toleration: {services: {app: {placement: {evict_after: 30 s}}}}
+  counted: {services: {app: {instances: {eu-a: 2}}}}
   together: {services: {app: {instances: 2, placement: {hosts: [node/1, node/1]}}}}
   apart: {services: {cache: {runs_on: node, placement: {apart_from: app}}}}
   both needed: {services: {app: {instances: 2, min_available: 2, placement: {anti_affinity: zone}}}}

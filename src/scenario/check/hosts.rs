@@ -30,7 +30,7 @@ pub fn check<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
             pool(checker, name, service);
         } else {
             let help = match service.runs_on {
-                Some(_) => "it is the scheduler of a host pool; a guest has `placement: {reschedule: never}`",
+                Some(_) => "it is the scheduler of a host pool; write the rules of a guest under `placement`",
                 None => "it is the scheduler of a host pool, and no `runs_on` names this service",
             };
             checker.without_effect(&format!("services.{name}"), "reschedule", help);
