@@ -221,6 +221,8 @@ pub enum Role {
     Standby,
     SyncReplica,
     AsyncReplica,
+    /// A replica or standby whose site has no route to a running primary.
+    Disconnected,
     /// Votes in the failover group of another service, and gets no traffic.
     Witness,
     /// Runs instances of other services. Its load is their number.

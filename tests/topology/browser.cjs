@@ -37,7 +37,7 @@ pageTest("choosing a failure shows its diagram, load chart and timeline", "two-s
   await page.locator("label", { hasText: "app@dc1/1" }).click();
   assertHas(await figure("Topology"), "app@dc1/1", "100%");
   assertHas(await figure("Load"), "app@dc1/1");
-  assertHas(await panel.locator("table").last().innerText(), "TIME", "app@dc1/1");
+  assertHas(await panel.locator("table").first().innerText(), "TIME", "app@dc1/1");
   await page.keyboard.press("ArrowRight");
   assert.doesNotMatch(await panel.locator("h3").innerText(), /app@dc1\/1/);
 });
@@ -47,6 +47,9 @@ pageTest("the summary prints on page 1, and the details after it", "two-sites", 
     const text = execFileSync("pdftotext", ["-layout", "-", "-"], { input: await page.pdf({ format }), encoding: "utf8" });
     const [first, ...later] = text.split("\f");
     assertHas(first, "1 of 2 met", "PASS", "FAIL", "downtime/year", "async replica", "Top risks", "Key assumptions");
+    assertHas(first, "on-call time to decide: 10 min");
+    assert.doesNotMatch(first, /zone MTBF|services\./);
+    assertHas(later.join(""), "IF A SITE IS DESTROYED");
     assert.match(first, /99\.9+\d*%/);
     assert.match(later[0], /^\s*Designs/);
     assertHas(later.join(""), "full-size DR", "State after site dc1 fails", "downtime/year", "DEFAULTS USED", "assume.server.mtbf");

@@ -55,7 +55,11 @@ fn a_failure_shows_what_is_down_and_where_the_load_went() {
         "sql/dc2 1 dc2 primary 1,200 users",
     ];
     assert_shows(&saved, Some("site dc1"), &lines);
-    assert_shows(&saved, Some("link"), &["link dc1 to dc2   down", "directory/1,3   2   dc1   600 users"]);
+    assert_shows(
+        &saved,
+        Some("link"),
+        &["link dc1 to dc2   down", "directory/1,3   2   dc1   600 users", "sql/dc2   1   dc2   disconnected   idle"],
+    );
 }
 
 #[test]
@@ -124,6 +128,17 @@ fn the_topology_of_a_pool_does_not_grow_with_its_servers() {
     );
     assert_shows(&report, None, &["web/1,3,5,…,4999   2,500   east-a   10 users"]);
     assert!(serde_json::to_string(&report.topology).expect("it is JSON").len() < 4_000);
+}
+
+#[test]
+fn a_large_system_stores_its_worst_failures() {
+    let services: String = (0..70).map(|n| format!("  s{n}: {{}}\n")).collect();
+    let report = simulate(&format!("hadr: 1\nusers: {{staff: {{count: 10, enter: s9}}}}\nservices:\n{services}"));
+    assert_eq!((report.losses.len(), topology(&report).failures.len()), (70, 4_000 / 70));
+    assert_shows(&report, Some("s9/1"), &["service s9   unavailable"]);
+    let omitted = report.losses.iter().find(|loss| topology(&report).during(&loss.name).is_none());
+    let error = view::mermaid(&report, omitted.map(|loss| &*loss.name));
+    assert!(matches!(error, Err(view::TopologyError::NotStored(_))), "{error:?}");
 }
 
 #[test]

@@ -82,6 +82,9 @@ fn role(instance: Instance, trial: &Trial) -> Option<Role> {
     let (primary, mut replica): (Vec<Group>, Vec<Group>) = service.partitions.clone().partition(is_primary);
     let votes_in = |&group: &Group| voters(system.groups[group as usize].service, system).any(|voter| voter == id);
     match service.group() {
+        Some(group) if service.partitions.len() == 1 && is_disconnected(instance, group, trial) => {
+            Some(Role::Disconnected)
+        }
         _ if primary.is_empty() && service.copies.contains(&instance) => Some(Role::AsyncReplica),
         None if system.hosts.contains_key(&id) => Some(Role::Host),
         None => (service.views.is_empty() && service.groups.iter().any(votes_in)).then_some(Role::Witness),
@@ -99,6 +102,20 @@ fn role(instance: Instance, trial: &Trial) -> Option<Role> {
             Some(_) => Role::AsyncReplica,
         }),
     }
+}
+
+fn is_disconnected(instance: Instance, group: Group, trial: &Trial) -> bool {
+    let (system, health) = (trial.system, &trial.health);
+    let primaries = trial.serve.groups[group as usize]
+        .leaders()
+        .map(|node| &system.groups[group as usize].nodes[usize::from(node)]);
+    let routes = primaries.filter_map(|node| match node.who {
+        Who::Instance(primary) if health.up(primary) => {
+            Some(health.joined(health.site_of(primary, system), health.site_of(instance, system)))
+        }
+        _ => None,
+    });
+    routes.max() == Some(false)
 }
 
 fn node(group: Group, instance: Instance, system: &System) -> Option<Node> {

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const NAMED: usize = 3;
 
 pub(super) fn single_points(report: &Report, system: &System) -> Vec<SinglePoint> {
-    let single = report.losses.iter().filter(|loss| loss.kind != Kind::Incident && loss.any_of > 0);
+    let single = report.losses.iter().filter(|loss| loss.names_component() && loss.kind != Kind::Disaster);
     let single: BTreeMap<&str, &Loss> = single.map(|loss| (&*loss.name, loss)).collect();
     let lacks_feature = |row: &&Row| {
         row.metric == Metric::TimeLacking

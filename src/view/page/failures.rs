@@ -6,14 +6,14 @@ use crate::view::alike::{Alike, fold};
 use crate::view::chart::{self, Format};
 use crate::view::cost::Cost;
 use crate::view::story::{story, summary};
-use crate::view::{impact, load};
+use crate::view::{disaster, impact, load};
 use maud::{Markup, html};
 
 /// With more failures, similar ones share a row and a panel.
 const FAILURES: usize = 40;
 /// No panel is added beyond this total size.
 const PANEL_BYTES: usize = 2_500_000;
-const TABLE_ROWS: usize = 80;
+const TABLE_ROWS: usize = 100;
 const NAME_LENGTH: usize = 60;
 
 pub(super) fn section(report: &Report, costs: &[Cost]) -> Markup {
@@ -24,10 +24,11 @@ pub(super) fn section(report: &Report, costs: &[Cost]) -> Markup {
     let groups = fold(&stored.map(|(_, cost)| cost.clone()).collect::<Vec<_>>(), FAILURES);
     let panels = within(PANEL_BYTES, groups.iter().enumerate().map(|(index, group)| choice(index, group, report)));
     html! {
-        @if !costs.is_empty() {
+        @if !costs.is_empty() || !report.disasters.is_empty() {
             section #failures {
                 h2 { "Failures" }
                 (impact::table(costs, [FAILURES; 2], "see hadr run --full"))
+                (each(disaster::table(report).map(|table| table.first(TABLE_ROWS, "see hadr run --full"))))
                 h3.screen #choose { "Choose a failure" }
                 div.chooser role="radiogroup" aria-labelledby="choose" { (each(&panels)) }
                 @if panels.len() < costs.len() {
@@ -44,7 +45,7 @@ pub(super) fn section(report: &Report, costs: &[Cost]) -> Markup {
 fn choice(index: usize, group: &Alike, report: &Report) -> Markup {
     let (id, cost) = (format!("failure-{index}"), &group.0[0]);
     let when = &*cost.loss.name;
-    let tables = [load::find(report, when).map(load::table), story(report, when, true)];
+    let tables = [story(report, when, true), load::find(report, when).map(load::table)];
     html! {
         input type="radio" name="failure" id=(id) checked[index == 0];
         label.bad[cost.grave] for=(id) { (group.name(NAME_LENGTH)) }

@@ -1,7 +1,8 @@
 //! Page 1: verdicts, availability, the diagram, top risks and key assumptions.
 
 use super::parts::{diagram, each, list};
-use crate::results::{Assumption, Report};
+use crate::phrase::plural;
+use crate::results::{Assumption, Kind, Metric, Report};
 use crate::view::cost::Cost;
 use crate::view::recommendation::recommendation;
 use crate::view::title::{doubts, inventory};
@@ -10,15 +11,16 @@ use crate::view::{impact, objectives, sampling, terms, year};
 use maud::{Markup, html};
 
 // These limits keep the summary on one printed page. Later sections are complete.
-const AVAILABILITY_ROWS: usize = 5;
+const AVAILABILITY_ROWS: usize = 8;
 /// Single failures, and incidents.
 const IMPACT_ROWS: [usize; 2] = [3, 1];
-const SINGLE_POINTS: usize = 6;
+const NAMES: usize = 5;
 const FINDINGS: usize = 3;
-const ASSUMPTIONS: usize = 4;
+const ASSUMPTIONS: usize = 6;
 
 pub(super) fn section(report: &Report, costs: &[Cost]) -> Markup {
     let (ink, tally, overload) = objectives::headline(report);
+    let findings = report.findings.iter().take(FINDINGS).map(|finding| finding.text.clone());
     html! {
         section #summary {
             h1 { (report.title) @if let Some(name) = &report.variant { " | variant: " (name) } }
@@ -35,7 +37,7 @@ pub(super) fn section(report: &Report, costs: &[Cost]) -> Markup {
             (diagram(report, None))
             h2 { "Top risks" }
             (impact::table(costs, IMPACT_ROWS, "see “Failures”"))
-            (list(single_points(report).iter().chain(report.findings.iter().take(FINDINGS).map(|finding| &finding.text))))
+            (list(single_points(report).into_iter().chain(total_data_loss(report)).chain(findings)))
             h2 { "Key assumptions" }
             (assumptions(report))
         }
@@ -44,22 +46,57 @@ pub(super) fn section(report: &Report, costs: &[Cost]) -> Markup {
 
 fn single_points(report: &Report) -> Option<String> {
     let points = &report.topology.as_ref()?.single_points;
-    let others = (points.len() > SINGLE_POINTS).then(|| format!("and {} more", points.len() - SINGLE_POINTS));
-    let names: Vec<String> = single_point_names(points).take(SINGLE_POINTS).chain(others).collect();
-    (!names.is_empty()).then(|| format!("Single points of failure: {}", names.join(", ")))
+    some_of(single_point_names(points)).map(|names| format!("Single points of failure: {names}"))
 }
 
-/// Those that decide a result come first, then those without a source.
+/// The sites whose destruction would leave no copy of some data.
+fn total_data_loss(report: &Report) -> Option<String> {
+    let sites = report.disasters.iter().filter_map(|disaster| {
+        let lost = disaster.services.iter().filter(|loss| loss.mean.is_infinite());
+        Some(format!("{} ({})", disaster.site, some_of(lost.map(|loss| loss.service.clone()))?))
+    });
+    some_of(sites).map(|sites| format!("Total data loss if a site is destroyed: {sites}"))
+}
+
+fn some_of(mut names: impl Iterator<Item = String>) -> Option<String> {
+    let first = names.by_ref().take(NAMES).reduce(|all, next| all + ", " + &next)?;
+    Some(match names.count() {
+        0 => first,
+        others => format!("{first} and {others} more"),
+    })
+}
+
+/// Defaults that decide a result, then the response times of people who act, then the rates of what can fail.
+fn key_assumptions(report: &Report) -> Vec<&Assumption> {
+    let acts = |person: &str| {
+        report.rows.iter().any(|row| row.metric == Metric::DoneAfter && row.of.starts_with(&format!("{person} ")))
+    };
+    let fails = |kinds: &[Kind]| report.losses.iter().any(|loss| kinds.contains(&loss.kind));
+    let rank = |own: &Assumption| match own.path.split('.').collect::<Vec<_>>()[..] {
+        _ if own.decides => Some(0),
+        ["people", person, _] if acts(person) => Some(1),
+        ["assume", "site", _] => Some(2),
+        ["assume", "zone", _] if fails(&[Kind::Zone]) => Some(3),
+        ["assume", "server", _] if fails(&[Kind::Instance, Kind::Leader]) => Some(4),
+        ["assume", "link", _] if fails(&[Kind::Link]) => Some(5),
+        _ => None,
+    };
+    let mut key: Vec<&Assumption> = report.assumed.iter().filter(|own| rank(own).is_some()).collect();
+    key.sort_by_cached_key(|own| rank(own));
+    key.truncate(ASSUMPTIONS);
+    key
+}
+
 fn assumptions(report: &Report) -> Markup {
-    let mut all: Vec<&Assumption> = report.assumed.iter().collect();
-    all.sort_by_key(|own| (!own.decides, !own.assumed));
     html! {
         ul.columns {
-            @for own in all.iter().take(ASSUMPTIONS) {
-                li { (terms::parameter(&own.path)) ": " b { (own.value) } @if own.assumed { " (assumed)" } @else { " (default)" } }
+            @for own in key_assumptions(report) {
+                li {
+                    (terms::parameter(&own.path)) ": " b { (own.value.replace(['{', '}'], "")) }
+                    @if own.assumed { " (assumed)" } @else { " (default)" }
+                }
             }
         }
-        @if all.is_empty() { p { "The scenario states every value." } }
-        @if all.len() > ASSUMPTIONS { p.faint { "… " (all.len() - ASSUMPTIONS) " more: see “Sources and assumptions”" } }
+        p.faint { "The scenario uses " (plural(report.assumed.len(), "default")) ": see “Sources and assumptions”." }
     }
 }

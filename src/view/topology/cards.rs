@@ -56,7 +56,7 @@ fn of_service<'a>(service: &Service, site: &'a Site, scene: &'a Scene) -> Option
     let instances: Vec<_> = state.instances.iter().filter(|group| site.contains(&group.place)).collect();
     let backups = service.backups.iter().filter(|(_, place)| site.contains(place));
     let backups: Vec<_> = backups.map(|(name, _)| (Ink::Faint, format!("backup: {name}"))).collect();
-    let is_group = state.instances.is_empty() && service.site == site.name;
+    let is_group = state.instances.is_empty() && group_site(service, scene) == site.name;
     let runs_here = is_group || !instances.is_empty();
     if !runs_here && backups.is_empty() {
         return None;
@@ -75,6 +75,16 @@ fn of_service<'a>(service: &Service, site: &'a Site, scene: &'a Scene) -> Option
         instances,
         is_single_point: runs_here && scene.is_single_point(Kind::Service, &service.name),
     })
+}
+
+/// A group of services has no servers. While its usual site is down, it is drawn where its traffic goes.
+fn group_site<'a>(group: &'a Service, scene: &'a Scene) -> &'a str {
+    if !scene.state.places_down.contains(&group.site) {
+        return &group.site;
+    }
+    let (caller, traffic) =
+        (Caller::Service(group.name.clone()), scene.state.services.values().flat_map(|own| &own.inbound));
+    traffic.filter(|own| own.from == caller).find_map(|own| own.to_site.as_deref()).unwrap_or(&group.site)
 }
 
 /// `web` for `web@lisbon` in `lisbon`.
@@ -132,6 +142,7 @@ pub(super) fn role(role: &Role) -> String {
         Role::Standby => "standby",
         Role::SyncReplica => "sync replica",
         Role::AsyncReplica => "async replica",
+        Role::Disconnected => "disconnected",
         Role::Witness => "witness",
         Role::Host => "host",
         Role::Partitions { primary, replica } => {
@@ -170,7 +181,7 @@ pub(in crate::view) struct Tally<'a> {
 impl Tally<'_> {
     /// `4 × 75%`.
     pub fn text(&self) -> String {
-        if self.count == 1 { self.label.clone() } else { format!("{} × {}", count(self.count.into()), self.label) }
+        format!("{} × {}", count(self.count.into()), self.label)
     }
 }
 

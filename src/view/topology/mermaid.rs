@@ -27,10 +27,11 @@ pub fn mermaid(report: &Report, when: Option<&str>) -> Result<String, TopologyEr
     lines.extend(
         edges(&cards, &scene).into_iter().map(|((from, to), kind)| format!("n{} {} n{}", from.0, arrow(kind), to.0)),
     );
-    for link in &scene.topology.links {
+    // A link is a node, because an edge between two sites would put one below the other.
+    for (id, link) in scene.topology.links.iter().enumerate() {
         if let [Some(a), Some(b)] = link.between.each_ref().map(|end| sites.iter().position(|site| site.name == *end)) {
             let label = flagged(&link_label(link), scene.alert(Kind::Link, &link.name));
-            lines.push(format!("s{a} ---|\"{}\"| s{b}", escape(&label)));
+            lines.push(format!("s{a} & s{b} --- l{id}[/\"{}\"/]", escape(&label)));
         }
     }
     lines.push("classDef alert stroke:#a51c30,stroke-width:3px".into());

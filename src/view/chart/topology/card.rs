@@ -119,7 +119,7 @@ pub(super) fn text_width(card: &Card) -> f64 {
 
 /// The width at which the chips of these instances fit one line, or several if that is too wide.
 pub(super) fn chips_width<'a>(instances: impl Iterator<Item = &'a InstanceGroup>) -> f64 {
-    let widths: Vec<f64> = tally(instances).iter().map(|own| chip_width(&own.text())).collect();
+    let widths: Vec<f64> = tally(instances).iter().map(|own| chip_width(&chip_text(own))).collect();
     widths.iter().copied().fold(widths.iter().sum::<f64>().min(TEXT_WIDTH.1), f64::max) + 2.0 * PADDING
 }
 
@@ -135,6 +135,10 @@ fn labels(card: &Card, room: f64) -> Vec<Label> {
     std::iter::once(Label::new(&card.title, NAME, card.is_single_point.then_some("SPOF"), room)).chain(notes).collect()
 }
 
+fn chip_text(tally: &Tally) -> String {
+    if tally.count == 1 { tally.label.clone() } else { tally.text() }
+}
+
 /// Including the gap after it.
 fn chip_width(text: &str) -> f64 {
     NOTE.width(text).ceil() + 10.0 + CHIP_GAP
@@ -146,7 +150,7 @@ fn arrange(tallies: &[Tally], x: Span, first_line: usize) -> Vec<Chip> {
     let each = tallies.iter().flat_map(|own| (0..own.count).map(|_| (own.label.clone(), ChipKind::of(own.first))));
     let mut items: Vec<_> = each.take(SINGLE_CHIPS + 1).collect();
     if items.len() > SINGLE_CHIPS || total(&items) > room {
-        items = tallies.iter().map(|own| (own.text(), ChipKind::of(own.first))).collect();
+        items = tallies.iter().map(|own| (chip_text(own), ChipKind::of(own.first))).collect();
     }
     let mut chips = Vec::new();
     for (line, items) in (first_line..).zip(wrap(items, room, |(text, _)| chip_width(text))) {

@@ -11,7 +11,7 @@ use plotters::style::RGBColor;
 
 /// Between cards, and between the cards of neighboring zones: enough for one line to pass.
 pub(super) const CARD_GAP: f64 = 22.0;
-const NAME_WIDTH: f64 = 260.0;
+const NAME_WIDTH: f64 = 360.0;
 const HEADING_HEIGHT: f64 = 26.0;
 
 pub(super) struct Column<'a> {
@@ -58,14 +58,14 @@ impl<'a> Column<'a> {
         labels.extend(
             self.zone_spans()
                 .into_iter()
-                .map(|(zone, x)| (Label::new(zone, NOTE, alert(zone), 0.7 * NAME_WIDTH), x.from, 1)),
+                .map(|(zone, x)| (Label::new(zone, NOTE, alert(zone), 0.5 * NAME_WIDTH), x.from, 1)),
         );
         if self.zones.len() < self.site.zones.len() {
             let flagged: Vec<&str> =
                 self.site.zones.iter().map(|zone| &**zone).filter(|zone| alert(zone).is_some()).collect();
             let text = format!("{} zones combined; {}", self.site.zones.len(), flagged.join(", "));
             let badge = flagged.first().and_then(|zone| alert(zone));
-            labels.push((Label::new(text.trim_end_matches("; "), NOTE, badge, 1.5 * NAME_WIDTH), left, 1));
+            labels.push((Label::new(text.trim_end_matches("; "), NOTE, badge, NAME_WIDTH), left, 1));
         }
         labels
     }
