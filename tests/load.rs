@@ -53,8 +53,8 @@ fn the_flagship_moves_one_site_to_the_other() {
     assert_says(
         &view::timeline(&report, Some("site lisbon"), false, false).unwrap(),
         &[
-            "front-end@lisbon (users) 8 → 0 → 8 3,125 (47 %) 3,125 (47 %) down 3,125 (47 %)",
-            "front-end@porto (users) 8 3,125 (47 %) 6,250 (94 %) 6,250 (94 %) 3,125 (47 %)",
+            "front-end@lisbon (users) 8 → 0 → 8 3,125 (47%) 3,125 (47%) down 3,125 (47%)",
+            "front-end@porto (users) 8 3,125 (47%) 6,250 (94%) 6,250 (94%) 3,125 (47%)",
         ],
     );
     assert_says(
@@ -165,7 +165,7 @@ fn an_overload_is_never_a_clean_pass() {
     let report = run(&format!("{STANDBY}objectives: {{back: {{rto: 5 min}}}}"), &[]);
     assert_says(
         &view::answer(&report, false),
-        &["1 of 1 objectives met. Overload: app@west at 150 % after site east.", "services.app.in_each.west.instances"],
+        &["1 of 1 met", "Overload: app@west at 150% after site east fails.", "services.app.in_each.west.instances"],
     );
     assert!(
         report.assumed.iter().any(|own| own.path == "services.app.overload" && own.value == "serve" && own.decides)
@@ -217,15 +217,15 @@ fn an_outage_in_stages_gives_each_number_its_own_time() {
     #[cfg(feature = "charts")]
     assert_says(
         &String::from_utf8(view::chart::losses(&report, view::chart::Format::Svg).unwrap()).unwrap(),
-        &["400 users down for 14 h", "1,200 → 400 users, out 14 h"],
+        &["400 users down for 14 h", "1,200 → 400 users"],
     );
     assert_says(
         &view::answer(&report, false),
-        &["! site east 1,200 → 400 14 h", "site east: 400 users of staff are out until the repair"],
+        &["! site east 1,200 → 400 14 h", "site east: 400 users (staff) down until the repair"],
     );
     assert_says(
         &view::timeline(&report, None, false, false).unwrap(),
-        &["1,200 users down for 1 min, 400 users down for 14 h", " 400 users of staff are out"],
+        &["1,200 users down for 1 min, 400 users down for 14 h", "staff: 400 users down"],
     );
 }
 
@@ -233,7 +233,7 @@ fn an_outage_in_stages_gives_each_number_its_own_time() {
 fn a_cascade_appears_in_order() {
     let report = pool("instances: 3, capacity_each: 1100 users, overload: crash", "");
     let at = |words: &str| report.timelines[0].moments.iter().find(|(_, text)| text.contains(words)).unwrap().0;
-    assert_eq!(["1,000 users of staff", "overload", "3,000 users of staff"].map(at), [0.0, 26.0, 26.0]);
+    assert_eq!(["staff: 1,000 users", "overload", "staff: 3,000 users"].map(at), [0.0, 26.0, 26.0]);
     assert!(report.redistribution[0].pools[0].series.iter().any(|own| (own.at, own.load_per_server) == (26.0, 1500.0)));
 }
 
@@ -254,7 +254,7 @@ fn the_load_chart_is_to_scale() {
     let svg = String::from_utf8(view::chart::load(&report, None, view::chart::Format::Svg).unwrap()).unwrap();
     assert_says(
         &svg,
-        &["RTO 5 min: pass", "detection 1 min", "Utilization (%)", "after repair (at 14 h)", "a &lt;b&gt; &amp; c"],
+        &["RTO 5 min: PASS", "detection 1 min", "Utilization (%)", "after repair (at 14 h)", "a &lt;b&gt; &amp; c"],
     );
     let heights: Vec<i32> = svg
         .lines()
@@ -284,7 +284,7 @@ fn the_load_of_a_host_is_its_guests() {
     let report = shipped("unequal-sizes");
     assert_says(
         &view::timeline(&report, Some("host/1"), false, false).unwrap(),
-        &["host/2-3 2 8 (67 %) 12 (100 %)", "8 instances moved from host/1 to host/2-3"],
+        &["host/2-3 2 8 (67%) 12 (100%)", "8 instances moved from host/1 to host/2-3"],
     );
     assert_says(&view::answer(&report, false), &["LOAD REDISTRIBUTION: instance web/1"]);
 }
@@ -314,6 +314,6 @@ fn the_delay_of_autoscaling_counts_in_normal_operation() {
         objectives: {headroom: {utilization: 90 %}}";
     assert_says(
         &view::answer(&run(text, &[]), false),
-        &["1 of 1 objectives missed. Overload: web at 125 % in normal operation."],
+        &["FAIL headroom web at 125%, target 90%", "Overload: web at 125% in normal operation."],
     );
 }

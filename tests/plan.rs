@@ -1,6 +1,6 @@
 //! Recovery plans, and drills held against them.
 
-use hadr::results::{Metric, Report};
+use hadr::results::{Metric, Report, Row};
 use hadr::study::{self, Asked};
 use hadr::{scenario, view};
 use std::fs;
@@ -19,11 +19,8 @@ fn steps_have_the_times_that_people_take() {
     let report = report();
     let rows = report.rows.iter().filter(|row| row.when == "leader database/1" && row.metric == Metric::DoneAfter);
     let steps: Vec<_> = rows.map(|row| (&*row.of, row.value / 60.0, row.drawn.expect("it was drawn"))).collect();
-    let expected = [
-        ("dba notices that database has no leader", 5.0),
-        ("dba decides", 15.0),
-        ("dba has database taken over", 22.0),
-    ];
+    let expected =
+        [("dba notices that database has no primary", 5.0), ("dba decides", 15.0), ("dba fails over database", 22.0)];
     assert_eq!(steps.iter().map(|(what, at, _)| (*what, *at)).collect::<Vec<_>>(), expected);
     for (what, at, drawn) in steps {
         for (end, exact) in [(drawn.p5, at - 0.9), (drawn.p95, at + 0.9)] {
@@ -41,9 +38,12 @@ fn a_drill_is_held_against_the_plan() {
     let drill = view::measured(&filled).expect("it can be read");
     assert_eq!(drill.iter().filter_map(|(_, time)| *time).collect::<Vec<_>>(), [340.0, 1_860.0]);
     let plan = view::plan(&report, Some("leader database"), &drill).expect("all steps are known");
-    for told in
-        ["| 0:05:40 | as expected |", "| 0:31:00 | **16 min late** |", "|  | not measured |", "until “dba decides”"]
-    {
+    for told in [
+        "| 0:05:40 | as expected |",
+        "| 0:31:00 | **16 min late** |",
+        "|  | not measured |",
+        "Largest delay: “dba decides”",
+    ] {
         assert!(plan.contains(told), "no `{told}` in:\n{plan}");
     }
     let unknown = [("dba decide".to_owned(), Some(60.0))];
@@ -57,4 +57,30 @@ fn spreadsheets_of_other_countries_are_read() {
     assert_eq!(read("\u{feff}measured;what\r\n1:00:00;\"a; \"\"b\"\"\"\r\n;c\r\n"), Ok(drill));
     assert!(read("what,expected\n").is_err_and(|told| told.contains("no column `measured`")));
     assert!(read("what,measured\na,soon\n").is_err_and(|told| told.starts_with("line 2: `soon` is no time")));
+}
+
+#[test]
+fn steps_match_drills_saved_in_earlier_words() {
+    let steps = [
+        ("ops notices that web is lost", "ops notices that web is down"),
+        ("ops notices that the data of db are bad", "ops notices that the data of db is corrupt"),
+        ("ops notices that two members of db have writes of their own", "ops notices that db has diverged writes"),
+        ("ops notices that uk are sent where they should not be", "ops notices that traffic of uk is misrouted"),
+        ("who has time has a taken over and has b taken over", "who has time fails over a and fails over b"),
+        (
+            "ops gives the backend back and takes the witness of b out",
+            "ops fails back the backend and removes the witness of b",
+        ),
+        ("ops begins to replace the data of db", "ops starts restoring db"),
+        ("ops keeps only the leader's writes of db", "ops discards diverged writes of db"),
+        ("ops changes the record of uk and sends release v2 out", "ops updates DNS for uk and deploys release v2"),
+        (
+            "ops points those who need a at b and points those who need c at it again",
+            "ops repoints clients of a to b and repoints clients back to c",
+        ),
+    ];
+    let rows = steps.map(|(_, step)| Row::new("leader database/1", step, Metric::DoneAfter, 60.0, "s")).into();
+    let drill = steps.map(|(saved, _)| (saved.to_owned(), Some(60.0)));
+    let plan = view::plan(&Report { rows, ..report() }, Some("primary database"), &drill).expect("all steps are known");
+    assert_eq!(plan.matches("as expected").count(), steps.len(), "{plan}");
 }

@@ -1,6 +1,6 @@
 //! Annual downtime against the target: of each design, or of each user group and feature.
 
-use super::contender::Contender;
+use super::contender::{Contender, headline};
 use super::designs::shortlist;
 use super::limits::{NO_YEAR, decisive_downtime, judges, limits, tightest};
 use super::rows::{self, Figure, Rows, estimate, extent, positions};
@@ -21,6 +21,7 @@ const FEW: usize = 12;
 struct Entry {
     name: String,
     row: Row,
+    utilization: String,
     verdict: Option<Held>,
 }
 
@@ -41,11 +42,12 @@ pub fn availability(report: &Report, full: bool, format: Format) -> Result<Vec<u
     let table = Rows::new(entries.iter().map(|entry| entry.name.clone()))
         .column("Downtime\nper year", texts(|text| text.time))
         .column("Availability", texts(|text| text.availability))
-        .column("Availability\nobjective", entries.iter().map(verdict));
+        .column("Availability\nobjective", entries.iter().map(verdict))
+        .column("Peak\nutilization", entries.iter().map(|entry| entry.utilization.clone()));
     let mut slide = Slide::new(report, title, "Downtime per user, with 95% confidence intervals");
     slide.omit(all - entries.len());
     if designs.iter().any(|design| design.is_best) {
-        slide.notes.push(super::contender::headline(&designs, |design| design.title.clone()));
+        slide.notes.push(headline(&designs, |design| design.title.clone()));
     }
     slide.render(format, |area| {
         let mut plot = table.plot(area, Scale::nines("Downtime per year and availability", &values))?;
@@ -61,7 +63,12 @@ type Content = (String, Vec<Entry>, usize);
 fn by_design(designs: &[Contender]) -> Option<Content> {
     let verdict = |design: &Contender| design.verdict_on(Metric::Unavailability);
     let entry = |design: &Contender| {
-        Some(Entry { name: design.title.clone(), row: design.card.unavailability.clone()?, verdict: verdict(design) })
+        Some(Entry {
+            name: design.title.clone(),
+            utilization: design.figure(Metric::Utilization),
+            row: design.card.unavailability.clone()?,
+            verdict: verdict(design),
+        })
     };
     let entries: Vec<Entry> = shortlist(designs).into_iter().filter_map(entry).collect();
     let passing = designs.iter().filter(|design| verdict(design) == Some(Held::Met)).count();
@@ -84,7 +91,12 @@ fn by_group(report: &Report, full: bool) -> Option<Content> {
     let entry = |row: &Row| {
         let objectives = report.objectives.iter().filter(|objective| judges(objective, row));
         let strictest = objectives.min_by(|a, b| a.limit.total_cmp(&b.limit));
-        Entry { name: terms::subject(row), row: row.clone(), verdict: strictest.map(|objective| objective.verdict) }
+        Entry {
+            name: terms::subject(row),
+            utilization: String::new(),
+            row: row.clone(),
+            verdict: strictest.map(|objective| objective.verdict),
+        }
     };
     let Yearly { time, availability, .. } = yearly(decisive.value, decisive.interval);
     let title = match tightest(report) {

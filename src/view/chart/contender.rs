@@ -22,11 +22,15 @@ impl<'a> Contender<'a> {
     }
 
     pub fn all(comparison: &'a Comparison) -> Vec<Self> {
-        let best = comparison.cheapest_passing();
+        let (best, swept) = (comparison.cheapest_passing(), comparison.varies());
         let contender = |design: &'a Summary| {
             let card = design.scorecard.clone().unwrap_or_else(|| from_rows(comparison, design));
-            let own =
-                Self::new(&design.title, &design.settings, card, best.is_some_and(|best| std::ptr::eq(best, design)));
+            let own = Self::new(
+                &title(design, &swept),
+                &design.settings,
+                card,
+                best.is_some_and(|best| std::ptr::eq(best, design)),
+            );
             Self { verdict: own.verdict.or((design.missed > 0).then_some(Held::Missed)), ..own }
         };
         comparison.designs.iter().map(contender).collect()
@@ -80,6 +84,17 @@ impl<'a> Contender<'a> {
     pub fn size(&self) -> Option<String> {
         self.cost().or_else(|| Some(plural(self.card.inventory.as_ref()?.servers as usize, "server")))
     }
+}
+
+/// A sweep titles its designs with bare values, such as `5, 2`. This names them: `web=5, db=2`.
+fn title(design: &Summary, swept: &[&str]) -> String {
+    let settings = || design.settings.iter().filter(|(path, _)| swept.contains(&&**path));
+    if settings().map(|(_, value)| &**value).collect::<Vec<_>>().join(", ") != design.title {
+        return design.title.clone();
+    }
+    let named =
+        settings().map(|(path, value)| format!("{}={value}", terms::parameter(path.trim_end_matches(".instances"))));
+    named.collect::<Vec<_>>().join(", ")
 }
 
 pub(super) fn amount(metric: Metric, value: f64) -> String {

@@ -12,6 +12,7 @@ use super::slide::{Area, BODY, Drawn, Frame, NOTE, Slide, TEXT};
 use crate::phrase::plural;
 use crate::results::amount::count;
 use crate::results::{Cost, Evaluation, Metric, Report};
+use crate::view::terms;
 use plotters::prelude::{Circle, Color, WHITE};
 use std::collections::BTreeSet;
 
@@ -55,7 +56,7 @@ pub fn cost(report: &Report, format: Format) -> Result<Vec<u8>, String> {
     let about = format!(
         "{} against {} for {}",
         if currency.is_some() { "Cost" } else { "Servers" },
-        crate::view::terms::metric(metric),
+        terms::metric(metric),
         plural(all().count(), "design")
     );
     let mut slide = Slide::new(report, headline(&designs, |design| design.title.clone()), &about);

@@ -55,8 +55,8 @@ pub fn exceedance(report: &Report, format: Format) -> Result<Vec<u8>, String> {
     let limits = Vec::from_iter(objective.map(|objective| Limit::of(objective).per_year()));
     let values: Vec<f64> = points.iter().map(|point| point.0).chain(limits.iter().map(|limit| limit.value)).collect();
     let x = Scale::durations("Downtime per user in one year", &values, "");
-    let top = points.iter().map(|(_, row)| extent(row)[2]).fold(1e-9, f64::max);
-    let y = Scale::linear("Chance of more downtime than this", -0.03 * top..1.09 * top, percent);
+    let chances: Vec<f64> = points.iter().flat_map(|(_, row)| extent(row)).collect();
+    let y = Scale::probabilities("Chance of exceeding it", &chances);
     slide.render(format, |area| {
         let frame = Frame { left: BODY.left + 130, top: BODY.top + 26, bottom: BODY.bottom - axis_height(&x), ..BODY };
         let mut plot = Plot::new(area, frame, x, y, TEXT)?;

@@ -10,7 +10,7 @@ const MOST: usize = 3;
 /// A limit beyond this many times the data would squeeze them on a linear axis, and stays off it.
 const STRETCH: f64 = 5.0;
 
-pub(super) const NO_YEAR: &str = "the result has no annual estimate: run its scenario with `study.year.trials` above 0";
+pub(super) const NO_YEAR: &str = "the result has no annual estimate: let `hadr run` finish on a scenario with users";
 
 pub(super) struct Limit {
     pub value: f64,

@@ -158,13 +158,13 @@ impl<'a, 'p> Plot<'a, 'p> {
         let ((x, y), side) = (self.pixel(point), letters.width(text) as i32 / 2 + 12);
         let around = [
             (0, -17),
-            (side, -14),
+            (side, -17),
             (side, 0),
             (0, 17),
-            (-side, 14),
+            (-side, 17),
             (-side, 0),
-            (-side, -14),
-            (side, 14),
+            (-side, -17),
+            (side, 17),
             (0, -34),
             (0, 34),
         ];

@@ -1,7 +1,7 @@
 //! Plotters' linear and logarithmic coordinates, with key points in the units of availability: nines and durations.
 
 use crate::phrase::one_line;
-use crate::results::amount::{YEAR, availability, count, time, unit};
+use crate::results::amount::{YEAR, availability, count, percent, time, unit};
 use plotters::coord::combinators::{IntoLogRange, LogCoord};
 use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::coord::types::RangedCoordf64;
@@ -74,6 +74,14 @@ impl Scale {
             nines @ 8.0..100.0 => format!("{}\n{nines} nines", time(share * YEAR)),
             _ => format!("{}\n{}", time(share * YEAR), availability(share)),
         })
+    }
+
+    /// Logarithmic, labeled in percent.
+    pub fn probabilities(title: &str, values: &[f64]) -> Self {
+        let decades: Vec<f64> = (-12..=0).map(|power| 10_f64.powi(power)).collect();
+        let label =
+            |share: f64| if share > 0.0 && share < 5e-8 { format!("{:.0e}%", 100.0 * share) } else { percent(share) };
+        Self::log(title, &[values, &[1.0]].concat(), &decades, label)
     }
 
     /// Spans the round values around `values`. Zero and infinity get a tick of their own beyond those, if they occur.

@@ -29,7 +29,7 @@ pub fn tornado(report: &Report, format: Format) -> Result<Vec<u8>, String> {
     let comparison = report.comparison.as_ref().ok_or(help)?;
     let designs = Contender::all(comparison);
     let first = designs.first().ok_or(help)?;
-    if !first.settings.iter().any(|input| variations(&designs, input).iter().any(Option::is_some)) {
+    if first.settings.iter().all(|input| variations(&designs, input) == [None; 2]) {
         return Err(help.into());
     }
     let changes = |metric: &Metric| !swings(comparison, &designs, *metric).is_empty();

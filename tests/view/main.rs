@@ -1,7 +1,15 @@
 //! What people see of a report. The reports and the screens lie side by side in `tests/reports`;
 //! `HADR_RENEW=1 cargo test --test view` renews the screens, for review.
 
-use hadr::results::{Comparison, Held, Kind, Loss, Metric, Report, Row, Verdict};
+#[cfg(feature = "charts")]
+mod charts;
+mod fixtures;
+mod screens;
+#[cfg(feature = "charts")]
+mod svg;
+mod wording;
+
+use hadr::results::{Comparison, Kind, Loss, Metric, Report, Row};
 use hadr::scenario::Design;
 use hadr::study::{self, Asked};
 use hadr::{scenario, view};
@@ -55,7 +63,7 @@ fn a_loss_is_told_once_for_all_users_and_each_of_them_has_a_cause() {
     let users: String = (0..70).map(|number| format!("  team-{number}: {{count: 10, enter: web}}\n")).collect();
     let report = played(&format!("hadr: 1\nservices: {{web: {{}}}}\nusers:\n{users}"));
     let told: Vec<&str> = report.findings.iter().map(|finding| &*finding.text).collect();
-    assert_eq!(told, ["instance web/1: 700 users of team-0 and 69 other groups are out until the repair"]);
+    assert_eq!(told, ["instance web/1: 700 users (team-0 and 69 other groups) down until the repair"]);
     assert_eq!(report.rows.iter().filter(|row| row.because.as_deref() == Some("web")).count(), 70);
 }
 
@@ -66,14 +74,6 @@ fn each_of_many_needs_can_be_lacking() {
     let start = "hadr: 1\nstudy: {year: {trials: 2}}\nusers: {staff: {count: 10, enter: web}}";
     let report = played(&format!("{start}\nservices:\n  web: {{needs: {needs:?}}}\n{parts}"));
     assert_eq!(report.rows.iter().filter(|row| row.metric == Metric::Out && row.value == 5.0).count(), 70);
-}
-
-#[test]
-fn a_long_name_leaves_room_for_the_incidents_that_are_like_it() {
-    let long = "the power is lost in the night, and it takes hours until the first server is back again";
-    let start = "hadr: 1\nservices: {web: {}}\nusers: {staff: {count: 10, enter: web}}";
-    let report = played(&format!("{start}\nincidents: {{'{long}': {{crash: web}}, water: {{crash: web}}}}"));
-    assert!(line(&view::answer(&report, false), "! the power").contains("… or 1 other"));
 }
 
 #[test]
@@ -100,18 +100,10 @@ fn all_that_the_report_holds_can_be_read() {
 }
 
 #[test]
-fn losses_that_mean_the_same_are_one_line() {
-    let text = view::answer(&report("lync"), false);
-    assert!(line(&text, "any of 6 pool instances").contains("≤ 867"));
-    assert!(line(&text, "any of 8 director, edge instances").contains("≤ 200"));
-    assert!(line(&text, "no users hit").contains("link lisbon to porto"));
-}
-
-#[test]
 fn two_sites_are_told_apart_and_sixty_are_not() {
     let text = view::answer(&report("lync"), false);
-    assert!(line(&text, "site porto").ends_with("the same"));
-    assert!(view::answer(&company(300), false).contains("or 58 others"));
+    assert!(line(&text, "  site porto").contains("1,600"));
+    assert!(view::answer(&company(300), false).contains("site site-0 (+59)"));
 }
 
 #[test]
@@ -124,18 +116,18 @@ fn a_loss_is_not_blamed_for_what_is_so_every_day() {
                     visitors: {count: 10, enter: shop}}}",
     );
     let text = view::answer(&report, false);
-    assert!(!line(&text, "leader orders/1").contains('%'), "{text}");
-    assert!(line(&text, "any of 2 web instances").contains("400 %"), "{text}");
+    assert!(!line(&text, "primary orders/1").contains('%'), "{text}");
+    assert!(line(&text, "  instance web/1").contains("400%"), "{text}");
     // Of a database one instance takes the writes, however many there are.
     for path in ["services.web.instances", "services.orders.capacity_each"] {
         let told: Vec<_> = report.findings.iter().filter(|one| one.path == path).collect();
-        assert!(told.len() == 1 && told[0].text.starts_with("while nothing is lost: "), "{told:?}");
+        assert!(told.len() == 1 && told[0].text.contains("in normal operation: "), "{told:?}");
     }
     // The link matters only while the other site leads.
-    assert!(line(&text, "no users hit").contains("link north to south"), "{text}");
-    assert!(text.contains("link north to south: alone it hits nobody, but after another loss it costs"), "{text}");
+    assert!(line(&text, "no impact").contains("link north to south"), "{text}");
+    assert!(text.contains("link north to south: no impact alone, but"), "{text}");
     let story = view::timeline(&report, Some("site north"), false, false).expect("it has a story");
-    assert!(story.contains("4,020 users hit, out for up to 14 h"), "{story}");
+    assert!(story.contains("4,020 users affected, recovery time 14 h"), "{story}");
 }
 
 #[test]
@@ -156,9 +148,9 @@ fn incidents_of_the_file_follow_the_losses() {
         report.losses.push(Loss { kind, of: name.clone(), name, any_of: 1, classes: Vec::new(), lasts: 50_400.0 });
     }
     let text = view::answer(&report, false);
-    let (_, incidents) = text.split_once("\nINCIDENTS OF THE FILE\n").expect("they have a heading");
-    assert!(line(incidents, "fire in the west").contains("40,000   15 min"));
-    assert!(line(incidents, "a quiet night").ends_with("no users hit"));
+    let (_, incidents) = text.split_once("\nSCRIPTED INCIDENTS\n").expect("they have a heading");
+    assert!(line(incidents, "fire in the west").contains("40,000    15 min"));
+    assert!(line(incidents, "a quiet night").ends_with("no impact"));
 }
 
 #[test]
@@ -178,53 +170,13 @@ fn what_is_cut_is_counted() {
         }
     }
     let text = view::answer(&report, false);
-    assert!(text.lines().count() <= 45 && text.contains(" more, the next hits 9 users: see --full"), "{text}");
-}
-
-#[test]
-fn users_who_go_without_about_as_much_are_one_line() {
-    let text = view::answer(&company(300), false);
-    assert!(line(&text, "users-158 and 146 others").contains("≤ 6.1 h"));
+    assert!(text.lines().count() <= 50 && text.contains(" more: see --full"), "{text}");
 }
 
 #[test]
 fn an_objective_missed_by_little_is_told_with_more_digits() {
     let text = view::answer(&report("web-shop"), false);
-    assert!(line(&text, "Worst:").contains("shop open again, 15.1 min (at most 15 min)"));
-}
-
-#[test]
-fn the_gravest_verdict_is_told_first() {
-    let objective = |name: &str, verdict, value: f64| Verdict {
-        name: name.into(),
-        verdict,
-        metric: Metric::Unavailability,
-        asks: "at least 99.9 %".into(),
-        value,
-        limit: 1e-3,
-        unit: "1".into(),
-        when: None,
-        note: None,
-    };
-    let mut report = Report::default();
-    let mut told = |verdict| {
-        report.objectives.push(verdict);
-        view::answer(&report, false).lines().nth(1).unwrap_or_default().to_owned()
-    };
-    assert_eq!(told(objective("a", Held::Met, 5e-4)), "1 of 1 objectives met. Tightest: a, 99.95 % (at least 99.9 %)");
-    assert_eq!(
-        told(objective("b", Held::Untested, 0.0)),
-        "1 of 2 objectives untested, 1 met. Untested: b, nothing could have broken it"
-    );
-    assert!(
-        told(objective("c", Held::Undecided, 9e-4))
-            .starts_with("1 of 3 objectives undecided, 1 untested, 1 met. Closest: c")
-    );
-    assert!(
-        told(objective("d", Held::Missed, 2e-3))
-            .starts_with("1 of 4 objectives missed, 1 undecided, 1 untested, 1 met. Worst: d")
-    );
-    assert!(told(objective("e", Held::Missed, f64::INFINITY)).contains("Worst: e, never (at least 99.9 %)"));
+    assert!(line(&text, "shop open again").contains("15.1 min, target 15 min"));
 }
 
 #[test]
@@ -233,14 +185,14 @@ fn nothing_seen_is_a_bound_and_no_perfect_score() {
     report.rows.push(Row { interval: Some((0.0, 1e-4)), ..row("staff", Metric::Unavailability, 0.0, "1") });
     let text = view::answer(&report, false);
     let line = line(&text, "staff");
-    assert!(line.contains("under 53 min") && line.contains("over 99.99 %"), "{line}");
+    assert!(line.contains("under 53 min") && line.contains("over 99.99%"), "{line}");
 }
 
 #[test]
 fn a_misspelt_loss_is_suggested() {
     let report = report("lync");
     let told = |when| view::timeline(&report, Some(when), false, false);
-    assert!(told("LINK").is_ok_and(|text| text.contains("link lisbon to porto, for 12 h: no users hit")));
+    assert!(told("LINK").is_ok_and(|text| text.contains("link lisbon to porto fails for 12 h: no users affected")));
     assert_eq!(told("site lisbo"), told("site lisbon"));
     assert!(told("site lisabon").is_err_and(|text| text.contains("did you mean `site lisbon`")));
     assert!(told("fire").is_err_and(|text| text.contains("there are `instance director@lisbon/1`")));
@@ -262,25 +214,6 @@ fn a_result_is_read_back_as_it_was_written() {
     report.rows[0].value = f64::INFINITY;
     let again: Report = serde_json::from_str(&view::json(&report)).expect("it is a report");
     assert!(again == report);
-}
-
-#[cfg(feature = "charts")]
-#[test]
-fn every_chart_is_drawn_as_svg_and_png() {
-    use view::chart::{Format, availability, causes, designs, losses, sweep, timeline, tornado};
-    for report in [report("one-pool"), report("lync"), company(300)] {
-        let svg = availability(&report, false, Format::Svg).expect("there is a year");
-        assert!(svg.starts_with(b"<svg ") && svg.ends_with(b"</svg>\n"));
-        assert!(availability(&report, false, Format::Png).is_ok_and(|png| png.starts_with(b"\x89PNG")));
-        let drawn = timeline(&report, None, Format::Svg);
-        assert_eq!(drawn.is_ok(), !report.courses.is_empty());
-    }
-    assert!(availability(&Report::default(), false, Format::Svg).is_err());
-    for report in [report("one-pool"), report("lync"), company(300)] {
-        assert!(causes(&report, Format::Svg).is_ok() && losses(&report, Format::Png).is_ok());
-        // What they show is in no result of one design.
-        assert!([designs, sweep, tornado].into_iter().all(|chart| chart(&report, Format::Svg).is_err()));
-    }
 }
 
 #[cfg(feature = "charts")]
@@ -314,8 +247,8 @@ fn names_cannot_command_a_browser() {
 fn a_pull_request_gets_the_answer_in_markdown() {
     same("web-shop.md", &view::markdown(&report("web-shop")));
     let mut report = report("one-pool");
-    report.losses[0].of = "a|b".into();
-    assert!(view::markdown(&report).contains("| any of 4 a\\|b instances |"));
+    report.losses[0].name = "a|b".into();
+    assert!(view::markdown(&report).contains("no impact: a\\|b"));
 }
 
 /// A company whose services each have users of their own; site 0 serves them all.

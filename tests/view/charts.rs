@@ -1,0 +1,212 @@
+//! Marks are where their values are on the axes, and extreme results stay readable.
+
+use super::fixtures::{ERP, compared, mean_times, pool, with_year};
+use super::svg::{Svg, assert_near};
+use super::{company, report, row};
+use hadr::results::amount::YEAR;
+use hadr::results::{Metric, Report, Row, Scorecard};
+use hadr::view::chart::{self, Format};
+use serde_json::json;
+
+const BLUE: &str = "fill=\"#0072B2\"";
+const AMBER: &str = "fill=\"#E69F00\"";
+
+/// Every chart that a result supports.
+pub fn all(report: &Report) -> Vec<Svg> {
+    let plain =
+        [chart::designs, chart::sweep, chart::cost, chart::tornado, chart::causes, chart::exceedance, chart::losses];
+    let charts = plain.map(|chart| chart(report, Format::Svg)).into_iter();
+    let charts = charts.chain([chart::timeline, chart::load].map(|chart| chart(report, None, Format::Svg)));
+    let charts = charts.chain([false, true].map(|full| chart::availability(report, full, Format::Svg)));
+    charts.filter(Result::is_ok).map(Svg::new).collect()
+}
+
+/// 3,000 users on all but one of 3, 4, 5 and 7 servers for 1,000 each: 150%, 100%, 75% and 50%.
+fn sizes() -> Report {
+    compared([(3, 1e-3), (4, 1e-4), (5, 1e-5), (7, 1e-6)].map(|(servers, unavailability)| {
+        (
+            servers.to_string(),
+            vec![("services.web.instances", servers.to_string())],
+            with_year(pool(servers), unavailability),
+        )
+    }))
+}
+
+#[test]
+fn designs_are_a_decade_apart_and_one_is_on_the_target() {
+    let report = sizes();
+    for svg in [chart::designs(&report, Format::Svg), chart::availability(&report, false, Format::Svg)].map(Svg::new) {
+        let dots = svg.dots(6.0);
+        assert!(dots[0].0 - dots[1].0 > 50.0);
+        assert_near(dots[0].0 - dots[1].0, dots[2].0 - dots[3].0);
+        assert_near(dots[1].0, svg.limit().0);
+        assert_near(dots[1].0, svg.text("Target 99.99%").x);
+        assert_near(dots[2].1, svg.text("web=5").y);
+        assert_near(dots[2].1, svg.text("web 75%").y);
+        svg.text("Smallest design that meets all objectives: web=5");
+    }
+}
+
+#[test]
+fn a_sweep_is_to_scale_and_marks_the_first_value_that_passes() {
+    let svg = Svg::new(chart::sweep(&sizes(), Format::Svg));
+    let (dots, zero) = (svg.dots(6.0), svg.text("0%").y);
+    let full = zero - dots[1].1;
+    assert!(full > 80.0);
+    assert_near(zero - dots[0].1, 1.5 * full);
+    assert_near(zero - svg.limit().1, 0.8 * full);
+    assert_near(dots[3].0 - dots[2].0, dots[2].0 - dots[0].0);
+    assert_near(svg.text("passes at 5 (5 servers)").x, dots[2].0);
+}
+
+#[test]
+fn two_parameters_make_a_grid_with_the_best_cell_outlined() {
+    let report = compared([(4, "1 h"), (4, "2 h"), (5, "1 h"), (5, "2 h")].map(|(servers, repair)| {
+        let settings = vec![("services.web.instances", servers.to_string()), ("assume.server.mttr", repair.into())];
+        (format!("{servers}, {repair}"), settings, with_year(pool(servers), 1e-5))
+    }));
+    let svg = Svg::new(chart::sweep(&report, Format::Svg));
+    let [left, top, right, bottom] = svg.shapes("stroke-width=\"3\"")[0];
+    assert_near((left + right) / 2.0, svg.text("5").x);
+    assert_near((top + bottom) / 2.0, svg.text("1 h").y);
+    assert_near(svg.text("FAIL").x, svg.text("4").x);
+    svg.text("Smallest design that meets all objectives: web instances = 5, server MTTR = 1 h");
+}
+
+#[test]
+fn the_best_of_two_thousand_candidates_is_marked() {
+    let candidate = |index: u32| {
+        let downtime =
+            index.is_multiple_of(10).then(|| row("staff", Metric::Unavailability, 1e-2 / f64::from(index + 500), "1"));
+        let mut card = json!(Scorecard::default());
+        card["inventory"] = json!({"servers": 1, "guests": 0, "cost": {"currency": "$", "infrastructure": 100 * index, "unpriced": []}});
+        card["unavailability"] = json!(downtime);
+        let evaluation = if downtime.is_some() {
+            "full"
+        } else if index < 500 {
+            "failures"
+        } else {
+            "skipped"
+        };
+        json!({"title": format!("n={index}"), "settings": [], "evaluation": evaluation, "scorecard": card})
+    };
+    let search = json!({"candidates": (0..2000).map(candidate).collect::<Vec<_>>(), "best": 500, "invalid": []});
+    let report = Report { optimization: serde_json::from_value(search).expect("a search"), ..pool(5) };
+    let svg = Svg::new(chart::cost(&report, Format::Svg));
+    let [(x, y)] = svg.dots(10.0)[..] else { panic!("one design is the best") };
+    assert_near(x, svg.text("$50,000").x);
+    assert_near(y, (svg.text("5.3 min").y + svg.text("99.999%").y) / 2.0);
+    assert_near(svg.limit().1, (svg.text("53 min").y + svg.text("99.99%").y) / 2.0);
+    svg.text("n=500 ($50,000)");
+    svg.text("no estimate: 450 · not simulated: 1,350");
+}
+
+#[test]
+fn recovery_times_and_the_rto_share_an_axis() {
+    let report = mean_times(ERP);
+    let svg = Svg::new(chart::losses(&report, Format::Svg));
+    let [minute, hour] = ["1 min", "1 h"].map(|tick| svg.text(tick).x);
+    assert_near(svg.limit().0, hour);
+    assert_near(svg.dots(6.0)[0].0, minute + (hour - minute) * (905.0_f64 / 60.0).log(60.0));
+    svg.text("Recovery time (log scale)");
+
+    let svg = Svg::new(chart::timeline(&report, Some("dc1"), Format::Svg));
+    let tick = |label: &str| svg.texts().into_iter().find(|text| text.content == label).expect("a tick").x;
+    assert_near(svg.limit().0, (tick("30") + 3.0 * tick("70")) / 4.0);
+    assert!(svg.text("decision").x < tick("30") && svg.text("dc1: down for 14 h").y < svg.text("capacity").y);
+}
+
+#[test]
+fn small_causes_are_folded_and_bars_are_to_scale() {
+    let mut report = with_year(pool(5), 2e-4);
+    let shares = [("web".to_owned(), 0.5), ("planned work on web".into(), 0.4)].into_iter();
+    let shares = shares.chain((0..20).map(|number| (format!("link {number}"), 0.005)));
+    report.rows.extend(
+        shares.map(|(cause, share)| Row {
+            because: Some(cause),
+            ..row("staff", Metric::Unavailability, share * 2e-4, "1")
+        }),
+    );
+    let svg = Svg::new(chart::causes(&report, Format::Svg));
+    let [top, _, other] = svg.shapes(BLUE)[..] else { panic!("two causes and the rest") };
+    assert_near(top[2], svg.limit().0);
+    assert_near(other[2] - other[0], (top[2] - top[0]) / 5.0);
+    assert!(svg.text("maintenance of web").y < svg.text("other").y);
+}
+
+#[test]
+fn the_chance_of_missing_the_target_is_on_its_line() {
+    let mut report = with_year(pool(5), 1e-5);
+    for (limit, share) in [("1 min", 0.96), ("10 min", 0.1), ("1 h", 0.008), ("8 h", 0.0), ("1 day", 0.0)] {
+        report
+            .rows
+            .push(Row { because: Some(format!("more than {limit}")), ..row("staff", Metric::Exceedance, share, "1") });
+    }
+    report.rows.push(row("sla", Metric::Breach, 0.01, "1"));
+    let svg = Svg::new(chart::exceedance(&report, Format::Svg));
+    let [_, _, (x, y), _, _] = svg.dots(6.0)[..] else { panic!("four thresholds and the target") };
+    assert_near(x, svg.limit().0);
+    assert_near(y, svg.text("1%").y);
+    svg.text("Chance of missing 99.99% in a year: 1%");
+}
+
+#[test]
+fn a_tornado_shows_which_end_is_doubled() {
+    let report = compared([("2 h", 40.0), ("1 h", 80.0), ("4 h", 20.0)].map(|(mtbf, minutes)| {
+        (mtbf.to_owned(), vec![("assume.server.mtbf", mtbf.to_owned())], with_year(pool(5), 60.0 * minutes / YEAR))
+    }));
+    let svg = Svg::new(chart::tornado(&report, Format::Svg));
+    let (halved, doubled) = (svg.shapes(BLUE)[0], svg.shapes(AMBER)[0]);
+    for (edge, tick) in [(doubled[0], "20"), (doubled[2], "40"), (halved[0], "40"), (halved[2], "80")] {
+        assert_near(edge, svg.text(tick).x);
+    }
+    assert_near(svg.limit().0, halved[0] + (halved[2] - halved[0]) * (52.6 - 40.0) / 40.0);
+    svg.text("Downtime per year is most sensitive to server MTBF");
+}
+
+#[test]
+fn extreme_results_stay_readable() {
+    let long = "a <very> long & winding name, ".repeat(4);
+    let text = ERP.replace("staff", &format!("'{long}'")).replace("app", &"application".repeat(4));
+    let mut base = mean_times(&text);
+    base.rows
+        .iter_mut()
+        .filter(|row| row.metric == Metric::TimeToRecover)
+        .take(1)
+        .for_each(|row| row.value = f64::INFINITY);
+    let report = compared((0..30).map(|index| {
+        let unavailability = [0.0, 1e-12, 1.0, 3e-5][index % 4];
+        (format!("{long}{index}"), vec![("title", format!("{index}{long}"))], with_year(base.clone(), unavailability))
+    }));
+    let charts = all(&report);
+    assert_eq!(charts.len(), 9);
+    let dots = charts[0].dots(6.0);
+    assert!(dots[0].0 < dots[1].0 && dots[1].0 < dots[3].0 && dots[3].0 < dots[2].0);
+    assert_eq!(charts[0].texts().iter().filter(|text| text.content.starts_with("a <very>")).count(), 30);
+    let losses = Svg::new(chart::losses(&report, Format::Svg));
+    assert_near(losses.dots(6.0).iter().map(|dot| dot.0).fold(0.0, f64::max), losses.text("never").x);
+    if let Ok(path) = std::env::var("DUMP") {
+        std::fs::write(path, hadr::view::json(&report)).unwrap();
+    }
+}
+
+#[test]
+fn results_without_scorecards_are_drawn() {
+    let released = |name| hadr_result(&format!("tests/compat/v0.2/{name}.json"));
+    let reports = [released("sweep"), released("sensitivity"), report("lync"), company(100), Report::default()];
+    let counts = reports.map(|report| all(&report).len());
+    assert_eq!(counts, [8, 9, 5, 4, 0]);
+}
+
+fn hadr_result(path: &str) -> Report {
+    serde_json::from_slice(&std::fs::read(path).expect("a file")).expect("a result")
+}
+
+/// Arabic needs shaping, whatever fonts are installed.
+#[test]
+fn a_png_warns_only_of_text_that_it_cannot_show() {
+    let report = Report { title: "Zürich → Москва عملاء".into(), ..pool(5) };
+    let png = chart::losses(&report, Format::Png).expect("a chart");
+    assert_eq!(png[16..24], [2560_u32, 1440].map(u32::to_be_bytes).concat());
+    assert!(chart::warning(&png).is_some_and(|text| text.contains('ع') && !text.contains(['ü', '→', 'М'])));
+}

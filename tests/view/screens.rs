@@ -1,0 +1,181 @@
+//! The first screen, timelines and plans.
+
+use super::fixtures::{ERP, compared, mean_times, with_year};
+use super::{company, line, report};
+use hadr::phrase::length;
+use hadr::results::{Finding, Held, Metric, Report, Verdict};
+use hadr::view;
+
+#[track_caller]
+fn assert_says(text: &str, parts: &[&str]) {
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    parts.iter().for_each(|part| assert!(words.contains(part), "no `{part}` in:\n{text}"));
+}
+
+#[test]
+fn each_objective_has_its_own_verdict() {
+    let mut report = mean_times(ERP);
+    assert_says(
+        &view::verdict(&report, false),
+        &[
+            "OBJECTIVES: 1 of 3 met, 1 untested",
+            "PASS back recovery time 15 min, target 1 h worst case: site dc1",
+            "FAIL writes data loss 30 s, target 10 s worst case: site dc1",
+            "UNTESTED sla availability target 99.99%",
+            "Overload: app@dc2 at 150% after site dc1 fails.",
+        ],
+    );
+    report.objectives.iter_mut().for_each(|own| (own.verdict, own.value) = (Held::Undecided, f64::INFINITY));
+    assert_says(
+        &view::answer(&report, false),
+        &["10 servers", "INCONCLUSIVE back no recovery", "all data lost, target 10 s"],
+    );
+}
+
+#[test]
+fn a_crowded_result_fits_the_screen() {
+    for (name, objectives) in [("x".repeat(150), 60), ("東京 ".repeat(40), 12), ("short".into(), 12)] {
+        let incidents: String =
+            (1..9).map(|hours| format!("  {hours}{name}: {{outage: dc1, for: {hours} min}}\n")).collect();
+        let base = with_year(mean_times(&format!("{ERP}incidents:\n{incidents}")), 1e-12);
+        let mut report = compared((0..12).map(|index| (format!("{index}{name}"), Vec::new(), base.clone())));
+        report.rows.extend(company(20).rows);
+        report.losses.extend(company(20).losses);
+        let objective = |index| Verdict { name: format!("{index}{name}"), ..base.objectives[0].clone() };
+        report.objectives = (0..objectives).map(objective).collect();
+        report.objectives[objectives - 1].verdict = Held::Missed;
+        report.findings = vec![Finding { text: name.repeat(3), path: name.clone(), line: Some(1) }; 9];
+        let caveats = ["precision_missed", "few_outages", "untried_combinations", "no_outages"];
+        let caveats = caveats.map(|kind| serde_json::json!({"kind": kind, "of": name, "value": 0.5}));
+        let sampling = serde_json::json!([{"method": "plain", "trials": 9, "episodes": 0, "target_precision": 0.1, "caveats": caveats}]);
+        report.sampling = serde_json::from_value(sampling).expect("a summary");
+        (report.title, report.interrupted, report.unsettled) = (name.clone(), true, vec![name.clone(); 3]);
+        let text = view::answer(&report, false);
+        assert!(text.lines().count() <= 50 && text.lines().all(|line| length(line) <= 100), "{text}");
+        assert_says(
+            &text,
+            &[&format!("FAIL {}", objectives - 1), "AVAILABILITY", "FINDINGS", "Precision", "more: see --full"],
+        );
+        println!("{text}");
+    }
+}
+
+/// Many users for a short time, and few for a long time, are not many for a long time.
+#[test]
+fn a_merged_row_is_one_real_failure_and_hides_no_worse_one() {
+    let mut report = company(40);
+    for row in report.rows.iter_mut().filter(|row| row.when.starts_with("instance")) {
+        let (users, seconds) = if row.when.ends_with('7') { (400.0, 26.0) } else { (1200.0, 10.0) };
+        row.value = match row.metric {
+            Metric::Out => users,
+            Metric::TimeToRecover => seconds,
+            _ => users * seconds,
+        };
+    }
+    assert_says(&view::failures(&report, false), &["service-0 (+35) 1,200 10 s", "service-7 (+3) 400 26 s"]);
+}
+
+#[test]
+fn the_times_of_a_row_share_a_unit() {
+    let mut report = report("one-pool");
+    for row in report.rows.iter_mut().filter(|row| row.metric == Metric::TimeToRecover) {
+        row.value = 103.0;
+        row.drawn
+            .iter_mut()
+            .for_each(|drawn| (drawn.p5, drawn.median, drawn.p95, drawn.worst) = (50.0, 103.0, 130.0, 138.0));
+    }
+    assert_says(&view::full(&report, false), &["1.7 min 2.3 min", "103 s 50 s 103 s 130 s 138 s"]);
+}
+
+#[test]
+fn degraded_time_has_a_cause() {
+    let report = super::played(
+        "{hadr: 1, study: {year: {trials: 8, sampling: plain}, incidents: {trials: 1}}, users: {staff: {count: 10, enter: web}},
+          services: {web: {instances: 3, needs: {search: {then: limited}}}, search: {}}}",
+    );
+    assert!(line(&view::full(&report, false), "down or degraded").contains("search ("));
+}
+
+#[test]
+fn events_after_a_repair_count_from_it() {
+    let text = view::timeline(&report("lync"), Some("lisbon"), true, false).expect("a timeline");
+    let events = text.lines().skip_while(|line| !line.starts_with("TIME")).skip(1);
+    let stamps: Vec<&str> =
+        events.filter_map(|line| line.split("  ").nth(1)).filter(|stamp| !stamp.is_empty()).collect();
+    assert!(
+        stamps.windows(2).all(|pair| pair[0] != pair[1]) && stamps.iter().any(|stamp| stamp.starts_with("14 h + ")),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_failure_is_found_by_either_name_and_by_any_instance() {
+    let report = mean_times(&format!("{ERP}incidents: {{leader lunch/1: {{crash: sql/1}}}}"));
+    for (typed, stored) in [
+        ("leader sql/1", "leader sql/1"),
+        ("Primary SQL/1", "leader sql/1"),
+        ("sql/1", "leader sql/1"),
+        ("sql/3", "instance sql/2"),
+        ("instance app@dc1/4", "instance app@dc1/1"),
+        ("dc1", "site dc1"),
+    ] {
+        assert_eq!(view::which(&report, Some(typed)), Ok(stored));
+    }
+    assert!(view::which(&report, Some("app@dc1/5")).is_err());
+    assert_says(&view::answer(&report, false), &["primary sql/1", "leader lunch/1"]);
+    assert_says(&view::csv(&report), &[",leader sql/1,", ",undetected,"]);
+}
+
+#[test]
+fn a_plan_states_objectives_overload_and_partial_recovery() {
+    let plan = |text: &str| view::plan(&mean_times(text), Some("site dc1"), &[]).expect("a plan");
+    assert_says(
+        &plan(ERP),
+        &[
+            "RTO (back): PASS, recovery time 15 min, target 1 h",
+            "RPO (writes): FAIL, data loss 30 s, target 10 s",
+            "Overload: app@dc2 peaks at 150% and is over capacity for 14 h",
+        ],
+    );
+    assert_says(
+        &plan(&ERP.replace("needs: sql", "needs: sql, overload: refuse")),
+        &["| 1,200 of 1,200 users | 0:00:00 | 15 min | down |", "| 400 of 1,200 users | 0:15:05 | 14 h | down |"],
+    );
+}
+
+fn odd_names() -> Report {
+    let mut report = mean_times(ERP);
+    for name in [
+        "東京の顧客",
+        "e\u{301}te\u{301}",
+        "=1+1",
+        " @SUM(A1)",
+        "\x1b[31mred",
+        "a\u{202e}b\u{2028}c",
+        "x,\"y\"|<b>&lt;",
+    ] {
+        report.rows.push(super::row(name, Metric::Unavailability, 1e-3, "1"));
+    }
+    report
+}
+
+#[test]
+fn columns_align_by_display_width() {
+    let text = view::answer(&odd_names(), false);
+    let characters = |name| line(&text, name).chars().count();
+    assert_eq!([characters("東京") + 5, characters("e\u{301}") - 2], [characters("=1+1"); 2]);
+}
+
+#[test]
+fn names_stay_text_in_every_format() {
+    let report = odd_names();
+    let all = super::wording::outputs(&report);
+    assert!(!all.contains(['\x1b', '\u{202e}', '\u{2028}']));
+    assert_says(&view::markdown(&report), &[r#"x,"y"\|\<b\>\&lt;"#]);
+    let text = view::csv(&report);
+    let records: Vec<_> =
+        csv::Reader::from_reader(text.as_bytes()).records().map(|record| record.expect("valid CSV")).collect();
+    for name in ["東京の顧客", "'=1+1", "' @SUM(A1)", " [31mred", "x,\"y\"|<b>&lt;"] {
+        assert!(records.iter().any(|record| &record[2] == name), "{name}");
+    }
+}

@@ -1,0 +1,117 @@
+//! Reads the geometry of a chart back from its SVG.
+
+use ab_glyph::{Font, FontRef};
+
+pub struct Svg(pub String);
+
+#[derive(Debug)]
+pub struct Text {
+    pub content: String,
+    pub x: f64,
+    pub y: f64,
+    /// Left, top, right and bottom.
+    bounds: [f64; 4],
+}
+
+fn attribute<'a>(element: &'a str, name: &str) -> &'a str {
+    element.split(&format!(" {name}=\"")).nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default()
+}
+
+fn number(element: &str, name: &str) -> f64 {
+    attribute(element, name).parse().expect("a number")
+}
+
+impl Svg {
+    /// Checks what holds for every chart: it is 16:9, and no text is tiny, off the slide or on another text.
+    #[track_caller]
+    pub fn new(picture: Result<Vec<u8>, String>) -> Self {
+        let svg = Self(String::from_utf8(picture.expect("a chart")).expect("UTF-8"));
+        assert_eq!(attribute(&svg.0, "viewBox"), "0 0 1280 720");
+        assert!(!svg.0.contains("NaN") && !svg.0.contains(|letter: char| letter.is_control() && letter != '\n'));
+        assert!(svg.elements("text").all(|text| number(text, "font-size") > 11.9));
+        let texts = svg.texts();
+        for (index, text) in texts.iter().enumerate() {
+            let [left, top, right, bottom] = text.bounds;
+            assert!(left >= 0.0 && top >= 0.0 && right <= 1280.0 && bottom <= 720.0, "{text:?} is off the slide");
+            for other @ Text { bounds, .. } in &texts[..index] {
+                let overlaps = left < bounds[2] && bounds[0] < right && top < bounds[3] && bounds[1] < bottom;
+                assert!(!overlaps, "{text:?} overlaps {other:?} in `{}`", texts[0].content);
+            }
+        }
+        svg
+    }
+
+    fn elements(&self, name: &'static str) -> impl Iterator<Item = &str> {
+        self.0.split('<').filter(move |element| element.starts_with(name))
+    }
+
+    pub fn texts(&self) -> Vec<Text> {
+        let fonts =
+            [&include_bytes!("../../assets/HadrSans.ttf")[..], include_bytes!("../../assets/HadrSans-Bold.ttf")];
+        let fonts = fonts.map(|bytes| FontRef::try_from_slice(bytes).expect("a font"));
+        let text = |element: &str| {
+            let (tag, content) = element.split_once('>').expect("a tag");
+            let entities = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&apos;", "'"), ("&amp;", "&")];
+            let content = entities.iter().fold(content.trim().to_owned(), |text, (from, to)| text.replace(from, to));
+            let ([x, y, size], font) =
+                (["x", "y", "font-size"].map(|name| number(tag, name)), &fonts[usize::from(tag.contains("bold"))]);
+            let units: f32 = content.chars().map(|letter| font.h_advance_unscaled(font.glyph_id(letter))).sum();
+            let width = size * f64::from(units / font.units_per_em().expect("an em"));
+            let left = match attribute(tag, "text-anchor") {
+                "start" => x,
+                "end" => x - width,
+                _ => x - width / 2.0,
+            };
+            let upward = [x - size / 2.0, y - width / 2.0, x + size / 2.0, y + width / 2.0];
+            let bounds =
+                if tag.contains("rotate") { upward } else { [left, y - size / 2.0, left + width, y + size / 2.0] };
+            Text { content, x, y, bounds }
+        };
+        self.elements("text").map(text).collect()
+    }
+
+    #[track_caller]
+    pub fn text(&self, content: &str) -> Text {
+        let all = || self.texts().into_iter().map(|text| text.content).collect::<Vec<_>>();
+        self.texts()
+            .into_iter()
+            .find(|text| text.content == content)
+            .unwrap_or_else(|| panic!("no `{content}` in {:?}", all()))
+    }
+
+    /// The centers of the circles with this radius.
+    pub fn dots(&self, radius: f64) -> Vec<(f64, f64)> {
+        self.elements("circle")
+            .filter(|dot| number(dot, "r") == radius)
+            .map(|dot| (number(dot, "cx"), number(dot, "cy")))
+            .collect()
+    }
+
+    /// The left, top, right and bottom of each line or area with this style, above the legend.
+    pub fn shapes(&self, style: &str) -> Vec<[f64; 4]> {
+        let bounds = |shape: &str| {
+            let numbers: Vec<f64> = attribute(shape, "points").split([' ', ',']).flat_map(str::parse).collect();
+            let start = [f64::MAX, f64::MAX, 0.0, 0.0];
+            numbers.chunks(2).fold(start, |[left, top, right, bottom], at| {
+                [left.min(at[0]), top.min(at[1]), right.max(at[0]), bottom.max(at[1])]
+            })
+        };
+        self.elements("poly")
+            .filter(|shape| shape.contains(style))
+            .map(bounds)
+            .filter(|bounds| bounds[1] < 680.0)
+            .collect()
+    }
+
+    /// Where the first dashed line of an objective starts.
+    pub fn limit(&self) -> (f64, f64) {
+        let [x, y, ..] = self.shapes("stroke=\"#222222\" stroke-width=\"2\"")[0];
+        (x, y)
+    }
+}
+
+/// Equal but for rounding to pixels.
+#[track_caller]
+pub fn assert_near(found: f64, expected: f64) {
+    assert!((found - expected).abs() <= 2.5, "at {found} instead of {expected}");
+}
