@@ -130,7 +130,7 @@ impl Report {
             let others = guesses.iter().filter_map(|guess| guess.objectives.get(number));
             if others.into_iter().any(|other| other.verdict != verdict.verdict) {
                 verdict.verdict = Held::Undecided;
-                verdict.note = Some("it depends on values that are not well known".into());
+                verdict.note = Some("the verdict depends on uncertain inputs".into());
             }
         }
     }

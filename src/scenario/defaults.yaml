@@ -30,9 +30,9 @@ assume:
 
 scenario: {people: {on-call: {}}}
 link: {latency: 0 s, transit: true}
-service: {min_available: 1, overload: serve, retries: 0, fails_to_start: 0 %, health_check: {}}
+service: {min_available: 1, overload: serve, retries: 0, fails_to_start: 0%, health_check: {}}
 need: {tolerate: 0 s}
-autoscale: {target: 70 %, delay: 5 min, scale_in_after: 15 min, assumed: [target, delay, scale_in_after]}
+autoscale: {target: 70%, delay: 5 min, scale_in_after: 15 min, assumed: [target, delay, scale_in_after]}
 health_check: {like: kubernetes, interval_from: start, fail_open: true}
 reschedule: {like: kubernetes}
 copy: {lag: 1 s, delay: 0 s, promoted_by: on-call, assumed: [lag]}
@@ -56,7 +56,7 @@ failover:
 failover by election: {promotion: 0 s}
 failover by advertisement: {promotion: 0 s}
 partitions: {count: 1}
-promotion: {duration: 5 s, success: 100 %, assumed: [duration]}
+promotion: {duration: 5 s, success: 100%, assumed: [duration]}
 fencing: {delay: 0 s}
 heartbeat:
   interval: 1 s
@@ -83,22 +83,22 @@ advertisement: {interval: 1 s, source: "keepalived.conf: advert_int"}
 synchronous: {wait_for: 1, at_least: 1}
 asynchronous: {lag: 1 s, assumed: [lag]}
 
-users: {writes: 100 %, via: dns}
-period: {level: 100 %}
+users: {writes: 100%, via: dns}
+period: {level: 100%}
 dns: {ttl: 60 s, health_check: route-53, source: "Amazon Route 53, health checks and DNS failover"}
 feature: {works_in_limited_mode: false}
 person: {notice: 5 min, decide: 10 min, act: 0 s, assumed: [notice, decide]}
 runbook: {by: on-call}
 maintenance: {drain: 0 s, max_unavailable: 1, only_if: all_up}
 when: {for: 0 s}
-step: {success: 100 %, retries: 0}
+step: {success: 100%, retries: 0}
 duration: {base: 0 s, per_1000_users: 0 s}
 
 event: {at: 1 min}
-rto: {level: limited, since: failure, until: 99 % of users, confidence: 95 %}
-utilization: {confidence: 95 %}
-rpo: {confidence: 95 %}
+rto: {level: limited, since: failure, until: 99% of users, confidence: 95%}
+utilization: {confidence: 95%}
+rpo: {confidence: 95%}
 availability: {level: limited, planned: counts}
 study: {seed: 1}
 horizon: {trials: 1000}
-year: {horizon: 10 years, start: new, precision: 10 %, sampling: auto}
+year: {horizon: 10 years, start: new, precision: 10%, sampling: auto}

@@ -9,9 +9,9 @@ use crate::results::{Kind, Report};
 
 /// The most rows for single failures and for incidents in a summary.
 pub(super) const ROWS: [usize; 2] = [10, 6];
-/// The most columns for the name of a failure, and of a pool.
+/// In a terminal: the most columns for the name of a failure, and for a pool or a phase.
 const NAME: usize = 36;
-const POOL: usize = 20;
+const SHORT_NAME: usize = 20;
 
 /// What a narrow table gives up, each in addition to the ones before.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
@@ -31,14 +31,13 @@ pub fn failures(report: &Report, color: bool) -> String {
 pub(super) fn print(costs: &[Cost], rows: [usize; 2], color: bool) -> String {
     let groups = Groups::new(costs, rows);
     let table = |layout, name| groups.table(layout, name, "see --full");
-    let layouts = [
-        (Layout::Complete, NAME),
-        (Layout::ShortHeadings, NAME),
-        (Layout::NoWorstTrial, NAME),
-        (Layout::NoWorstTrial, NAME - 6),
-    ];
-    let fitting = layouts.into_iter().map(|(layout, name)| table(layout, name)).find(|table| table.width() <= WIDTH);
-    fitting.unwrap_or_else(|| table(Layout::NoPoolNames, NAME)).print(WIDTH, color)
+    let layouts = [Layout::Complete, Layout::ShortHeadings, Layout::NoWorstTrial].map(|layout| (layout, NAME));
+    let shorter_names = (SHORT_NAME..=NAME).rev().map(|name| (Layout::NoPoolNames, name));
+    let mut tables = layouts.into_iter().chain(shorter_names).map(|(layout, name)| table(layout, name));
+    tables
+        .find(|table| table.width() <= WIDTH)
+        .unwrap_or_else(|| table(Layout::NoPoolNames, SHORT_NAME))
+        .print(WIDTH, color)
 }
 
 /// For a document. `rest` says where to find the rows that are left out.
@@ -63,8 +62,11 @@ impl<'a> Groups<'a> {
     }
 
     fn table(&self, layout: Layout, name: usize, rest: &str) -> Table {
-        let [peak, phase] =
-            if layout == Layout::Complete { ["peak utilization", "longest phase"] } else { ["utilization", "phase"] };
+        let [peak, phase] = match layout {
+            Layout::Complete => ["peak utilization", "longest phase"],
+            Layout::ShortHeadings | Layout::NoWorstTrial => ["peak util.", "phase"],
+            Layout::NoPoolNames => ["util.", "phase"],
+        };
         let mut table =
             Table::new(&["FAILURE IMPACT", "affected", "recovery", "worst", "degraded", "data loss", peak, phase]);
         let mut is_merged = false;
@@ -104,7 +106,8 @@ fn cells(line: &Alike, layout: Layout, name: usize) -> Vec<Cell> {
     let if_any = |value: f64, text: String| if value > 0.0 { text } else { String::new() };
     let worst_trial = if layout < Layout::NoWorstTrial { cost.out_worst } else { 0.0 };
     let [recovery, worst] = times([cost.out, worst_trial]).map(|text| text.replace(&time(f64::INFINITY), "never"));
-    let pool = if layout < Layout::NoPoolNames { cut(cost.pool, POOL) + " " } else { String::new() };
+    let shorter = (name / 2).max(SHORT_NAME);
+    let pool = if layout < Layout::NoPoolNames { cut(cost.pool, shorter) + " " } else { String::new() };
     let affected = cost.affected();
     vec![
         Cell::new(format!("{mark} {}", line.name(name)), ink),
@@ -118,11 +121,7 @@ fn cells(line: &Alike, layout: Layout, name: usize) -> Vec<Cell> {
             if cost.is_overloaded() { Ink::Bad } else { Ink::Plain },
         ),
         Cell::new(
-            if cost.is_felt() {
-                cut(cost.because.as_deref().unwrap_or_default(), name.min(60) / 2)
-            } else {
-                "no impact".into()
-            },
+            if cost.is_felt() { cut(cost.because.as_deref().unwrap_or_default(), shorter) } else { "no impact".into() },
             ink,
         ),
     ]

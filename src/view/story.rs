@@ -47,6 +47,8 @@ pub fn story(report: &Report, name: &str, full: bool) -> Option<Table> {
 struct Clock {
     /// The last event with a stamp of its own, in seconds since the failure.
     origin: f64,
+    /// Later events count from the origin until this time.
+    until: f64,
     previous: Option<f64>,
 }
 
@@ -64,10 +66,11 @@ impl Clock {
             let digits = (3..7).find(|&digits| time_in(at - origin, digits) != time_in(previous - origin, digits));
             time_in(at - origin, digits.unwrap_or(7))
         };
-        if self.origin >= Self::LATE && at < 1.25 * self.origin {
+        if self.origin >= Self::LATE && at < self.until {
             return format!("{} + {}", time_in(self.origin, 3), since(self.origin));
         }
-        self.origin = at;
+        let follows_pause = previous < at / 2.0;
+        (self.origin, self.until) = (at, at * if follows_pause { 1.25 } else { 1.02 });
         since(0.0)
     }
 }

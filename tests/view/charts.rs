@@ -185,20 +185,17 @@ fn extreme_results_stay_readable() {
     assert_eq!(charts[0].texts().iter().filter(|text| text.content.starts_with("a <very>")).count(), 30);
     let losses = Svg::new(chart::losses(&report, Format::Svg));
     assert_near(losses.dots(6.0).iter().map(|dot| dot.0).fold(0.0, f64::max), losses.text("never").x);
-    if let Ok(path) = std::env::var("DUMP") {
-        std::fs::write(path, hadr::view::json(&report)).unwrap();
-    }
 }
 
 #[test]
 fn results_without_scorecards_are_drawn() {
-    let released = |name| hadr_result(&format!("tests/compat/v0.2/{name}.json"));
+    let released = |name| saved(&format!("tests/compat/v0.2/{name}.json"));
     let reports = [released("sweep"), released("sensitivity"), report("lync"), company(100), Report::default()];
     let counts = reports.map(|report| all(&report).len());
     assert_eq!(counts, [8, 9, 5, 4, 0]);
 }
 
-fn hadr_result(path: &str) -> Report {
+fn saved(path: &str) -> Report {
     serde_json::from_slice(&std::fs::read(path).expect("a file")).expect("a result")
 }
 

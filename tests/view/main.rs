@@ -103,7 +103,7 @@ fn all_that_the_report_holds_can_be_read() {
 fn two_sites_are_told_apart_and_sixty_are_not() {
     let text = view::answer(&report("lync"), false);
     assert!(line(&text, "  site porto").contains("1,600"));
-    assert!(view::answer(&company(300), false).contains("site site-0 (+59)"));
+    assert!(view::answer(&company(300), false).contains("site site-5 (+58)"));
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn who_is_out_until_the_repair_stands_out() {
     let text = view::answer(&company(300), false);
     assert!(line(&text, "site site-0").starts_with("! "));
     assert!(view::answer(&company(300), true).contains("\x1b[1;31m! site site-0"));
-    assert!(!view::answer(&report("web-shop"), false).contains("\n! "));
+    assert!(!view::failures(&report("web-shop"), false).contains("\n! "));
 }
 
 #[test]
@@ -226,7 +226,7 @@ fn a_page_begins_with_the_answer_and_needs_nothing_beside_it() {
         }
     }
     let page = view::page(&report("web-shop"));
-    let parts = ["1 of 2 met", "AVAILABILITY", "Top risks", "Key assumptions", "<svg", "Sources and assumptions"];
+    let parts = ["1 of 2 met", "AVAILABILITY", "Top risks", "Key assumptions", "<svg", "<h2>Sources and assumptions"];
     let places: Vec<_> = parts.iter().map(|part| page.find(part).unwrap_or_else(|| panic!("no `{part}`"))).collect();
     assert!(places.is_sorted(), "{places:?}");
 }

@@ -56,7 +56,6 @@ fn a_crowded_result_fits_the_screen() {
             &text,
             &[&format!("FAIL {}", objectives - 1), "AVAILABILITY", "FINDINGS", "Precision", "more: see --full"],
         );
-        println!("{text}");
     }
 }
 

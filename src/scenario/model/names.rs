@@ -41,7 +41,7 @@ names! {
     DeciderName
     /// The name of a person, or `nobody`.
     PromoterName
-    /// The name of planned work.
+    /// The name of a maintenance plan.
     MaintenanceName
     /// The name of a release that turns out bad.
     ReleaseName

@@ -16,8 +16,8 @@ impl Health {
         let what = Thing::Instance(instance);
         let text = match how {
             Planned::Drained => "users are sent away from",
-            Planned::Down => "planned work begins on",
-            Planned::Back => "planned work ends on",
+            Planned::Down => "maintenance begins on",
+            Planned::Back => "maintenance ends on",
         };
         at.say(|| format!("{text} {}", system.name_of(what)));
         self.changed.push(instance);

@@ -59,13 +59,13 @@ impl Serve {
         }
         let led = &mut self.groups[group as usize];
         (led.counted, led.stopped) = (led.recount(&system.groups[group as usize], leader), false);
-        let votes = plural(led.counted.count_ones() as usize, "vote");
+        let state = match led.counted.count_ones() {
+            0 => "lost: no voting member is left".into(),
+            votes => format!("reconfigured: {}", plural(votes as usize, "vote")),
+        };
         self.turn(group, system);
         at.say(|| {
-            format!(
-                "quorum of {} is reconfigured: {votes}",
-                system.services[system.groups[group as usize].service as usize].name
-            )
+            format!("quorum of {} is {state}", system.services[system.groups[group as usize].service as usize].name)
         });
     }
 

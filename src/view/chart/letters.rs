@@ -121,11 +121,16 @@ pub(super) fn pixels(
 ) -> Vec<(i32, i32, f64)> {
     // Capitals are 0.73 em high.
     let base = (middle + 0.365 * letters.size).round() as f32;
-    let outlines = letters.lay_out(text).filter_map(|(letter, start, _)| {
-        let at = point(left as f32 + start, base);
+    let mut origin = left as f32;
+    let outlines = letters.lay_out(text).filter_map(|(letter, start, end)| {
+        let at = point(origin + start, base);
         match letters.lacks(letter).then(|| fallback.font_for(letter)) {
             None => letters.outline(letters.font(), letter, at),
-            Some(Some(font)) => letters.outline(font, letter, at),
+            Some(Some(font)) => {
+                // Its real width replaces the standard one.
+                origin += font.as_scaled(letters.scale(font)).h_advance(font.glyph_id(letter)) - (end - start);
+                letters.outline(font, letter, at)
+            }
             Some(None) => letters.outline(letters.font(), char::REPLACEMENT_CHARACTER, at),
         }
     });

@@ -34,7 +34,7 @@ impl<'a, 'p> Plot<'a, 'p> {
     /// Draws the mesh and the axes around `frame`. `names` is the style of the vertical axis' labels.
     pub fn new(area: &'a Area<'p>, frame: Frame, x: Scale, y: Scale, names: Letters) -> Drawn<Self> {
         let x = x.thinned(frame.width(), |label| widest(label, TEXT) + 10.0);
-        let y = y.thinned(frame.height(), |label| (names.size + 5.0) * label.lines().count() as f64 - 4.0);
+        let y = y.thinned(frame.height(), |label| (names.size + 16.0) * label.lines().count() as f64 - 15.0);
         let (below, x_title, y_title) =
             (axis_height(&x), TEXT.name(&x.title, 900.0), TEXT.name(&y.title, frame.height() + 30.0));
         let mut chart = ChartBuilder::on(area)

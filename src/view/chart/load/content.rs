@@ -77,7 +77,7 @@ impl<'a> Content<'a> {
         let has_capacity = load.pools.iter().any(|pool| pool.stages.peak.utilization.is_some());
         let pools = load.pools.iter().filter(|pool| pool.stages.peak.utilization.is_some() == has_capacity);
         let affected = Some(cost.hit_text()).filter(|hit| !hit.is_empty()).map(|hit| format!("{hit} affected"));
-        let data_loss = (cost.data > 0.0).then(|| format!("data loss {}", data(cost.data)));
+        let data_loss = (cost.data > 0.0).then(|| format!("data loss: {}", data(cost.data)));
         let facts: Vec<String> = [affected, data_loss].into_iter().flatten().collect();
         Self {
             load,
