@@ -84,6 +84,9 @@ fn unused_default(kind: &str, keys: &[&str], tree: &Node<'_>, scenario: &Scenari
         "link" if places.len() < 2 => absent("links"),
         "sla" if services.values().all(|service| service.sla.is_none()) => absent("service with an `sla`"),
         "sla" if keys.first() == Some(&"mtbf") => Some("the failure rate follows from the `sla`: set that".into()),
+        "health_check" if tree.get("services")?.children().all(|service| service.get(kind).is_some()) => {
+            Some("all services have their own: set `services.NAME.health_check`".into())
+        }
         "promotion" if services.values().all(|service| service.failover.is_none()) => absent("`failover`"),
         "site" => own_rates("places", places.iter().map(|(name, place)| (name, &place.failures)), keys, tree),
         // A site that no link names has implied links, which use the default.

@@ -82,7 +82,8 @@ impl<'t> Reader<'t, '_> {
         let info = error.info();
         let reason =
             info.strip_prefix("while ").and_then(|info| info.split_once(", ")).map_or(&*info, |(_, reason)| reason);
-        let help = HELP.iter().find(|(word, _)| reason.contains(word)).map_or("", |(_, help)| help);
+        let usual = || HELP.iter().find(|(word, _)| reason.contains(word)).map_or("", |(_, help)| help);
+        let help = pasted(self.text).unwrap_or_else(usual);
         self.refuse(place, &format!("invalid syntax: {reason}"), help)
     }
 
@@ -198,6 +199,15 @@ const HELP: [(&str, &str); 9] = [
     ("unexpected character", "quote text that begins with a special character"),
     ("", "check the indentation, and that a space follows each `:`"),
 ];
+
+/// Help for what copying from a web page or a chat leaves in a text.
+fn pasted(text: &str) -> Option<&'static str> {
+    if text.lines().any(|line| line.starts_with("```")) {
+        return Some("remove the lines of the Markdown code fence");
+    }
+    let has_no_break_space = [":\u{a0}", "\n\u{a0}", "-\u{a0}"].iter().any(|space| text.contains(space));
+    has_no_break_space.then_some("the file has no-break spaces (U+00A0): replace them with ordinary ones")
+}
 
 /// What a text without quotes stands for.
 fn scalar(text: Cow<'_, str>, style: ScalarStyle) -> Kind<'_> {

@@ -1,6 +1,6 @@
 //! Encodings, drill sheets and OpenSLO files.
 
-use crate::{assert_matches, design, summary};
+use crate::{assert_matches, design, problems, summary};
 use hadr::scenario::slo;
 use hadr::text::decode;
 use hadr::view::measured;
@@ -15,6 +15,12 @@ fn encodings() {
             assert_eq!(decode(&saved.encode_utf16().flat_map(order).collect::<Vec<u8>>()), text);
         }
     }
+}
+
+#[test]
+fn pasted_text_names_its_cause() {
+    assert_matches(&problems("services: [web]\n```", &[]), "code fence");
+    assert_matches(&problems("title:\u{a0}a\nservices: [web]", &[]), "no-break spaces");
 }
 
 #[test]

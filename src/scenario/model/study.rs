@@ -4,23 +4,23 @@ use crate::scenario::value::{Share, Span};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// How long and how often to simulate.
+/// Simulation settings.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub struct Study {
-    /// Another seed, other draws.
+    /// The random seed.
     pub seed: u64,
-    /// How losses and incidents are followed.
+    /// Settings for single failures and scripted incidents.
     pub incidents: Horizon,
-    /// How an average year is estimated.
+    /// Settings for the annual availability estimate.
     pub year: Year,
 }
 
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["horizon"]))]
 pub struct Horizon {
-    /// How long an incident is followed; until all is calm if not said.
+    /// The simulated time per incident; by default, until the system is stable.
     pub horizon: Option<Span>,
-    /// How many histories are drawn.
+    /// The number of random trials of each failure.
     #[schemars(range(min = 1))]
     pub trials: u32,
 }
@@ -28,14 +28,14 @@ pub struct Horizon {
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["horizon"]))]
 pub struct Year {
-    /// How long each history lasts.
+    /// The simulated time per trial.
     pub horizon: Span,
-    /// How many histories; until the `precision` is reached if not said.
+    /// The number of trials; by default, as many as `precision` requires.
     #[schemars(range(min = 1))]
     pub trials: Option<u32>,
-    /// Whether all parts are new at the beginning, or of all ages.
+    /// Whether components start out `new`, or with steady-state ages (`settled`).
     pub start: Start,
-    /// Target half-width of the 95 % confidence interval, relative to the estimate.
+    /// Target half-width of the 95% confidence interval, relative to the estimate.
     pub precision: Share,
     /// How failures are sampled.
     #[serde(default)]
