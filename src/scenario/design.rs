@@ -77,6 +77,8 @@ impl<'t> Draft<'t> {
             scenario.order = order.clone();
             for (name, service) in &mut scenario.services {
                 service.runs_on = service.host_pools.first().cloned();
+                service.replacement_is_implied = service.replaced_after.is_some()
+                    && !notes.places.contains_key(&format!("services.{name}.replaced_after"));
                 service.health_check_is_stated = notes.places.contains_key(&format!("services.{name}.health_check"));
             }
             Some(scenario)

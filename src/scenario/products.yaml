@@ -204,6 +204,9 @@ failover:
     source: "administrator's handbook: typically within 30 s, detection included; User Guide, high availability"
     assumed: [standby_serves]
     shapes:
+      any:
+        service: {replaced_after: 10 min, placement: {within: zone}}
+        source: "Amazon Aurora User Guide, high availability: a writer is recreated in its zone, typically within 10 min"
       several regions:
         when: {sites: 2..}
         automatic: within_site
@@ -225,6 +228,10 @@ failover:
     standby_serves: reads
     source: "User Guide: lag typically under 1 s; failover across regions must be requested and takes minutes"
     assumed: [promotion.cross_site, standby_serves]
+    shapes:
+      any:
+        service: {replaced_after: 10 min, placement: {within: zone}}
+        source: "Amazon Aurora User Guide, high availability: a writer is recreated in its zone, typically within 10 min"
   rds-multi-az:
     version: Amazon RDS Multi-AZ DB instance
     covers: {members: 1..2, witnesses: 0..1}
@@ -235,6 +242,9 @@ failover:
     source: "User Guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s"
     assumed: [replication.synchronous.drop_after]
     shapes:
+      any:
+        service: {replaced_after: 10 min, placement: {within: zone}}
+        assumed: [service]
       several regions:
         when: {sites: 2..}
         warning: "a Multi-AZ DB instance cannot span regions"
@@ -249,6 +259,10 @@ failover:
     source: "minimizing downtime with Multi-AZ: the replica with the least lag is promoted in a few seconds"
     assumed: [detect, promotion]
     shapes:
+      any:
+        service: {replaced_after: 10 min, placement: {within: zone}}
+        source: "Amazon ElastiCache, minimizing downtime with Multi-AZ: a failed node is replaced in its zone"
+        assumed: [service.replaced_after]
       several regions:
         when: {sites: 2..}
         warning: "an ElastiCache replication group cannot span regions"

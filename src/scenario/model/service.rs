@@ -70,6 +70,9 @@ pub struct Service {
     #[serde(default)]
     #[schemars(skip)]
     pub health_check_is_stated: bool,
+    /// Whether `replaced_after` comes from a product profile.
+    #[serde(skip)]
+    pub(crate) replacement_is_implied: bool,
     /// One instance is the primary, and another takes over when it fails.
     pub failover: Option<Failover>,
     /// Replicas that are never promoted automatically.

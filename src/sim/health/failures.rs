@@ -159,7 +159,7 @@ impl Health {
     /// An instance fails above its capacity, and is repaired as after any failure.
     pub fn stop(&mut self, instance: Instance, at: &mut Moment, system: &System) {
         self.turn(Thing::Instance(instance), true, false, at, system);
-        self.await_recovery(Thing::Instance(instance), true, at, system);
+        self.await_recovery(Thing::Instance(instance), true, false, at, system);
         let part = system.parts_of(instance).next();
         if let Some(part) = system.waits_for_repair(Thing::Instance(instance)) {
             return self.broken.push(Damage { part, by_chance: false });

@@ -37,10 +37,18 @@ impl Health {
     }
 
     /// Starts the recovery from a failure that is not random. `is_process`: the server is unharmed.
-    pub(in crate::sim) fn await_recovery(&mut self, what: Thing, is_process: bool, at: &mut Moment, system: &System) {
+    pub(in crate::sim) fn await_recovery(
+        &mut self,
+        what: Thing,
+        is_process: bool,
+        is_replica: bool,
+        at: &mut Moment,
+        system: &System,
+    ) {
         let Thing::Instance(instance) = what else { return };
         let Some(recovery) = system.placement.recovery.get(&system.service_of(instance)) else { return };
-        let [restart, replacement] = [recovery.restart.filter(|_| is_process), recovery.replacement]
+        let replacement = recovery.replacement.filter(|_| !(is_replica && recovery.is_implied));
+        let [restart, replacement] = [recovery.restart.filter(|_| is_process), replacement]
             .map(|time| time.map_or(f64::INFINITY, |time| draw(&time, instance, at, system)));
         let due = at.after(restart.min(replacement), Event::Recovers(instance));
         let is_restart = restart <= replacement || self.host_of(instance).is_some();

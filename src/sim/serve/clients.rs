@@ -4,9 +4,18 @@ use super::Serve;
 use super::led::{Nodes, bit, each, subset};
 use crate::scenario::model::Writers;
 use crate::sim::health::Health;
-use crate::sim::system::{Group, Level, Node, Site, System};
+use crate::sim::system::{Group, Level, Node, Site, System, Thing, Who};
 
 impl Serve {
+    /// Whether this is an instance that is not the last primary of any partition of its service.
+    pub(crate) fn is_replica(&self, what: Thing, system: &System) -> bool {
+        let Thing::Instance(instance) = what else { return false };
+        system.led(system.service_of(instance)).all(|group| {
+            let primary = usize::from(self.groups[group as usize].last_primary);
+            system.groups[group as usize].nodes[primary].who != Who::Instance(instance)
+        })
+    }
+
     /// The reachable primary that can acknowledge writes. Of several, the one with the highest term.
     pub(crate) fn writer(&self, group: Group, from: Site, system: &System, health: &Health) -> Option<Node> {
         let (is, led) = (&system.groups[group as usize], &self.groups[group as usize]);

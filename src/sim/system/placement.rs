@@ -44,6 +44,8 @@ pub(crate) struct Recovery {
     pub restart: Option<Law>,
     /// After any failure.
     pub replacement: Option<Law>,
+    /// A product profile promises a new primary only, so a scripted failure of a replica lasts as stated.
+    pub is_implied: bool,
 }
 
 impl Rules {

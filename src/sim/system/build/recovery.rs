@@ -26,7 +26,10 @@ impl Build<'_> {
             let mode = self.system.parts[part as usize].mode;
             self.system.parts[part as usize].mode = *shortened.entry(mode).or_insert_with(|| self.shorten(mode, time));
         }
-        self.system.placement.recovery.insert(at, Recovery { restart, replacement });
+        self.system
+            .placement
+            .recovery
+            .insert(at, Recovery { restart, replacement, is_implied: service.replacement_is_implied });
     }
 
     /// Adds a variant of a failure mode that ends after `recovery` at the latest, and needs no crew.

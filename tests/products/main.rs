@@ -1,0 +1,36 @@
+//! Product profiles and failover rules, checked against the vendors' documentation in trials with mean times.
+
+mod profiles;
+mod rules;
+
+use hadr::results::History;
+use hadr::scenario::{self, Document};
+use hadr::sim::engine::Chance;
+use hadr::sim::system::System;
+use hadr::sim::{Begin, Trial};
+use hadr::study::losses;
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
+
+fn read(text: &str) -> Document {
+    scenario::read("test.yaml", text.as_bytes()).unwrap_or_else(|problems| panic!("{}", problems.render(false)))
+}
+
+/// One trial of each incident, by name.
+fn incidents(text: &str, chance: Chance) -> BTreeMap<String, History> {
+    let scenario = read(text).designs.remove(0).scenario;
+    let (system, stop) = (System::new(&scenario), AtomicBool::new(false));
+    let mut trial = Trial::new(&system);
+    let trials = losses::incidents(&scenario, &system).into_iter().map(|case| {
+        let begin = Begin { chance, start: 0.0, failures: false, script: &case.script, story: true, stop: &stop };
+        let mut history = History::new(&system, &[]);
+        assert!(trial.run(&begin, 86_400.0, &mut history).is_ok(), "`{}` does not stabilize:\n{text}", case.loss.name);
+        (case.loss.name, history.finish(&mut trial))
+    });
+    trials.collect()
+}
+
+/// The longest interruption of the first user group, in seconds.
+fn longest(history: &History) -> f64 {
+    history.kinds[0].interruptions(0.0, false).iter().map(|(from, to)| to - from).fold(0.0, f64::max)
+}
