@@ -8,7 +8,7 @@
 #           Rules that can match together must not set the same key.
 failover:
   patroni:
-    version: Patroni 4
+    version: Patroni 3 and 4
     covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 30 s, renew: 10 s, poll: 500 ms}}
@@ -318,6 +318,7 @@ failover:
     covers: {members: 2..}
     voters: managed
     detect: {lease: {ttl: 9 s, renew: 2 s}}
+    step_down: 9 s
     replication:
       synchronous:
         wait_for: all
@@ -330,7 +331,7 @@ failover:
     failback_check: 300 s
     promotion: 0 s
     source: "broker.session.timeout.ms, broker.heartbeat.interval.ms, replica.lag.time.max.ms, min.insync.replicas, leader.imbalance.check.interval.seconds"
-    assumed: [partitions, promotion]
+    assumed: [partitions, promotion, step_down]
 reschedule:
   kubernetes:
     noticed_after: 50 s
