@@ -29,7 +29,7 @@ fn group(checker: &mut Checker<'_>, name: &str, service: &Service, failover: &Fa
     let nodes = shape.members + service.copies.len() + shape.witnesses;
     if nodes > MOST {
         let message = format!("{base} has {nodes} members, copies and voters; a failover group can have {MOST}");
-        checker.error(&path, message, "group the servers into services, and list those as `members`");
+        return checker.error(&path, message, "group the servers into services, and list those as `members`");
     }
     if checker.notes.products.contains_key(&path) {
         coverage(checker, &path, service, shape);

@@ -10,13 +10,10 @@ use crate::sim::watch::leader;
 impl Look<'_> {
     /// A leader needs its votes, and gives way to a newer one.
     pub(super) fn mind_leaders(&mut self, at: &mut Moment) {
-        // Where each decides for itself, nobody tells of leaders elsewhere.
-        let voters_tell = self.led.needed(self.is) > 1;
         for node in each(self.led.awake & self.led.claimants) {
             let newer = self.led.leaders().filter(|&other| {
-                let shared = self.led.reach[usize::from(node)] & self.led.reach[usize::from(other)] & self.led.counted;
                 let term = |node: Node| self.led.members[usize::from(node)].term;
-                term(other) > term(node) && (self.led.reaches(node, other) || voters_tell && shared != 0)
+                term(other) > term(node) && self.hears_of(node, other)
             });
             if let Some(new) = newer.max_by_key(|&other| self.led.members[usize::from(other)].term) {
                 let told = self.led.members[usize::from(new)].since == at.now && self.led.reaches(node, new);
@@ -29,7 +26,7 @@ impl Look<'_> {
             }
             let own = self.led.members[usize::from(node)].term;
             let known = |other: Node| self.listeners[usize::from(other)].term;
-            if voters_tell && each(self.led.reach[usize::from(node)]).any(|other| known(other) > own) {
+            if self.consults_voters() && each(self.led.reach[usize::from(node)]).any(|other| known(other) > own) {
                 // Somebody has led since, and is away now.
                 at.orders.push(Order::Resign(self.group, node));
                 continue;
@@ -81,6 +78,8 @@ impl Look<'_> {
             self.drop(leader, at);
             if self.is.replaced_after.is_finite() {
                 self.place_copies(leader, at);
+            } else if self.led.holders != self.is.holders {
+                self.restore_copies(leader, at);
             }
         }
         let term = |node: &Node| self.led.members[usize::from(*node)].term;
@@ -145,6 +144,14 @@ impl Look<'_> {
         chosen
     }
 
+    /// Takes back the members that a forced failover has left without a copy, as they return.
+    fn restore_copies(&mut self, leader: Node, at: &mut Moment) {
+        let holders = self.copies_beside(leader, true);
+        if holders.count_ones() > self.led.holders.count_ones() {
+            self.plan(leader, Step::Places(holders), at.now, at);
+        }
+    }
+
     /// A partition gets another copy for each one that is lost for long.
     fn place_copies(&mut self, leader: Node, at: &mut Moment) {
         let holders = self.copies_beside(leader, true);
@@ -158,7 +165,9 @@ impl Look<'_> {
     pub(super) fn fencing(&self, node: Node, lost: Node, at: &Moment) -> Option<f64> {
         let (law, delay) = self.is.fencing.as_ref().filter(|_| node < self.is.members)?;
         // Who has given up its claim, or whose process is known to be dead, writes no longer.
-        let harmless = self.led.resigned | self.led.refuse | self.led.fenced | self.led.reach[usize::from(node)];
+        let is_connected = self.health.joined(self.site(node), self.site(lost));
+        let known_stopped = if is_connected { self.led.resigned | self.led.refuse } else { 0 };
+        let harmless = known_stopped | self.led.fenced | self.led.reach[usize::from(node)];
         let takes = at.takes(law, self.is.nodes[usize::from(node)].key ^ 4) + if node == 0 { 0.0 } else { *delay };
         (harmless & bit(lost) == 0).then_some(takes)
     }
@@ -187,7 +196,8 @@ impl Look<'_> {
         let enough = matches!(wait_for, Enough::Count(count) if answer.count_ones() >= *count);
         // Who may still take over has to be switched off first.
         let sure = if self.is.fencing.is_some() { self.led.fenced | self.led.refuse } else { Nodes::MAX };
-        let silent = if votes { list & !answer & sure & self.is.member_set() } else { 0 };
+        let silent =
+            if votes { list & !answer & sure & self.is.member_set() & !self.known_promotions(leader) } else { 0 };
         self.forget(leader, |step| matches!(*step, Step::Drops(node) if silent & bit(node) == 0));
         for node in each(silent) {
             let known_down = self.led.departed | if self.is.drop_on_reset { self.led.refuse } else { 0 };

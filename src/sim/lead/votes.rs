@@ -3,7 +3,7 @@
 use super::{Look, Step};
 use crate::scenario::model::Enough;
 use crate::sim::order::Moment;
-use crate::sim::serve::{Role, bit, each};
+use crate::sim::serve::{Nodes, Role, bit, each};
 use crate::sim::system::{How, Node, Replication};
 use crate::sim::watch::leader::{clock, random_part};
 
@@ -36,7 +36,7 @@ impl Look<'_> {
     fn may_succeed_now(&self, node: Node) -> bool {
         let rejoins = !matches!(self.is.detect.how, How::Heartbeat { rejoins: false, .. });
         let joined = rejoins || self.state.cut_off & bit(node) == 0;
-        let is_monitored = !self.is.needs_monitor || self.led.votes(node) & !self.is.member_set() != 0;
+        let is_monitored = !self.is.needs_monitor || self.led.monitors(self.is, node) != 0;
         joined
             && is_monitored
             && self.state.permitted & bit(node) != 0
@@ -61,10 +61,28 @@ impl Look<'_> {
         members.filter(move |&other| self.led.copies.is_behind(usize::from(node), usize::from(other)))
     }
 
-    /// Whether a member that it reaches, or it itself, is taking over or leads again: then a candidate waits.
+    /// Whether a candidate has to wait, because it knows of a promotion or reaches a primary that is about to resume.
     pub(super) fn reaches_successor(&self, node: Node) -> bool {
-        let taking = |node: Node| self.pending(node, |step| matches!(step, Step::TakesOver { .. } | Step::LeadsAgain));
-        each(self.led.reach[usize::from(node)] & ((1 << self.is.members) - 1)).any(taking)
+        let resumes = |other| self.pending(other, |step| *step == Step::LeadsAgain);
+        self.known_promotions(node) & self.is.member_set() != 0
+            || each(self.led.reach[usize::from(node)] & self.is.member_set()).any(resumes)
+    }
+
+    /// The nodes of whose promotion in progress a member knows.
+    pub(super) fn known_promotions(&self, node: Node) -> Nodes {
+        let promotions = self.state.pending.iter().filter(|pending| matches!(pending.step, Step::TakesOver { .. }));
+        promotions.filter(|pending| self.hears_of(node, pending.node)).fold(0, |set, pending| set | bit(pending.node))
+    }
+
+    /// Whether a member learns the role of another one, directly or from a common voter.
+    pub(super) fn hears_of(&self, node: Node, other: Node) -> bool {
+        let common = self.led.reach[usize::from(node)] & self.led.reach[usize::from(other)] & self.led.counted;
+        self.led.reaches(node, other) || common != 0 && self.consults_voters()
+    }
+
+    /// False where a member's own vote is enough.
+    pub(super) fn consults_voters(&self) -> bool {
+        self.led.needed(self.is) > u32::from(self.led.voters & self.is.member_set() != 0)
     }
 
     /// How far a member is behind, as far as it can know.
@@ -97,7 +115,7 @@ impl Look<'_> {
             Some(Enough::Count(count)) => lost >= count,
             Some(Enough::Majority) | None => lost >= self.led.needed(self.is),
         };
-        let is_confirmed = !self.is.needs_monitor || each(votes & !self.is.member_set()).any(|voter| misses(&voter));
+        let is_confirmed = !self.is.needs_monitor || each(self.led.monitors(self.is, node)).any(|voter| misses(&voter));
         enough && is_confirmed && lost > 0 && self.led.has_votes(self.is, node)
     }
 

@@ -156,6 +156,11 @@ impl Led {
         }
     }
 
+    /// The external voters that a member reaches, even if a dynamic quorum does not count them.
+    pub(crate) fn monitors(&self, is: &GroupIs, node: Node) -> Nodes {
+        self.reach[usize::from(node)] & self.awake & self.voters & !is.member_set()
+    }
+
     /// Whether a member of a stopped group reaches a quorum, and only an operator can restart it.
     pub(crate) fn awaits_bootstrap(&self, is: &GroupIs, node: Node) -> bool {
         self.stopped && is.bootstrap == Bootstrap::Manual && self.votes(node).count_ones() >= self.needed(is)

@@ -31,7 +31,8 @@ impl Serve {
                 (0..is.members).filter(|&node| self.groups[of as usize].members[usize::from(node)].role == Role::Leads);
             all.map(|node| bit(system.voting(of, node).1)).any(|node| members & node != 0)
         };
-        let works = each(members).any(|node| led.has_votes(is, node));
+        let has_promoted_copy = led.leaders().any(|node| node >= is.members);
+        let works = has_promoted_copy || each(members).any(|node| led.has_votes(is, node));
         // The cluster agent outlives the process that it restarts.
         let has_agent = is.restart_first > 0.0 && led.refuse & !led.departed & is.member_set() != 0;
         let stopped = !works && (led.stopped || !has_agent && !system.led(is.service).any(leads));
