@@ -1,6 +1,6 @@
 //! Writes scenarios as commented YAML. No name or comment can escape its place, whatever it contains.
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 /// Longer values are broken into one line per key or item.
 const WIDTH: usize = 120;
@@ -34,7 +34,7 @@ impl Draft {
             Value::Null => {}
             Value::Object(fields) if (is_long || depth == 0) && !fields.values().all(Value::is_null) => {
                 self.open(depth, key, "");
-                fields.iter().for_each(|(key, value)| self.entry(depth + 1, key, value));
+                stated(fields).for_each(|(key, value)| self.entry(depth + 1, key, value));
             }
             Value::Array(items) if is_long && !items.is_empty() => {
                 self.open(depth, key, "");
@@ -65,13 +65,33 @@ impl Draft {
     }
 }
 
+/// The keys with a value: first those that say what and where something is, then the others by name.
+fn stated(fields: &Map<String, Value>) -> impl Iterator<Item = (&String, &Value)> {
+    const FIRST: [&str; 12] = [
+        "like",
+        "at",
+        "when",
+        "between",
+        "count",
+        "rate",
+        "instances",
+        "in",
+        "in_each",
+        "members",
+        "interval",
+        "timeout",
+    ];
+    let first = FIRST.iter().filter_map(|key| fields.get_key_value(*key));
+    first.chain(fields.iter().filter(|(key, _)| !FIRST.contains(&key.as_str()))).filter(|(_, value)| !value.is_null())
+}
+
 fn flow(value: &Value) -> String {
     match value {
         Value::String(text) => scalar(text),
         Value::Array(items) => format!("[{}]", items.iter().map(flow).collect::<Vec<_>>().join(", ")),
         Value::Object(fields) => {
-            let stated = fields.iter().filter(|(_, value)| !value.is_null());
-            let fields: Vec<String> = stated.map(|(key, value)| format!("{}: {}", scalar(key), flow(value))).collect();
+            let fields: Vec<String> =
+                stated(fields).map(|(key, value)| format!("{}: {}", scalar(key), flow(value))).collect();
             format!("{{{}}}", fields.join(", "))
         }
         other => other.to_string(),

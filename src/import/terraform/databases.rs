@@ -5,6 +5,7 @@ use super::kind::Kind;
 use super::plan::{Resource, ResourceId};
 use super::regions::{stated_zones, zones};
 use crate::import::topology::{Origin, ServiceId, identifier};
+use crate::phrase::plural;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
@@ -71,7 +72,7 @@ fn backups(builder: &mut Builder, service: ServiceId, resource: &Resource) {
     match resource.values.get("backup_retention_period").count() {
         Some(0) => builder.topology.warn_about("backups are turned off", service),
         Some(days) => {
-            let backups = json!({"daily": {"every": "1 day", "keep": format!("{days} days")}});
+            let backups = json!({"daily": {"every": "1 day", "keep": plural(days, "day")}});
             builder.topology[service].set("backups", backups, Origin::Read("backup_retention_period"));
         }
         None => builder.topology.warn_about("the backup retention is unknown, so no backups were added", service),

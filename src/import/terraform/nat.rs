@@ -6,15 +6,22 @@ use super::kind::Kind;
 use super::plan::{Resource, ResourceId};
 use super::regions::{stated_zones, subnets, zones};
 use crate::import::topology::{Origin, ServiceId};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 pub(super) fn import<'a>(builder: &mut Builder<'a, '_>, servers: &[Servers<'a>]) {
     let routes = routes(builder);
     let mut services: HashMap<Vec<ResourceId>, ServiceId> = HashMap::new();
-    for Servers { service, resources } in servers {
-        for gateways in gateway_sets(builder, resources, &routes) {
-            let gateway = *services.entry(gateways).or_insert_with_key(|gateways| add(builder, gateways));
-            builder.topology.need(*service, [gateway], Origin::Guessed("its subnets route through NAT"));
+    let mut uses: Vec<_> =
+        servers.iter().map(|one| (one.service, gateways(builder, &one.resources, &routes))).collect();
+    // The largest zonal sets come first, so that servers in fewer zones share their service.
+    uses.sort_by_key(|(_, gateways)| Reverse((gateways.is_zonal, gateways.all.len())));
+    for (server, Gateways { all, is_zonal }) in uses {
+        for set in all.chunks(if is_zonal { all.len() } else { 1 }) {
+            let known = builder.services.get(&set[0]).copied();
+            let shared = known.filter(|_| is_zonal && set.iter().all(|id| builder.services.get(id).copied() == known));
+            let gateway = shared.unwrap_or_else(|| *services.entry(set.to_vec()).or_insert_with(|| add(builder, set)));
+            builder.topology.need(server, [gateway], Origin::Guessed("its subnets route through NAT"));
         }
     }
     for gateway in builder.plan.all(Kind::NatGateway) {
@@ -34,12 +41,17 @@ fn routes<'a>(builder: &Builder<'a, '_>) -> HashMap<ResourceId, &'a Resource<'a>
     plan.all(Kind::RouteAssociation).filter_map(subnet).collect()
 }
 
-/// One set if every zone of the servers has its own gateway. Otherwise each gateway is needed by itself.
-fn gateway_sets<'a>(
+struct Gateways {
+    all: Vec<ResourceId>,
+    /// Whether each server uses the one in its own zone. Otherwise each is taken to need them all.
+    is_zonal: bool,
+}
+
+fn gateways<'a>(
     builder: &Builder<'a, '_>,
     servers: &[&Resource<'a>],
     routes: &HashMap<ResourceId, &Resource<'a>>,
-) -> Vec<Vec<ResourceId>> {
+) -> Gateways {
     let (mut all, mut local, mut is_zonal) = (BTreeSet::new(), BTreeMap::new(), true);
     for subnet in servers.iter().flat_map(|server| subnets(&builder.links, server)) {
         let Some(gateway) = routes.get(&subnet.id) else { continue };
@@ -53,9 +65,9 @@ fn gateway_sets<'a>(
         !zones.is_empty() && zones.iter().all(|zone| local.contains_key(zone))
     };
     if is_zonal && !local.is_empty() && servers.iter().all(is_covered) {
-        return vec![local.into_values().collect()];
+        return Gateways { all: local.into_values().collect(), is_zonal };
     }
-    all.into_iter().map(|gateway| vec![gateway]).collect()
+    Gateways { all: all.into_iter().collect(), is_zonal: false }
 }
 
 fn add(builder: &mut Builder, gateways: &[ResourceId]) -> ServiceId {

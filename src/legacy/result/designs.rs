@@ -2,7 +2,10 @@
 
 use super::annual::Estimate;
 use super::objective::{Objective, verdicts};
+use crate::legacy::units::parse_seconds;
 use crate::results::{Change, Compared, Comparison, Judged, Metric, Report, Row};
+use crate::scenario::Setting;
+use crate::scenario::value::Span;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -106,7 +109,7 @@ impl Study {
     pub fn report(mut self) -> Report {
         for design in self.designs.iter_mut().filter(|design| !design.values.is_empty()) {
             design.name = design.values.join(", ");
-            design.settings = self.axes.iter().map(|axis| axis.path.clone()).zip(design.values.clone()).collect();
+            design.settings = self.axes.iter().map(|axis| short(&axis.path)).zip(design.values.clone()).collect();
         }
         let first = self.designs.first().filter(|_| self.about.title.is_empty());
         let About { title, question, sources } = first.map_or(self.about, |design| design.about.clone());
@@ -139,6 +142,10 @@ fn compare(designs: &[Design], reports: &[(String, Report)], currency: &str) -> 
         comparison.changes.extend(own);
     }
     comparison
+}
+
+fn short(path: &str) -> String {
+    path.strip_prefix("system.").unwrap_or(path).into()
 }
 
 fn sentence(change: &Compared) -> String {
@@ -204,10 +211,17 @@ impl Sensitivity {
             baseline.parts.push(part.clone());
             for bar in bars {
                 let [smaller, larger] = varied.entry(&bar.path).or_insert_with(|| {
-                    baseline.settings.push((bar.path.clone(), bar.value.clone()));
-                    [&bar.smaller_value, &bar.larger_value].map(|value| Design {
-                        name: format!("{}={value}", bar.path),
-                        settings: vec![(bar.path.clone(), value.clone())],
+                    let value =
+                        parse_seconds(&bar.value).map_or_else(|| bar.value.clone(), |time| Span(time).to_string());
+                    let input = Setting { path: short(&bar.path), value };
+                    baseline.settings.push((input.path.clone(), input.value.clone()));
+                    [(0.5, &bar.smaller_value), (2.0, &bar.larger_value)].map(|(factor, value)| Design {
+                        name: format!("{}={value}", input.path),
+                        // Views find the two sides of an input by this spelling.
+                        settings: vec![(
+                            input.path.clone(),
+                            input.scaled(factor).map_or(value.clone(), |one| one.value),
+                        )],
                         ..Design::default()
                     })
                 });

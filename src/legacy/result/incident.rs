@@ -107,6 +107,7 @@ struct Point {
 #[derive(Deserialize)]
 struct Load {
     name: String,
+    to: String,
     unit: String,
     made: Figure,
     failed: Figure,
@@ -157,6 +158,7 @@ impl Incident {
         let down = self.down(start);
         add_loss(report, &when, &self.story, start, down.iter().map(|(.., until)| *until).fold(0.0, f64::max));
         let curves = self.populations.iter().map(|group| group.curve(start));
+        let curves = curves.chain(self.loads.iter().filter_map(|load| self.load_curve(load, start)));
         let users: Vec<Curve> =
             curves.filter(|curve| curve.points.iter().any(|point| point[1..] != [0.0; 2])).collect();
         let mut rows =
@@ -165,8 +167,15 @@ impl Incident {
         rows.retain(|row| row.value > 0.0 || row.drawn.is_some_and(|drawn| drawn.worst > 0.0));
         let recoveries = rows.iter().filter(|row| row.metric == Metric::TimeToRecover && row.feature.is_none());
         let settled = recoveries.map(|row| row.value).fold(0.0, f64::max).min(self.horizon_seconds);
+        let waits = users.iter().flat_map(|curve| &curve.points).filter(|point| point[1] > 0.0).map(|point| point[0]);
+        let repaired = down.iter().map(|(.., until)| *until);
+        let returned = waits.chain(repaired).reduce(f64::max).map(|last| last.max(settled));
         let failed = self.failed();
-        let pools = self.services.iter().filter_map(|service| service.pool.redistribution(settled, &failed)).collect();
+        let pools = self
+            .services
+            .iter()
+            .filter_map(|service| service.pool.redistribution(settled, returned, &failed))
+            .collect();
         let (moves, phases, rto) = Default::default();
         report.redistribution.push(Redistribution {
             when: when.clone(),
@@ -210,12 +219,12 @@ impl Incident {
 
     fn impact(&self, when: &str, curves: &[Curve]) -> Vec<Row> {
         let mut rows = Vec::new();
-        for Curve { of, points, .. } in curves {
+        for Curve { of, points, unit, .. } in curves {
             let most = |column: usize| points.iter().map(|point| point[column]).fold(0.0, f64::max);
             let limited =
                 points.windows(2).filter(|ends| ends[0][2] + ends[1][2] > 0.0).map(|ends| ends[1][0] - ends[0][0]);
-            rows.push(Row::new(when, of, Metric::Out, most(1), "users"));
-            rows.push(Row::new(when, of, Metric::Degraded, most(2), "users"));
+            rows.push(Row::new(when, of, Metric::Out, most(1), unit));
+            rows.push(Row::new(when, of, Metric::Degraded, most(2), unit));
             rows.push(Row::new(when, of, Metric::TimeLimited, limited.sum(), "s"));
         }
         for Population { name, lost_by_phase, .. } in &self.populations {
@@ -226,16 +235,28 @@ impl Incident {
         rows
     }
 
-    /// For each load, how long requests failed and at what mean rate.
+    /// For each load, how long requests failed and how many.
     fn requests(&self, when: &str) -> Vec<Row> {
         let rows = |load: &Load| {
-            let rate = (load.failed.value() + load.refused.value()) / load.failing_seconds.value();
             [
                 self.row(when, &load.name, Metric::TimeToRecover, load.failing_seconds),
-                Row::new(when, &load.name, Metric::Out, rate, &format!("{}/s", load.unit)),
+                Row {
+                    because: Some("failed requests".into()),
+                    ..Row::new(when, &load.name, Metric::Waiting, load.lost(), "s")
+                },
             ]
         };
         self.loads.iter().flat_map(rows).collect()
+    }
+
+    /// Only totals were saved, so requests fail at their mean rate, from the first outage of their service on.
+    fn load_curve(&self, load: &Load, start: f64) -> Option<Curve> {
+        let lasts = load.failing_seconds.story.filter(|seconds| *seconds > 0.0)?;
+        let mut spans = self.states.iter().filter(|part| part.name == load.to).flat_map(|part| &part.spans);
+        let from = spans.find(|span| span.state == "out").map_or(0.0, |span| span.from_seconds - start);
+        let (all, rate) = (load.made.value() / self.horizon_seconds, load.lost() / lasts);
+        let points = vec![[from, 0.0, 0.0], [from, rate, 0.0], [from + lasts, rate, 0.0], [from + lasts, 0.0, 0.0]];
+        Some(Curve { of: load.name.clone(), all, unit: format!("{}/s", load.unit), points })
     }
 
     fn data(&self, when: &str) -> Vec<Row> {
@@ -288,5 +309,11 @@ impl Population {
         // 0.1 continued to the horizon, long after the last change.
         points.truncate(points.iter().rposition(|point| point[1..] != [0.0; 2]).map_or(0, |last| last + 2));
         Curve { of: self.name.clone(), all: self.users, unit: "users".into(), points }
+    }
+}
+
+impl Load {
+    fn lost(&self) -> f64 {
+        self.failed.value() + self.refused.value()
     }
 }

@@ -43,8 +43,14 @@ impl Pool {
         (peak > 0.0).then(|| Row::new(when, &self.name, Metric::PeakLoad, peak, &self.unit))
     }
 
-    /// None if no load changed. `settled` is when the failover was complete, and `down` names what had failed.
-    pub fn redistribution(&self, settled: f64, down: &HashSet<&str>) -> Option<PoolRedistribution> {
+    /// None if no load changed. The failover was complete at `settled`, and any failback at `returned`. `down` names what
+    /// had failed.
+    pub fn redistribution(
+        &self,
+        settled: f64,
+        returned: Option<f64>,
+        down: &HashSet<&str>,
+    ) -> Option<PoolRedistribution> {
         let loads = |member: &Member| [&member.before, &member.peak, &member.after].map(|load| load.story);
         self.members.iter().find(|member| loads(member) != [member.before.story; 3])?;
         let alike = self.members.chunk_by(|a, b| loads(a) == loads(b)).map(|members| InstanceLoad {
@@ -55,7 +61,11 @@ impl Pool {
             stages: stages(members, settled, down),
         });
         let stages = stages(&self.members, settled, down);
-        let series = vec![stages.before, stages.peak, stages.during];
+        let mut series = vec![stages.before, stages.peak, stages.during];
+        let is_restored = self.members.iter().all(|member| member.after.story == member.before.story);
+        for at in returned.into_iter().filter(|_| is_restored) {
+            series.extend([stages.during, stages.before].map(|point| LoadPoint { at, ..point }));
+        }
         Some(PoolRedistribution {
             pool: self.name.clone(),
             unit: self.unit.clone(),

@@ -2,7 +2,7 @@
 
 use super::annual::feature_name;
 use super::incident::{Line, add_loss, waiting};
-use crate::results::{Course, Metric, Report, Row};
+use crate::results::{Metric, Report, Row};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
@@ -14,7 +14,6 @@ pub(super) struct Replay {
 #[derive(Deserialize)]
 struct Episode {
     first_failure_seconds: f64,
-    from_seconds: f64,
     to_seconds: f64,
     services: Vec<Service>,
     populations: Vec<Population>,
@@ -52,8 +51,6 @@ impl Replay {
                 report.rows.push(Row::new(&when, name, Metric::Out, 1.0, "services"));
                 report.rows.push(Row::new(&when, name, Metric::TimeToRecover, *outage_seconds, "s"));
             }
-            let down = vec![("outage".into(), episode.from_seconds - start, episode.to_seconds - start)];
-            report.courses.push(Course { when, users: Vec::new(), down });
         }
     }
 }

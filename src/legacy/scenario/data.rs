@@ -53,17 +53,30 @@ fn delayed_copies<'a>(data: Field<'a>) -> impl Iterator<Item = (&'a str, Field<'
     data.get("copies").entries().filter(|(_, copy)| copy.get("lag").seconds() > Some(0.0))
 }
 
+/// Copies and backups now fail only with a place, so this one stands for the component that held them.
+pub(super) fn storage_site(component: &str) -> String {
+    format!("{} storage", service_name(component))
+}
+
 fn settings<'a>(source: &Source<'a>, target: &mut Target, data: Field<'a>) -> Value {
     let duration = |restore: Field| source.law(restore.get("base").or(restore));
-    let site = |name, field: Field| {
+    let operator = data.get("by").text().unwrap_or_else(|| target.immediate_operator());
+    let mut site = |name: &'a str, field: Field| {
+        let fails =
+            |event: Field| ["crash", "hang"].iter().any(|kind| event.get("do").get(kind).names().contains(&name));
+        if source.events().any(fails) {
+            field.approximate("it is kept in a site of its own, which incidents take down with its component");
+            target.0["places"][storage_site(name)] = json!({"failures": {}});
+            return storage_site(name);
+        }
         if source.layout.part(name).is_some() {
             field.approximate("it is lost only with its site, not with the component that held it");
         }
-        source.site_of(name)
+        source.site_of(name).to_owned()
     };
     let mut settings = json!({"restore": {
         "noticed_after": source.law(data.get("discovered")),
-        "decided_by": data.get("by").text().unwrap_or_else(|| target.immediate_operator()),
+        "decided_by": operator,
         "duration": duration(data.get("restore")),
     }});
     for (name, copy) in delayed_copies(data) {

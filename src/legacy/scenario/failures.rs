@@ -6,7 +6,8 @@ use super::field::Field;
 use super::layout::service_name;
 use super::quantity::{NEVER, share};
 use crate::legacy::units::parse_seconds;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The `failures` of a component, place or link.
 pub(super) fn modes(source: &Source, owner: Field) -> Value {
@@ -105,4 +106,40 @@ fn shared_failure<'a>(source: &Source<'a>, target: &mut Target, name: &str, shoc
     holders.iter().for_each(|holder| target.service(holder)["needs"][&name] = json!({}));
     shock.approximate("it becomes a service that its scope needs, so one repair restores all members");
     Some(())
+}
+
+/// Whether a converted service has gray or latent failure modes.
+pub(super) fn has_hidden_failures(service: &Value) -> bool {
+    let mut modes = service["failures"].as_object().into_iter().flat_map(|modes| modes.values());
+    modes.any(|mode| !mode["fails"].is_null() || !mode["tested"].is_null())
+}
+
+/// Hosts serve no requests, so their gray failures move to the services that run on them.
+pub(super) fn gray_to_guests(source: &Source, target: &mut Target) {
+    let mut moved: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
+    for (name, service) in &source.layout.services {
+        let Some(hosts) = service.unit.as_ref().filter(|unit| **unit != service_name(name)) else { continue };
+        let gray = moved.entry(hosts).or_insert_with(|| {
+            let failures = &mut target.service(hosts)["failures"];
+            let modes = failures.as_object().cloned().into_iter().flatten();
+            let (others, gray): (Map<_, _>, _) = modes.partition(|(_, mode)| mode["fails"].is_null());
+            *failures = others.into();
+            gray
+        });
+        if !gray.is_empty() {
+            service.field.get("members").approximate("their gray failures strike each service on them separately");
+            target.service(&service_name(name))["failures"] = gray.clone().into();
+        }
+    }
+}
+
+/// Without `complaints`, nobody ever reported a hidden failure. Today's default is that users do so at once.
+pub(super) fn unreported(_: &Source, target: &mut Target) {
+    let services = || target.0["services"].as_object().into_iter().flatten();
+    let reporting = services().filter(|(_, service)| !service["reported_after"].is_null());
+    let reported: BTreeSet<String> = reporting.flat_map(|(name, _)| target.leaves(name)).collect();
+    let silent = services().filter(|(name, service)| has_hidden_failures(service) && !reported.contains(*name));
+    for name in silent.map(|(name, _)| name.clone()).collect::<Vec<_>>() {
+        target.service(&name)["reported_after"] = Distribution::fixed(NEVER).value;
+    }
 }

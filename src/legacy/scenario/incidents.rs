@@ -1,7 +1,7 @@
 //! Scripted incidents.
 
 use super::context::{Source, Target, list};
-use super::data::holder;
+use super::data::{holder, storage_site};
 use super::failures::repair_time;
 use super::field::Field;
 use super::layout::{Part, service_name};
@@ -44,7 +44,7 @@ fn event<'a>(source: &Source<'a>, target: &Target, script: Field<'a>, event: Fie
     let each = |convert: &dyn Fn(&'a str) -> Option<Value>| of.names().into_iter().filter_map(convert).collect();
     let exists = |section: &str, name: &str| !target.0[section][name].is_null();
     match kind {
-        _ if FAILURES.contains(&kind) => each(&|name| failure(source, script, event, name)),
+        _ if FAILURES.contains(&kind) => each(&|name| failure(source, target, script, event, name)),
         "restore" if of.names().iter().all(|name| mentions(source, script, &FAILURES, name).next().is_some()) => {
             Vec::new()
         }
@@ -71,7 +71,13 @@ fn shock<'a>(source: &Source<'a>, target: &Target, event: Field<'a>, name: &str)
     Some(json!({"crash": list(hit), "for": event.get("for").time()}))
 }
 
-fn failure<'a>(source: &Source<'a>, script: Field<'a>, event: Field<'a>, name: &'a str) -> Option<Value> {
+fn failure<'a>(
+    source: &Source<'a>,
+    target: &Target,
+    script: Field<'a>,
+    event: Field<'a>,
+    name: &'a str,
+) -> Option<Value> {
     let (mut converted, owner) = match event.get("do").choice() {
         ("cut", _) => (json!({"cut": name}), source.section("links").get(name)),
         ("disaster", _) if source.sites.site(name) == name => (json!({"outage": name}), Field::default()),
@@ -83,7 +89,8 @@ fn failure<'a>(source: &Source<'a>, script: Field<'a>, event: Field<'a>, name: &
             }
             // A `crash` of 0.1 refused connections, as `kill` does now; today's `crash` is silent.
             let key = if kind == "crash" { "kill" } else { "crash" };
-            (json!({key: list(source.layout.instances(part))}), source.layout.owner(part)?.field)
+            let storage = Some(storage_site(name)).filter(|site| !target.0["places"][site].is_null());
+            (json!({key: list(source.layout.instances(part)), "outage": storage}), source.layout.owner(part)?.field)
         }
     };
     let at = event.get("at").seconds()?;

@@ -33,6 +33,8 @@ pub(super) enum Mechanism {
     Pool,
     Mirror,
     Standby,
+    /// Only where something uses the pairing itself, instead of one of its pools.
+    Pairing,
 }
 
 pub(super) struct Service<'a> {
@@ -64,7 +66,8 @@ impl<'a> Layout<'a> {
     pub fn new(system: Field<'a>, sites: &Sites<'a>) -> Self {
         let mut layout = Self::default();
         system.get("components").entries().for_each(|(name, field)| layout.add_component(name, field));
-        system.get("services").entries().for_each(|(name, field)| layout.add_service(name, field));
+        let used: BTreeSet<&str> = referenced(system, &["home", "members", "active", "spare"]).into_iter().collect();
+        system.get("services").entries().for_each(|(name, field)| layout.add_service(name, field, used.contains(name)));
         let members: Vec<_> = layout.services.iter().map(|(name, service)| layout.members(name, service)).collect();
         layout.services.values_mut().zip(members).for_each(|(service, members)| service.members = members);
         layout.merge(system, sites);
@@ -78,11 +81,12 @@ impl<'a> Layout<'a> {
         self.components.insert(name, Component { field, count: count.unwrap_or(1) as usize, place });
     }
 
-    fn add_service(&mut self, name: &'a str, service: Field<'a>) {
+    fn add_service(&mut self, name: &'a str, service: Field<'a>, is_used: bool) {
         let (mechanism, field) = match service.choice() {
             ("pool", field) => (Mechanism::Pool, field),
             ("mirror", field) => (Mechanism::Mirror, field),
             ("standby", field) => (Mechanism::Standby, field),
+            ("pairing", field) if is_used => (Mechanism::Pairing, field),
             _ => return,
         };
         let members = field.get("members").or(field.get("partners"));
@@ -97,8 +101,10 @@ impl<'a> Layout<'a> {
         if field.get("members").or(field.get("partners")).peek().is_object() {
             return vec![Part::Component(name)];
         }
-        let mut listed: Vec<Field> =
-            ["members", "partners", "active", "spare"].into_iter().flat_map(|key| field.get(key).items()).collect();
+        let mut listed: Vec<Field> = ["members", "partners", "pools", "active", "spare"]
+            .into_iter()
+            .flat_map(|key| field.get(key).items())
+            .collect();
         if service.mechanism != Mechanism::Mirror && !field.get("active").exists() {
             // The first by name was the active one of a pair.
             listed.sort_by_key(|member| member.peek().as_str());
@@ -111,7 +117,9 @@ impl<'a> Layout<'a> {
         let mut lists: BTreeMap<Vec<Part>, Vec<&str>> = BTreeMap::new();
         self.services.iter().for_each(|(name, service)| lists.entry(service.members.clone()).or_default().push(name));
         let mut uses: BTreeMap<&str, usize> = BTreeMap::new();
-        for part in lists.keys().flatten().copied().chain(referenced(system).into_iter().filter_map(|n| self.part(n))) {
+        for part in
+            lists.keys().flatten().copied().chain(referenced(system, &[]).into_iter().filter_map(|n| self.part(n)))
+        {
             if let Part::Component(name) | Part::Instance(name, _) = part {
                 *uses.entry(name).or_default() += 1;
             }
@@ -249,7 +257,7 @@ fn numbered(name: &str, number: usize) -> String {
 }
 
 /// The names that dependencies, routes, votes and conditions refer to. Each must remain a service of its own.
-fn referenced<'a>(field: Field<'a>) -> Vec<&'a str> {
+fn referenced<'a>(field: Field<'a>, more_keys: &[&str]) -> Vec<&'a str> {
     const KEYS: [&str; 9] = ["by", "store", "into", "lost", "back", "up", "all_on", "to", "nothing_points_to"];
     let strings = |field: Field<'a>| field.items().filter_map(|item| item.peek().as_str());
     let mut names = Vec::new();
@@ -257,10 +265,10 @@ fn referenced<'a>(field: Field<'a>) -> Vec<&'a str> {
         match key {
             "needs" => names.extend(value.entries().map(|(name, _)| name)),
             "routes" => names.extend(value.entries().flat_map(|(_, targets)| strings(targets))),
-            _ if KEYS.contains(&key) => names.extend(strings(value)),
+            _ if KEYS.contains(&key) || more_keys.contains(&key) => names.extend(strings(value)),
             _ => {}
         }
-        names.extend(referenced(value));
+        names.extend(referenced(value, more_keys));
     }
     names
 }

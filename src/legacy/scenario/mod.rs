@@ -2,6 +2,7 @@
 
 mod capacity;
 mod context;
+mod cycles;
 mod data;
 mod detection;
 mod distribution;
@@ -34,12 +35,15 @@ pub(super) use write::Note;
 const MAX_BYTES: usize = 4_000_000;
 
 /// The steps in order: each may refer to what the earlier ones have written.
-const STEPS: [fn(&Source, &mut Target); 12] = [
+const STEPS: [fn(&Source, &mut Target); 15] = [
     services::convert,
     failover::pairings,
     failures::shocks,
     data::convert,
     users::convert,
+    cycles::remove,
+    failures::gray_to_guests,
+    failures::unreported,
     operations::convert,
     runbooks::convert,
     network::convert,

@@ -61,7 +61,11 @@ impl Field<'_> {
 
 pub(super) fn time(seconds: f64) -> String {
     // Computed times keep at least five significant digits.
-    let step = if seconds >= 10_000.0 { 1.0 } else { 1e6 };
+    let step = match seconds {
+        10_000.0.. => 1.0,
+        100.0.. => 100.0,
+        _ => 1e6,
+    };
     Span((seconds * step).round() / step).to_string()
 }
 

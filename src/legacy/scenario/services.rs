@@ -83,6 +83,9 @@ fn structure<'a>(source: &Source<'a>, target: &mut Target, name: &str, service: 
     structure["reported_after"] = source.law(field.get("complaints")).into();
     match service.mechanism {
         Mechanism::Pool => structure["min_available"] = field.get("need").count().filter(|need| *need != 1).into(),
+        Mechanism::Pairing => {
+            field.get("pools").approximate("whatever uses the pairing itself uses its first working pool")
+        }
         Mechanism::Mirror => structure["failover"] = failover::mirror(source, target, field),
         Mechanism::Standby => structure["failover"] = failover::standby(source, target, field),
     }

@@ -3,7 +3,9 @@
 use super::capacity::demand;
 use super::context::{Source, Target, members, names};
 use super::data::holder;
+use super::failures::has_hidden_failures;
 use super::field::Field;
+use super::layout::service_name;
 use super::users::no_features;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -24,7 +26,7 @@ pub(super) fn convert(source: &Source, target: &mut Target) {
             incidents.get("random").accept();
         }
         target.0["study"]["incidents"] =
-            json!({"horizon": incidents.get("horizon").time(), "trials": incidents.get("trials").count()});
+            json!({"horizon": horizon(target, incidents.get("horizon")), "trials": incidents.get("trials").count()});
     }
     if estimate.exists() {
         target.0["study"]["year"] = year(estimate);
@@ -37,6 +39,15 @@ pub(super) fn convert(source: &Source, target: &mut Target) {
             _ => objective.invalid("`recovery_time`, `recovery_point` or `availability`").unwrap_or_default(),
         };
     }
+}
+
+/// The horizon now also applies to the single failures that every run simulates, and must not cut their repairs short.
+fn horizon(target: &Target, field: Field) -> Option<String> {
+    let mut parts = ["services", "places", "links"].into_iter().filter_map(|key| target.0[key].as_object()).flatten();
+    if parts.any(|(_, part)| !names(&part["failures"]).is_empty()) {
+        return field.omitted("failures are followed until service has recovered");
+    }
+    field.time()
 }
 
 fn year(estimate: Field) -> Value {
@@ -64,7 +75,16 @@ fn observe_unused(source: &Source, target: &mut Target) {
     used.extend(steps.flatten().flat_map(|step| names(&step["requires"]["up"])).map(str::to_owned));
     let is_alone = target.0["users"].is_null();
     for name in source.layout.services.keys().filter(|name| is_alone || !source.paired.contains(*name)) {
-        if !used.contains(&source.entry(name)) {
+        let (entry, field) = (source.entry(name), source.service(name));
+        let is_hidden = |leaf: &String| {
+            has_hidden_failures(&target.0["services"][leaf]) && target.0["services"][leaf]["reported_after"].is_null()
+        };
+        if used.contains(&entry) {
+            continue;
+        }
+        if !field.get("complaints").exists() && target.leaves(&entry).iter().any(is_hidden) {
+            field.approximate("its downtime is not measured, because a user of it would report its hidden failures");
+        } else {
             observer(source, target, name);
         }
     }
@@ -72,6 +92,9 @@ fn observe_unused(source: &Source, target: &mut Target) {
 
 /// A user group that depends on this service alone; added if there is none.
 fn observer<'a>(source: &Source<'a>, target: &mut Target, name: &'a str) -> String {
+    if let Some(pools) = Some(source.service(name).get("pools")).filter(|pools| pools.exists()) {
+        target.service(&source.entry(name))["members"] = pools.names().into_iter().map(service_name).collect();
+    }
     let component = source.layout.resolve(name).pop().filter(|_| !source.layout.services.contains_key(name));
     let entry = component.unwrap_or_else(|| source.entry(name));
     let mut groups = target.0["users"].as_object().into_iter().flatten();
@@ -100,7 +123,7 @@ fn recovery_point<'a>(source: &Source<'a>, field: Field<'a>) -> Value {
     let of = field.get("of").text().and_then(|name| {
         match source.section("data").entries().find(|(_, data)| data.get("kept_by").names().contains(&name)) {
             Some((data, _)) => Some(holder(source, data)),
-            None if source.layout.services.contains_key(name) => Some(source.entry(name)),
+            None if !source.service(name).get("pools").exists() => Some(source.entry(name)),
             None => field.get("of").omitted("the objective covers all services"),
         }
     });
@@ -129,6 +152,7 @@ fn availability<'a>(source: &Source<'a>, target: &mut Target, field: Field<'a>) 
     let by_time = field.get("count").text() == Some("time");
     let subject = |name| if by_time { observer(source, target, name) } else { name.to_owned() };
     let of = field.get("feature").text().map(str::to_owned).or_else(|| field.get("of").text().map(subject));
+    let of = of.or_else(|| only_group(source, target, field.get("count")));
     json!({
         "at_least": field.get("at_least").share(),
         "of": of,
@@ -136,6 +160,20 @@ fn availability<'a>(source: &Source<'a>, target: &mut Target, field: Field<'a>) 
         "planned": field.get("planned").text(),
         "hours": service_hours(field.get("hours")),
     })
+}
+
+/// Without `of`, an objective covered all populations or all loads; today it covers all user groups.
+fn only_group(source: &Source, target: &Target, count: Field) -> Option<String> {
+    let section = match count.text()? {
+        "users" => "populations",
+        "requests" => "loads",
+        _ => return None,
+    };
+    match names(source.section(section).peek())[..] {
+        ref all if all.len() == names(&target.0["users"]).len() => None,
+        [only] => Some(only.into()),
+        _ => count.omitted("the objective covers all user groups"),
+    }
 }
 
 fn service_hours(hours: Field) -> Option<String> {

@@ -49,7 +49,8 @@ fn one(checker: &mut Checker<'_>, name: &str, service: &Service) {
         let message = format!("`min_available` is {}, but {base} has only {count}", service.min_available);
         checker.error(&path("min_available"), message, format!("write at most {count}, or add instances or members"));
     }
-    if let Some(place) = service.places.get(count).filter(|_| service.members.is_empty()) {
+    // An instance that can be replaced or rescheduled may use the other places later.
+    if let Some(place) = service.places.get(count).filter(|_| service.members.is_empty() && !service.is_mobile()) {
         let message = format!("{base} has {} for {} places", plural(count, "instance"), service.places.len());
         checker.warn(&path("instances"), message, format!("add instances: none is placed in {}", quote(place)));
     }

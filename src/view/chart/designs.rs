@@ -29,7 +29,7 @@ pub fn designs(report: &Report, format: Format) -> Result<Vec<u8>, String> {
     slide.omit(all.len() - shown.len());
     slide.notes.push("Worst user group and failure of each design · × misses an objective or exceeds capacity".into());
     slide.render(format, |area| {
-        let mut plot = table(&shown).plot(area, scale)?;
+        let mut plot = table(&shown, !report.losses.is_empty()).plot(area, scale)?;
         plot.x_limits(&limits)?;
         positions(&shown).try_for_each(|(y, design)| {
             let color = palette::of_verdict(design.verdict_on(metric));
@@ -47,7 +47,7 @@ pub(super) fn shortlist<'d, 'a>(all: &'d [Contender<'a>]) -> Vec<&'d Contender<'
     all.iter().take(rows::MOST - usize::from(late_best.is_some())).chain(late_best).collect()
 }
 
-fn table(designs: &[&Contender]) -> Rows {
+fn table(designs: &[&Contender], has_failures: bool) -> Rows {
     let plain = |text: fn(&Contender) -> Option<String>| {
         designs.iter().map(move |design| Figure {
             text: text(design).unwrap_or_default(),
@@ -56,6 +56,9 @@ fn table(designs: &[&Contender]) -> Rows {
         })
     };
     let judged = |metric| designs.iter().map(move |design| judged(design, metric));
+    let of_failures = |metric| {
+        judged(metric).map(move |own| Figure { text: if has_failures { own.text } else { String::new() }, ..own })
+    };
     let verdicts = designs.iter().map(|design| design.status()).map(|(word, color)| Figure {
         text: word.into(),
         color,
@@ -63,8 +66,8 @@ fn table(designs: &[&Contender]) -> Rows {
     });
     Rows::new(designs.iter().map(|design| design.title.clone()))
         .column("Availability", judged(Metric::Unavailability))
-        .column("Recovery\ntime", judged(Metric::TimeToRecover))
-        .column("Data\nloss", judged(Metric::DataLost))
+        .column("Recovery\ntime", of_failures(Metric::TimeToRecover))
+        .column("Data\nloss", of_failures(Metric::DataLost))
         .column("Disaster\ndata loss", plain(|design| Some(data(design.card.disaster_data_loss.as_ref()?.value))))
         .column("Peak\nutilization", judged(Metric::Utilization))
         .column("Servers", plain(|design| Some(design.card.inventory.as_ref()?.servers.to_string())))
