@@ -1,0 +1,125 @@
+//! Time and peak memory of importing 5,000 resources. The target is 1 s and 200 MB.
+//!
+//! Each case runs in a process of its own, so that its peak memory can be read. Ten times the size shows that both grow
+//! linearly.
+
+use serde_json::{Value, json};
+use std::error::Error;
+use std::process::Command;
+use std::time::Instant;
+
+const CASES: [&str; 4] = ["terraform-state", "terraform-plan", "kubernetes-json", "kubernetes-yaml"];
+
+fn main() -> Result<(), Box<dyn Error>> {
+    if let [_, case, size] = &std::env::args().collect::<Vec<_>>()[..] {
+        return measure(case, size.parse()?);
+    }
+    println!(
+        "{:<18}{:>10}{:>10}{:>10}{:>12}{:>10}",
+        "case", "resources", "input MB", "import s", "+ check s", "peak MB"
+    );
+    for case in CASES {
+        for size in ["500", "5000"] {
+            Command::new(std::env::current_exe()?).args([case, size]).status()?;
+        }
+    }
+    Ok(())
+}
+
+fn measure(case: &str, size: usize) -> Result<(), Box<dyn Error>> {
+    let input = match case {
+        "terraform-state" => terraform(size / 10, false),
+        "terraform-plan" => terraform(size / 10, true),
+        "kubernetes-json" => kubernetes(size / 5, "\n"),
+        _ => kubernetes(size / 5, "\n---\n"),
+    };
+    let start = Instant::now();
+    let imported = hadr::import::import(&[(case, input.as_bytes())])?;
+    let import = start.elapsed().as_secs_f64();
+    hadr::Model::parse("imported.yaml", &imported.scenario)?;
+    let (total, megabytes) = (start.elapsed().as_secs_f64(), input.len() as f64 / 1e6);
+    assert_eq!((imported.imported, imported.unreached.len()), (size, 0));
+    let peak = peak_megabytes().map_or("unknown".into(), |peak| format!("{peak:.0}"));
+    println!("{case:<18}{size:>10}{megabytes:>10.1}{import:>10.3}{total:>12.3}{peak:>10}");
+    Ok(())
+}
+
+fn peak_megabytes() -> Option<f64> {
+    let status = std::fs::read_to_string("/proc/self/status").ok()?;
+    Some(status.split_once("VmHWM:")?.1.split_whitespace().next()?.parse::<f64>().ok()? * 1024.0 / 1e6)
+}
+
+/// Real resources carry dozens of attributes that the importer does not need.
+fn padded(mut object: Value) -> Value {
+    (0..60).for_each(|number| object[format!("attribute_{number}")] = "a typical value".into());
+    object
+}
+
+/// Stacks of ten resources: a load balancer, a group of servers and a database.
+fn terraform(stacks: usize, is_plan: bool) -> String {
+    let stack: [(&str, Value, &[(&str, &str)]); 10] = [
+        ("aws_subnet", json!({"availability_zone": "eu-west-1a"}), &[]),
+        ("aws_default_subnet", json!({"availability_zone": "eu-west-1b"}), &[]),
+        ("aws_security_group", json!({}), &[]),
+        ("aws_lb", json!({"internal": false}), &[("subnets", "aws_subnet")]),
+        ("aws_lb_target_group", json!({"health_check": [{"interval": 10}]}), &[]),
+        ("aws_lb_listener", json!({}), &[("load_balancer_arn", "aws_lb"), ("default_action", "aws_lb_target_group")]),
+        (
+            "aws_launch_template",
+            json!({}),
+            &[("user_data", "aws_db_instance"), ("security_groups", "aws_security_group")],
+        ),
+        (
+            "aws_autoscaling_group",
+            json!({"desired_capacity": 3}),
+            &[
+                ("vpc_zone_identifier", "aws_subnet"),
+                ("target_group_arns", "aws_lb_target_group"),
+                ("launch_template", "aws_launch_template"),
+            ],
+        ),
+        ("aws_db_subnet_group", json!({}), &[("subnet_ids", "aws_subnet")]),
+        ("aws_db_instance", json!({"multi_az": true}), &[("db_subnet_group_name", "aws_db_subnet_group")]),
+    ];
+    let (mut resources, mut configs) = (Vec::new(), Vec::new());
+    for (name, (kind, values, links)) in (0..stacks).flat_map(|n| stack.iter().map(move |one| (format!("s{n}"), one))) {
+        let mut values = padded(values.clone());
+        if is_plan {
+            let links: Value =
+                links.iter().map(|(key, to)| (*key, json!({"references": [format!("{to}.{name}.id")]}))).collect();
+            configs.push(json!({"type": kind, "name": name, "expressions": links}).to_string());
+        } else {
+            links
+                .iter()
+                .chain(&[("id", *kind), ("address", kind)])
+                .for_each(|(key, to)| values[key] = format!("{to}.{name}").into());
+        }
+        resources.push(json!({"type": kind, "name": name, "values": values}).to_string());
+    }
+    let [values, config] =
+        [resources, configs].map(|all| format!(r#"{{"root_module":{{"resources":[{}]}}}}"#, all.join(",")));
+    format!(r#"{{"format_version":"1.2","planned_values":{values},"configuration":{config}}}"#)
+}
+
+/// Applications of five objects, which call each other in a binary tree and run on 100 nodes.
+fn kubernetes(applications: usize, separator: &str) -> String {
+    let mut objects = Vec::new();
+    for number in 0..applications {
+        let name = format!("app{number}");
+        let env = [1, 2].map(|child| json!({"name": "ADDR", "value": format!("app{}:80", 2 * number + child)}));
+        let (labels, containers) = (json!({"app": name, "part-of": "shop"}), json!([{"env": env}]));
+        let mut add = |kind, metadata, spec| {
+            objects.push(
+                json!({"apiVersion": "v1", "kind": kind, "metadata": padded(metadata), "spec": spec}).to_string(),
+            );
+        };
+        let template = json!({"metadata": {"labels": labels}, "spec": {"containers": containers}});
+        add("Deployment", json!({"name": name}), json!({"replicas": 3, "template": template}));
+        add("Service", json!({"name": name}), json!({"selector": labels, "type": (number == 0).then_some("NodePort")}));
+        for pod in 3 * number..3 * number + 3 {
+            let metadata = json!({"name": format!("pod{pod}"), "ownerReferences": [{"kind": "ReplicaSet", "name": format!("{name}-5d9c")}]});
+            add("Pod", metadata, json!({"nodeName": format!("node{}", pod % 100), "containers": containers}));
+        }
+    }
+    objects.join(separator)
+}

@@ -1,0 +1,123 @@
+use crate::support::{mean_times, path, text};
+use hadr::legacy::translate_arguments;
+use hadr::results::Held;
+use std::fs;
+use std::process::Command;
+use tempfile::{TempDir, tempdir};
+
+/// Runs a command line that must end with `code`, and returns all its output. `@name` is a fixture.
+#[track_caller]
+fn hadr(folder: &TempDir, line: &str, code: i32) -> String {
+    let words = line.split(' ').map(|word| word.strip_prefix('@').map_or(word.into(), path));
+    let output = Command::new(env!("CARGO_BIN_EXE_hadr")).args(words).current_dir(folder).output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(code), "{line}: {text}");
+    text
+}
+
+#[test]
+fn init_writes_a_scenario_that_runs_and_never_overwrites() {
+    let folder = tempdir().unwrap();
+    assert!(hadr(&folder, "init", 0).contains("hadr run scenario.yaml"));
+    hadr(&folder, "run scenario.yaml --trials 1 -P study.year.trials=100", 0);
+    assert!(hadr(&folder, "init pool", 1).contains("already exists"));
+    assert_eq!(fs::read_to_string(folder.path().join("scenario.yaml")).unwrap(), hadr(&folder, "init -o -", 0));
+}
+
+#[test]
+fn every_template_is_short_and_misses_no_objective() {
+    let folder = tempdir().unwrap();
+    let list = hadr(&folder, "init --list", 0);
+    assert_eq!(list.lines().count(), 6);
+    for name in list.lines().filter_map(|line| line.split(' ').next()) {
+        let text = hadr(&folder, &format!("init {name} -o -"), 0);
+        let model = hadr::Model::parse(name, &text).unwrap();
+        assert_eq!(model.warnings().render(false), "");
+        assert!(text.lines().count() <= 40);
+        mean_times(&model).objectives.iter().for_each(|one| assert_ne!(one.verdict, Held::Missed, "{name}: {one:?}"));
+    }
+}
+
+#[test]
+fn import_replaces_an_edited_scenario_only_when_forced() {
+    let folder = tempdir().unwrap();
+    let (line, file) = ("import @files/state.json -o out.yaml", folder.path().join("out.yaml"));
+    assert!(hadr(&folder, line, 0).contains("aws_sqs_queue.jobs"));
+    hadr(&folder, line, 0);
+    let edited = text("files/cluster.yaml");
+    fs::write(&file, &edited).unwrap();
+    assert!(hadr(&folder, line, 1).contains("--force"));
+    hadr(&folder, "import out.yaml -o out.yaml --force", 2);
+    hadr(&folder, "import @v01/repairs.csv -o out.yaml --force", 3);
+    assert_eq!(fs::read_to_string(&file).unwrap(), edited);
+    hadr(&folder, &format!("{line} --force"), 0);
+    hadr(&folder, "check out.yaml", 0);
+}
+
+#[test]
+fn completions_offer_current_words_only() {
+    for shell in ["bash", "zsh", "fish", "powershell"] {
+        let script = hadr(&tempdir().unwrap(), &format!("completions {shell}"), 0);
+        assert!(script.contains("sensitivity") && script.contains("force") && !script.contains("perfecting"));
+    }
+}
+
+#[test]
+fn old_flags_are_translated_or_explained() {
+    let translate = |line: &str| translate_arguments(line.split(' ').map(Into::into));
+    for (old, new) in [
+        ("--color never run a --format=table --progress none --audit --events 9", "run a --format text"),
+        ("run a --precision 5%", "run a -P study.year.precision=5%"),
+        ("sweep a --param x=1,2 --horizon 1h --most 5", "sweep a -P x=1,2 -P study.year.horizon=3600 s"),
+        ("chart users --incident users users -o users", "chart users --when users timeline -o users"),
+        ("run -- --audit", "run -- --audit"),
+    ] {
+        assert_eq!(translate(old).unwrap().words.join(" ".as_ref()), new);
+    }
+    for (old, advice) in
+        [("run a --replay 7", "--trial"), ("run a --perfecting 3", "causes"), ("chart a phases", "losses")]
+    {
+        assert!(translate(old).unwrap_err().to_string().contains(advice));
+    }
+}
+
+#[test]
+fn commands_convert_old_scenarios_with_a_note() {
+    let folder = tempdir().unwrap();
+    let three = text("v01/scenarios/one-crew-five-servers.json").replace("500 y", "5 y").replace("400", "20");
+    fs::write(folder.path().join("five.json"), three.replace("\"need\": 3", "\"need\": 5")).unwrap();
+    fs::write(folder.path().join("three.json"), three).unwrap();
+    for (line, code) in [
+        ("check three.json", 0),
+        ("show three.json", 0),
+        ("sweep three.json --param crews.crew.size=1..2 --horizon 2y --trials 2", 0),
+        ("sensitivity three.json --of servers --horizon 2y --trials 2", 0),
+        ("run five.json --precision 20% --format table --trials 2", 4),
+        ("compare three.json five.json --fail-on worse --trials 2", 4),
+        ("compare five.json three.json --fail-on worse --trials 2", 0),
+    ] {
+        assert!(hadr(&folder, line, code).contains("converted from the format of hadr 0.1"), "{line}");
+    }
+}
+
+#[cfg(feature = "charts")]
+#[test]
+fn old_results_open_under_their_old_chart_names() {
+    let folder = tempdir().unwrap();
+    for (result, charts) in [
+        ("incident", &["incident", "users --incident one-lost", "load"][..]),
+        ("requests", &["incident"]),
+        ("annual", &["availability", "causes", "exceedance"]),
+        ("replay", &["losses"]),
+        ("comparison", &["comparison"]),
+        ("sweep", &["sweep"]),
+        ("sensitivity", &["tornado"]),
+    ] {
+        assert!(hadr(&folder, &format!("report @v01/results/{result}.json -o -"), 0).contains("</html>"));
+        for chart in charts {
+            assert!(
+                hadr(&folder, &format!("chart @v01/results/{result}.json {chart} -o x.svg"), 0).contains("hadr 0.1")
+            );
+        }
+    }
+}
