@@ -77,6 +77,12 @@ fn single_points_include_features_and_links() {
 }
 
 #[test]
+fn a_site_is_a_single_point_if_its_standby_has_no_database() {
+    let report = simulate(include_str!("../../scenarios/dr-strategies.yaml"));
+    assert_shows(&report, None, &["site east   outage   customers", "orders   west   backup: nightly"]);
+}
+
+#[test]
 fn a_local_dependency_is_drawn_only_within_its_site() {
     let report = simulate(
         "hadr: 1\nplaces: [a, b]\nusers: {staff: {count: 10, in: a, enter: web}}\n\

@@ -12,7 +12,7 @@ use super::options::Asked;
 use super::peaks::Peaks;
 use super::work;
 use crate::results::topology::{FailureState, State, Topology};
-use crate::results::{Outcome, Report};
+use crate::results::{History, Outcome, Report};
 use crate::scenario::Scenario;
 use crate::sim::engine::Chance;
 use crate::sim::system::{Service, System, Thing};
@@ -55,15 +55,23 @@ pub(super) fn record(
     topology
 }
 
-/// The indices of the outcomes whose state is stored. Kinds of failure take turns, so that each has its worst among them.
+/// The indices of the outcomes whose state is stored. Kinds of failure take turns, and each offers its worst by downtime
+/// and by affected users.
 fn most_severe(outcomes: &[Outcome], system: &System) -> Vec<usize> {
-    let mut ranked: Vec<_> =
-        outcomes.iter().enumerate().map(|(index, own)| (own.loss.kind, own.history.pain(), index)).collect();
-    ranked.sort_by(|a, b| a.0.cmp(&b.0).then(b.1.total_cmp(&a.1)));
-    let mut turns: Vec<_> = ranked.chunk_by(|a, b| a.0 == b.0).flat_map(|kind| kind.iter().enumerate()).collect();
-    turns.sort_by_key(|&(turn, &(_, impact, _))| (impact == 0.0, turn));
-    let limit = (SERVICE_STATES / system.services.len().max(1)).max(MIN_FAILURES);
-    turns.into_iter().take(limit).map(|(_, &(.., index))| index).collect()
+    let affected = |history: &History| history.kinds.iter().map(|own| own.most_lacking(0.0, f64::INFINITY, true)).sum();
+    let mut turns = vec![usize::MAX; outcomes.len()];
+    for measure in [History::pain, affected] {
+        let impacts = outcomes.iter().enumerate().map(|(index, own)| (own.loss.kind, measure(&own.history), index));
+        let mut ranked: Vec<_> = impacts.filter(|(_, impact, _)| *impact > 0.0).collect();
+        ranked.sort_by(|a, b| a.0.cmp(&b.0).then(b.1.total_cmp(&a.1)));
+        for (turn, &(.., index)) in ranked.chunk_by(|a, b| a.0 == b.0).flat_map(|kind| kind.iter().enumerate()) {
+            turns[index] = turns[index].min(turn);
+        }
+    }
+    let mut indices: Vec<usize> = (0..outcomes.len()).collect();
+    indices.sort_by_key(|&index| turns[index]);
+    indices.truncate((SERVICE_STATES / system.services.len().max(1)).max(MIN_FAILURES));
+    indices
 }
 
 /// Each service at the time of its peak load.

@@ -14,13 +14,14 @@ const NAMED: usize = 3;
 pub(super) fn single_points(report: &Report, system: &System) -> Vec<SinglePoint> {
     let single = report.losses.iter().filter(|loss| loss.names_component() && loss.kind != Kind::Disaster);
     let single: BTreeMap<&str, &Loss> = single.map(|loss| (&*loss.name, loss)).collect();
-    let lacks_feature = |row: &&Row| {
-        row.metric == Metric::TimeLacking
-            && row.feature.as_deref().is_some_and(|feature| feature != FULL_SERVICE)
-            && single.get(&*row.when).is_some_and(|loss| row.value >= 0.9 * loss.lasts)
-    };
+    // `until_repaired` goes by the recovery phase, and misses a failover that cannot finish without the repair.
+    let is_lasting = |row: &&Row| single.get(&*row.when).is_some_and(|loss| row.value > 0.9 * loss.lasts);
+    let lasting = |metric| report.rows.iter().filter(move |row| row.metric == metric).filter(is_lasting);
+    let outages = lasting(Metric::TimeToRecover).filter(|row| row.feature.is_none());
+    let features =
+        lasting(Metric::TimeLacking).filter(|row| row.feature.as_deref().is_some_and(|name| name != FULL_SERVICE));
     let mut points: BTreeMap<(Kind, &str), SinglePoint> = BTreeMap::new();
-    for row in until_repaired(report).map(|(_, row)| row).chain(report.rows.iter().filter(lacks_feature)) {
+    for row in until_repaired(report).map(|(_, row)| row).chain(outages).chain(features) {
         let Some(loss) = single.get(&*row.when).filter(|loss| !hits_own_place(loss, &row.of, system)) else { continue };
         let kind = if matches!(loss.kind, Kind::Instance | Kind::Leader) { Kind::Service } else { loss.kind };
         let point = points.entry((kind, &loss.of)).or_insert_with(|| point(kind, &loss.of));
