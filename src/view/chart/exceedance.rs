@@ -16,7 +16,7 @@ use crate::view::terms;
 
 /// For the user group or feature that decides the availability objective, or else has the most downtime.
 pub fn exceedance(report: &Report, format: Format) -> Result<Vec<u8>, String> {
-    let subject = decisive_downtime(report).ok_or(NO_YEAR)?;
+    let subject = subject(report).ok_or(NO_YEAR)?;
     let own = |metric| {
         report
             .rows
@@ -73,6 +73,19 @@ pub fn exceedance(report: &Report, format: Format) -> Result<Vec<u8>, String> {
             plot.label(&chance(row), (x, row.value), Letters { color: color(row), bold: true, ..TEXT })
         })
     })
+}
+
+/// Results converted from 0.1 have a distribution for only some user groups.
+fn subject(report: &Report) -> Option<Row> {
+    let of = |metric| report.rows.iter().filter(move |row| row.metric == metric);
+    let has_distribution =
+        |total: &Row| of(Metric::Exceedance).any(|row| (&row.of, &row.feature) == (&total.of, &total.feature));
+    let decisive = decisive_downtime(report)?;
+    if has_distribution(&decisive) {
+        return Some(decisive);
+    }
+    let totals = of(Metric::Unavailability).filter(|row| row.because.is_none() && has_distribution(row));
+    Some(totals.max_by(|a, b| a.value.total_cmp(&b.value)).cloned().unwrap_or(decisive))
 }
 
 /// Each threshold in seconds, up to the first that no year exceeded.
