@@ -66,8 +66,17 @@ pub fn table(comparison: &Comparison, most: usize, width: usize, color: bool) ->
     let layout = |layout| scorecards::compared(comparison, "DESIGNS", most, layout);
     let table = layout(Layout::Wide).filter(|table| table.width() <= width).or_else(|| layout(Layout::Narrow));
     let statements = (1..comparison.designs.len().min(most)).map(|design| says(comparison, design));
-    format!("\n{}", table.unwrap_or_else(|| beside(comparison)).print(width, color))
+    format!("\n{}", table.unwrap_or_else(|| first_columns(comparison)).print(width, color))
         + &paragraphs(of_comparison(comparison).into_iter().chain(statements).chain(busiest(comparison, most)))
+}
+
+/// Without scorecards each design takes a column, and only a few fit on the screen.
+fn first_columns(comparison: &Comparison) -> Table {
+    const COLUMNS: usize = 4;
+    let designs = comparison.designs.iter().take(COLUMNS).cloned().collect();
+    let mut table = beside(&Comparison { designs, rows: comparison.rows.clone(), ..Comparison::default() });
+    table.more(comparison.designs.len().saturating_sub(COLUMNS), "see --full");
+    table
 }
 
 /// The pool and the failure behind the peak utilization of the first so many designs.

@@ -2,7 +2,7 @@
 
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::terms;
-use crate::phrase::{cut, one_line, plural};
+use crate::phrase::{cut, length, one_line, plural};
 use crate::results::amount::{beside, figure};
 use crate::results::overload::overloads;
 use crate::results::{Held, Metric, Report, Verdict};
@@ -10,6 +10,10 @@ use std::collections::BTreeSet;
 
 /// Verdicts from the worst to the best.
 const SEVERITY: [Held; 4] = [Held::Missed, Held::Undecided, Held::Untested, Held::Met];
+
+/// The most columns for a name, and those that it always leaves to the worst case.
+const NAME: usize = 40;
+const WORST_CASE: usize = 26;
 
 /// Every objective with its verdict, and any overload.
 pub fn verdict(report: &Report, color: bool) -> String {
@@ -22,14 +26,19 @@ pub(super) fn print(report: &Report, most: usize, color: bool) -> String {
     if all.len() > most {
         all.sort_by_key(|objective| SEVERITY.iter().position(|held| *held == objective.verdict));
     }
+    let cells = |own: &Verdict| [format!("  {}", terms::verdict(own.verdict).0), cut(&own.name, NAME), result(own)];
+    let width = |column: usize| all.iter().take(most).map(|own| length(&cells(own)[column]) + 2).max().unwrap_or(0);
+    let room = WIDTH.saturating_sub((0..3).map(width).sum()).max(WORST_CASE);
     let mut table = Table::text(&[""; 4]);
     for objective in all.iter().take(most) {
-        let (word, ink) = terms::verdict(objective.verdict);
-        let worst = worst_case(report, objective).map(|name| format!("worst case: {name}")).unwrap_or_default();
-        let name = cut(&objective.name, 40);
-        table.row(vec![Cell::new(format!("  {word}"), ink), name.into(), result(objective).into(), worst.into()]);
-        if let Some(note) = note(objective) {
-            table.row(vec![Cell::new(format!("        {}", cut(note, 160)), Ink::Faint)]);
+        let mut worst = worst_case(report, objective).map(|name| format!("worst case: {name}"));
+        let below = worst.take_if(|text| length(text) > room);
+        let ([word, name, result], (_, ink)) = (cells(objective), terms::verdict(objective.verdict));
+        table.row(vec![Cell::new(word, ink), name.into(), result.into(), worst.unwrap_or_default().into()]);
+        for text in
+            below.map(|text| cut(&text, WIDTH - 8)).into_iter().chain(note(objective).map(|note| cut(note, 160)))
+        {
+            table.row(vec![Cell::new(format!("        {text}"), Ink::Faint)]);
         }
     }
     table.more(all.len().saturating_sub(most), "see --full");

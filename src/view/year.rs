@@ -1,7 +1,7 @@
 //! The availability table: downtime per user and year.
 
 use super::outages::{by_subject, is_cut_set};
-use super::table::{Cell, Table};
+use super::table::{Cell, Table, WIDTH};
 use super::terms;
 use crate::phrase::cut;
 use crate::results::amount::{Yearly, by_inputs, percent, yearly};
@@ -47,10 +47,14 @@ fn is_planned(row: &Row) -> bool {
 /// At most so many rows; none without an annual estimate.
 pub fn table(report: &Report, most: usize) -> Option<Table> {
     let lines = lacks(report);
-    let mut table = Table::new(&["AVAILABILITY", "downtime/year", "95% CI", "availability", "top cause"]);
-    // In a shortened table, the share of a long cause has to stay visible.
-    let room = if most == usize::MAX { most } else { 26 };
-    lines.iter().take(most).for_each(|line| table.row(line.cells(report, room)));
+    let with_causes = |room: usize| {
+        let mut table = Table::new(&["AVAILABILITY", "downtime/year", "95% CI", "availability", "top cause"]);
+        lines.iter().take(most).for_each(|line| table.row(line.cells(report, room)));
+        table
+    };
+    // On a screen, a long cause is shortened so that its share stays visible.
+    let fitting = || (20..WIDTH / 2).rev().find(|room| with_causes(*room).width() <= WIDTH).unwrap_or(20);
+    let mut table = with_causes(if most == usize::MAX { most } else { fitting() });
     table.more(lines.len().saturating_sub(most), "see --full");
     (!lines.is_empty()).then_some(table)
 }

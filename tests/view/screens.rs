@@ -59,6 +59,20 @@ fn a_crowded_result_fits_the_screen() {
     }
 }
 
+#[test]
+fn many_designs_without_scorecards_fit_the_screen() {
+    let saved = std::fs::read("tests/compat/v0.2/sensitivity.json").expect("a file");
+    let text = view::answer(&serde_json::from_slice(&saved).expect("a result"), false);
+    assert!(text.contains("baseline") && text.lines().all(|line| length(line) <= 100), "{text}");
+}
+
+#[test]
+fn a_long_worst_case_moves_below_its_objective() {
+    let (mut report, name) = (mean_times(ERP), "power fails at night, and the generator does not start");
+    report.objectives[0].when = Some(name.into());
+    assert_eq!(line(&view::verdict(&report, false), name).trim(), format!("worst case: {name}"));
+}
+
 /// Many users for a short time, and few for a long time, are not many for a long time.
 #[test]
 fn a_merged_row_is_one_real_failure_and_hides_no_worse_one() {
