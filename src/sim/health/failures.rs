@@ -36,7 +36,7 @@ impl Health {
             self.hidden.retain(|own| *own != part);
             self.aging[part as usize].due = f64::INFINITY;
             self.broken.push(Damage { part, by_chance: true });
-            at.say(|| format!("it is found that {} fails", system.name_of(system.parts[part as usize].what)));
+            at.say(|| format!("the failure of {} is detected", system.name_of(system.parts[part as usize].what)));
         }
     }
 
