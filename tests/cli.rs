@@ -45,7 +45,7 @@ fn names_are_told_as_they_are_written() {
 #[test]
 fn a_suffix_that_is_not_written_is_refused_before_anything_is_read() {
     let (_, err, code) = run(&["run", "no-such-file.yaml", "-o", "result.xlsx"]);
-    assert_eq!(err, "error: hadr does not write `.xlsx`: use .txt, .md, .html, .json or .csv here\n");
+    assert_eq!(err, "error: hadr does not write `.xlsx`: use .txt, .md, .html, .json, .csv, .svg or .png here\n");
     assert_eq!(code, Some(2));
     let (_, err, code) = run(&["run", "no-such-file.yaml", "-o", "page.pdf"]);
     assert_eq!(err, "error: hadr does not write `.pdf`: write .html, and print that from a browser\n");
@@ -60,7 +60,20 @@ fn the_file_that_is_read_is_never_overwritten() {
     let file = folder.join("pool.json");
     fs::copy(POOL, &file).expect("the file can be copied");
     let name = file.to_str().expect("a plain name");
-    assert_eq!(run(&["run", name, "-o", name]).2, Some(2));
+    for command in
+        [&["run"][..], &["run", POOL, "--against"], &["run", POOL, "--slo"], &["compare", POOL], &["optimize"]]
+    {
+        assert_eq!(run(&[command, &[name, "-o", "-", "-o", name]].concat()).2, Some(2), "{command:?}");
+    }
+    let drill = folder.join("drill.csv");
+    for measured in ["5 min", "about five"] {
+        let sheet = format!("What;Expected;Measured\r\ndba decides;4 min;{measured}\r\n");
+        fs::write(&drill, &sheet).unwrap();
+        for command in ["plan", "run"] {
+            assert_eq!(run(&[command, "tests/cli/pair.yaml", "-o", drill.to_str().unwrap()]).2, Some(2));
+        }
+        assert_eq!(fs::read_to_string(&drill).unwrap(), sheet);
+    }
     assert_eq!(fs::read(&file).ok(), fs::read(POOL).ok());
 }
 
@@ -70,13 +83,18 @@ fn a_result_is_written_whole_and_drawn_from() {
     let folder = folder("result");
     let path = |name: &str| folder.join(name).to_str().expect("a plain name").to_owned();
     let result = path("result.json");
-    assert_eq!(run(&["run", POOL, "-o", &result]), (String::new(), String::new(), Some(0)));
+    assert_eq!(
+        run(&["run", POOL, "-o", &result, "-o", &path("again.html")]),
+        (String::new(), "OBJECTIVES: none defined\n".into(), Some(0))
+    );
     assert_eq!(run(&["report", &result, "-o", &path("page.html")]), (String::new(), String::new(), Some(0)));
-    assert_eq!(run(&["run", POOL, "-o", &path("again.html")]).2, Some(0));
     assert_eq!(fs::read(path("page.html")).ok(), fs::read(path("again.html")).ok());
     for (chart, file) in [("timeline", "a.svg"), ("availability", "b.PNG")] {
         assert_eq!(run(&["chart", &result, chart, "-o", &path(file)]), (String::new(), String::new(), Some(0)));
     }
+    let saved = fs::read(path("a.svg")).ok();
+    assert_eq!(run(&["chart", POOL, "timeline", "-o", &path("a.svg")]).2, Some(0));
+    assert_eq!(fs::read(path("a.svg")).ok(), saved, "a scenario gives the chart of its result");
     let mut names: Vec<_> =
         fs::read_dir(&folder).into_iter().flatten().flatten().map(|file| file.file_name()).collect();
     names.sort();
@@ -89,10 +107,10 @@ const DESIGNS: &str = "tests/cli/a-server-more.yaml";
 #[test]
 fn a_run_ends_with_the_variants_of_the_file() {
     let (out, _, code) = run(&["run", DESIGNS]);
-    let (_, designs) = out.split_once("\nOTHER DESIGNS").expect("the file has a variant");
-    assert!(designs.contains("three servers: web peaks at 75 %, not 150 %, after instance web/1"), "{out}");
+    let (_, designs) = out.split_once("\nDESIGNS").expect("the file has a variant");
+    assert!(designs.contains("three servers: peak utilization 150% → 75% (web) after instance web/1 fails"), "{out}");
     assert!(out.lines().count() <= 50 && code == Some(0), "{out}");
-    assert!(!run(&["run", DESIGNS, "--variant", "three servers"]).0.contains("OTHER DESIGNS"));
+    assert!(!run(&["run", DESIGNS, "--variant", "three servers"]).0.contains("DESIGNS"));
 }
 
 #[test]
@@ -108,10 +126,12 @@ fn a_setting_is_a_little_variant() {
 
 #[test]
 fn several_values_stand_below_each_other() {
-    let (out, _, code) = run(&["sweep", DESIGNS, "-P", "services.web.instances=2,3,4"]);
-    let loads: Vec<_> =
-        out.lines().filter_map(|line| line.split_whitespace().find(|word| word.parse() == Ok(50))).collect();
-    assert!(out.contains("services.web.instances") && out.contains("150 %") && loads == ["50"], "{out}");
+    let (out, _, code) = run(&["sweep", DESIGNS, "-P", "services.web.instances=2..4"]);
+    let loads: Vec<_> = out
+        .lines()
+        .filter_map(|line| line.split_whitespace().find(|word| word.ends_with('%') && !word.contains('.')))
+        .collect();
+    assert!(out.contains("services.web.instances") && loads == ["150%", "75%", "50%"], "{out}");
     assert_eq!(code, Some(0));
 }
 
@@ -119,15 +139,31 @@ fn several_values_stand_below_each_other() {
 #[test]
 fn what_was_assumed_and_matters_stands_first() {
     let (out, err, _) = run(&["sensitivity", DESIGNS, "--matters", "5 s"]);
-    let first = out.lines().skip_while(|line| !line.starts_with("WHAT WAS ASSUMED")).nth(1).unwrap_or_default();
+    let first = out.lines().skip_while(|line| !line.starts_with("ASSUMED INPUTS")).nth(1).unwrap_or_default();
     assert!(first.contains("assume.site.mttr: 14 h"), "{out}{err}");
     assert!(out.contains("services.web.health_check.interval"), "{out}");
 }
 
 #[test]
+fn a_search_without_a_passing_design_exits_with_4() {
+    let search = |sizes| {
+        run(&["optimize", POOL, "-P", "objectives.headroom={utilization: 70%}", "-P", sizes, "--format", "csv"])
+    };
+    assert_eq!(search("services.web.instances=3,4").2, Some(4));
+    let (out, _, code) = search("services.web.instances=4,5");
+    assert!(code == Some(0) && out.contains("\nweb=5,design,,,,servers,5,servers,"), "{out}");
+}
+
+#[test]
+fn a_change_that_repairs_an_invalid_file_passes() {
+    let (_, err, code) = run(&["run", POOL, "--against", "LICENSE"]);
+    assert!(code == Some(0) && err.contains("no comparison"), "{err}");
+}
+
+#[test]
 fn a_file_does_not_differ_from_itself() {
     let (out, _, code) = run(&["compare", DESIGNS, DESIGNS]);
-    assert!(out.contains(&format!("{DESIGNS} (2): nothing is different beyond chance")), "{out}");
+    assert!(out.contains(&format!("{DESIGNS} (2): no significant difference")), "{out}");
     assert_eq!(code, Some(0));
     assert_eq!(run(&["compare", DESIGNS]).2, Some(2));
 }
@@ -150,8 +186,8 @@ fn the_objectives_of_an_openslo_file_are_judged() {
     let (out, err, code) =
         run(&["run", "tests/cli/alone.yaml", "--slo", "tests/cli/slo.yaml", "--full", "--trials", "1"]);
     let found = |name: &str, told: &str| out.lines().any(|line| line.contains(name) && line.contains(told));
-    assert!(found("staff-availability 1", "(at least 99.995 %)") && found("staff-availability 1", " missed "), "{out}");
-    assert!(found("staff-availability 2", " met ") && found("everybody", "(at least 50 %)"), "{out}");
+    assert!(found("staff-availability 1", "target 99.995%") && found("staff-availability 1", " FAIL "), "{out}");
+    assert!(found("staff-availability 2", " PASS ") && found("everybody", "target 50%"), "{out}");
     assert!(!out.contains("latency") && err.contains("`latency` is left out") && err.contains("slo.yaml:23:"), "{err}");
     assert!(err.contains("`everybody` counts for all users"), "{err}");
     assert_eq!(code, Some(4));
@@ -168,7 +204,7 @@ fn a_plan_is_written_as_text_or_as_a_sheet_for_a_drill() {
         [Some(0), Some(0), Some(2)]
     );
     let [text, sheet] = ["plan.md", "drill.csv"].map(|name| fs::read_to_string(path(name)).unwrap_or_default());
-    assert!(text.starts_with("# Recovery plan: leader database/1\n"), "{text}");
+    assert!(text.starts_with("# Recovery plan: primary database/1\n"), "{text}");
     assert!(sheet.starts_with("what,expected,measured\n\"dba notices"), "{sheet}");
 }
 
@@ -183,8 +219,8 @@ fn mistakes_have_codes_of_their_own() {
     assert_eq!(run(&["run", POOL, "-o", "no-such-folder/x.json"]).2, Some(1));
     assert_eq!(run(&["run", POOL, "-o", "tests"]).2, Some(1));
     let (out, err, code) = run(&["check", "no-such-file.yaml", POOL]);
-    assert!(err.contains("no-such-file.yaml") && out.contains("fine") && code == Some(1));
-    assert_eq!(run(&["check", POOL]), (format!("{POOL}: fine\n"), String::new(), Some(0)));
+    assert!(err.contains("no-such-file.yaml") && out.contains("valid") && code == Some(1));
+    assert_eq!(run(&["check", POOL]), (format!("{POOL}: valid\n"), String::new(), Some(0)));
 }
 
 #[test]

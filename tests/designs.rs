@@ -58,8 +58,8 @@ fn a_figure_says_whose_it_is_and_differs_from_the_other_one() {
     let names: Vec<String> = comparison.lines().into_iter().map(|line| line.name).collect();
     assert!(["staff, full service", "guests, full service"].iter().all(|name| names.iter().any(|own| own == name)));
     let says: Vec<&str> = comparison.designs.iter().map(|design| &*design.says).collect();
-    let four = "web peaks at 80 %, not 120 %, after instance web/1";
-    assert_eq!(says[1..], [four, "nothing is different beyond chance"]);
+    let four = "peak utilization 120% → 80% (web) after instance web/1 fails";
+    assert_eq!(says[1..], [four, "no significant difference"]);
 }
 
 /// In series, unavailabilities add up but for the time when both are down. The database adds
@@ -77,7 +77,7 @@ fn a_difference_is_known_better_than_the_figures_that_it_is_made_of() {
     let exact = 2.0 / 1002.0 * 500.0 / 505.0;
     assert!((low..=high).contains(&exact), "{exact} is not from {low} to {high}");
     assert!(high - low < 0.7 * (other.1 - other.0), "{low} to {high}, and {other:?}");
-    assert!(comparison.designs[1].says.starts_with("staff out for "), "{}", comparison.designs[1].says);
+    assert!(comparison.designs[1].says.starts_with("downtime/year "), "{}", comparison.designs[1].says);
     assert!(comparison.designs[1].says.contains("database"), "{}", comparison.designs[1].says);
 }
 

@@ -140,6 +140,10 @@ pub enum Metric {
     Moved,
     /// When that move was complete.
     MovedWithin,
+    /// The servers of a design.
+    Servers,
+    /// The annual cost of a design, including that of downtime.
+    Cost,
     /// Mean seconds of acknowledged writes that are lost if a site is destroyed.
     DisasterDataLoss,
 }

@@ -1,7 +1,7 @@
 //! The headline figures of a design: one line of a design table.
 
 use super::overload::FULL;
-use super::{FULL_SERVICE, Held, Inventory, Metric, Report, Row, Verdict};
+use super::{Held, Inventory, Metric, Report, Row, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 pub struct Scorecard {
     /// None in results saved by 0.2.
     pub inventory: Option<Inventory>,
-    /// Of the user group or feature with the most downtime. None if no year was estimated.
+    /// What an objective judges, or else the user group with the most downtime. None if no year was estimated.
     pub unavailability: Option<Row>,
-    /// None if no failure affects users.
+    /// Until all users have at least degraded service. None if no failure interrupts it.
     pub recovery: Option<Row>,
     /// None if no failure loses data.
     pub data_loss: Option<Row>,
@@ -32,14 +32,17 @@ impl Scorecard {
                 .iter()
                 .filter(move |row| row.metric == metric && row.because.is_none() && !report.is_unjudged_disaster(row))
         };
-        let outages = |metric| rows(metric).filter(|row| row.feature.as_deref() != Some(FULL_SERVICE)).cloned();
+        let outages = |metric| rows(metric).filter(|row| row.feature.is_none()).cloned();
+        let is_judged =
+            |row: &&Row| report.objectives.iter().any(|own| (own.metric, own.value) == (row.metric, row.value));
         let capacity: BTreeMap<&str, f64> = rows(Metric::Capacity).map(|row| (&*row.of, row.value)).collect();
         let utilizations = rows(Metric::PeakLoad).filter_map(|row| {
             Some(Row::new(&row.when, &row.of, Metric::Utilization, row.value / capacity.get(&*row.of)?, "1"))
         });
         Self {
             inventory: report.inventory.clone(),
-            unavailability: worst(outages(Metric::Unavailability)),
+            unavailability: worst(rows(Metric::Unavailability).filter(is_judged).cloned())
+                .or_else(|| worst(outages(Metric::Unavailability))),
             recovery: worst(outages(Metric::TimeToRecover)),
             data_loss: worst(rows(Metric::DataLost).cloned()),
             disaster_data_loss: report.disaster_rows().next(),

@@ -1,11 +1,11 @@
 //! All rows as CSV, and a row for each objective. The columns are a promise: new ones come last.
 
 use crate::phrase::one_line;
-use crate::results::{Change, Drawn, Report, Row, Verdict};
+use crate::results::{Change, Drawn, Metric, Report, Row, Scorecard, Verdict};
 
 const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,inputs_high,before,judged";
 
-/// The figures of compared designs follow the objectives, and load redistribution comes last.
+/// The figures of compared designs follow the objectives, then load redistribution, and last the scorecards.
 pub fn csv(report: &Report) -> String {
     let variant = report.variant.as_deref().unwrap_or_default();
     let rows = report.rows.iter().map(|row| fields(variant, row, None, None));
@@ -18,7 +18,25 @@ pub fn csv(report: &Report) -> String {
         .flat_map(|load| load.rows())
         .chain(report.disaster_rows())
         .map(|row| fields(variant, &row, None, None));
-    write(COLUMNS, rows.chain(objectives).chain(designs).chain(loads))
+    let compared = report.comparison.iter().flat_map(|comparison| &comparison.designs);
+    let candidates = report.optimization.iter().flat_map(|search| &search.candidates);
+    let scorecards = compared.filter_map(|design| Some(scorecard(&design.title, design.scorecard.as_ref()?)));
+    let scorecards = scorecards.chain(candidates.map(|design| scorecard(&design.title, &design.scorecard))).flatten();
+    write(COLUMNS, rows.chain(objectives).chain(designs).chain(loads).chain(scorecards))
+}
+
+/// These rows have `design` in `when`, and their worst failure in `because`, so that they repeat no other row's key.
+fn scorecard(title: &str, own: &Scorecard) -> Vec<Vec<String>> {
+    let servers = own.inventory.iter().map(|size| Row::new("", "", Metric::Servers, size.servers.into(), "servers"));
+    let cost = own.inventory.iter().flat_map(|size| &size.cost);
+    let cost = cost.map(|cost| Row::new("", "", Metric::Cost, cost.total(), &format!("{}/year", cost.currency)));
+    let worst = [&own.unavailability, &own.recovery, &own.data_loss, &own.disaster_data_loss, &own.utilization];
+    let figures = servers.chain(cost).chain(worst.into_iter().flatten().cloned()).map(|row| (row, None));
+    let all = figures.chain(own.objectives.iter().map(|objective| (row(objective), Some(objective))));
+    all.map(|(row, objective)| {
+        fields(title, &Row { when: "design".into(), because: Some(row.when), ..row }, objective, None)
+    })
+    .collect()
 }
 
 /// The header line and the records.
