@@ -144,7 +144,9 @@ fn held(steps: &[&Row], drill: &[Measured]) -> Result<String, String> {
 
 /// Whether a row of a drill names a step, in today's words or in those of 0.2.
 fn is_step(written: &str, step: &str) -> bool {
-    let same = |text: &str| one_line(text).trim().eq_ignore_ascii_case(one_line(step).trim());
+    let same = |text: &str| {
+        one_line(text).to_lowercase().split_whitespace().eq(one_line(step).to_lowercase().split_whitespace())
+    };
     same(written) || same(&terms::step(written))
 }
 

@@ -3,7 +3,7 @@
 use crate::phrase::one_line;
 use crate::results::amount::{YEAR, availability, count, percent, time, unit};
 use plotters::coord::combinators::{IntoLogRange, LogCoord};
-use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
+use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::coord::types::RangedCoordf64;
 use std::ops::Range;
 
@@ -30,7 +30,7 @@ impl Scale {
     }
 
     pub fn linear(title: &str, range: Range<f64>, label: impl Fn(f64) -> String) -> Self {
-        let ticks = RangedCoordf64::from(range.clone()).key_points(9_usize);
+        let ticks = Clamped(range.clone()).key_points(9_usize);
         Self::marked(title, range, ticks.into_iter().map(|value| (value, label(value.abs()))).collect())
     }
 
@@ -135,7 +135,7 @@ impl Ranged for Scale {
         if self.is_log {
             LogCoord::from((start..end).log_scale()).map(&value, limit)
         } else {
-            RangedCoordf64::from(start..end).map(&value, limit)
+            Clamped(start..end).map(&value, limit)
         }
     }
 
@@ -151,5 +151,28 @@ impl Ranged for Scale {
 impl ValueFormatter<f64> for Scale {
     fn format_ext(&self, value: &f64) -> String {
         self.ticks.iter().find(|(tick, _)| tick == value).map(|(_, label)| label.clone()).unwrap_or_default()
+    }
+}
+
+/// A linear axis for any values. Plotters' own overflows far outside its range, and needs a finite range for its ticks.
+#[derive(Clone)]
+pub(super) struct Clamped(pub Range<f64>);
+
+impl Ranged for Clamped {
+    type FormatOption = DefaultFormatting;
+    type ValueType = f64;
+
+    fn map(&self, value: &f64, limit: (i32, i32)) -> i32 {
+        let Range { start, end } = self.0;
+        RangedCoordf64::from(start..end).map(&value.max(start.min(end)).min(start.max(end)), limit)
+    }
+
+    fn key_points<Hint: KeyPointHint>(&self, hint: Hint) -> Vec<f64> {
+        let is_finite = (self.0.end - self.0.start).is_finite();
+        if is_finite { RangedCoordf64::from(self.range()).key_points(hint) } else { Vec::new() }
+    }
+
+    fn range(&self) -> Range<f64> {
+        self.0.clone()
     }
 }

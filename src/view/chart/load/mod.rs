@@ -7,6 +7,7 @@ use super::Format;
 use super::canvas::{Canvas, font};
 use super::letters::{INK, Letters, SOFT};
 use super::palette::{AMBER, BLUE, GREEN, OCHER, PURPLE, RED, SKY, SLATE};
+use super::scale::Clamped;
 use super::slide::{Area, Drawn, Slide, TEXT};
 use crate::phrase::{one_line, plural, quote};
 use crate::results::amount::{count, percent, time};
@@ -17,11 +18,10 @@ use crate::view::load::{sentence, worst};
 use crate::view::terms;
 use crate::view::which::which;
 use content::{Content, POOLS, Window};
-use plotters::coord::types::RangedCoordf64;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
-type Chart<'a, 'p> = ChartContext<'a, Canvas<'p>, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
+type Chart<'a, 'p> = ChartContext<'a, Canvas<'p>, Cartesian2d<Clamped, Clamped>>;
 
 const POOL_COLORS: [RGBColor; POOLS] = [SLATE, RED, SKY, BLUE, PURPLE, GREEN];
 
@@ -119,7 +119,7 @@ impl Column<'_> {
         } else {
             builder.margin_left(36)
         };
-        builder.build_cartesian_2d(left..right, -0.02 * top..top)
+        builder.build_cartesian_2d(Clamped(left..right), Clamped(-0.02 * top..top))
     }
 
     fn axes(&self, chart: &mut Chart, title: &str, time_label: Option<&str>) -> Drawn {
