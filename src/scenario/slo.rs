@@ -6,12 +6,13 @@ use super::model::Scenario;
 use super::problem::{File, Place, Problems};
 use super::setting::Setting;
 use super::tree::{Kind, Node};
-use super::value::Share;
+use super::value::{Share, Span};
 use super::yaml;
 use crate::phrase::quote;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
+const WINDOWS: [&str; 2] = ["spec.timeWindow", "spec.timeWindows"];
 const MAX_OBJECTIVES: usize = 1_000;
 
 /// The objectives of a text with one or more documents, as settings of a scenario, and the warnings about them.
@@ -122,11 +123,12 @@ impl<'a> Reader<'a> {
         }
         let Some(target) = self.target(objective) else { return };
         let of = self.subject(slo).map(|of| format!(", of: {}", json!(of))).unwrap_or_default();
+        let window = window(slo).map(|window| format!(", window: {window}")).unwrap_or_default();
         // Both characters have a meaning in a path.
         let name = name.replace(['.', '"'], "-");
         let mut names = std::iter::once(name.clone()).chain((2..).map(|number| format!("{name} ({number})")));
         let name = names.find(|name| self.taken.insert(name.clone())).unwrap_or_default();
-        let value = format!("{{availability: {{at_least: {target}{of}}}}}");
+        let value = format!("{{availability: {{at_least: {target}{of}{window}}}}}");
         self.settings.push(Setting { path: format!("objectives.{name}"), value });
     }
 
@@ -158,11 +160,26 @@ impl<'a> Reader<'a> {
             let message = format!("{name} is assumed to be an availability: its indicator is not in this file");
             self.problems.warn(reference.place, message, "add the document with `kind: SLI`");
         }
-        if let Some(window) = first(slo, &["spec.timeWindow", "spec.timeWindows"]) {
+        if let Some(window) = first(slo, &WINDOWS) {
             let message = format!("{name} is evaluated on the annual average, not for each time window");
             self.problems.warn(window.place, message, "a single window can miss a target that the average meets");
         }
     }
+}
+
+/// The length of the time window: `duration: 28d`, or `count` and `unit` in version 1alpha.
+fn window(slo: &Node<'_>) -> Option<Span> {
+    let window = items(first(slo, &WINDOWS)?).first()?;
+    let (count, unit) = match text_at(window, "duration") {
+        Some(duration) => duration.split_at(duration.find(char::is_alphabetic)?),
+        None => (text_at(window, "count")?, text_at(window, "unit")?),
+    };
+    let (factor, unit) = match unit {
+        "M" => (1, "months"),
+        "Q" | "Quarter" => (3, "months"),
+        _ => (1, unit),
+    };
+    format!("{} {unit}", count.parse::<u32>().ok().filter(|count| *count > 0)?.checked_mul(factor)?).parse().ok()
 }
 
 /// Leaves room for a number within the limit on names.

@@ -61,7 +61,9 @@ fn an_availability_is_evaluated() {
         assert_eq!(settings[1..], ["objectives.b={availability: {at_least: 99.5%, of: \"staff\"}}"]);
         assert_eq!(problems, "");
     }
-    assert_matches(&openslo("timeWindow: [{duration: 1M}], objectives: {target: 0.9}").1, "annual average");
+    let (settings, problems) = openslo("timeWindow: [{duration: 1M}], objectives: {target: 0.9}");
+    assert_matches(&settings[1], "window: 1 month");
+    assert_matches(&problems, "annual average");
 }
 
 #[test]

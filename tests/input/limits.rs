@@ -19,6 +19,14 @@ fn input_beyond_a_limit_is_refused() {
         ("services: {s: {instances: {site: 4000000000}}}".into(), "500,000 values"),
         (format!("what_if: [{names}]"), "1,000 variants"),
         (format!("services: [{names}]\nwhat_if: [{names}]"), "60,000 services"),
+        (
+            format!("features: [{names}]\nusers: {{{}}}", repeat(1_000, "u#: {count: 1, enter: s}, ")),
+            "1,000,000 dependencies",
+        ),
+        (
+            format!("services: {{{}}}", repeat(30, &format!("s#: {{runs_on: [{}]}}, ", repeat(30, "s#, ")))),
+            "1,000,000 dependencies",
+        ),
         (format!("places: [{names}]"), "1,000 sites"),
         (format!("services: {}", "n".repeat(300)), "256 characters"),
         ("services: {a: {runs_on: b, instances: each}, b: {instances: 4000000000}}".into(), "1,000,000 instances"),
