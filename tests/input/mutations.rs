@@ -1,6 +1,7 @@
 //! No mutation of a valid file causes a panic or a hang, and every refusal has a message.
 //!
-//! `HADR_MUTATIONS=100000` sets their number, and `HADR_SEED` the first seed. Failing inputs are saved in `target/tmp`.
+//! `HADR_MUTATIONS=100000` sets their number, `HADR_SEED` the first seed, and `HADR_ONLY` selects formats by name.
+//! Failing inputs are saved in `target/tmp`.
 
 use crate::mutator::Mutator;
 use crate::simulate;
@@ -52,20 +53,28 @@ const FORMATS: &[Format] = &[
         samples: &["tests/reports/*.json", "tests/compat/v0.2/*.json"],
         read: read_result,
     },
+    Format { name: "import", weight: 3, samples: &["tests/import/files/*"], read: read_import },
+    Format { name: "legacy-scenario", weight: 2, samples: &["tests/import/v01/scenarios/*.json"], read: read_legacy },
+    Format { name: "legacy-result", weight: 1, samples: &["tests/import/v01/results/*.json"], read: read_result },
 ];
 
 #[test]
 fn mutated_input_is_read_or_refused() {
     let (first, count) = (variable("HADR_SEED", 0), variable("HADR_MUTATIONS", 400));
+    let only = env::var("HADR_ONLY").unwrap_or_default();
     let samples: Vec<Vec<Vec<u8>>> = FORMATS.iter().map(Format::load).collect();
     let turns: Vec<usize> = FORMATS.iter().enumerate().flat_map(|(index, format)| vec![index; format.weight]).collect();
     let ((jobs, inbox), (outbox, outcomes)) = (mpsc::channel::<(Reader, Vec<u8>)>(), mpsc::channel());
     thread::spawn(move || inbox.iter().all(|(read, input)| outbox.send(panic::catch_unwind(|| read(&input))).is_ok()));
-    let (mut accepted, mut failures) = (0, Vec::new());
+    let (mut tried, mut accepted, mut failures) = (0, 0, Vec::new());
     for seed in first..first + count {
         let mut mutator = Mutator::new(seed);
         let index = *mutator.pick(&turns);
         let (format, [original, donor]) = (&FORMATS[index], [(); 2].map(|()| mutator.pick(&samples[index])));
+        if !format.name.contains(&only) {
+            continue;
+        }
+        tried += 1;
         let input = mutator.mutate(original, donor);
         jobs.send((format.read, input.clone())).expect("the worker is running");
         match outcomes.recv_timeout(HANG) {
@@ -75,9 +84,9 @@ fn mutated_input_is_read_or_refused() {
             Err(_) => panic!("{} hangs; earlier failures: {failures:#?}", format.save(seed, &input)),
         }
     }
-    println!("{accepted} of {count} mutations were accepted");
+    println!("{accepted} of {tried} mutations were accepted");
     assert!(failures.is_empty(), "{failures:#?}");
-    assert!(count < 100 || accepted > count / 10, "too few mutations get past the parsers");
+    assert!(tried < 100 || accepted > tried / 10, "too few mutations get past the parsers");
 }
 
 fn variable(name: &str, default: u64) -> u64 {
@@ -121,6 +130,17 @@ fn read_scenario(input: &[u8]) -> Result<(), String> {
         assert!(!view::answer(&simulate(design), false).is_empty());
     }
     Ok(())
+}
+
+/// Whatever is imported must be a valid scenario.
+fn read_import(input: &[u8]) -> Result<(), String> {
+    let imported = hadr::import::import(&[("mutation", input)]).map_err(|error| error.to_string())?;
+    scenario::read("imported.yaml", imported.scenario.as_bytes()).unwrap_or_else(|problems| panic!("{problems}"));
+    Ok(())
+}
+
+fn read_legacy(input: &[u8]) -> Result<(), String> {
+    hadr::Model::parse("mutation.json", input).map(drop).map_err(|error| error.to_string())
 }
 
 /// One setting per line, as `path: value`.
