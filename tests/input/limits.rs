@@ -1,6 +1,6 @@
 //! Small files that would expand beyond the limits in `docs/limits.md`.
 
-use crate::{assert_matches, problems};
+use crate::{assert_matches, design, problems, simulate};
 
 /// `item` for each number from 1, which replaces `#`; `^` is the number before.
 fn repeat(count: usize, item: &str) -> String {
@@ -34,4 +34,15 @@ fn input_beyond_a_limit_is_refused() {
     ] {
         assert_matches(&problems(&text, &[]), &format!("Error*{expected}"));
     }
+}
+
+#[test]
+fn extreme_values_do_not_overflow() {
+    let text = "services: {db: {instances: 3, failover: {replication: {sync: {wait_for: 4294967295}}}}}";
+    assert_matches(&problems(text, &[]), "Error*3 members");
+    let text = "places: [a, b, c]
+links: {x: {between: [a, b], latency: 1e308 ms}, y: {between: [b, c], latency: 1 ms}}
+services: {db: {in: [a, b, c], failover: {replication: async}}}
+users: {staff: {count: 1, enter: db}}";
+    assert!(simulate(design(text, &[])).rows.iter().any(|row| row.when == "site a"));
 }

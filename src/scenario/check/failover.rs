@@ -67,7 +67,7 @@ fn coverage(checker: &mut Checker<'_>, path: &str, service: &Service, shape: Clu
 
 fn replication(checker: &mut Checker<'_>, path: &str, base: &str, failover: &Failover, members: usize) {
     if let Some(Replication::Synchronous(how)) = &failover.replication {
-        let waits = if let Enough::Count(standbys) = how.wait_for { standbys + 1 } else { 1 };
+        let waits = if let Enough::Count(standbys) = how.wait_for { standbys.saturating_add(1) } else { 1 };
         for (word, copies) in [("wait_for", waits), ("at_least", how.at_least)] {
             if copies as usize > members.max(2) {
                 let message = format!("a write needs {copies} copies, and {base} has {}", plural(members, "member"));
