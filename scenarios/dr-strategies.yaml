@@ -20,7 +20,7 @@ services:
   app:
     in_each:
       east: {}
-      west: {start: 45 min, cost_each: $0/month}      # deployed only after a disaster
+      west: {start: 45 min, cost_each: $0/month}      # counted as servers, but deployed only after a disaster
     instances: 8
     capacity_each: 1000 users
     overload: refuse

@@ -5,6 +5,8 @@
 mod cycles;
 #[path = "generated/disasters.rs"]
 mod disasters;
+#[path = "generated/features.rs"]
+mod features;
 #[path = "generated/load.rs"]
 mod load;
 #[path = "generated/renaming.rs"]

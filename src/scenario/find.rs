@@ -63,9 +63,15 @@ pub fn callers<'s>(scenario: &'s Scenario, names: &[ServiceName]) -> Vec<&'s str
     all
 }
 
-/// The place of a service; of one that stands in several sites, the first.
+/// The place of a service; of one in several sites or with members, the first.
 pub fn home<'s>(scenario: &'s Scenario, service: &str) -> Option<&'s str> {
-    let is = scenario.services.get(service)?;
+    let first_member = |owner: &&'s Service| {
+        let member = owner.members.first().filter(|_| owner.in_each.is_empty())?;
+        scenario.services.get(*find(scenario, member, None).ok()?.first()?)
+    };
+    // The checks call this before they have ruled out a cycle of members.
+    let is =
+        std::iter::successors(scenario.services.get(service), first_member).take(scenario.services.len()).last()?;
     let first = || site(scenario, spots(scenario, is).first()?);
     is.in_each.keys().next().map(String::as_str).or_else(first)
 }
@@ -147,8 +153,8 @@ pub fn grounds(scenario: &Scenario, service: &Service) -> Vec<Vec<String>> {
     let places = service.places.iter().map(|place| &**place).chain(service.in_each.keys().map(String::as_str));
     // There is no place only if none could be read. The checks go on, and need one.
     let is_outside = service.sla.is_some() && scenario.places.len() > 1 || scenario.places.is_empty();
-    let usual = if is_outside { Some(OUTSIDE) } else { scenario.places.keys().next().map(String::as_str) };
-    let only = usual.filter(|_| places.clone().next().is_none());
+    let usual = || if is_outside { OUTSIDE } else { scenario.order.sorted(&["places"], &scenario.places)[0].0 };
+    let only = places.clone().next().is_none().then(usual);
     let ground = |place: &str| if service.sla.is_some() { vec![place.to_owned()] } else { ground(scenario, place) };
     places.chain(only).map(ground).collect()
 }

@@ -18,7 +18,7 @@ pub fn scenario(seed: u64) -> String {
 
 #[test]
 fn destruction_keeps_the_invariants_and_recovers_whatever_survives() {
-    super::check_all(30, scenario, super::play);
+    super::check_all(16, scenario, super::play);
 }
 
 /// The two figures are computed independently: one from the placement, the other by a trial.

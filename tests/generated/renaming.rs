@@ -7,7 +7,7 @@ use std::fs;
 
 #[test]
 fn renaming_changes_no_figure_of_a_generated_system() {
-    super::check_all(24, super::disasters::scenario, |seed, text| compare(&format!("system {seed}"), text));
+    super::check_all(24, super::features::scenario, |seed, text| compare(&format!("system {seed}"), text));
     super::check_all(6, super::load_system, |seed, text| compare(&format!("load system {seed}"), text));
 }
 

@@ -107,12 +107,6 @@ impl Copies {
         missing(&self.acknowledged, &self.members[member])
     }
 
-    /// All members begin again with the same restored data.
-    pub(super) fn restart(&mut self) {
-        self.members.iter_mut().for_each(|history| history.clear());
-        self.acknowledged.clear();
-    }
-
     /// Seconds of writes before `time` that even the member with the latest write lacks.
     pub(super) fn lost_before(&self, time: f64) -> f64 {
         let latest = (0..self.members.len()).reduce(|best, next| if self.is_behind(best, next) { next } else { best });

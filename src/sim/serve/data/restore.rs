@@ -283,7 +283,7 @@ impl Serve {
             }
         }
         if let Some(led) = shard.map(|group| &mut self.groups[group as usize]) {
-            led.copies.restart();
+            led.copies.start(led.members.len());
         }
     }
 

@@ -1,14 +1,14 @@
 //! Why a pool serves nobody: the phase of its failover, or the state of what it depends on.
 
 use crate::sim::lead::Stage;
-use crate::sim::serve::DataStage;
+use crate::sim::serve::{DataStage, each};
 use crate::sim::system::graph::ViewId;
-use crate::sim::system::{Group, Level, Service, Site, Thing};
+use crate::sim::system::{Group, Level, Service, Site, Thing, Who};
 use crate::sim::traffic::context::Context;
 use crate::sim::watch::Waits;
 
 /// The reason why users are not served.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Why {
     Undetected,
     Deciding,
@@ -65,6 +65,15 @@ fn of_service(service: Service, from: Site, cx: &Context) -> Why {
 }
 
 fn failover_phase(group: Group, from: Site, cx: &Context) -> Why {
+    // A manual failover waits for the dependencies of its candidates, such as a database that is being restored.
+    let (spec, led) = (&cx.system.groups[group as usize], &cx.serve.groups[group as usize]);
+    let blocked =
+        each(led.awake & spec.member_set()).next().filter(|_| spec.is_ordered && led.ready & spec.member_set() == 0);
+    match blocked.map(|node| spec.nodes[usize::from(node)].who) {
+        Some(Who::Service(member)) => return of_service(member, from, cx),
+        Some(_) => return of_components(spec.service, from, cx),
+        None => {}
+    }
     match cx.lead.stage(group, from, cx.system, cx.health, cx.serve, cx.watch) {
         Stage::Undetected => Why::Undetected,
         Stage::Deciding => Why::Deciding,

@@ -1,0 +1,51 @@
+//! Generated systems with placement rules, automatic recovery and the cluster settings of product profiles.
+
+use super::Dice;
+use hadr::scenario;
+use hadr::sim::engine::mix;
+
+const SERVERS: [&str; 3] =
+    ["replaced_after: 7 min", "restart: 10 s", "replaced_after: 1 min, placement: {within: zone}"];
+const GUESTS: [&str; 7] = [
+    "restart: 10 s",
+    "placement: {reschedule: never}",
+    "placement: {reschedule: on_drain}",
+    "placement: {within: zone}",
+    "placement: {evict_after: 30 s}",
+    "placement: {anti_affinity: host}",
+    "placement: {apart_from: s0}",
+];
+const CLUSTERS: [&str; 10] = [
+    "automatic: within_site",
+    "automatic: never",
+    "prefer_local: true",
+    "membership: shrinking",
+    "bootstrap: last_members",
+    "bootstrap: manual",
+    "relay: true",
+    "shared_storage: true",
+    "failback: immediate, failback_check: 5 min",
+    "partitions: {count: 4, copies: 2}",
+];
+
+/// Adds keys to each service of a generated system, where they are valid. Odd seeds also destroy data.
+pub fn scenario(seed: u64) -> String {
+    let mut dice = Dice(mix(!seed));
+    let original = if seed % 2 == 1 { super::disasters::scenario(seed) } else { super::system(seed) };
+    let mut text = original.clone();
+    for line in original.lines().filter(|line| line.starts_with("  s") || line.starts_with("  host:")) {
+        let own = dice.pick(if line.contains("runs_on") { &GUESTS } else { &SERVERS });
+        let cluster = line.replacen("failover: {", &format!("failover: {{{}, ", dice.pick(&CLUSTERS)), 1);
+        let both = cluster.replacen('{', &format!("{{{own}, "), 1);
+        let mut extended = [both, cluster].into_iter().map(|changed| text.replacen(line, &changed, 1));
+        if let Some(valid) = extended.find(|text| scenario::read("generated.yaml", text.as_bytes()).is_ok()) {
+            text = valid;
+        }
+    }
+    text
+}
+
+#[test]
+fn placement_and_cluster_settings_keep_the_invariants() {
+    super::check_all(20, scenario, super::play);
+}
