@@ -7,7 +7,7 @@ use crate::sim::system::{Kind, Runbook, RunbookIs, Service, System};
 use std::collections::BTreeMap;
 
 /// Whose figure it is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Of {
     Users(Kind),
     Service(Service),
@@ -18,7 +18,7 @@ pub enum Of {
 }
 
 /// How far somebody is with a runbook.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Act {
     Notices,
     Decides,
@@ -95,7 +95,7 @@ impl Figures {
 }
 
 /// What a figure is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub struct Key {
     pub of: Of,
     pub metric: Metric,

@@ -43,7 +43,7 @@ impl Context<'_> {
     ) -> Option<T> {
         let Some(checkpoint) = self.checkpoint else { return Some(compute(self)) };
         let (value, mut unsettled) = checkpoint.get(unit, || {
-            let own = Context { unsettled: Mutex::default(), ..*self };
+            let own = Context { unsettled: Mutex::default(), checkpoint: None, ..*self };
             ((compute(&own), own.unsettled.into_inner().unwrap_or_default()), !self.is_stopped())
         })?;
         self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);

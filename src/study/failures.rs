@@ -5,6 +5,7 @@ use super::losses::{self, Case};
 use super::options::Asked;
 use super::progress::{Phase, Progress};
 use super::{disasters, timeline, work};
+use crate::checkpoint::{Unit, digest};
 use crate::results::load::{Recorder, Redistribution, summarize};
 use crate::results::{ALWAYS, Figures, Goal, History, Key, Kind, Outcome, acts, figures};
 use crate::scenario::model::{Horizon, Scenario};
@@ -18,6 +19,9 @@ use std::ops::Range;
 const MINOR_TRIALS: u32 = 50;
 /// Trials that a thread runs at a time.
 const BLOCK: u32 = 10;
+/// A work directory holds the trials of a failure that has more than `LONG`, in blocks of `SAVED_BLOCK`.
+pub(super) const LONG: u32 = 2_000;
+const SAVED_BLOCK: u32 = 1_000;
 /// Trials of each incident that are kept for other designs. The limit bounds memory.
 const REUSED_TRIALS: u32 = 1000;
 /// How long a trial continues after its last scripted event: two weeks, or a year if a repair may have to wait.
@@ -38,6 +42,9 @@ pub(super) fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
     }
     cases
 }
+
+/// The number and the figures of each trial.
+type Block = Vec<(u32, Vec<(Key, f64)>)>;
 
 pub(super) struct FailureStudy<'a> {
     pub context: &'a Context<'a>,
@@ -92,8 +99,7 @@ impl<'a> FailureStudy<'a> {
         }
         let reported = self.reported_trials(outcomes, asked);
         let mut round: Vec<Range<u32>> = reported.iter().map(|&trials| 0..trials).collect();
-        loop {
-            self.draw(&round, &reported, outcomes);
+        while self.draw(&round, &reported, outcomes) {
             // One failure that misses an objective decides it.
             let tests = outcomes.iter().flat_map(|outcome| &outcome.drawn.tests);
             let missed: Vec<Key> = tests.filter(|(_, test)| test.holds() == Some(false)).map(|(key, _)| *key).collect();
@@ -124,49 +130,65 @@ impl<'a> FailureStudy<'a> {
         outcomes.iter().enumerate().map(trials).collect()
     }
 
-    /// Runs these trials of each case.
-    fn draw(&self, round: &[Range<u32>], reported: &[u32], outcomes: &mut [Outcome]) {
-        let context = self.context;
+    /// Runs these trials of each case, and returns whether none was left to another process.
+    fn draw(&self, round: &[Range<u32>], reported: &[u32], outcomes: &mut [Outcome]) -> bool {
+        let (context, mut is_whole) = (self.context, !self.context.is_stripe());
         let [mut done, expected] =
             round.iter().fold([0, 0], |[done, all], own| [done + u64::from(own.start), all + u64::from(own.end)]);
-        let blocks = round.iter().enumerate().flat_map(|(index, trials)| {
+        let is_saved = |index: usize| context.checkpoint.is_some() && round[index].start == 0 && reported[index] > LONG;
+        let own = (0..round.len()).filter(|&index| is_saved(index) || !context.is_stripe());
+        let blocks = own.flat_map(|index| {
+            let (trials, size) = (&round[index], if is_saved(index) { SAVED_BLOCK } else { BLOCK });
             trials
                 .clone()
-                .step_by(BLOCK as usize)
-                .map(move |first| (index, first..trials.end.min(first.saturating_add(BLOCK))))
+                .step_by(size as usize)
+                .map(move |first| (index, first..trials.end.min(first.saturating_add(size))))
         });
         let run = |trial: &mut Trial, (index, numbers): (usize, Range<u32>)| {
             let case = &self.cases[index];
-            let is_kept = case.loss.kind == Kind::Incident && numbers.end <= reported[index].min(REUSED_TRIALS);
-            let key = is_kept.then(|| format!("{:?}", (&case.loss, &case.script, &numbers)));
-            let results = numbers.map_while(|number| {
-                let detail = if number < reported[index] { Detail::Figures } else { Detail::Verdicts };
-                let history = self.simulate(trial, case, Chance::trial(context.seed, number + 1), detail);
-                // An interrupted trial has not seen its recovery.
-                (!context.is_stopped()).then(|| (number, self.figures(case, &history)))
-            });
-            (index, context.reused(key, || results.collect::<Vec<_>>()))
+            if !is_saved(index) {
+                return (index, Some(self.block(trial, case, numbers, reported[index])));
+            }
+            let name = format!("failure-{index}-{}-{}", numbers.start, numbers.end - 1);
+            let basis = &digest(case.loss.name.as_bytes());
+            let unit = Unit { name, number: Some(index as u32 + numbers.start / SAVED_BLOCK), basis };
+            (
+                index,
+                context.saved(&unit, |context| {
+                    FailureStudy { context, ..*self }.block(trial, case, numbers, reported[index])
+                }),
+            )
         };
-        work::share(
-            context.threads,
-            blocks,
-            context.stop,
-            || Trial::new(context.system),
-            run,
-            |(index, results)| {
-                let drawn = &mut outcomes[index].drawn;
-                for (number, figures) in results {
-                    for (key, test) in &mut drawn.tests {
-                        test.add(figures.iter().rfind(|(own, _)| own == key).map_or(0.0, |(_, value)| *value));
-                    }
-                    if number < reported[index] {
-                        drawn.add(figures);
-                    }
-                    done += 1;
+        let take = |(index, results): (usize, Option<Block>)| {
+            let drawn = &mut outcomes[index].drawn;
+            is_whole &= results.is_some();
+            for (number, figures) in results.into_iter().flatten() {
+                for (key, test) in &mut drawn.tests {
+                    test.add(figures.iter().rfind(|(own, _)| own == key).map_or(0.0, |(_, value)| *value));
                 }
-                context.report(Progress::new(Phase::Failures, done, expected));
-            },
-        );
+                if number < reported[index] {
+                    drawn.add(figures);
+                }
+                done += 1;
+            }
+            context.report(Progress::new(Phase::Failures, done, expected));
+        };
+        work::share(context.threads, blocks, context.stop, || Trial::new(context.system), run, take);
+        is_whole
+    }
+
+    /// Trials from `reported` on only serve verdicts.
+    fn block(&self, trial: &mut Trial, case: &Case, numbers: Range<u32>, reported: u32) -> Block {
+        let context = self.context;
+        let is_kept = case.loss.kind == Kind::Incident && numbers.end <= reported.min(REUSED_TRIALS);
+        let key = is_kept.then(|| format!("{:?}", (&case.loss, &case.script, &numbers)));
+        let results = numbers.map_while(|number| {
+            let detail = if number < reported { Detail::Figures } else { Detail::Verdicts };
+            let history = self.simulate(trial, case, Chance::trial(context.seed, number + 1), detail);
+            // An interrupted trial has not seen its recovery.
+            (!context.is_stopped()).then(|| (number, self.figures(case, &history)))
+        });
+        context.reused(key, || results.collect())
     }
 
     fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, detail: Detail) -> History {

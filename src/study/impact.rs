@@ -12,7 +12,8 @@ use crate::scenario::Scenario;
 
 /// None if the work belongs to another process.
 pub(super) fn report(context: &Context, scenario: &Scenario, asked: &Asked) -> Option<Report> {
-    if context.checkpoint.is_none() {
+    // A long study saves its blocks of trials instead of its report.
+    if context.checkpoint.is_none() || asked.trials.unwrap_or(scenario.study.incidents.trials) > failures::LONG {
         return Some(simulate(context, scenario, asked));
     }
     let options = digest(

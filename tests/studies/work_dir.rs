@@ -56,6 +56,7 @@ fn shards_merge_to_the_bytes_of_one_process() {
     for (study, counts) in [
         ("run pool.yaml -P study.year.sampling=importance", &[1, 3, 20][..]),
         (uncertain, &[2]),
+        ("run pool.yaml --trials 2500", &[3]),
         ("sweep pool.yaml -P services.web.instances=1..3", &[2]),
         ("sweep pool.yaml -P users.staff.count=1..32 -P study.year.trials=1", &[3]),
         ("sensitivity pool.yaml", &[4]),
@@ -83,6 +84,8 @@ fn a_longer_run_reuses_the_blocks_of_a_shorter_one() {
     assert_eq!(blocks("--work-dir work --threads 1"), [0, saved]);
     let [_, reused] = blocks("--work-dir work -P study.year.trials=31 -o longer.json");
     assert!(reused >= saved - 1, "only a partial last block is run again");
+    blocks("--work-dir work --trials 3000");
+    assert_eq!(blocks("--work-dir work --trials 4000")[0], 1);
     shell.run("hadr run pool.yaml -P study.year.trials=31 -o one.json; cmp one.json longer.json", 0);
 }
 
