@@ -57,7 +57,8 @@ fn padded(mut object: Value) -> Value {
 
 /// Stacks of ten resources: a load balancer, a group of servers and a database.
 fn terraform(stacks: usize, is_plan: bool) -> String {
-    let stack: [(&str, Value, &[(&str, &str)]); 10] = [
+    type References = &'static [(&'static str, &'static str)];
+    let stack: [(&str, Value, References); 10] = [
         ("aws_subnet", json!({"availability_zone": "eu-west-1a"}), &[]),
         ("aws_default_subnet", json!({"availability_zone": "eu-west-1b"}), &[]),
         ("aws_security_group", json!({}), &[]),

@@ -46,8 +46,7 @@ impl Entry {
                 (scenario.title, scenario.question, scenario.sources) = Default::default();
                 let study = &mut scenario.study;
                 (study.seed, study.year.trials, study.year.precision.0, study.incidents.trials) = Default::default();
-                // The order of names in the file breaks ties.
-                digest(format!("{scenario:?}{:?}", scenario.order.names_without("study")).as_bytes())
+                digest(format!("{scenario:?}").as_bytes())
             });
         digests.collect()
     }

@@ -53,7 +53,7 @@ pub struct Problem {
 /// All that is wrong with one file.
 #[derive(Clone, Debug, Default)]
 pub struct Problems {
-    name: String,
+    name: Box<str>,
     text: String,
     /// Sorted by place.
     list: BTreeSet<Problem>,
@@ -73,7 +73,7 @@ const LONGEST_LINE: usize = 10_000;
 
 impl Problems {
     pub(crate) fn of(name: &str) -> Self {
-        Self { name: name.to_owned(), ..Self::default() }
+        Self { name: name.into(), ..Self::default() }
     }
 
     /// `help` says what to do; it may be empty.
@@ -142,7 +142,7 @@ impl Problems {
             let end = lines.floor((place.end as usize).clamp(start, to));
             let mark = AnnotationKind::Primary.span(start - from..end - from);
             let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
-            let excerpt = Snippet::source(&self.text[from..to]).line_start(line).path(self.name.as_str());
+            let excerpt = Snippet::source(&self.text[from..to]).line_start(line).path(&*self.name);
             let title = level.primary_title(message.as_str());
             let mut group = if to - from > LONGEST_LINE {
                 let column = self.text[from..start].chars().count() + 1;

@@ -1,5 +1,6 @@
 //! An Indexed Job for the shards, and a Job that merges them.
 
+use super::files::JobFiles;
 use crate::cli::end::Failure;
 use crate::cli::input::read;
 use crate::cli::output::quoted;
@@ -27,14 +28,14 @@ pub struct Kubernetes {
 }
 
 impl Kubernetes {
-    /// The files by name, and how to submit them. They are JSON and use no shell, so any text stays text.
+    /// The manifests are JSON and use no shell, so any text stays text.
     pub fn files(
         &self,
         work_dir: &Path,
         shards: NonZeroU32,
         cores: usize,
         outputs: &[PathBuf],
-    ) -> Result<(Vec<(&str, String)>, String), Failure> {
+    ) -> Result<JobFiles, Failure> {
         let study = read(&work_dir.join(SavedStudy::FILE).to_string_lossy())?;
         if study.len() > LARGEST_STUDY || shards.get() > MOST_SHARDS {
             return Err(Failure::usage(
@@ -85,7 +86,7 @@ impl Kubernetes {
   kubectl create -f {merge}
 The result will be {name}/result.json on the volume."
         );
-        Ok((files.map(|(file, manifest)| (file, format!("{manifest:#}\n"))).into(), instructions))
+        Ok(JobFiles { files: files.map(|(file, manifest)| (file, format!("{manifest:#}\n"))), instructions })
     }
 
     fn pod(&self, name: &str, arguments: &[String], cores: usize) -> Value {

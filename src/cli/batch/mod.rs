@@ -1,5 +1,6 @@
 //! Writes the job files that run a study on a scheduler.
 
+mod files;
 mod kubernetes;
 mod slurm;
 
@@ -59,7 +60,7 @@ impl Batch {
         };
         job.study().prepare(&job.analysis, work_dir, array.shards)?;
         let cores = execution.sampling.threads.count().max(1);
-        let (files, instructions) = match &self.scheduler {
+        let files::JobFiles { files, instructions } = match &self.scheduler {
             Scheduler::Slurm { slurm, .. } => slurm.files(work_dir, array.shards, cores, &target.output)?,
             Scheduler::Kubernetes { kubernetes, .. } => {
                 kubernetes.files(work_dir, array.shards, cores, &target.output)?

@@ -1,5 +1,6 @@
 //! A script that submits an array of shards and the job that merges them.
 
+use super::files::JobFiles;
 use crate::cli::end::Failure;
 use crate::cli::output::quoted;
 use clap::Args;
@@ -20,7 +21,7 @@ pub struct Slurm {
 }
 
 impl Slurm {
-    /// The files by name, and how to submit them. Paths appear only as shell words, never in `#SBATCH` lines or file
+    /// Paths appear only as shell words, never in `#SBATCH` lines or file
     /// name patterns, which have no reliable quoting.
     pub fn files(
         &self,
@@ -28,7 +29,7 @@ impl Slurm {
         shards: NonZeroU32,
         cores: usize,
         outputs: &[PathBuf],
-    ) -> Result<(Vec<(&str, String)>, String), Failure> {
+    ) -> Result<JobFiles, Failure> {
         let unknown = |error| Failure::input_output(format!("cannot find an absolute path: {error}"));
         let absolute = |path: &Path| std::path::absolute(path).map_err(unknown);
         let program = match &self.program {
@@ -75,6 +76,6 @@ exec {program} merge \"$PWD\" -o result.json{outputs} > merge.log 2>&1
         let script = quoted(&work_dir.join(SUBMIT));
         let instructions =
             format!("Submit the study with:\n  sh {script}\nresult.json and merge.log will be beside it.");
-        Ok((vec![("shard.sbatch", shard), ("merge.sbatch", merge), (SUBMIT, submit)], instructions))
+        Ok(JobFiles { files: [("shard.sbatch", shard), ("merge.sbatch", merge), (SUBMIT, submit)], instructions })
     }
 }

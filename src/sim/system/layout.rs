@@ -31,7 +31,6 @@ struct Assignment {
 }
 
 /// The partitions of one service.
-
 pub(super) struct Layout {
     domains: Vec<Domain>,
     copies: usize,
