@@ -146,7 +146,7 @@ impl Problems {
             let title = level.primary_title(message.as_str());
             let mut group = if to - from > LONGEST_LINE {
                 let column = self.text[from..start].chars().count() + 1;
-                title.element(Origin::path(self.name.as_str()).line(line).char_column(column))
+                title.element(Origin::path(&*self.name).line(line).char_column(column))
             } else {
                 title.element(excerpt.annotation(mark))
             };
