@@ -144,6 +144,11 @@ fn compare(designs: &[Design], reports: &[(String, Report)], currency: &str) -> 
     comparison
 }
 
+/// A time, rate or distribution in JSON, as today's settings write it.
+fn respelled(json: &str) -> String {
+    json.split('"').map(|part| parse_seconds(part).map_or_else(|| part.into(), |time| Span(time).to_string())).collect()
+}
+
 fn short(path: &str) -> String {
     path.strip_prefix("system.").unwrap_or(path).into()
 }
@@ -211,12 +216,10 @@ impl Sensitivity {
             baseline.parts.push(part.clone());
             for bar in bars {
                 let [smaller, larger] = varied.entry(&bar.path).or_insert_with(|| {
-                    let value =
-                        parse_seconds(&bar.value).map_or_else(|| bar.value.clone(), |time| Span(time).to_string());
-                    let input = Setting { path: short(&bar.path), value };
+                    let input = Setting { path: short(&bar.path), value: respelled(&bar.value) };
                     baseline.settings.push((input.path.clone(), input.value.clone()));
                     [(0.5, &bar.smaller_value), (2.0, &bar.larger_value)].map(|(factor, value)| Design {
-                        name: format!("{}={value}", input.path),
+                        name: format!("{}={}", input.path, respelled(value)),
                         // Views find the two sides of an input by this spelling.
                         settings: vec![(
                             input.path.clone(),

@@ -10,7 +10,9 @@ pub(super) fn remove(source: &Source, target: &mut Target) {
     for (owner, field) in components.chain(services) {
         let leaves: BTreeSet<String> =
             source.layout.holders(owner).iter().flat_map(|name| target.leaves(name)).collect();
-        for (name, need) in field.get("needs").entries().filter(|(_, need)| need.peek() != "to_start") {
+        let needs = field.get("needs").entries().filter(|(_, need)| need.peek() != "to_start");
+        let hops = field.get("routes").entries().flat_map(|(_, route)| route.items());
+        for (name, need) in needs.chain(hops.filter_map(|hop| Some((hop.peek().as_str()?, hop)))) {
             for needed in source.layout.resolve(name) {
                 for leaf in below(target, &needed).intersection(&leaves) {
                     if target.service(leaf)["needs"].as_object_mut().and_then(|needs| needs.remove(&needed)).is_some() {
