@@ -19,11 +19,11 @@ services:
     instances: 2
     in: [west-a, east]
     failover: {like: sql-mirroring, witness: db-witness, dynamic_quorum: false}
-  db-witness: {in: north}
   cache:
     in: east
     instances: 3
     failover: {replication: {asynchronous: {lag: 5 min}}}
+  db-witness: {in: north}
 people:
   dba: {hours: Mon-Fri 16:00-00:00}
 users:
