@@ -143,6 +143,8 @@ failover:
     standby_serves: nothing
     source: "electionTimeoutMillis; implicit default write concern; read preference primary"
     shapes: # The default is w: 1 unless the data-bearing members outnumber a voting majority.
+      # An arbiter refuses its vote while it sees a healthy primary.
+      any arbiter: {when: {witnesses: 1..}, agree: majority}
       one arbiter: {when: {members: 1..3, witnesses: 1}, replication: asynchronous}
       two arbiters: {when: {members: 1..4, witnesses: 2..}, replication: asynchronous}
   redis-sentinel:

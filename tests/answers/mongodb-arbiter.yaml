@@ -8,4 +8,5 @@ users:
 incidents:
   it: {crash: db/2, for: 1 h}
 what_if:
+  three sites: {places: [a, b, c], services: {db: {in: [a, b]}, w: {in: c}}}
   majority: {services: {db: {failover: {replication: {synchronous: {wait_for: majority}}}}}}

@@ -69,8 +69,11 @@ impl Serve {
         let [first, end] = [owner, owner + 1].map(|bound| self.spares.partition_point(|spare| spare.owner < bound));
         for index in first..end {
             let spare = self.spares[index];
-            let state =
-                if self.needs_spare(spare, system, health) { self.advance(spare, at, system) } else { State::Off };
+            let state = if self.needs_spare(spare, system, health) {
+                self.advance(spare, at, system, health)
+            } else {
+                State::Off
+            };
             changed |= (spare.state == State::On) != (state == State::On);
             self.spares[index].state = state;
         }
@@ -90,13 +93,27 @@ impl Serve {
         service.members.iter().enumerate().filter(covers).take(needed).count() < needed
     }
 
+    /// The seconds until health checks have detected the members that failed in this instant.
+    fn detection_time(&self, owner: Service, at: &Moment, system: &System, health: &Health) -> f64 {
+        let has_failed =
+            |&member: &Service| self.level[member as usize] == Level::Nothing && self.changed.contains(&member);
+        let times = self.serving(owner, system).filter(has_failed).filter_map(|member| {
+            let service = &system.services[member as usize];
+            let is_checked = service.members.is_empty() && !system.graph.pools[PoolId(member)].passive;
+            let is_silent = service.instances.clone().any(|instance| !health.refuses(instance));
+            Some(service.check.as_ref().filter(|_| is_checked)?.until(false, at.chance, service.key, at.now, is_silent))
+        });
+        times.fold(0.0, f64::max)
+    }
+
     /// The next state of a spare that is needed.
-    fn advance(&self, spare: Spare, at: &mut Moment, system: &System) -> State {
+    fn advance(&self, spare: Spare, at: &mut Moment, system: &System, health: &Health) -> State {
         let member = system.services[spare.owner as usize].members[spare.position];
         let (who, works) = (Who::Service(member), self.level[member as usize] > Level::Nothing);
         match spare.state {
             State::Off => {
-                State::Starting { until: at.after(cold_start_time(who, at, system), Event::Called(spare.owner)) }
+                let delay = self.detection_time(spare.owner, at, system, health) + cold_start_time(who, at, system);
+                State::Starting { until: at.after(delay, Event::Called(spare.owner)) }
             }
             State::Starting { until } if at.now < until => spare.state,
             State::Starting { .. } if works && cold_start_fails(who, at, system) => State::Failing,
