@@ -8,5 +8,6 @@ services:
 users:
   customers: {count: 1000, enter: shop}
 what_if:
+  no replica: {services: {db: {in: east, failover: null}}}
   instances: {services: {app: null, shop: {members: null, in: [east, west], needs: db}}}
   one operator: {people: {on-call: {count: 1}}}
