@@ -56,23 +56,12 @@ fn of_service(service: Service, from: Site, cx: &Context) -> Why {
             match failover_phase(group, from, cx) {
                 // Its instances may be in maintenance, or starting on another host.
                 Why::Repair if spec.members.is_empty() => of_components(service, from, cx),
-                Why::Deciding => of_blocked_candidate(group, from, cx).unwrap_or(Why::Deciding),
                 why => why,
             }
         }
         Some(_) if cx.level(service, from) > Level::Nothing => Why::FindingLeader,
         _ => of_components(service, from, cx),
     }
-}
-
-/// If every running member lacks a dependency, users wait for that, not for the decision.
-fn of_blocked_candidate(group: Group, from: Site, cx: &Context) -> Option<Why> {
-    let (spec, state) = (&cx.system.groups[group as usize], &cx.serve.groups[group as usize]);
-    let candidate = each(state.awake & spec.member_set()).next().filter(|_| state.ready & spec.member_set() == 0)?;
-    Some(match cx.system.services[spec.service as usize].members.get(usize::from(candidate)) {
-        Some(&member) => of_service(member, from, cx),
-        None => of_components(spec.service, from, cx),
-    })
 }
 
 fn failover_phase(group: Group, from: Site, cx: &Context) -> Why {
