@@ -1,9 +1,9 @@
 hadr: 1
 title: A bad release, four times a year
-question: What does it cost if all servers get it at once, and what if one goes first?
+question: How much downtime does a bad release cause, with and without a canary?
 sources:
-  - "Google, The Site Reliability Workbook, Canarying Releases: why some servers go first"
-  - "Our own assumptions: how often it happens, how much fails, and how fast people are"
+  - "Google, The Site Reliability Workbook, Canarying Releases: staged rollouts"
+  - "Assumed: the frequency, the error rate and response times"
 
 services:
   web: {instances: 6, min_available: 2}

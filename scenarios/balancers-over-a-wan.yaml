@@ -1,13 +1,13 @@
 hadr: 1
 title: Balancers in two sites, and the WAN between them
-question: The WAN is cut. Does each balancer still find enough servers, with a way round and without?
-sources: ["Our own assumptions: users, capacities and latencies"]
+question: The WAN fails. Does each load balancer still reach enough servers, with and without an alternate route?
+sources: ["Assumed: users, capacities and latencies"]
 
 places: [lisbon, porto, madrid]
 links:
   wan:   {between: [lisbon, porto], latency: 3 ms}
   east:  {between: [lisbon, madrid], latency: 5 ms}
-  north: {between: [madrid, porto], latency: 5 ms}      # the way round
+  north: {between: [madrid, porto], latency: 5 ms}      # the alternate route
 
 users:
   south: {count: 3600, enter: balancer@lisbon}

@@ -1,9 +1,9 @@
 hadr: 1
-title: A branch office with an appliance of its own
-question: The link to the headquarters is cut, or its servers are lost and taken over elsewhere. What can the branch still do?
+title: A branch office with a survivable appliance
+question: The link to headquarters fails, or the central pool fails over. Which features still work at the branch?
 sources:
   - "Lync Server 2013, branch-site resiliency: the appliance registers users and carries their calls; presence and conferences need the central pool"
-  - "Our own assumptions: users, and when somebody decides"
+  - "Assumed: users, and the decision time"
 
 places: [headquarters, backup, branch]
 

@@ -1,6 +1,6 @@
 hadr: 1
 title: A customer portal in Ireland, with a small standby in Frankfurt
-question: Ireland is lost on a Saturday. Who is out until when, and does the small standby carry everybody?
+question: Ireland fails on a Saturday. What is the recovery time, and can the small standby carry all users?
 
 places:
   eu-west-1:    {zones: 3}

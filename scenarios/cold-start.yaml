@@ -1,6 +1,6 @@
 hadr: 1
-title: Hosts that start only with the name server that runs on them
-question: The power was lost for ten minutes. Does the site start again, and how long does it take?
+title: Hosts that need their own guest name server to start
+question: Power fails for ten minutes. Does the site restart, and how long does it take?
 
 users:
   staff: {count: 2000, enter: portal}

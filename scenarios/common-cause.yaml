@@ -1,6 +1,6 @@
 hadr: 1
 title: A quorum of three in one rack
-question: What do the rack, and failures in common, take from it?
+question: How much downtime do a shared rack and common-cause failures add?
 
 places:
   hall: {zones: [rack-a, rack-b, rack-c], failures: {}}

@@ -1,9 +1,9 @@
 hadr: 1
-title: A failover by hand, in the right order and in the wrong one
-question: Lisbon is lost. Its users are to be taken over by Porto, but the configuration store was in Lisbon. What does the order of the steps decide?
+title: A manual failover, in the right and the wrong order
+question: Lisbon fails, and with it the configuration store. How does the order of the runbook steps affect the failover to Porto?
 sources:
   - "Lync Server 2013, failing over a pool: first the Central Management Store, if it was there"
-  - "Our own assumptions: how long each step takes"
+  - "Assumed: how long each step takes"
 
 places: [lisbon, porto]
 

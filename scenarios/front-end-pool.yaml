@@ -1,9 +1,9 @@
 hadr: 1
 title: A pool of front ends for 30,000 users
-question: One of six front ends fails. Who waits, for how long, and do the others carry everybody? What if there are only five?
+question: One of six front ends fails. Who is affected, for how long, and can the others carry the load? What if there are only five?
 sources:
-  - "Lync Server 2013, capacity planning: 6,660 users a front end"
-  - "Our own assumptions: how fast users sign in, and how a front end is checked"
+  - "Lync Server 2013, capacity planning: 6,660 users per front end"
+  - "Assumed: the sign-in rate, and the health check"
 
 services:
   front-end: {instances: 6, capacity_each: 6660 users, sign_in_rate_each: 20 users/s, health_check: {interval: 5 s, timeout: 2 s}}

@@ -1,7 +1,7 @@
 hadr: 1
-title: A server whose failures are hardly known
-question: How much of the yearly downtime is not known for want of data, and which objectives are safe all the same?
-sources: ["Invented: all times. They stand for what people answer who are asked how long something takes"]
+title: A server with uncertain failure data
+question: How uncertain is the annual downtime, and which objectives are met regardless?
+sources: ["All times are invented, as examples of rough estimates"]
 
 services:
   server:   {failures: {crash: {mtbf: {between: [300 h, 1200 h]}, mttr: 1 h}}}

@@ -1,5 +1,5 @@
 hadr: 1
-title: Is the spare still alive when it is needed?
+title: Does the spare still work when it is needed?
 
 users:
   staff: {count: 800, enter: database}

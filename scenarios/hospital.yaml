@@ -1,6 +1,6 @@
 hadr: 1
 title: A hospital with two server rooms
-question: A room burns at night, or the mains fail. Which of the six applications are out, and for how long?
+question: A room burns at night, or utility power fails. Which of the six applications are down, and for how long?
 
 places:
   hospital: {zones: [room-1, room-2, basement]}

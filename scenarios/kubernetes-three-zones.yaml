@@ -1,6 +1,6 @@
 hadr: 1
 title: A shop on Kubernetes in three zones
-question: A node or a zone is lost. Do the pods that are left carry the load until the others run again?
+question: A node or a zone fails. Can the remaining pods carry the load until the others are rescheduled?
 sources:
   - "Kubernetes, taints and tolerations: pods leave an unreachable node after 300 s"
 

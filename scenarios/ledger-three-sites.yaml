@@ -1,6 +1,6 @@
 hadr: 1
 title: A ledger with a quorum over three sites
-question: Which site, and which link, can be lost without an outage?
+question: Which site and which link can fail without an outage?
 
 places: [oslo, bergen, trondheim]
 

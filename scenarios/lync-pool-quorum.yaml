@@ -1,10 +1,10 @@
 hadr: 1
 title: A pool of eight front ends that share a quorum
-question: How many front ends can be lost, at once or one after the other? And how many must be back before the pool starts again?
+question: How many front ends can fail, at once or in succession? How many must return before the pool restarts?
 sources:
   - "Lync Server 2013, topologies and components for front end servers: four of the first seven must run, and six to start; three copies of each user's data"
-  - "Lync Server 2013, capacity planning: 6,660 users a front end"
-  - "Our own assumptions: how long until a lost copy is replaced, and until servers without a quorum stop"
+  - "Lync Server 2013, capacity planning: 6,660 users per front end"
+  - "Assumed: how long until a lost copy is replaced, and until servers without a quorum stop"
 
 services:
   front-end: {instances: 8, capacity_each: 6660 users, failover: {like: lync-front-end-pool, witness: back-end}}

@@ -1,10 +1,10 @@
 hadr: 1
 title: Four roles of Lync Server in one site
-question: 80,000 users on twelve front ends, three edge servers and three directors. Which role passes its limit first when one server dies?
+question: 80,000 users on twelve front ends, three edge servers and three directors. Which role exceeds its capacity first when one server fails?
 sources:
-  - "Lync Server 2013, capacity planning: 6,660 users a front end, 12,000 remote users an edge server or director"
-  - "Lync Server 2013, user models: 30 % outside; 21 calls per 1,000 users on mediation servers, 60 on gateways"
-  - "Our own assumptions: the gateways, and how fast users sign in"
+  - "Lync Server 2013, capacity planning: 6,660 users per front end, 12,000 remote users per edge server or director"
+  - "Lync Server 2013, user models: 30% remote; 21 calls per 1,000 users on mediation servers, 60 on gateways"
+  - "Assumed: the gateways, and the sign-in rate"
 
 services:
   front-end: {instances: 12, capacity_each: 6660 users, sign_in_rate_each: 20 users/s}

@@ -1,6 +1,6 @@
 hadr: 1
 title: A booking service on a managed database
-question: The provider promises 99.95 %. Is 99.9 % left for the guests?
+question: The database has an SLA of 99.95%. Can the service reach 99.9%?
 
 places:
   frankfurt: {zones: 3}

@@ -1,9 +1,9 @@
 hadr: 1
-title: PostgreSQL with a standby far away
-question: The leader dies, or is cut off and goes on. Which acknowledged writes are lost, and what does a synchronous standby cost?
+title: PostgreSQL with a remote standby
+question: The primary fails or is partitioned. Which acknowledged writes are lost, and what does a synchronous standby cost?
 sources:
-  - "PostgreSQL 15, streaming replication: a leader that is cut off goes on; failovers in this setting were measured"
-  - "Our own assumptions: the writes and the latency"
+  - "PostgreSQL 15, streaming replication: a partitioned primary keeps running; failovers in this setting were measured"
+  - "Assumed: the writes and the latency"
 
 places: [here, there]
 links:

@@ -1,11 +1,11 @@
 hadr: 1
 title: A ransomware drill
-question: Ransomware encrypts the orders at night. How long is the shop closed, and what is a delayed copy worth?
+question: Ransomware encrypts the orders at night. What is the recovery time, and how much does a delayed replica help?
 places: [datacenter, off-site]
 services:
   orders:
     in: datacenter
-    instances: 2                        # the standby receives the bad data as well
+    instances: 2                        # the standby replicates the corruption
     failover: pg-auto-failover
     copies:
       delayed: {in: datacenter, delay: 8 h, restore: 45 min}

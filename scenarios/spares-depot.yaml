@@ -1,6 +1,6 @@
 hadr: 1
 title: Twenty cameras, and a depot that needs two weeks for a power supply
-question: How many spare power supplies must lie on the shelf?
+question: How many spare power supplies must be in stock?
 
 users:
   guards: {count: 5, enter: cameras}

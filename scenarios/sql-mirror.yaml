@@ -1,9 +1,9 @@
 hadr: 1
 title: A mirrored SQL Server
-question: The principal dies at three in the morning. How long is the database out with a witness, and how long without one?
+question: The principal fails at 3 a.m. What is the recovery time with and without a witness?
 sources:
-  - "SQL Server, database mirroring: 10 s of silence; with a witness two of three votes decide"
-  - "Lync Server 2013: front ends work without their back end for 30 min, then in limited mode"
+  - "SQL Server, database mirroring: a timeout of 10 s; with a witness two of three votes decide"
+  - "Lync Server 2013: front ends work without their back end for 30 min, then in resiliency mode"
 
 services:
   front-end: {instances: 3, needs: {sql: {tolerate: 30 min, then: limited}}}

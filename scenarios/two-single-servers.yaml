@@ -1,10 +1,10 @@
 hadr: 1
 title: Two single servers, each the other's backup
-question: A server with 2,500 users dies for four hours, and its partner has to carry 5,000. Who has what, and when?
+question: A server with 2,500 users fails for four hours, and its partner must carry 5,000. Which features are available, and when?
 sources:
   - "Lync Server 2013, capacity planning: a Standard Edition server carries 5,000 users, so that one of a pair can take over"
-  - "Lync Server 2013, backup service and voice resiliency: a batch every 2 min; 300 s until the partner takes users in, 240 s until they go home"
-  - "Our own assumptions: how fast users sign in, and when somebody decides"
+  - "Lync Server 2013, backup service and voice resiliency: a batch every 2 min; 300 s until the partner accepts users, 240 s until they fail back"
+  - "Assumed: the sign-in rate, and the decision time"
 
 places: [lisbon, porto]
 

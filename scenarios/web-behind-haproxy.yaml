@@ -1,9 +1,9 @@
 hadr: 1
 title: Four web servers behind HAProxy
-question: One of them dies, once refusing connections and once in silence. How many requests fail, and do retries save them?
+question: A server refuses connections, or stops responding. How many requests fail, and do retries save them?
 sources:
   - "HAProxy 2.6, inter 500 ms, fall 3, rise 2: detection was measured in the same setting"
-  - "Our own assumptions: the requests, and what a server carries"
+  - "Assumed: the request rate and server capacity"
 
 services:
   web: {instances: 4, capacity_each: 100 requests/s, health_check: {like: haproxy, interval: 500 ms, timeout: 500 ms}}

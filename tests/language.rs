@@ -9,7 +9,7 @@ fn files(folder: &str) -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     let entries = fs::read_dir(folder).expect("the folder is there");
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("it can be read").path()).collect();
-    files.retain(|file| file.extension().is_some_and(|suffix| suffix != "txt"));
+    files.retain(|file| file.extension().is_some_and(|suffix| suffix != "txt" && suffix != "md"));
     files.sort();
     files
 }

@@ -77,20 +77,6 @@ fn each_of_many_needs_can_be_lacking() {
 }
 
 #[test]
-fn the_readme_shows_what_the_program_says() {
-    let readme = fs::read_to_string("README.md").expect("it is there");
-    let block = |kind: &str, number: usize| {
-        let rest = readme.split(&format!("```{kind}\n")).nth(number).expect("the README has such a block");
-        rest.split_once("```").expect("it ends").0
-    };
-    let told = |text: &str| view::answer(&played(text), false);
-    let (file, variants) = (block("yaml", 1), block("yaml", 2));
-    assert_eq!(told(file), block("text", 1));
-    let answer = told(&format!("{file}{variants}"));
-    assert!(answer.contains(block("text", 2)), "{answer}");
-}
-
-#[test]
 fn all_that_the_report_holds_can_be_read() {
     let report = report("lync");
     same("lync.full.txt", &view::full(&report, false));

@@ -1,0 +1,222 @@
+//! The manual against the program. `HADR_RENEW=1 cargo test --test docs` rewrites the outputs in it, for review.
+//!
+//! In the README and the tutorial:
+//! - a `yaml` block that starts with `# NAME` is that file, and one with `# NAME, continued` is appended to it;
+//! - the `hadr` lines of an `sh` block are run;
+//! - a `console` block is one command and its output. With `...` lines it is an excerpt of whole paragraphs, each
+//!   identified by its first word.
+#![cfg(feature = "charts")]
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const FENCE: &str = "```";
+const OMITTED: &str = "...";
+
+#[test]
+fn the_readme_shows_real_output() {
+    follow("README.md");
+}
+
+#[test]
+fn the_tutorial_shows_real_output() {
+    follow("docs/tutorial.md");
+}
+
+#[test]
+fn complete_scenarios_in_the_manual_are_valid() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let mut names = Vec::new();
+    for page in pages() {
+        for (index, block) in read(&page).split(FENCE).enumerate() {
+            if let Some(scenario) = block.strip_prefix("yaml\n").filter(|text| text.starts_with("hadr:")) {
+                let name = format!("{}-{index}.yaml", file_name(&page));
+                fs::write(directory.path().join(&name), scenario).expect("the scenario is writable");
+                names.push(name);
+            }
+        }
+    }
+    let output = hadr(directory.path(), &format!("check {}", names.join(" ")));
+    assert_eq!(output.matches(": valid\n").count(), names.len(), "{output}");
+}
+
+#[test]
+fn relative_links_have_targets() {
+    let mut broken = Vec::new();
+    for page in pages() {
+        let text = prose(&page);
+        let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+        for link in links.filter(|link| !link.contains("://")) {
+            let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
+            let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
+            if !(target.exists() && (anchor.is_empty() || anchors(&target).contains(anchor))) {
+                broken.push(format!("{}: {link}", page.display()));
+            }
+        }
+    }
+    assert!(broken.is_empty(), "broken links: {broken:#?}");
+}
+
+#[test]
+fn every_command_and_flag_is_documented() {
+    let (mut pending, mut names) = (vec![String::new()], BTreeSet::new());
+    while let Some(command) = pending.pop() {
+        let help = hadr(Path::new("."), &format!("{command} -h"));
+        let listed = help.lines().skip_while(|line| *line != "Commands:").take_while(|line| !line.is_empty());
+        let listed = listed.filter(|line| indent(line) == 2).filter_map(|line| line.split_whitespace().next());
+        pending.extend(listed.filter(|name| *name != "help").map(|name| format!("{command} {name}")));
+        let flags = help.lines().flat_map(|line| line.split_whitespace().take_while(|word| word.starts_with('-')));
+        names.extend(flags.map(|flag| flag.trim_end_matches(',').to_owned()));
+        // The studies below `batch SCHEDULER` are the top-level commands again.
+        names.insert(format!("hadr{command}").split(' ').take(3).collect::<Vec<_>>().join(" "));
+    }
+    assert!(names.contains("hadr batch slurm") && names.contains("--sbatch"), "the help was misread: {names:?}");
+    assert_mentions(&code_spans("docs/cli.md"), names);
+}
+
+#[test]
+fn every_scenario_key_is_documented() {
+    let schema = hadr(Path::new("."), "schema");
+    let (mut path, mut keys) = (Vec::new(), BTreeSet::new());
+    // The schema is printed with one key per line, and two spaces per level.
+    for line in schema.lines() {
+        let key = line.split('"').nth(1).unwrap_or_default();
+        path.truncate(indent(line) / 2);
+        if path.last() == Some(&"properties") && !key.is_empty() {
+            keys.insert(key.to_owned());
+        }
+        path.push(key);
+    }
+    assert!(keys.contains("capacity_each"), "the schema was misread: {keys:?}");
+    assert_mentions(&code_spans("docs/language.md"), keys);
+}
+
+#[test]
+fn every_scenario_and_page_is_listed() {
+    for (index, directory, extension) in [("scenarios/README.md", "scenarios", "yaml"), ("README.md", "docs", "md")] {
+        assert_mentions(&read(index), files(directory, extension).iter().map(|file| file_name(file)));
+    }
+}
+
+/// Works through a page as its reader would, in an empty directory.
+fn follow(page: &str) {
+    let (directory, text) = (tempfile::tempdir().expect("a temporary directory"), read(page));
+    assert!(text.contains("```console\n"), "{page} shows no output");
+    let actual: Vec<String> = text.split(FENCE).map(|block| execute(directory.path(), block)).collect();
+    if std::env::var_os("HADR_RENEW").is_some() {
+        fs::write(page, actual.join(FENCE)).expect("the page is writable");
+    }
+    for (shown, actual) in read(page).split(FENCE).zip(actual) {
+        assert!(shown == actual, "{page} shows\n{shown}\nbut hadr prints\n{actual}");
+    }
+}
+
+/// Returns the block as it should read.
+fn execute(directory: &Path, block: &str) -> String {
+    match block.split_once('\n') {
+        Some(("yaml", text)) => save(directory, text),
+        Some(("sh", script)) => {
+            for arguments in script.lines().filter_map(|line| line.strip_prefix("hadr ")) {
+                hadr(directory, arguments);
+            }
+        }
+        Some(("console", session)) => {
+            let (command, shown) = session.split_once('\n').expect("a command line");
+            let output = hadr(directory, command.strip_prefix("$ hadr ").expect("a hadr command"));
+            return format!("console\n{command}\n{}\n", excerpt(output.trim_end(), shown.trim_end()));
+        }
+        _ => {}
+    }
+    block.to_owned()
+}
+
+fn save(directory: &Path, text: &str) {
+    let label = text.lines().next().and_then(|line| line.strip_prefix("# ")).expect("a file name in a comment");
+    let (name, before) = match label.strip_suffix(", continued") {
+        Some(name) => (name, read(directory.join(name))),
+        None => (label, String::new()),
+    };
+    fs::write(directory.join(name), before + text).expect("the scenario is writable");
+}
+
+/// The paragraphs of `output` that `shown` selects.
+fn excerpt(output: &str, shown: &str) -> String {
+    if !shown.lines().any(|line| line == OMITTED) {
+        return output.to_owned();
+    }
+    let shown = shown.replace("...\n", "\n");
+    let wanted: BTreeSet<&str> = shown.split("\n\n").map(first_word).collect();
+    let mut parts: Vec<&str> =
+        output.split("\n\n").map(|part| if wanted.contains(first_word(part)) { part } else { OMITTED }).collect();
+    for word in wanted {
+        assert!(parts.iter().any(|part| first_word(part) == word), "no paragraph starts with `{word}` in\n{output}");
+    }
+    parts.dedup();
+    parts.join("\n\n").replace("\n\n...", "\n...").replace("...\n\n", "...\n")
+}
+
+fn first_word(text: &str) -> &str {
+    text.split_whitespace().next().unwrap_or_default()
+}
+
+/// The standard output. The arguments may have double quotes and a trailing comment.
+fn hadr(directory: &Path, arguments: &str) -> String {
+    let parts = arguments.split(" #").next().unwrap_or_default().split('"').enumerate();
+    let words = parts.flat_map(|(at, part)| if at % 2 == 1 { vec![part] } else { part.split_whitespace().collect() });
+    let output = Command::new(env!("CARGO_BIN_EXE_hadr")).args(words).current_dir(directory).output().expect("it runs");
+    let [stdout, stderr] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes).into_owned());
+    // Some examples miss an objective on purpose.
+    assert!(matches!(output.status.code(), Some(0 | 4)), "hadr {arguments}: {}\n{stdout}{stderr}", output.status);
+    stdout
+}
+
+/// Each name must occur as a whole word.
+fn assert_mentions(text: &str, names: impl IntoIterator<Item = String>) {
+    let is_whole =
+        |(at, name): (usize, &str)| !text[..at].ends_with(in_word) && !text[at + name.len()..].starts_with(in_word);
+    let missing: Vec<String> = names.into_iter().filter(|name| !text.match_indices(name).any(is_whole)).collect();
+    assert!(missing.is_empty(), "not documented: {missing:?}");
+}
+
+fn in_word(letter: char) -> bool {
+    letter.is_alphanumeric() || matches!(letter, '-' | '_')
+}
+
+/// The anchors that GitHub gives to the headings of a page.
+fn anchors(page: &Path) -> BTreeSet<String> {
+    let anchor = |heading: &str| heading.to_lowercase().replace(' ', "-").replace(|letter| !in_word(letter), "");
+    prose(page).lines().filter(|line| line.starts_with('#')).map(|line| anchor(line.trim_matches(['#', ' ']))).collect()
+}
+
+fn code_spans(page: &str) -> String {
+    prose(Path::new(page)).split('`').skip(1).step_by(2).collect::<Vec<_>>().join("\n")
+}
+
+/// A page without its fenced blocks.
+fn prose(page: &Path) -> String {
+    read(page).split(FENCE).step_by(2).collect()
+}
+
+fn indent(line: &str) -> usize {
+    line.len() - line.trim_start().len()
+}
+
+fn pages() -> Vec<PathBuf> {
+    let manual = ["docs", "docs/methods", "scenarios"].into_iter().flat_map(|directory| files(directory, "md"));
+    manual.chain(["README.md".into()]).collect()
+}
+
+fn files(directory: &str, extension: &str) -> Vec<PathBuf> {
+    let paths = fs::read_dir(directory).expect("the directory exists").map(|entry| entry.expect("an entry").path());
+    paths.filter(|path| path.extension().is_some_and(|own| own == extension)).collect()
+}
+
+fn file_name(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+fn read(path: impl AsRef<Path>) -> String {
+    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.as_ref().display()))
+}
