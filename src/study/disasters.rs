@@ -7,6 +7,9 @@ use crate::scenario::Scenario;
 use crate::sim::system::{Part, System, Thing};
 use crate::sim::{Deed, Exposure, Timing};
 
+/// Seconds to recreate a guest. It has no hardware to repair, but must be down for an instant to lose its role.
+const RECREATION: f64 = 1e-3;
+
 /// Adds the data loss of each site's destruction to a report, and flags the RPOs that it would break.
 pub(super) fn assess(scenario: &Scenario, system: &System, goals: &[Goal], report: &mut Report) {
     let Some(exposure) = Exposure::new(scenario, system) else { return };
@@ -39,14 +42,18 @@ pub(super) fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
 }
 
 /// Destroys something at `at`. Without a duration, it is rebuilt as its destroying failure mode says. Without such a
-/// mode, a server is repaired as usual, and a place never returns.
+/// mode, a server is repaired as usual, a guest with no repair or restart time is recreated, and a place never returns.
 pub(super) fn script(what: Thing, at: f64, lasts: Option<f64>, timing: Timing, system: &System) -> Vec<(f64, Deed)> {
     let rebuilt = match (lasts, destroying_part(what, system), what) {
         (Some(lasts), ..) => Some((at + lasts, Deed::Mend(what))),
         (_, Some(part), _) if system.mode_of(part).crew.is_some() => Some((at, Deed::Repair(part))),
         (_, Some(part), _) => Some((at + system.mode_of(part).repair.mean(), Deed::Mend(what))),
         (.., Thing::Instance(instance)) => {
-            system.services[system.service_of(instance) as usize].repair.map(|usual| end(what, at, usual, system))
+            let service = system.service_of(instance);
+            let repaired = system.services[service as usize].repair.map(|usual| end(what, at, usual, system));
+            let is_recreated =
+                system.guests.contains_key(&service) && !system.placement.recovery.contains_key(&service);
+            repaired.or(is_recreated.then_some((at + RECREATION, Deed::Mend(what))))
         }
         _ => None,
     };
