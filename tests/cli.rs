@@ -119,7 +119,7 @@ fn a_setting_is_a_little_variant() {
     let as_setting = run(&["run", DESIGNS, "-P", "services.web.instances=3", "--variant", "", "--format", "csv"]).0;
     assert_eq!(as_variant.replace("three servers,", ","), as_setting);
     let (_, err, code) = run(&["run", DESIGNS, "-P", "services.wbe.instances=3"]);
-    assert!(err.contains("nothing here is called `wbe`") && err.contains("did you mean `web`?"), "{err}");
+    assert!(err.contains("unknown name `wbe`") && err.contains("did you mean `web`?"), "{err}");
     assert_eq!(code, Some(3));
     assert_eq!(run(&["run", DESIGNS, "-P", "services.web"]).2, Some(2));
 }
@@ -205,7 +205,7 @@ fn a_plan_is_written_as_text_or_as_a_sheet_for_a_drill() {
     );
     let [text, sheet] = ["plan.md", "drill.csv"].map(|name| fs::read_to_string(path(name)).unwrap_or_default());
     assert!(text.starts_with("# Recovery plan: primary database/1\n"), "{text}");
-    assert!(sheet.starts_with("what,expected,measured\n\"dba notices"), "{sheet}");
+    assert!(sheet.starts_with("what,expected,measured\ndba notices"), "{sheet}");
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn the_help_has_every_exit_code() {
 #[test]
 fn the_file_may_follow_timeline() {
     let (out, _, code) = run(&["run", "--timeline", POOL]);
-    assert!(out.contains("WHEN") && code == Some(0), "{out}");
+    assert!(out.contains("\nTIME ") && code == Some(0), "{out}");
 }
 
 #[cfg(target_os = "linux")]

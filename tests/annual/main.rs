@@ -84,7 +84,7 @@ fn plain_sampling_is_chosen_where_outages_are_frequent() {
 #[test]
 fn the_only_site_can_be_the_top_cause() {
     let screen = view::answer(&run(&model("pool-and-fire"), 1, &[]), false);
-    assert!(screen.contains("99 % the site"), "{screen}");
+    assert!(screen.contains("the site (99%)"), "{screen}");
 }
 
 /// Annual downtime is compound Poisson: P(more than t) = Σ Poisson(n; rate) · P(Gamma(n, mttr) > t).
@@ -139,7 +139,7 @@ fn a_missed_precision_says_how_to_continue() {
     let needed = report.sampling[0].trials_needed.unwrap();
     for output in [view::answer(&report, false), view::full(&report, false), view::markdown(&report)] {
         assert!(
-            output.contains("Precision ±1 % not reached") && output.contains(&format!("trials={needed}")),
+            output.contains("Precision ±1% not reached") && output.contains(&format!("trials={needed}")),
             "{output}"
         );
     }
