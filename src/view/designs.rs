@@ -61,9 +61,9 @@ pub fn differences(comparison: &Comparison, name: &str, which: impl Fn(Judged) -
     (changes.count() > 0).then_some(list)
 }
 
-/// For the first screen: so many designs, and what each changes most.
+/// For the first screen: the designs, and what the first `most` change. The table gives way last.
 pub fn table(comparison: &Comparison, most: usize, width: usize, color: bool) -> String {
-    let layout = |layout| scorecards::compared(comparison, "DESIGNS", most, layout);
+    let layout = |layout| scorecards::compared(comparison, "DESIGNS", 2 * most - 1, layout);
     let table = layout(Layout::Wide).filter(|table| table.width() <= width).or_else(|| layout(Layout::Narrow));
     let statements = (1..comparison.designs.len().min(most)).map(|design| says(comparison, design));
     format!("\n{}", table.unwrap_or_else(|| first_columns(comparison)).print(width, color))

@@ -51,6 +51,9 @@ pub(super) fn table(search: &Optimization, most: usize) -> Table {
     shown.sort_by_key(|(index, _)| *index);
     let designs: Vec<_> = shown.iter().map(|(_, own)| (&*own.title, &own.scorecard)).collect();
     let mut table = scorecards::table("CANDIDATES", &designs, Layout::Wide);
+    if most < usize::MAX && table.width() > WIDTH {
+        table = scorecards::table("CANDIDATES", &designs, Layout::Narrow);
+    }
     table.more(hidden, "see --full");
     let listed = if most == usize::MAX { most } else { 1 };
     let invalid = search.invalid.iter().take(listed).map(|(title, error)| format!("invalid: {title}: {error}"));

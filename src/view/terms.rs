@@ -83,7 +83,7 @@ pub(crate) fn parameter(path: &str) -> String {
         "incidents",
         "runbooks",
         "maintenance",
-        "releases",
+        "bad_releases",
         "objectives",
         "failures",
         "in_each",
