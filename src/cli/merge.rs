@@ -20,7 +20,7 @@ pub struct Merge {
 impl Merge {
     pub fn run(&self) -> Result<End, Failure> {
         let saved = SavedStudy::open(&self.work_dir)?;
-        let sinks = self.target.open(&[saved.model.name()])?;
+        let sinks = self.target.open(&saved.inputs())?;
         // One thread holds one block at a time.
         let merged = supervise(Study::resume(&saved).threads(1), |study| study.merge(&self.work_dir));
         let Merged { report, next_round, .. } = merged.map_err(|error| match &error {
@@ -33,6 +33,7 @@ impl Merge {
         warn_unstable(&report);
         sinks.write(&report, &saved.analysis)?;
         let needed = report.sampling.iter().filter_map(|design| design.trials_needed).max();
+        let needed = needed.map(|needed| report.sampling.iter().map(|design| design.trials).fold(needed, u32::max));
         let options = next_round.map(|round| format!(" --round {round}"));
         if let Some(options) = options.or(needed.map(|trials| format!(" --annual-trials {trials}"))) {
             let count = saved.shards.map_or(0, u32::from);

@@ -151,7 +151,9 @@ impl Designs {
             let mut distinct: BTreeMap<String, usize> = BTreeMap::new();
             for settings in all.iter().cloned() {
                 match model.derive(variant, &settings) {
-                    Ok(design) => self.add_distinct(Entry { title: String::new(), design, settings }, &mut distinct),
+                    Ok(design) => {
+                        self.add_distinct(model, Entry { title: String::new(), design, settings }, &mut distinct)
+                    }
                     Err(problems) => {
                         self.invalid.push((candidate_title(variant, &settings, parameters), first_error(&problems)));
                         errors.get_or_insert(problems);
@@ -179,9 +181,18 @@ impl Designs {
     }
 
     /// A variant may override a parameter. Its candidates then coincide, and are listed once, without that parameter.
-    fn add_distinct(&mut self, entry: Entry, distinct: &mut BTreeMap<String, usize>) {
+    fn add_distinct(&mut self, model: &Model, entry: Entry, distinct: &mut BTreeMap<String, usize>) {
         match distinct.entry(entry.fingerprint()) {
-            Slot::Occupied(same) => self.entries[*same.get()].settings.retain(|own| entry.settings.contains(own)),
+            Slot::Occupied(same) => {
+                let first = &mut self.entries[*same.get()];
+                let shared: Vec<Setting> =
+                    first.settings.iter().filter(|own| entry.settings.contains(own)).cloned().collect();
+                // Two spellings of one value coincide too, and one of them must stay.
+                let without = model.derive(&entry.design.name, &shared);
+                if without.is_ok_and(|design| Entry { design, ..entry }.fingerprint() == *same.key()) {
+                    first.settings = shared;
+                }
+            }
             Slot::Vacant(slot) => {
                 slot.insert(self.entries.len());
                 self.entries.push(entry);

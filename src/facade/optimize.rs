@@ -3,10 +3,11 @@
 //! Candidates are tried by increasing infrastructure cost, which is a lower bound on their total cost. Nothing is
 //! inferred from one candidate about another: a fourth voter can make a quorum worse.
 
+use super::analysis::Entry;
+use super::model::Model;
 use super::session::Session;
 use crate::checkpoint::Role;
 use crate::results::{Candidate, Evaluation, Goal, Held, Inventory, Metric, Optimization, Report, Scorecard, Verdict};
-use crate::scenario::Scenario;
 use crate::sim::system::System;
 use crate::study::Asked;
 
@@ -14,10 +15,7 @@ use crate::study::Asked;
 const CHARTED: usize = 8;
 
 /// The report of the best design, or else of the one closest to passing, with all candidates.
-pub(super) fn run(session: &mut Session, baseline: &Scenario, invalid: &[(String, String)]) -> Option<Report> {
-    let system = System::new(baseline);
-    let required: Vec<Verdict> =
-        Goal::all(baseline, &system).iter().map(|goal| goal.judge(0, &[], None, &system)).collect();
+pub(super) fn run(session: &mut Session, model: &Model, invalid: &[(String, String)]) -> Option<Report> {
     let mut search = Search::default();
     let (entries, mut candidates) = (session.entries, Vec::new());
     for (index, entry) in entries.iter().enumerate() {
@@ -33,7 +31,8 @@ pub(super) fn run(session: &mut Session, baseline: &Scenario, invalid: &[(String
         };
         if let Some((evaluation, report)) = is_needed.then(|| evaluate(session, index, is_charted)).flatten() {
             if !report.interrupted {
-                (candidate.evaluation, candidate.scorecard) = (evaluation, scorecard(&report, evaluation, &required));
+                (candidate.evaluation, candidate.scorecard) =
+                    (evaluation, scorecard(&report, evaluation, required(model, entry)));
             }
             search.add(index, &candidate, report);
         }
@@ -85,14 +84,28 @@ fn is_blocked(report: &Report, counts: impl Fn(Held) -> bool) -> bool {
         || scorecard.unmet().any(|objective| objective.metric != Metric::Unavailability && counts(objective.verdict))
 }
 
-/// A variant cannot win by dropping a required objective: that stays untested.
-fn scorecard(report: &Report, evaluation: Evaluation, required: &[Verdict]) -> Scorecard {
+/// The objectives of the baseline, untested, if a candidate is another variant.
+fn required(model: &Model, entry: &Entry) -> Vec<Verdict> {
+    if entry.design.name == model.design().name {
+        return Vec::new();
+    }
+    let changed = model.derive(&model.design().name, &entry.settings);
+    let baseline = &changed.as_ref().unwrap_or(model.design()).scenario;
+    let system = System::new(baseline);
+    Goal::all(baseline, &system).iter().map(|goal| goal.judge(0, &[], None, &system)).collect()
+}
+
+/// A variant cannot win by removing or relaxing a required objective: that stays untested.
+fn scorecard(report: &Report, evaluation: Evaluation, required: Vec<Verdict>) -> Scorecard {
     let mut scorecard = Scorecard::of(report);
-    let is_dropped = |objective: &&Verdict| report.objectives.iter().all(|own| own.name != objective.name);
-    let note = Some("this variant removes the objective".to_owned());
-    let dropped =
-        required.iter().filter(is_dropped).map(|objective| Verdict { note: note.clone(), ..objective.clone() });
-    scorecard.objectives.extend(dropped);
+    for objective in required {
+        if !scorecard.enforces(&objective) {
+            scorecard.objectives.retain(|own| own.name != objective.name);
+            scorecard
+                .objectives
+                .push(Verdict { note: Some("this variant removes or relaxes the objective".into()), ..objective });
+        }
+    }
     scorecard
         .objectives
         .retain(|objective| evaluation == Evaluation::Full || objective.metric != Metric::Unavailability);
@@ -109,14 +122,15 @@ struct Search {
 struct Leader {
     index: usize,
     passes: bool,
-    unmet: usize,
+    /// The number of unmet objectives, and the largest ratio of a result to its limit.
+    shortfall: (usize, f64),
     report: Report,
 }
 
 impl Leader {
     /// Of equally cheap designs, the first one tried wins.
-    fn order(&self) -> impl Ord + use<> {
-        (!self.passes, self.unmet, self.report.inventory.as_ref().map(Inventory::rank))
+    fn order(&self) -> impl PartialOrd + use<> {
+        (!self.passes, self.shortfall, self.report.inventory.as_ref().map(Inventory::rank))
     }
 }
 
@@ -129,7 +143,8 @@ impl Search {
 
     fn add(&mut self, index: usize, Candidate { evaluation, scorecard, .. }: &Candidate, mut report: Report) {
         self.unsettled.append(&mut report.unsettled);
-        let new = Leader { index, passes: scorecard.passes(), unmet: scorecard.unmet().count(), report };
+        let excess = scorecard.unmet().map(|objective| objective.value / objective.limit).fold(0.0, f64::max);
+        let new = Leader { index, passes: scorecard.passes(), shortfall: (scorecard.unmet().count(), excess), report };
         if self.leader.as_ref().is_none_or(|leader| *evaluation == Evaluation::Full && new.order() < leader.order()) {
             self.leader = Some(new);
         }

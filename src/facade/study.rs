@@ -254,7 +254,7 @@ impl<'a> Study<'a> {
         let asked = Asked { seed, trials, trial, only, threads: self.threads, verdicts_only: false };
         let session = &mut Session { entries: &designs.entries, asked, runner, store, part, stop: self.stop, on_event };
         match (analysis, part) {
-            (Analysis::Optimize(_), _) => optimize::run(session, &self.model.design().scenario, &designs.invalid),
+            (Analysis::Optimize(_), _) => optimize::run(session, self.model, &designs.invalid),
             (_, Part::Shard(shard)) => {
                 compare::run_shard(session, analysis, shard);
                 None

@@ -50,11 +50,26 @@ impl SavedStudy {
         read(&path).map_err(unusable)
     }
 
+    /// The names of the scenario files that it was made from.
+    pub fn inputs(&self) -> Vec<&str> {
+        let others = match &self.analysis {
+            Analysis::Against(old) => std::slice::from_ref(old),
+            Analysis::Compare(others) => others,
+            _ => &[],
+        };
+        others.iter().chain([&self.model]).map(Model::name).collect()
+    }
+
     /// Fixes the number of annual trials, as `-P study.year.trials=N` would have.
     pub fn set_annual_trials(&mut self, trials: u32) -> Result<(), Error> {
         let (Analysis::Sweep(parameters) | Analysis::Optimize(parameters)) = &mut self.analysis else {
-            self.model = self.model.set(ANNUAL_TRIALS, trials)?;
-            return Ok(());
+            let set = |model: &mut Model| model.set(ANNUAL_TRIALS, trials).map(|changed| *model = changed);
+            match &mut self.analysis {
+                Analysis::Against(old) => set(old)?,
+                Analysis::Compare(others) => others.iter_mut().try_for_each(set)?,
+                _ => {}
+            }
+            return set(&mut self.model);
         };
         let fixed = Parameter::new(ANNUAL_TRIALS, [trials]);
         match parameters.iter_mut().find(|parameter| parameter.path == ANNUAL_TRIALS) {

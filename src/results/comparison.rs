@@ -130,13 +130,14 @@ impl Comparison {
 
     /// The cheapest design that passes; without prices, the one with the fewest servers.
     pub fn cheapest_passing(&self) -> Option<&Summary> {
-        // A design cannot win by dropping one of the baseline's objectives.
+        // A design cannot win by removing or relaxing one of the baseline's objectives, unless a sweep asks for it.
         let required = &self.designs.first()?.scorecard.as_ref()?.objectives;
-        let is_judged = |scorecard: &Scorecard| {
-            required.iter().all(|objective| scorecard.objectives.iter().any(|own| own.name == objective.name))
-        };
+        let is_judged = |scorecard: &Scorecard| required.iter().all(|objective| scorecard.enforces(objective));
         let ranked = self.designs.iter().filter_map(|design| {
-            let scorecard = design.scorecard.as_ref().filter(|scorecard| scorecard.passes() && is_judged(scorecard))?;
+            let scorecard = design
+                .scorecard
+                .as_ref()
+                .filter(|scorecard| scorecard.passes() && (!design.settings.is_empty() || is_judged(scorecard)))?;
             Some((scorecard.inventory.as_ref()?.rank(), design))
         });
         ranked.min_by_key(|(rank, _)| *rank).map(|(_, design)| design)

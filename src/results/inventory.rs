@@ -73,6 +73,11 @@ impl Inventory {
         }
     }
 
+    /// `rank` without the cost of downtime.
+    pub(crate) fn infrastructure_rank(&self) -> (u128, u32, u32) {
+        Self { cost: self.cost.clone().map(|cost| Cost { downtime: None, ..cost }), ..*self }.rank()
+    }
+
     /// Designs are ordered by total cost in cents, then by servers, then by guests.
     pub(crate) fn rank(&self) -> (u128, u32, u32) {
         (self.cost.as_ref().map_or(0, |cost| (100.0 * cost.total()).round() as u128), self.servers, self.guests)

@@ -23,7 +23,12 @@ impl Optimization {
 
     /// The most expensive design that costs less than the chosen one; of several, the closest to passing.
     pub fn next_cheaper(&self) -> Option<&Candidate> {
-        self.cheaper().rev().max_by_key(|own| (own.rank(), std::cmp::Reverse(own.scorecard.unmet().count())))
+        // Rejected designs have no cost of downtime, so only their infrastructure can be compared.
+        let size = |own: &Candidate| own.scorecard.inventory.as_ref().map(Inventory::infrastructure_rank);
+        let limit = size(self.chosen()?);
+        self.cheaper()
+            .rev()
+            .max_by_key(|own| (size(own) < limit, size(own), std::cmp::Reverse(own.scorecard.unmet().count())))
     }
 
     /// The simulated designs that cost less than the chosen one, or all if none is chosen. None of them passes.
@@ -46,7 +51,9 @@ impl Optimization {
 impl Candidate {
     /// Whether only inconclusive objectives keep it from passing.
     pub fn is_inconclusive(&self) -> bool {
-        self.scorecard.verdict() == Some(Held::Undecided) && !self.scorecard.has_unjudged_overload()
+        self.scorecard.verdict() == Some(Held::Undecided)
+            && self.scorecard.unmet().all(|objective| objective.verdict == Held::Undecided)
+            && !self.scorecard.has_unjudged_overload()
     }
 
     fn rank(&self) -> Option<impl Ord + Copy + use<>> {

@@ -72,6 +72,13 @@ impl Scorecard {
         self.verdict() == Some(Held::Met) && !self.has_unjudged_overload()
     }
 
+    /// Whether it has another design's objective, with a limit that is at least as strict.
+    pub(crate) fn enforces(&self, other: &Verdict) -> bool {
+        self.objectives
+            .iter()
+            .any(|own| (&own.name, own.metric) == (&other.name, other.metric) && own.limit <= other.limit)
+    }
+
     /// The objectives that are not met.
     pub fn unmet(&self) -> impl Iterator<Item = &Verdict> {
         self.objectives.iter().filter(|objective| objective.verdict != Held::Met)

@@ -26,6 +26,8 @@ pub(super) fn compared(comparison: &Comparison, heading: &str, most: usize, layo
 pub(super) fn table(heading: &str, designs: &[(&str, &Scorecard)], layout: Layout) -> Table {
     let any = |has: fn(&Scorecard) -> bool| designs.iter().any(|(_, scorecard)| has(scorecard));
     let holds_data = any(|own| own.disaster_data_loss.is_some());
+    let prices_downtime =
+        any(|own| own.inventory.iter().flat_map(|size| &size.cost).any(|cost| cost.downtime.is_some()));
     let can_lose_data = holds_data || any(|own| own.data_loss.is_some());
     let utilization = if layout == Layout::Wide { "peak utilization" } else { "peak util." };
     let mut table = Table::new(&[
@@ -46,10 +48,11 @@ pub(super) fn table(heading: &str, designs: &[(&str, &Scorecard)], layout: Layou
             Cell::new(row.as_ref().map_or(absent.into(), text), if is_missed { Ink::Bad } else { Ink::Plain })
         };
         let cost = own.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
+        let bound = if prices_downtime && own.unavailability.is_none() { "≥ " } else { "" };
         table.row(vec![
             format!("  {}", terms::design(title)).into(),
             own.inventory.as_ref().map(|inventory| count(inventory.servers.into())).unwrap_or_default().into(),
-            cost.map(|cost| cost.format(cost.total())).unwrap_or_default().into(),
+            cost.map(|cost| format!("{bound}{}", cost.format(cost.total()))).unwrap_or_default().into(),
             cell(&own.unavailability, Metric::Unavailability, "", &|row| yearly(row.value, row.interval).availability),
             cell(&own.recovery, Metric::TimeToRecover, "0 s", &|row| time(row.value)),
             cell(&own.data_loss, Metric::DataLost, if can_lose_data { "0 s" } else { "" }, &|row| data(row.value)),

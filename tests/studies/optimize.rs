@@ -123,8 +123,31 @@ fn inconclusive_is_not_a_pass() {
 fn neither_overload_nor_a_dropped_objective_passes() {
     let unlimited = model(&SHOP.replace(", headroom: {utilization: 80%}", "")).without_variants();
     assert_eq!(search(&unlimited, &["services.web.instances=2..6"]).0.chosen().unwrap().title, "web=5");
-    let lax = model(&format!("{SHOP}  lax: {{objectives: {{headroom: null}}}}"));
+    let lax = model(&format!(
+        "{SHOP}  none: {{objectives: {{headroom: null}}}}\n  lax: {{objectives: {{headroom: {{utilization: 100%}}}}}}"
+    ));
     assert_eq!(search(&lax, &["services.web.instances=5,6"]).0.chosen().unwrap().title, "web=6");
+}
+
+#[test]
+fn two_spellings_of_a_value_keep_its_setting() {
+    let (found, _) =
+        search(&model(SHOP).without_variants(), &["services.web.capacity_each=1k users,2k users,2000 users"]);
+    assert_eq!((found.candidates.len(), &*found.chosen().unwrap().settings[0].1), (2, "2k users"));
+}
+
+#[test]
+fn without_a_pass_the_closest_design_is_reported() {
+    let report =
+        Study::new(&model(SHOP).without_variants()).optimize(&parse(&["services.web.instances=2..5"])).unwrap();
+    assert_eq!(report.inventory.unwrap().servers, 5 + 3);
+}
+
+#[test]
+fn rejected_designs_are_compared_without_downtime() {
+    let priced = model(SHOP).without_variants().set("users.staff.downtime_cost", "$100k/h").unwrap();
+    let (found, text) = search(&priced.set("users.staff.count", 8500).unwrap(), &["services.web.instances=2..17"]);
+    assert!(found.next_cheaper().unwrap().title.starts_with("web=1") && text.contains("≥ $4,300"), "{text}");
 }
 
 #[test]

@@ -154,6 +154,22 @@ fn another_study_or_file_is_never_replaced() {
     shell.run("hadr merge work -o work/study.json", 2);
     shell.run("hadr run pool.yaml --work-dir .", 1);
     shell.run("cmp before work/study.json; grep -q mine study.json", 0);
+    shell.run("mkdir new; hadr run pool.yaml --work-dir new -o new/study.json", 2);
+    shell.run("hadr batch slurm --shards 2 run pool.yaml --work-dir new; cp new/study.json before", 0);
+    shell.run("hadr batch slurm --shards 3 run pool.yaml --work-dir new", 2);
+    shell.run("cmp before new/study.json", 0);
+}
+
+#[test]
+fn more_trials_apply_to_every_compared_file() {
+    let shell = Shell::new(POOL);
+    shell.run(
+        "cp pool.yaml other; hadr compare pool.yaml other --work-dir w; hadr resume w --annual-trials 14 -o r.json",
+        0,
+    );
+    let report = hadr::read_report("r", &fs::read(shell.0.path().join("r.json")).unwrap()).unwrap();
+    assert_eq!(report.sampling.iter().map(|design| design.trials).collect::<Vec<_>>(), [14, 14]);
+    shell.run("hadr merge w -o other", 2);
 }
 
 #[test]

@@ -1,8 +1,28 @@
 //! What is written for a scheduler.
 
+use crate::cli::end::Failure;
+use crate::cli::output::{Output, say};
+use std::fs;
+use std::path::Path;
+
 pub struct JobFiles {
     /// The name in the work directory, and the content.
     pub files: [(&'static str, String); 3],
     /// How to submit them.
     pub instructions: String,
+}
+
+impl JobFiles {
+    /// Users edit job files, so nothing is written if one of them differs.
+    pub fn write(self, work_dir: &Path) -> Result<(), Failure> {
+        let files = self.files.map(|(name, text)| (work_dir.join(name), text));
+        if let Some((path, _)) =
+            files.iter().find(|(path, text)| fs::read(path).is_ok_and(|old| old != text.as_bytes()))
+        {
+            return Err(Failure::usage(format!("`{}` exists with other content: move it away first", path.display())));
+        }
+        files.iter().try_for_each(|(path, text)| Output::new(Some(path), &[""; 0])?.write(text.as_bytes()))?;
+        say(&self.instructions);
+        Ok(())
+    }
 }

@@ -6,13 +6,12 @@ mod slurm;
 
 use super::end::{End, Failure};
 use super::job::Job;
-use super::output::{Output, say};
 use super::studies::Studies;
 use clap::{Args, Subcommand};
+use hadr::{Error, SavedStudy};
 pub use slurm::SUBMIT;
 use std::fs;
 use std::num::NonZeroU32;
-use std::path::Path;
 
 /// Write a Slurm array or a Kubernetes Indexed Job that runs a study in shards
 ///
@@ -58,24 +57,20 @@ impl Batch {
         let (Some(work_dir), None) = (&execution.work_dir, execution.shard) else {
             return Err(Failure::usage("give the study a `--work-dir DIR`, and no `--shard`"));
         };
+        job.check_outputs()?;
+        let study_file = work_dir.join(SavedStudy::FILE);
+        let earlier = fs::read(&study_file);
         job.study().prepare(&job.analysis, work_dir, array.shards)?;
         let cores = execution.sampling.threads.count().max(1);
-        let files::JobFiles { files, instructions } = match &self.scheduler {
-            Scheduler::Slurm { slurm, .. } => slurm.files(work_dir, array.shards, cores, &target.output)?,
-            Scheduler::Kubernetes { kubernetes, .. } => {
-                kubernetes.files(work_dir, array.shards, cores, &target.output)?
-            }
+        let files = match &self.scheduler {
+            Scheduler::Slurm { slurm, .. } => slurm.files(work_dir, array.shards, cores, &target.output),
+            Scheduler::Kubernetes { kubernetes, .. } => kubernetes.files(work_dir, array.shards, cores, &target.output),
         };
-        files.iter().try_for_each(|(name, text)| write(&work_dir.join(name), text))?;
-        say(&instructions);
-        Ok(End::Fine)
+        let written = files.and_then(|files| files.write(work_dir));
+        // The job files that stay must keep their study.
+        if let (Err(_), Ok(earlier)) = (&written, earlier) {
+            fs::write(&study_file, earlier).map_err(|source| Error::Write { path: study_file, source })?;
+        }
+        written.map(|()| End::Fine)
     }
-}
-
-/// Users edit job files, so a different one is never replaced.
-fn write(path: &Path, text: &str) -> Result<(), Failure> {
-    if fs::read(path).is_ok_and(|old| old != text.as_bytes()) {
-        return Err(Failure::usage(format!("`{}` exists with other content: move it away first", path.display())));
-    }
-    Output::new(Some(path), &[""; 0])?.write(text.as_bytes())
 }
