@@ -18,7 +18,7 @@ failover:
     max_lag: 10 s
     promotion: 1 s
     source: "dynamic configuration: ttl, loop_wait, retry_timeout, primary_start_timeout; maximum_lag_on_failover is 1 MiB"
-    assumed: [max_lag, promotion]
+    assumed: [detect.lease.poll, max_lag, promotion]
   pg-auto-failover:
     version: pg_auto_failover 2
     covers: {members: 2.., witnesses: 0..1}
@@ -45,7 +45,7 @@ failover:
     restart_first: 25 s # The mean time for three failed readiness probes, 10 s apart.
     replication: asynchronous
     promotion: 5 s
-    source: "automated failover, primary isolation check; Kubernetes, node-monitor-grace-period"
+    source: "automated failover, primary isolation check; Kubernetes 1.32, node-monitor-grace-period"
     assumed: [promotion, step_down]
     shapes:
       single instance: {when: {members: 1}, quorum: 1}
@@ -64,7 +64,7 @@ failover:
         source: "SQL Server, database mirroring operating modes: quorum and automatic failover require a witness"
   always-on:
     version: SQL Server 2019 on Windows Server 2019
-    covers: {members: 2..9, witnesses: 0..1}
+    covers: {members: 2..5, witnesses: 0..1} # At most five replicas can be synchronous.
     detect: {heartbeat: {interval: 1 s, timeout: 20 s}}
     dynamic_quorum: true
     step_down: 10 s
@@ -156,6 +156,7 @@ failover:
     replication: asynchronous
     promotion: {uniform: [1 s, 1.3 s]}
     source: "sentinel.conf: down-after-milliseconds 30000, quorum 2"
+    assumed: [promotion]
   group-replication:
     version: MySQL 8.0.21 to 8.4
     covers: {members: 2..9, witnesses: 0}
@@ -203,8 +204,8 @@ failover:
     shared_storage: true
     replication: synchronous
     standby_serves: reads
-    source: "administrator's handbook: typically within 30 s, detection included; User Guide, high availability"
-    assumed: [standby_serves]
+    source: "administrator's handbook: failover typically within 30 s; User Guide, high availability"
+    assumed: [detect, standby_serves]
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -220,7 +221,7 @@ failover:
         assumed: [promotion]
   aurora-global:
     version: Amazon Aurora MySQL 3 Global Database
-    covers: {sites: 2..6, witnesses: 0..1}
+    covers: {sites: 2..11, witnesses: 0..1}
     voters: managed
     automatic: within_site
     detect: {noticed_after: 0 s}
@@ -228,8 +229,8 @@ failover:
     shared_storage: true
     replication: {asynchronous: {lag: 1 s}}
     standby_serves: reads
-    source: "User Guide: lag typically under 1 s; failover across regions must be requested and takes minutes"
-    assumed: [promotion.cross_site, standby_serves]
+    source: "User Guide: lag typically under 1 s; failover often under 30 s; across regions it must be requested and takes minutes"
+    assumed: [detect, promotion.cross_site, standby_serves]
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -242,7 +243,7 @@ failover:
     promotion: {uniform: [60 s, 120 s]}
     replication: {synchronous: {drop_after: 0 s}}
     source: "User Guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s"
-    assumed: [replication.synchronous.drop_after]
+    assumed: [detect, replication.synchronous.drop_after]
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -252,7 +253,7 @@ failover:
         warning: "a Multi-AZ DB instance cannot span regions"
         help: "give one site `zones`, and list cross-region read replicas under `copies`"
   elasticache:
-    version: Amazon ElastiCache for Redis OSS 5.0.6 to 7
+    version: Amazon ElastiCache for Redis OSS 2.8.6 and later
     covers: {members: 1..6, witnesses: 0..1}
     voters: managed
     detect: {noticed_after: 30 s}
@@ -351,7 +352,7 @@ reschedule:
     runs_probes: false
     moves_stateful: true
     plain: [runs_probes, moves_stateful]
-    version: VMware vSphere 4.1
+    version: VMware vSphere 4
     source: "failure detection and host network isolation: 15 s without heartbeats"
     assumed: [start]
 health_check:

@@ -50,8 +50,9 @@ fn check_warns_only_outside_the_covered_shapes() {
         ("aurora-global", 4, "regions", "-", None),
         ("sql-mirroring", 3, "sites", "-", Some("covers 2 members, not 3")),
         ("group-replication", 10, "zones", "-", Some("covers 2 to 9 members, not 10")),
+        ("always-on", 6, "zones", "-", Some("covers 2 to 5 members, not 6")),
         ("etcd", 2, "sites", "witness", Some("covers 0 witnesses, not 1")),
-        ("aurora-global", 2, "zones", "-", Some("covers 2 to 6 sites, not 1")),
+        ("aurora-global", 2, "zones", "-", Some("covers 2 to 11 sites, not 1")),
         ("aurora", 4, "regions", "-", Some("write `aurora-global`")),
     ] {
         let found = read(&scenario(profile, size, layout, outside).to_string()).warnings.render(false);
