@@ -3,7 +3,6 @@
 //! The maps of a scenario are sorted by name, but a name must never decide a result. Where equal candidates cannot
 //! share, the one that the file declares first wins.
 
-use super::model::{Copy, Map, Scenario, ServiceName};
 use super::problem::Place;
 use super::tree::Node;
 use std::collections::BTreeMap;
@@ -66,7 +65,7 @@ impl FileOrder {
     }
 
     /// The entries of the map at a path, such as `["links"]` or `["services", "db", "copies"]`, in file order.
-    pub(crate) fn sorted<'m, T>(&self, path: &[&str], map: &'m Map<T>) -> Vec<(&'m String, &'m T)> {
+    pub(crate) fn sorted<'m, T>(&self, path: &[&str], map: &'m BTreeMap<String, T>) -> Vec<(&'m String, &'m T)> {
         let mut entries: Vec<_> = map.iter().collect();
         if path == [SERVICES] {
             entries.sort_by_cached_key(|(name, _)| self.service(name));
@@ -100,23 +99,6 @@ impl FileOrder {
     fn position_of(&self, name: &str) -> Position {
         let child = self.children.get(name).or_else(|| self.children.get(base(name)));
         child.map_or(Position::Unknown, |child| child.position)
-    }
-}
-
-impl Scenario {
-    /// Puts the members that `split` implies into file order.
-    pub(super) fn order_split_members(&mut self) {
-        for (name, service) in self.services.iter_mut().filter(|(_, service)| !service.split.is_empty()) {
-            let members = self.order.sorted(&[SERVICES, name, "split"], &service.split);
-            service.members = members.into_iter().map(|(member, _)| ServiceName(member.clone())).collect();
-        }
-    }
-
-    /// The `copies` of a service in file order, which is also the order of their instances.
-    pub(crate) fn copies<'s>(&'s self, service: &str) -> impl Iterator<Item = (&'s String, &'s Copy)> + use<'s> {
-        let sorted =
-            self.services.get(service).map(|own| self.order.sorted(&[SERVICES, service, "copies"], &own.copies));
-        sorted.into_iter().flatten()
     }
 }
 

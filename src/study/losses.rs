@@ -1,7 +1,7 @@
 //! One of everything is lost in turn, and then what the file's own incidents say.
 
-use super::disasters;
 use super::peaks::Peaks;
+use super::script::{destruction, end};
 use crate::results::{Kind, Loss};
 use crate::scenario::model::{Event, Scenario};
 use crate::sim::system::graph::PoolId;
@@ -118,11 +118,6 @@ fn initial_instances(service: Service, system: &System) -> Range<Instance> {
     start..system.graph.autoscaler(PoolId(service)).map_or(end, |spec| start + spec.min)
 }
 
-/// What ends a loss: people who repair it, if that may have to wait, or else time alone.
-pub(super) fn end(what: Thing, at: f64, lasts: f64, system: &System) -> (f64, Deed) {
-    system.waits_for_repair(what).map_or((at + lasts, Deed::Mend(what)), |part| (at, Deed::Repair(part)))
-}
-
 /// The incidents of the file.
 pub fn incidents(scenario: &Scenario, system: &System) -> Vec<Case> {
     let case = |(name, events): (&String, &Vec<Event>)| {
@@ -207,7 +202,7 @@ fn happen(event: &Event, scenario: &Scenario, system: &System, script: &mut Vec<
         let place = (0..).zip(&system.places).find(|(_, place)| place.name == **name);
         let instances = || system.named(name).into_iter().map(Thing::Instance).collect();
         for what in place.map_or_else(instances, |(place, _)| vec![Thing::Place(place)]) {
-            script.extend(disasters::script(what, at, event.lasts.map(|lasts| lasts.0), Timing::Exact, system));
+            script.extend(destruction(what, at, event.lasts.map(|lasts| lasts.0), Timing::Exact, system));
         }
     }
     let is_meant = |is: &ServiceIs, name: &str| is.name == name || is.base == name;

@@ -10,6 +10,7 @@ mod options;
 mod peaks;
 mod progress;
 mod reuse;
+mod script;
 mod timeline;
 mod topology;
 mod work;

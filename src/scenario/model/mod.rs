@@ -107,3 +107,20 @@ pub struct Assume {
     /// Client-side failover, used where there is no health check.
     pub client: Client,
 }
+
+impl Scenario {
+    /// Puts the members that `split` implies into file order.
+    pub(super) fn order_split_members(&mut self) {
+        for (name, service) in self.services.iter_mut().filter(|(_, service)| !service.split.is_empty()) {
+            let members = self.order.sorted(&["services", name, "split"], &service.split);
+            service.members = members.into_iter().map(|(member, _)| ServiceName(member.clone())).collect();
+        }
+    }
+
+    /// The `copies` of a service in file order, which is also the order of their instances.
+    pub(crate) fn copies<'s>(&'s self, service: &str) -> impl Iterator<Item = (&'s String, &'s Copy)> + use<'s> {
+        let sorted =
+            self.services.get(service).map(|own| self.order.sorted(&["services", service, "copies"], &own.copies));
+        sorted.into_iter().flatten()
+    }
+}

@@ -1,0 +1,80 @@
+//! What the settings of a sweep or a sensitivity study change.
+
+use super::comparison::{Compared, Comparison, Judged, Summary, quantity};
+use super::label::failure;
+use super::{Report, Row};
+
+/// What happens if a rate or a time is half or twice as much: of all that users do, what changes most.
+pub struct Effect<'a> {
+    pub path: &'a str,
+    /// As it is.
+    pub value: &'a str,
+    pub half: Option<&'a Compared>,
+    pub double: Option<&'a Compared>,
+}
+
+impl Effect<'_> {
+    fn any(&self) -> &Compared {
+        self.half.or(self.double).expect("an effect has a figure")
+    }
+
+    /// The figure as it is.
+    pub fn before(&self) -> Row {
+        let any = self.any();
+        let before = any.change.map_or(any.row.value, |change| change.before);
+        Row { value: before, interval: None, ..any.row.clone() }
+    }
+
+    /// `conferences: downtime/year`; `staff: recovery time (site lisbon)`.
+    pub fn what(&self) -> String {
+        let row = &self.any().row;
+        let failure = (row.when != "year").then(|| format!(" ({})", failure(&Report::default(), &row.when)));
+        format!("{}: {}{}", row.does(), quantity(row.metric), failure.unwrap_or_default())
+    }
+
+    /// How many times as much the greatest figure is as the least.
+    pub fn factor(&self) -> f64 {
+        let values = [self.half, self.double].into_iter().flatten().map(|one| one.row.value);
+        let before = self.before().value;
+        let (least, most) = values.fold((before, before), |(least, most), value| (least.min(value), most.max(value)));
+        if most > least { most / least } else { 1.0 }
+    }
+}
+
+impl Comparison {
+    /// The words that differ among the designs, where only values were changed.
+    pub fn varies(&self) -> Vec<&str> {
+        let first = self.designs.first().map_or(&[][..], |design| &design.settings);
+        let differs = |at: &usize| {
+            self.designs.iter().any(|design| design.settings.get(*at).is_some_and(|own| *own != first[*at]))
+        };
+        (0..first.len()).filter(differs).map(|at| &*first[at].0).collect()
+    }
+
+    /// Of values that were halved and doubled those that matter, the strongest first, and the others. The first design
+    /// has them as they are.
+    pub fn effects(&self) -> (Vec<Effect<'_>>, Vec<&str>) {
+        let lines = self.lines();
+        let (mut strong, mut weak) = (Vec::new(), Vec::new());
+        for (path, value) in self.designs.iter().take(1).flat_map(|design| &design.settings) {
+            let own = |design: &&(usize, &Summary)| matches!(&design.1.settings[..], [one] if one.0 == *path);
+            let all: Vec<_> = self.designs.iter().enumerate().skip(1).collect();
+            let tried: Vec<usize> = all.iter().filter(own).map(|(number, _)| *number).collect();
+            let figures = lines.iter().flat_map(|line| [(line, 0), (line, 1)]);
+            let effects = figures.filter_map(|(line, half)| {
+                let [half, double] = [0, 1].map(|side| tried.get(side).and_then(|design| line.cells[*design][half]));
+                let counts = |one: Option<&Compared>| {
+                    one.and_then(|one| one.change).is_some_and(|change| change.is != Judged::Same)
+                };
+                (counts(half) || counts(double)).then_some(Effect { path, value, half, double })
+            });
+            match effects.reduce(|most, next| if next.factor() > most.factor() { next } else { most }) {
+                Some(effect) => strong.push(effect),
+                None if tried.is_empty() => {}
+                None => weak.push(&**path),
+            }
+        }
+        strong.sort_by(|a, b| b.factor().total_cmp(&a.factor()));
+        (strong, weak)
+    }
+}
