@@ -45,3 +45,27 @@ fn one_incident_has_one_random_notice_time() {
     };
     assert_ne!(noticed(1), noticed(2));
 }
+
+/// These profiles need a number of copies, which a forced failover to the remote copy reduces for a while.
+#[test]
+fn members_take_their_copies_back_after_a_remote_promotion() {
+    for product in ["aurora", "rds-multi-az", "kafka", "drbd", "lync-front-end-pool"] {
+        for size in [3, 5] {
+            let text = format!(
+                "
+hadr: 1
+assume: {{server: {{mtbf: 30 h, mttr: 4 h}}, site: {{mtbf: 200 h, mttr: 4 h}}, zone: {{mtbf: 200 h}}, link: {{mtbf: 100 h, mttr: 2 h}}}}
+places: {{a: {{zones: 3}}, b: {{}}}}
+services: {{db: {{in: a, instances: {size}, failover: {product}, copies: b}}}}
+users: {{all: {{count: 10, enter: db}}}}
+study: {{year: {{trials: 1, horizon: 100 days}}}}"
+            );
+            let report = hadr::Study::new(&hadr::Model::parse(product, text).unwrap()).trials(0).run().unwrap();
+            // Three given servers, their zones and their site are all up 63% of the time.
+            let availability = report.availability("all").unwrap();
+            assert!(report.unsettled.is_empty(), "{product}, {size}");
+            // The pool has a known defect here: see docs/limits.md.
+            assert!(availability > 0.63 || product == "lync-front-end-pool", "{product}, {size}: {availability}");
+        }
+    }
+}

@@ -129,7 +129,8 @@ impl Look<'_> {
     /// members in the least used sites and zones, and, with `lost`, unreachable holders.
     pub(super) fn copies_beside(&self, leader: Node, lost: bool) -> Nodes {
         let (count, there) = (self.is.holders.count_ones(), self.led.reach[usize::from(leader)] & self.is.member_set());
-        let lost = if lost { self.led.holders & !there } else { 0 };
+        // A promoted disaster-recovery copy is a holder only while it is the primary.
+        let lost = if lost { self.led.holders & self.is.member_set() & !there } else { 0 };
         let domain = |node: Node| self.is.domains[usize::from(node)];
         let mut chosen = bit(leader);
         for candidates in [there & self.is.holders, there, lost] {
@@ -147,7 +148,8 @@ impl Look<'_> {
     /// Takes back the members that a forced failover has left without a copy, as they return.
     fn restore_copies(&mut self, leader: Node, at: &mut Moment) {
         let holders = self.copies_beside(leader, true);
-        if holders.count_ones() > self.led.holders.count_ones() {
+        let members = |nodes: Nodes| (nodes & self.is.member_set()).count_ones();
+        if members(holders) > members(self.led.holders) {
             self.plan(leader, Step::Places(holders), at.now, at);
         }
     }
