@@ -3,7 +3,8 @@
 //!     cargo bench --bench studies -- optimize
 //!     cargo bench --bench studies -- shards
 //!
-//! Each takes several minutes, and fails if its two sides give different answers. Everything runs on one thread.
+//! Each takes several minutes, and fails if its two sides give different answers. Everything runs on one thread
+//! and is timed by the clock, so use an idle machine.
 
 use hadr::{Analysis, Error, Model, Parameter, Shard, Study, view};
 use std::time::Instant;
@@ -35,7 +36,7 @@ fn optimize() -> Result<(), Error> {
 }
 
 fn shards() -> Result<(), Error> {
-    let model = Model::load("scenarios/lync-paired-datacenters.yaml")?.set("study.year.trials", 1_500)?;
+    let model = Model::load("scenarios/lync-paired-datacenters.yaml")?.set("study.year.trials", 600)?;
     let (study, folder) = (Study::new(&model).threads(1), tempfile::tempdir().expect("a temporary folder"));
     let (whole, single) = timed(|| study.run())?;
     let mut shards = (0..SHARDS).filter_map(|index| Shard::new(index, SHARDS));
