@@ -215,7 +215,7 @@ fn job_files_run_with_any_path() {
         serde_json::from_value::<Vec<String>>(arguments)
             .unwrap()
             .join(" ")
-            .replace("/work", "work")
+            .replace("/data", "work")
             .replace("/study", "study")
     });
     shell.run(

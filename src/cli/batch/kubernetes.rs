@@ -14,6 +14,8 @@ use std::path::{Path, PathBuf};
 /// Kubernetes' limits: the bytes of a ConfigMap, and the parallelism of an Indexed Job.
 const LARGEST_STUDY: usize = 1 << 20;
 const MOST_SHARDS: u32 = 100_000;
+/// Where a pod mounts the shared volume.
+const MOUNT_PATH: &str = "/data";
 const RETRIES_PER_SHARD: u32 = 3;
 
 #[derive(Args)]
@@ -45,7 +47,7 @@ impl Kubernetes {
         // A digest is a valid name, and keeps studies on one volume apart.
         let digest: String = Sha256::digest(&study).iter().take(5).map(|byte| format!("{byte:02x}")).collect();
         let name = format!("hadr-{digest}");
-        let folder = format!("/work/{name}");
+        let folder = format!("{MOUNT_PATH}/{name}");
         let config = json!({
             "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name},
             "data": {SavedStudy::FILE: String::from_utf8_lossy(&study)},
@@ -95,7 +97,7 @@ The result will be {name}/result.json on the volume."
             "containers": [{
                 "name": "hadr", "image": self.image, "command": ["hadr"], "args": arguments,
                 "resources": {"requests": {"cpu": cores.to_string()}},
-                "volumeMounts": [{"name": "work", "mountPath": "/work"}, {"name": "study", "mountPath": "/study"}],
+                "volumeMounts": [{"name": "work", "mountPath": MOUNT_PATH}, {"name": "study", "mountPath": "/study"}],
             }],
             "volumes": [
                 {"name": "work", "persistentVolumeClaim": {"claimName": self.claim}},

@@ -76,7 +76,7 @@ fn admitting(builder: &Builder) -> HashMap<ResourceId, Services> {
     for rule in plan.all(Kind::SecurityGroup).chain(rules) {
         let group = links.one(rule, &["security_group_id"], Kind::SecurityGroup).unwrap_or(rule).id;
         let keys = ["ingress", "source_security_group_id", "referenced_security_group_id"];
-        // A group that admits itself does not tell who calls whom.
+        // A self-referencing security group gives no direction for a dependency.
         for client in links.find(rule, &keys, Kind::SecurityGroup).into_iter().filter(|client| client.id != group) {
             admitting
                 .entry(client.id)

@@ -139,7 +139,7 @@ impl Health {
             let now = if up { before + 1 } else { before - 1 };
             self.many[spot as usize] = now;
             self.changed.push(instance);
-            // While enough are up where all stand together, nothing changes for those who need them.
+            // Dependents see no change while a pool in one place has enough instances up.
             if before.max(now) == is.min_available || is.each_counts {
                 self.decisive.push(instance);
             }

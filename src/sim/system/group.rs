@@ -1,6 +1,6 @@
 //! The settings of a failover group, ready to be calculated with.
 
-use super::layout::Domain;
+use super::domain::Domain;
 use super::{CheckIs, Group, Instance, Law, Service, Site};
 use crate::scenario::model::{self, Failover, OrNever};
 use std::ops::Range;

@@ -1,27 +1,12 @@
 //! Assigns the copies of partitions to members: spread over sites and zones, and balanced also after failures.
 
-use super::{Group, GroupIs, Node, Place, Shared, Site};
+use super::domain::Domain;
+use super::{Group, GroupIs, Node, Shared};
 use std::collections::BTreeMap;
 
 /// The first three members of each partition are varied, which balances the primaries through any two failures. With
 /// n members there are then at most n(n - 1)(n - 2) distinct partitions.
 const VARIED: usize = 3;
-
-/// The failure domains of a member.
-#[derive(Clone, Copy)]
-pub(crate) struct Domain {
-    pub site: Site,
-    pub zone: Place,
-}
-
-impl Domain {
-    /// How many of these copies share its site, and its zone. The next copy goes where this is least.
-    pub fn overlap(self, copies: impl Iterator<Item = Self>) -> (u32, u32) {
-        copies.fold((0, 0), |(site, zone), copy| {
-            (site + u32::from(copy.site == self.site), zone + u32::from(copy.zone == self.zone))
-        })
-    }
-}
 
 /// Equal partitions, which are simulated as one group.
 struct Assignment {

@@ -2,6 +2,7 @@
 
 mod build;
 pub mod data;
+mod domain;
 pub(crate) mod graph;
 mod group;
 mod layout;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub(crate) struct Placement {
-    /// By service, for those whose instances can move.
+    /// Only for services whose instances can move.
     pub rules: BTreeMap<Service, Rules>,
     /// By host pool: the distinct `evict_after` of its guests, in seconds.
     pub eviction_timeouts: BTreeMap<Service, Vec<f64>>,

@@ -35,7 +35,7 @@ impl Build<'_> {
         }
     }
 
-    /// Who needs whom, and who is made of whom.
+    /// Resolves the dependencies and members of each service.
     pub(super) fn relations(&mut self, at: Service, service: &model::Service) {
         let scenario = self.scenario;
         for spot in self.system.services[at as usize].spots.clone() {

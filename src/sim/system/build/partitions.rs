@@ -2,7 +2,8 @@
 
 use super::Build;
 use crate::scenario::{find, model};
-use crate::sim::system::layout::{Domain, Layout};
+use crate::sim::system::domain::Domain;
+use crate::sim::system::layout::Layout;
 use crate::sim::system::{Place, Service};
 
 impl Build<'_> {
