@@ -16,6 +16,7 @@ mod import;
 mod input;
 mod language;
 mod load;
+mod outages;
 mod placement;
 mod plan;
 mod products;

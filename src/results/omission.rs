@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum OmittedCause {
-    /// The scenario has no `bad_releases`.
+    /// The scenario has no `bad_releases` and no `outages`.
     BadChanges,
-    /// No failure mode has a `beta`, which fails all instances at once.
+    /// No failure mode has a `beta`, which fails all instances at once, and no service has `outages`.
     SoftwareFaults,
     /// The scenario has no `maintenance`.
     Maintenance,
@@ -21,9 +21,10 @@ pub enum OmittedCause {
 impl OmittedCause {
     pub(crate) fn all(scenario: &Scenario) -> Vec<Self> {
         let mut modes = scenario.services.values().flat_map(|service| &service.failures).flatten();
+        let has_outages = scenario.services.values().any(|service| !service.outages.is_empty());
         let causes = [
-            (Self::BadChanges, !scenario.bad_releases.is_empty()),
-            (Self::SoftwareFaults, modes.any(|(_, mode)| mode.beta.is_some_and(|beta| beta.0 > 0.0))),
+            (Self::BadChanges, has_outages || !scenario.bad_releases.is_empty()),
+            (Self::SoftwareFaults, has_outages || modes.any(|(_, mode)| mode.beta.is_some_and(|beta| beta.0 > 0.0))),
             (Self::Maintenance, !scenario.maintenance.is_empty()),
             (Self::UnlistedDependencies, false),
         ];

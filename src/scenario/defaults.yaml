@@ -31,6 +31,7 @@ assume:
 scenario: {people: {on-call: {}}}
 link: {latency: 0 s, transit: true}
 service: {min_available: 1, overload: serve, retries: 0, fails_to_start: 0%, health_check: {}}
+outage: {fails: 100%}
 need: {tolerate: 0 s}
 autoscale: {target: 70%, delay: 5 min, scale_in_after: 15 min, assumed: [target, delay, scale_in_after]}
 health_check: {like: kubernetes, interval_from: start, fail_open: true}

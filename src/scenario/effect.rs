@@ -76,7 +76,7 @@ fn fixed_detection(keys: &[&str], tree: &Node<'_>) -> Option<String> {
 fn unused_default(kind: &str, keys: &[&str], tree: &Node<'_>, scenario: &Scenario) -> Option<String> {
     let (services, places) = (&scenario.services, &scenario.places);
     let has_servers = |service: &Service| {
-        service.failures.is_some() || service.sla.is_none() && service.members.is_empty() && service.runs_on.is_none()
+        service.sla.is_none() && (service.failures.is_some() || service.members.is_empty() && service.runs_on.is_none())
     };
     let absent = |what: &str| Some(format!("the design has no {what}"));
     match kind {
@@ -84,6 +84,9 @@ fn unused_default(kind: &str, keys: &[&str], tree: &Node<'_>, scenario: &Scenari
         "link" if places.len() < 2 => absent("links"),
         "sla" if services.values().all(|service| service.sla.is_none()) => absent("service with an `sla`"),
         "sla" if keys.first() == Some(&"mtbf") => Some("the failure rate follows from the `sla`: set that".into()),
+        "sla" if services.values().all(|service| service.sla.is_none() || service.failures.is_some()) => {
+            Some("all services with an `sla` have their own: set `services.NAME.mttr`".into())
+        }
         "health_check" if tree.get("services")?.children().all(|service| service.get(kind).is_some()) => {
             Some("all services have their own: set `services.NAME.health_check`".into())
         }

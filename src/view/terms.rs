@@ -123,7 +123,7 @@ pub(crate) fn cause(report: &Report, cut_set: &str) -> String {
 #[cfg(feature = "charts")]
 pub(crate) fn parameter(path: &str) -> String {
     /// The keys whose entries users name.
-    const MAPS: [&str; 14] = [
+    const MAPS: [&str; 15] = [
         "services",
         "users",
         "people",
@@ -135,6 +135,7 @@ pub(crate) fn parameter(path: &str) -> String {
         "bad_releases",
         "objectives",
         "failures",
+        "outages",
         "in_each",
         "copies",
         "backups",

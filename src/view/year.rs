@@ -7,7 +7,7 @@ use crate::ordering::SharedSort;
 use crate::phrase::cut;
 use crate::results::amount::{Yearly, by_inputs, percent, yearly};
 use crate::results::series::Series;
-use crate::results::{FULL_SERVICE, Metric, PLANNED, Report, Row, Scorecard};
+use crate::results::{FULL_SERVICE, Metric, OmittedCause, PLANNED, Report, Row, Scorecard};
 use std::collections::BTreeMap;
 
 /// The downtime of a user group, or of one of its features.
@@ -102,9 +102,11 @@ fn render(report: &Report, heading: &str, lines: &[Downtime], max_rows: usize) -
     let fitting = || (20..WIDTH / 2).rev().find(|width| with_causes(*width).width() <= WIDTH).unwrap_or(20);
     let mut table = with_causes(if max_rows == usize::MAX { max_rows } else { fitting() });
     table.more(lines.len().saturating_sub(max_rows), "see --full");
-    terms::omitted_causes(report)
-        .into_iter()
-        .for_each(|text| table.row(vec![Cell::new(format!("  {text}"), Ink::Faint)]));
+    let is_fitted_by_log = |cause: &_| matches!(cause, OmittedCause::BadChanges | OmittedCause::SoftwareFaults);
+    let hint = if report.omitted_causes.iter().any(is_fitted_by_log) { "; see `hadr fit`" } else { "" };
+    if let Some(text) = terms::omitted_causes(report) {
+        table.row(vec![Cell::new(format!("  {text}{hint}"), Ink::Faint)]);
+    }
     (!lines.is_empty()).then_some(table)
 }
 

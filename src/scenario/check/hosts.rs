@@ -29,6 +29,8 @@ pub fn check<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
     for (name, service) in &scenario.services {
         if pools.contains(name.as_str()) {
             pool(checker, name, service);
+            let help = "hosts serve no requests: move it to one of their guests";
+            checker.without_effect(&format!("services.{name}"), "outages", help);
         } else {
             let help = match service.runs_on {
                 Some(_) => "it is the scheduler of a host pool; write the rules of a guest under `placement`",

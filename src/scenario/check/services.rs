@@ -79,6 +79,9 @@ fn check_service(checker: &mut Checker<'_>, name: &str, service: &Service) {
         let message = format!("{base} has no backup or delayed replica to restore from");
         checker.warn(&path("restore"), message, "add `backups: {nightly: {every: 1 day}}`");
     }
+    if service.sla.is_some() && service.outage_duration().is_some_and(|mttr| *mttr == mttr * 0.0) {
+        checker.error(&path("mttr"), "an outage cannot last 0 s", "write its mean duration, such as `mttr: 30 min`");
+    }
     checker.check_retries(&format!("services.{name}"), service.retries, "lower the number");
     without_effect(checker, &format!("services.{name}"), service);
 }
@@ -108,13 +111,16 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
     let rate = service.sign_in_rate_each.as_ref();
     let of_members = "a service with `members` has no instances: set it on the members";
     let is_hosted = service.runs_on.is_some() && service.failures.is_none();
+    // A plain `mttr` has been expanded into `failures`.
+    let states_duration = checker.notes.positions.contains_key(&format!("{path}.mttr"));
+    let of_servers = ["instances", if states_duration { "mtbf" } else { "failures" }, "repair", "runs_on"];
     let rules: [(bool, &[&str], &str); 8] = [
         (has_members, &OF_INSTANCES, of_members),
         // With `failover`, callers may use the health check to find a new primary.
         (has_members && service.failover.is_none(), &["health_check"], of_members),
         (
             service.sla.is_some(),
-            &["instances", "failures", "repair", "runs_on"],
+            &of_servers,
             "a service with an `sla` fails as a whole, at the rate that follows from it",
         ),
         (is_hosted, &["repair"], "it fails only with its host: add its own `failures`"),

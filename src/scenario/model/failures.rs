@@ -27,6 +27,19 @@ pub struct Rates {
     pub repair: Option<Repair>,
 }
 
+/// An outage of a whole service that redundancy does not prevent, such as one from a software fault.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-positive" = ["mtbf", "fails"]))]
+#[non_exhaustive]
+pub struct Outage {
+    /// Mean time between outages. A plain time is the mean of an exponential distribution.
+    pub mtbf: Law,
+    /// The duration of an outage. A plain time is the mean of an exponential distribution.
+    pub mttr: Law,
+    /// The share of requests that fail, also after retries.
+    pub fails: Share,
+}
+
 /// A time, or `never`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]

@@ -2,7 +2,7 @@
 
 use super::detection::HealthCheck;
 use super::failover::Failover;
-use super::failures::{Rates, Repair};
+use super::failures::{Outage, Rates, Repair};
 use super::names::{Map, PlaceName, ServiceName};
 use super::placement::Placement;
 use super::recovery::{Backup, Copy, Restore};
@@ -90,13 +90,16 @@ pub struct Service {
     pub stateful: Option<bool>,
     /// The failure modes of one instance, by name. With `{}`, it never fails.
     pub failures: Option<Map<Rates>>,
+    /// Outages of the whole service, by name. They count only toward annual downtime.
+    #[serde(default)]
+    pub outages: Map<Outage>,
     /// The probability that it fails to start as a cold standby.
     pub fails_to_start: Share,
     /// The time until affected users report a hidden failure.
     pub reported_after: Option<Law>,
     /// Who repairs its instances, and with which spares.
     pub repair: Option<Repair>,
-    /// The availability of a managed service whose internals are unknown.
+    /// The availability of a managed service whose internals are unknown. Its `mttr` is the duration of an outage.
     pub sla: Option<Share>,
     /// The start time of an instance.
     pub start: Option<Law>,
@@ -199,4 +202,11 @@ pub enum Only {
 #[serde(rename_all = "lowercase")]
 pub enum Then {
     Limited,
+}
+
+impl Service {
+    /// The `mttr` that a service with an `sla` states.
+    pub(crate) fn outage_duration(&self) -> Option<&Law> {
+        self.failures.as_ref()?.values().next()?.mttr.as_ref()
+    }
 }

@@ -43,6 +43,7 @@ impl System {
         scenario.services.values().zip(0..).for_each(|(service, id)| builder.recovery(id, service));
         builder.maintenance();
         builder.releases();
+        builder.outages();
         data::allow_destruction(scenario, &mut builder.system);
         runbook::write(scenario, &mut builder.system);
         builder.order();
