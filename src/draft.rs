@@ -98,7 +98,8 @@ fn flow(value: &Value) -> String {
     }
 }
 
-fn scalar(text: &str) -> String {
+/// A text as one YAML value, in quotes if it needs them.
+pub(crate) fn scalar(text: &str) -> String {
     let is_plain = text.starts_with(char::is_alphanumeric)
         && text.chars().all(|c| c.is_alphanumeric() || " -_./@%".contains(c))
         && !text.ends_with(' ')

@@ -26,13 +26,14 @@
 //! # Ok::<(), hadr::Error>(())
 //! ```
 //!
-//! [`Study`] also compares designs, sweeps values, and divides large studies into shards. [`results`] describes the
+//! [`Study`] also compares designs, sweeps values, fits incident logs, and divides large studies into shards. [`results`] describes the
 //! figures of a report, [`view`] renders it as text, HTML, CSV or charts, and [`scenario::model`] describes the scenario
 //! language. Charts and HTML need the default feature `charts`.
 
 mod checkpoint;
 mod draft;
 mod facade;
+mod fit;
 pub mod import;
 pub mod legacy;
 mod ordering;
@@ -47,5 +48,8 @@ pub mod text;
 pub mod view;
 
 pub use checkpoint::{Damage, Defect, Shard};
-pub use facade::{Analysis, Error, Event, FailureImpact, Merged, Model, Parameter, SavedStudy, Study, read_report};
+pub use facade::{
+    Analysis, Error, Event, FailureImpact, Fitted, Merged, Model, Parameter, SavedStudy, Study, read_report,
+};
+pub use fit::FitOptions;
 pub use results::Report;

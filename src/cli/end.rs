@@ -24,7 +24,7 @@ Exit codes:
     0  success: every objective is met
     1  a file cannot be read or written, or a work directory is incomplete
     2  invalid arguments
-    3  the scenario has errors
+    3  the scenario or an incident log has errors
     4  an objective is missed
     5  an objective is inconclusive or untested, and none is missed
     6  a trial did not stabilize, or stalled without a primary: do not trust the
@@ -48,6 +48,7 @@ impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         match error {
             Error::Scenario(problems) => Self { end: End::Invalid, reason: Reason::Scenario(problems) },
+            Error::Log(message) => Self { end: End::Invalid, reason: Reason::Message(message) },
             Error::UnknownVariant { .. }
             | Error::UnknownFailure { .. }
             | Error::Parameters(_)

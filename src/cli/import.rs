@@ -1,10 +1,9 @@
 use super::end::{End, Failure};
 use super::input::{read, warn};
-use super::new_scenario::{announce, check_suffix, create};
+use super::new_scenario::{announce, check_suffix, save};
 use super::output::{Output, say};
 use clap::Args;
 use hadr::import::{Imported, Options, import_with};
-use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Write a scenario from Terraform JSON (AWS), Kubernetes manifests, or a hadr 0.1 scenario
@@ -34,8 +33,8 @@ impl Import {
         let path = self.output.as_deref().filter(|_| output.is_file());
         path.map(check_suffix).transpose()?;
         let imported = self.import()?;
-        match path.filter(|path| !self.may_replace(path, &imported.scenario)) {
-            Some(path) => create(path, &imported.scenario, "choose another name, or replace it with `--force`")?,
+        match path {
+            Some(path) => save(path, &output, &imported.scenario, self.force)?,
             None => output.write(imported.scenario.as_bytes())?,
         }
         summarize(&imported);
@@ -54,12 +53,6 @@ impl Import {
         options.entries.clone_from(&self.entries);
         import_with(&files, &options)
             .map_err(|error| Failure { end: End::Invalid, ..Failure::usage(error.to_string()) })
-    }
-
-    /// Nothing is lost by writing to a device, an empty file, or a file with the same text.
-    fn may_replace(&self, path: &Path, scenario: &str) -> bool {
-        let is_same = || fs::read(path).is_ok_and(|old| old == scenario.as_bytes());
-        self.force || path.metadata().is_ok_and(|old| old.len() == 0 || old.len() == scenario.len() as u64 && is_same())
     }
 }
 

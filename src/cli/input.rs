@@ -14,10 +14,14 @@ const LARGEST: u64 = 250_000_000;
 /// Reads a file, or for `-` the standard input.
 pub fn read(path: &str) -> Result<Vec<u8>, Failure> {
     let read = || {
+        let too_large = || io::Error::other("it is larger than 250 MB");
+        if path != "-" && std::fs::metadata(path)?.len() > LARGEST {
+            return Err(too_large());
+        }
         let source: Box<dyn Read> = if path == "-" { Box::new(io::stdin()) } else { Box::new(File::open(path)?) };
         let mut bytes = Vec::new();
         let size = source.take(LARGEST + 1).read_to_end(&mut bytes)?;
-        if size as u64 > LARGEST { Err(io::Error::other("it is larger than 250 MB")) } else { Ok(bytes) }
+        if size as u64 > LARGEST { Err(too_large()) } else { Ok(bytes) }
     };
     read().map_err(|error| Failure::input_output(format!("cannot read `{path}`: {error}")))
 }

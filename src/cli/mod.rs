@@ -7,6 +7,7 @@ mod check;
 mod compare;
 mod completions;
 mod end;
+mod fit;
 mod import;
 mod init;
 mod input;
@@ -56,6 +57,7 @@ enum Verb {
     Import(import::Import),
     #[command(flatten)]
     Study(studies::Studies),
+    Fit(fit::Fit),
     Show(show::Show),
     Plan(plan::Plan),
     Check(check::Check),
@@ -81,6 +83,7 @@ fn run() -> Result<end::End, end::Failure> {
         Verb::Batch(batch) => batch.run(),
         Verb::Resume(resume) => resume.run(),
         Verb::Merge(merge) => merge.run(),
+        Verb::Fit(fit) => fit.run(),
         Verb::Show(show) => show.run(),
         Verb::Plan(plan) => plan.run(),
         Verb::Check(check) => check.run(),

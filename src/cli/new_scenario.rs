@@ -1,7 +1,7 @@
 //! Writes a scenario for the user to edit, without replacing one that exists.
 
 use super::end::Failure;
-use super::output::{quoted, refused, say, suffix};
+use super::output::{Output, quoted, refused, say, suffix};
 use std::fs::File;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
@@ -22,6 +22,15 @@ pub fn create(path: &Path, text: &str, help: &str) -> Result<(), Failure> {
         ErrorKind::AlreadyExists => Failure::input_output(format!("`{}` already exists: {help}", path.display())),
         _ => Failure::input_output(format!("cannot write `{}`: {error}", path.display())),
     })
+}
+
+/// Replaces a file only with `force`, or if nothing is lost: it is a device, is empty, or has the same text.
+pub fn save(path: &Path, output: &Output, text: &str, force: bool) -> Result<(), Failure> {
+    let is_same = || std::fs::read(path).is_ok_and(|old| old == text.as_bytes());
+    if force || path.metadata().is_ok_and(|old| old.len() == 0 || old.len() == text.len() as u64 && is_same()) {
+        return output.write(text.as_bytes());
+    }
+    create(path, text, "choose another name, or replace it with `--force`")
 }
 
 pub fn announce(path: &Path) {

@@ -29,12 +29,15 @@ pub enum Kind {
     Tornado,
     /// Cost against the figures that decide, for the candidates of `hadr optimize` or for compared designs
     Cost,
+    /// The years of an incident log against their prediction intervals, from a result of `hadr fit`
+    History,
 }
 
 impl Kind {
     /// The chart that is drawn if none is named.
     pub fn default_for(report: &Report) -> Self {
         match (&report.optimization, &report.comparison) {
+            _ if report.calibration.is_some() => Self::History,
             (Some(_), _) => Self::Cost,
             (None, Some(_)) => Self::Designs,
             (None, None) => Self::Availability,
@@ -52,6 +55,7 @@ impl Kind {
             Self::Losses => chart.losses(),
             Self::Sweep => chart.sweep(),
             Self::Cost => chart.cost(),
+            Self::History => chart.history(),
             Self::Tornado => chart.tornado(),
         };
         let picture = picture.map_err(Failure::usage)?;

@@ -22,9 +22,12 @@ pub enum Error {
     UnknownVariant { name: String, help: String },
     #[error("unknown failure `{name}`: {help}")]
     UnknownFailure { name: String, help: String },
-    /// The values of a sweep or search are unusable.
+    /// The values of a sweep or search, or the options of a fit, are unusable.
     #[error("{0}")]
     Parameters(String),
+    /// An incident log cannot be read or fitted.
+    #[error("{0}")]
+    Log(String),
     #[error(
         "the scenario has no objectives to meet: add one, such as `objectives: {{uptime: {{availability: 99.99%}}}}`"
     )]

@@ -3,6 +3,7 @@
 mod analysis;
 mod compare;
 mod error;
+mod fit;
 mod lookup;
 mod model;
 mod optimize;
@@ -15,6 +16,7 @@ mod work_dir;
 
 pub use analysis::Analysis;
 pub use error::Error;
+pub use fit::Fitted;
 pub use lookup::FailureImpact;
 pub use model::Model;
 pub use parameter::Parameter;

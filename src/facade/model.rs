@@ -140,6 +140,18 @@ impl Model {
         &self.document.warnings
     }
 
+    /// The name and the text of its file, in today's language.
+    pub(super) fn current_text(&self) -> Result<(String, String), Error> {
+        let current = Current::new(&self.source.name, self.source.text.as_bytes(), &[])?;
+        Ok((current.name.into(), String::from_utf8_lossy(&current.bytes).into()))
+    }
+
+    /// The same settings and selection, applied to another text.
+    pub(super) fn with_yaml(&self, text: &str) -> Result<Self, Error> {
+        let name = Path::new(&self.source.name).with_extension("yaml").to_string_lossy().into();
+        Source { name, text: text.into(), ..self.source.clone() }.try_into()
+    }
+
     /// How many settings edit the selected design after so many are added.
     fn own_count(&self, added: usize) -> usize {
         if self.source.variant.is_some() { self.source.own_settings + added } else { 0 }

@@ -2,12 +2,14 @@
 
 use super::analysis::{Analysis, Designs};
 use super::error::Error;
+use super::fit::{self, Fitted};
 use super::model::Model;
 use super::parameter::Parameter;
 use super::session::{Event, Options, Part, Session};
 use super::work_dir::{Location, SavedStudy, identity};
 use super::{compare, optimize};
 use crate::checkpoint::{Findings, Shard, Store};
+use crate::fit::FitOptions;
 use crate::results::Report;
 use crate::study::{Asked, Progress, Runner};
 use std::num::NonZeroU32;
@@ -157,6 +159,26 @@ impl<'a> Study<'a> {
     /// Finds the cheapest combination of variant and values that meets all objectives: see [`Report::optimization`].
     pub fn optimize(&self, parameters: &[Parameter]) -> Result<Report, Error> {
         self.analyze(&Analysis::Optimize(parameters.into()))
+    }
+
+    /// Fits service-wide outages and instance failure rates to incident logs, each a file's name and its CSV or JSON.
+    /// It simulates the model before and after the fit, without its variants or a work directory.
+    ///
+    /// ```
+    /// let model = hadr::Model::load("scenarios/one-pool.yaml")?;
+    /// let log = "start,minutes\n2024-01-01 09:00,30\n2024-12-31 17:00,90";
+    /// let fitted = hadr::Study::new(&model).fit(&[("log.csv", log.as_bytes())], &Default::default())?;
+    /// assert!(fitted.scenario.contains("mean: 60 min"));
+    /// println!("{}", hadr::view::calibration(&fitted.report, false, false));
+    /// # Ok::<(), hadr::Error>(())
+    /// ```
+    pub fn fit(&self, logs: &[(&str, &[u8])], options: &FitOptions) -> Result<Fitted, Error> {
+        let seed = self.options.seed.unwrap_or(self.model.design().scenario.study.seed);
+        fit::fit(self.model, logs, options, seed, &|model, is_annual_only| {
+            let trials = if is_annual_only { Some(0) } else { self.options.trials };
+            let study = Study { options: Options { trials, ..self.options.clone() }, ..Study::new(model) };
+            study.threads(self.threads).cancel_on(self.stop).on_event(&self.on_event).run()
+        })
     }
 
     /// Runs any kind of study.

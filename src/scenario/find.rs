@@ -246,7 +246,7 @@ pub(super) fn nesting(scenario: &Scenario, service: &Service) -> usize {
 }
 
 /// The services that `runs_on` means from any place of a service.
-pub(super) fn host_pools<'s>(scenario: &'s Scenario, guest: &Service) -> BTreeSet<&'s str> {
+pub(crate) fn host_pools<'s>(scenario: &'s Scenario, guest: &Service) -> BTreeSet<&'s str> {
     said(guest).into_iter().flat_map(|place| carriers(scenario, guest, place)).collect_tree()
 }
 

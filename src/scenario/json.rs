@@ -1,7 +1,22 @@
-//! Strips the comments from JSON, so that the YAML parser can read it.
+//! Strips or converts the comments of JSON, so that the YAML parser can read it.
+
+use crate::draft::printable;
 
 /// Replaces comments with spaces, which preserves all byte offsets and line numbers.
 pub fn without_comments(text: &str) -> String {
+    let blank = |byte| if matches!(byte, b'\n' | b'\r') { char::from(byte) } else { ' ' };
+    replace_comments(text, &|comment| comment.bytes().map(blank).collect())
+}
+
+/// Replaces comments with those of YAML, which end with their line.
+pub fn with_yaml_comments(text: &str) -> String {
+    replace_comments(text, &|comment| match comment.strip_prefix("//") {
+        Some(line) => format!(" #{}", printable(line)),
+        None => comment[2..].trim_end_matches("*/").lines().map(|line| format!(" #{}\n", printable(line))).collect(),
+    })
+}
+
+fn replace_comments(text: &str, replace: &dyn Fn(&str) -> String) -> String {
     let (mut plain, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(at) = rest.find(['"', '/']) {
         let (before, from) = rest.split_at(at);
@@ -15,7 +30,7 @@ pub fn without_comments(text: &str) -> String {
         let (piece, after) = from.split_at(end.unwrap_or(from.len()));
         plain += before;
         if is_comment {
-            plain.extend(piece.bytes().map(|byte| if matches!(byte, b'\n' | b'\r') { byte.into() } else { ' ' }));
+            plain += &replace(piece);
         } else {
             plain += piece;
         }

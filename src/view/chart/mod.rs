@@ -8,6 +8,7 @@ mod cost;
 mod designs;
 mod exceedance;
 mod fallback;
+mod history;
 mod letters;
 mod limits;
 mod load;

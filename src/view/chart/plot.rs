@@ -138,6 +138,12 @@ impl<'a, 'p> Plot<'a, 'p> {
         if let Some(loosest) = limits.iter().map(|limit| limit.value).reduce(f64::max) {
             self.shade([(x.start, loosest), (x.end, end)])?;
         }
+        self.y_lines(limits)
+    }
+
+    /// The same without the tint.
+    pub fn y_lines(&mut self, limits: &[Limit]) -> Drawn {
+        let x = self.chart.x_range();
         for limit in limits {
             self.dashed((x.start, limit.value), (x.end, limit.value))?;
             let text = TEXT.lines(&limit.label, (BODY.right - self.frame.right - 14).into(), 3).join("\n");

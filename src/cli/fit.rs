@@ -1,0 +1,169 @@
+use super::end::{End, Failure};
+use super::input::{load, read, warn};
+use super::new_scenario::{announce, save};
+use super::options::Sampling;
+use super::output::{Output, refused, say, suffix};
+use super::supervise::{supervise, warn_unstable};
+use clap::{Args, ValueEnum};
+use hadr::scenario::value::Share;
+use hadr::{FitOptions, Report, view};
+use std::path::{Path, PathBuf};
+
+/// Check a scenario against incident logs, and fit its outages and failure rates to them
+#[derive(Args)]
+#[command(after_help = "Examples:
+  hadr fit shop.yaml incidents.csv --map Storefront=web --where impact=major,critical -o fitted.yaml
+  hadr fit shop.yaml repairs.csv --map 'srv-*=node/*' --fleet node=400 -o history.png")]
+pub struct Fit {
+    /// The scenario
+    file: String,
+    /// Incident logs in CSV or JSON, with a start, and an end or a duration; `-` is the standard input
+    #[arg(required = true, value_name = "LOG")]
+    logs: Vec<String>,
+    /// Write the fitted scenario as .yaml, the result as .txt or .json, or a chart as .svg or .png. May be repeated
+    #[arg(short, long, value_name = "FILE")]
+    output: Vec<PathBuf>,
+    /// What a subject stands for: `Apps=web` is the whole service, and `'srv-*=node/*'` one instance
+    #[arg(long = "map", value_name = "PATTERN=TARGET", value_parser = map)]
+    maps: Vec<(String, String)>,
+    /// Use only the rows with one of these values
+    #[arg(long = "where", value_name = "COLUMN=A,B", value_parser = filter)]
+    only: Vec<(String, Vec<String>)>,
+    /// Leave out the rows with one of these values
+    #[arg(long, value_name = "COLUMN=A,B", value_parser = filter)]
+    skip: Vec<(String, Vec<String>)>,
+    /// Name the column of a role: start, end, duration, seconds, minutes, hours, subject or id
+    #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
+    columns: Vec<(String, String)>,
+    /// The first day of the log to use and fit; by default, the last 24 months are fitted
+    #[arg(long, value_name = "DATE")]
+    from: Option<String>,
+    /// The day after the last; by default, the log ends with its last row
+    #[arg(long, value_name = "DATE")]
+    until: Option<String>,
+    /// `dmy`, `mdy`, `ymd`, or a format such as '%d.%m.%Y %H:%M'
+    #[arg(long, value_name = "FORMAT")]
+    date_format: Option<String>,
+    /// The zone of times that state none, such as Europe/Berlin; UTC by default
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
+    time_zone: Option<String>,
+    /// How many instances the log covers, including those that never failed; by default, those of the scenario
+    #[arg(long = "fleet", value_name = "SERVICE=N", value_parser = fleet)]
+    fleets: Vec<(String, u32)>,
+    /// The share of the users that an outage affects; 100% by default
+    #[arg(long, value_name = "SHARE")]
+    affected: Option<Share>,
+    /// What to print
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
+    /// Print every year of the backtest
+    #[arg(long)]
+    full: bool,
+    /// Replace the fitted scenario if it exists
+    #[arg(long, requires = "output")]
+    force: bool,
+    #[command(flatten)]
+    sampling: Sampling,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Format {
+    Text,
+    Json,
+}
+
+/// What a file is to hold.
+enum Content {
+    Scenario,
+    Result(Format),
+    #[cfg(feature = "charts")]
+    Chart(view::chart::Format),
+}
+
+impl Fit {
+    pub fn run(&self) -> Result<End, Failure> {
+        let inputs: Vec<&String> = self.logs.iter().chain([&self.file]).collect();
+        let outputs = self.output.iter().map(|path| Ok((path, content(path)?, Output::new(Some(path), &inputs)?)));
+        let outputs = outputs.collect::<Result<Vec<_>, Failure>>()?;
+        let model = load(&self.file)?;
+        let contents = self.logs.iter().map(|log| read(log)).collect::<Result<Vec<_>, _>>()?;
+        let logs: Vec<(&str, &[u8])> =
+            self.logs.iter().zip(&contents).map(|(name, bytes)| (&**name, &**bytes)).collect();
+        let fitted = supervise(self.sampling.study(&model), |study| study.fit(&logs, &self.options()))?;
+        let report = &fitted.report;
+        if report.interrupted {
+            return Ok(End::Interrupted);
+        }
+        warn_unstable(report);
+        Output::STANDARD.write(self.render(report, self.format, Output::STANDARD.color()).as_bytes())?;
+        view::caveats(report).iter().for_each(|caveat| say(&format!("warning: {caveat}")));
+        if fitted.model.warnings().warnings() > model.warnings().warnings() {
+            warn(fitted.model.warnings());
+        }
+        for (path, content, output) in outputs {
+            match content {
+                Content::Scenario => save(path, &output, &fitted.scenario, self.force).map(|()| announce(path))?,
+                Content::Result(format) => output.write(self.render(report, format, false).as_bytes())?,
+                #[cfg(feature = "charts")]
+                Content::Chart(format) => {
+                    let chart = view::chart::Chart::new(report, format);
+                    output.write(&super::picture::Kind::History.draw(chart, None, false)?)?;
+                }
+            }
+        }
+        Ok(End::without_verdict(report))
+    }
+
+    fn render(&self, report: &Report, format: Format, color: bool) -> String {
+        match format {
+            Format::Text => view::calibration(report, self.full, color),
+            Format::Json => view::json(report),
+        }
+    }
+
+    fn options(&self) -> FitOptions {
+        let mut options = FitOptions::default();
+        (options.maps, options.columns) = (self.maps.clone(), self.columns.clone());
+        (options.only, options.skip) = (self.only.clone(), self.skip.clone());
+        (options.from, options.until) = (self.from.clone(), self.until.clone());
+        (options.date_format, options.time_zone) = (self.date_format.clone(), self.time_zone.clone());
+        (options.fleets, options.affected) = (self.fleets.clone(), self.affected);
+        options
+    }
+}
+
+fn content(path: &Path) -> Result<Content, Failure> {
+    match suffix(path).as_deref() {
+        Some("yaml" | "yml") => Ok(Content::Scenario),
+        Some("txt") => Ok(Content::Result(Format::Text)),
+        Some("json") => Ok(Content::Result(Format::Json)),
+        #[cfg(feature = "charts")]
+        Some("svg") => Ok(Content::Chart(view::chart::Format::Svg)),
+        #[cfg(feature = "charts")]
+        Some("png") => Ok(Content::Chart(view::chart::Format::Png)),
+        Some(other) => Err(refused(other, ".yaml, .txt, .json, .svg or .png")),
+        None => Err(Failure::usage("the name of an output must end in .yaml, .txt, .json, .svg or .png")),
+    }
+}
+
+fn pair(text: &str) -> Result<(String, String), &'static str> {
+    text.split_once('=').map(|(name, value)| (name.trim().into(), value.trim().into())).ok_or("the `=` is missing")
+}
+
+/// A subject is more likely to contain `=` than a service.
+fn map(text: &str) -> Result<(String, String), &'static str> {
+    let parts = text.rsplit_once('=').map(|(pattern, target)| (pattern.trim().into(), target.trim().into()));
+    parts.ok_or("write the subject and its service, such as `Storefront=web`")
+}
+
+fn filter(text: &str) -> Result<(String, Vec<String>), &'static str> {
+    pair(text).map(|(column, values)| (column, values.split(',').map(|value| value.trim().into()).collect()))
+}
+
+fn fleet(text: &str) -> Result<(String, u32), &'static str> {
+    let (service, count) = pair(text)?;
+    Ok((
+        service,
+        count.parse().ok().filter(|count| *count > 0).ok_or("write a number of instances, such as `node=400`")?,
+    ))
+}

@@ -1,0 +1,119 @@
+//! The warnings and assumptions of a fit.
+
+use super::log::Log;
+use super::options::FitOptions;
+use super::statistics::{FEW, Sample};
+use crate::ordering::CollectTree;
+use crate::phrase::{plural, quote};
+use crate::results::amount::{YEAR, count, percent, time};
+use crate::results::calibration::{Calibration, Fit};
+use std::collections::BTreeSet;
+
+/// More downtime suggests that the rows are not outages.
+const PLAUSIBLE_DOWNTIME: f64 = 0.05;
+/// A shorter MTBF is no rate of outages, and a simulated year would have too many events.
+const SHORTEST_MTBF: f64 = 2.0 * 3_600.0;
+/// Two-sided, at 5%.
+const SIGNIFICANT: f64 = 1.96;
+const SIMULTANEOUS: f64 = 300.0;
+const LIFETIMES: &str = "The rows may be ticket lifetimes or minor incidents rather than outages: \
+                         select outages with `--where`, or name their times with `--column`";
+
+/// The error is for a fit that cannot be right.
+pub(super) fn of_fit(fit: &Fit, sample: &Sample, options: &FitOptions, to: &mut Calibration) -> Result<(), String> {
+    let (name, down) = (quote(&fit.target()), percent(sample.unavailability().min(1.0)));
+    if let Some(fleet) = fit.fleet.filter(|_| !options.fleets.iter().any(|(service, _)| *service == fit.service)) {
+        let hosts: BTreeSet<u64> = sample.outages.iter().map(|outage| outage.host).collect_tree();
+        let flag = quote(&format!("--fleet {}=N", fit.service));
+        if hosts.len() > fleet as usize {
+            return Err(format!(
+                "the log has failures of {} hosts, but {} has {}: state how many hosts the log covers with {flag}, \
+                 including those that never failed",
+                count(hosts.len() as f64),
+                quote(&fit.service),
+                plural(fleet as usize, "instance"),
+            ));
+        }
+        let instances = plural(fleet as usize, "instance");
+        to.assumptions.push(format!("The log covers {instances}, including any that never failed ({flag})."));
+    }
+    let Some(rates) = &fit.rates else {
+        let what = if fit.outages == 0 { "no outage in the period" } else { "no outage that has ended" };
+        to.warnings.push(format!("Too little data: {name} has {what}, so it is left unchanged."));
+        return Ok(());
+    };
+    if rates.mtbf < SHORTEST_MTBF {
+        let mtbf = time(rates.mtbf);
+        return Err(format!("{name} appears down {down} of the time, with only {mtbf} between outages. {LIFETIMES}"));
+    }
+    let mut warn = |applies: bool, text: String| to.warnings.extend(applies.then_some(text));
+    warn(sample.unavailability() > PLAUSIBLE_DOWNTIME, format!("{name} appears down {down} of the time. {LIFETIMES}."));
+    let closed = fit.outages - fit.open;
+    warn(
+        closed < FEW,
+        format!(
+            "Too little data: the figures of {name} rest on {}, and their median is assumed. \
+             If the log is older, `--from` fits a longer period.",
+            plural(closed, "outage")
+        ),
+    );
+    let open = plural(fit.open, "open outage");
+    warn(fit.open > 0, format!("{name} has {open}, counted as down until the end of the period."));
+    let middle = sample.period.start + sample.length() / 2.0;
+    let early = sample.outages.partition_point(|outage| outage.start < middle);
+    warn(
+        sample.trend().abs() > SIGNIFICANT,
+        format!(
+            "The rate of {name} is {}: {} in the first half of the period, {} in the second. It is not extrapolated.",
+            if sample.trend() > 0.0 { "rising" } else { "falling" },
+            plural(early, "outage"),
+            fit.outages - early
+        ),
+    );
+    if fit.fleet.is_some() {
+        let (share, by_chance) = sample.simultaneous(SIMULTANEOUS);
+        warn(
+            share > 2.0 * by_chance,
+            format!(
+                "{} of the failures of {name} start within 5 min of another, against {} by chance. \
+                 They are fitted as independent, without a `beta`.",
+                percent(share),
+                percent(by_chance)
+            ),
+        );
+        warn(true, format!("The prediction interval of {name} may be too narrow: server failures come in bursts."));
+    }
+    Ok(())
+}
+
+/// `length` is that of the fitted period.
+pub(super) fn of_log(log: &Log, length: f64, options: &FitOptions, to: &mut Calibration) {
+    let has_outages = to.fits.iter().any(|fit| fit.fleet.is_none() && fit.rates.is_some());
+    let warnings = [
+        (length < YEAR / 2.0, format!("Too little data for a reliable rate: the period is only {}.", time(length))),
+        (
+            to.rows.unclosed > 0,
+            format!(
+                "Downtime is understated by {} without an end, after which the same service or host failed again.",
+                plural(to.rows.unclosed, "row")
+            ),
+        ),
+        (
+            to.severities.len() > 1,
+            "All severities count as downtime. Select those that users notice with `--where`.".into(),
+        ),
+    ];
+    let ends = match (&options.from, &options.until) {
+        (None, None) => "The log begins with its first row and ends with its last (`--from`, `--until`).",
+        (None, Some(_)) => "The log begins with its first row (`--from`).",
+        (Some(_), _) => "The log ends with its last row (`--until`).",
+    };
+    let assumptions = [
+        (options.from.is_none() || options.until.is_none(), ends),
+        (log.lacks_zones && options.time_zone.is_none(), "Times without a zone are in UTC (`--time-zone`)."),
+        (has_outages && options.affected.is_none(), "Each outage affects all users (`--affected`)."),
+        (has_outages, "No design prevents the fitted outages: a log cannot tell which ones more redundancy would."),
+    ];
+    to.warnings.extend(warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)));
+    to.assumptions.extend(assumptions.into_iter().filter_map(|(applies, text)| applies.then(|| text.into())));
+}

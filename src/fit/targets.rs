@@ -1,0 +1,122 @@
+//! Maps the subjects of a log to the services of a scenario.
+
+use super::options::{FitError, FitOptions, matches};
+use crate::ordering::CollectTree;
+use crate::phrase::{instead, quote};
+use crate::scenario::Scenario;
+use crate::scenario::find::{callers, host_pools};
+use crate::scenario::model::{Service, ServiceName};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What was down, according to a row.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Target {
+    /// Its name in the file, without a place.
+    pub service: String,
+    /// If one instance was down: how many the log covers.
+    pub fleet: Option<u32>,
+}
+
+/// An index into `Targets::all`.
+pub(super) type TargetId = u32;
+
+pub(super) struct Targets<'s> {
+    pub all: Vec<Target>,
+    /// (pattern, target, whether it has matched a row).
+    maps: Vec<(&'s str, TargetId, bool)>,
+    /// The services that a subject can name, by their names in lower case.
+    services: BTreeMap<String, &'s str>,
+    /// The service that all users enter.
+    entry: Option<&'s str>,
+}
+
+pub(super) fn base(name: &str) -> &str {
+    name.split('@').next().unwrap_or_default()
+}
+
+/// A service in all its places.
+pub(super) fn places<'s>(scenario: &'s Scenario, name: &str) -> Vec<&'s Service> {
+    callers(scenario, &[ServiceName(name.into())]).into_iter().map(|name| &scenario.services[name]).collect()
+}
+
+impl<'s> Targets<'s> {
+    pub fn new(scenario: &'s Scenario, options: &'s FitOptions) -> Result<Self, FitError> {
+        let names: BTreeSet<&str> = scenario.services.keys().map(|name| base(name)).collect_tree();
+        let hosts = scenario.services.values().flat_map(|guest| host_pools(scenario, guest));
+        let hosts: BTreeSet<&str> = hosts.map(base).collect_tree();
+        let entries: BTreeSet<&str> = scenario.users.values().map(|users| base(&users.enter)).collect_tree();
+        let mut targets = Self {
+            all: Vec::new(),
+            maps: Vec::new(),
+            services: names.difference(&hosts).map(|name| (name.to_lowercase(), *name)).collect_tree(),
+            entry: entries.first().copied().filter(|_| entries.len() == 1),
+        };
+        for (pattern, target) in &options.maps {
+            let (name, is_instance) = target.strip_suffix("/*").map_or((&**target, false), |name| (name, true));
+            let refuse = |reason: String| Err(FitError::Options(format!("cannot map to {}: {reason}", quote(target))));
+            if !names.contains(name) && names.contains(base(name.split('/').next().unwrap_or_default())) {
+                return refuse("write `SERVICE` for a whole service, or `SERVICE/*` for any one instance".into());
+            } else if !names.contains(name) {
+                return refuse(format!("unknown service: {}", instead(name, names.iter().copied())));
+            }
+            let services = places(scenario, name);
+            if is_instance && services.iter().any(|service| service.sla.is_some() || !service.members.is_empty()) {
+                return refuse(format!("it has no instances: write {}", quote(name)));
+            } else if !is_instance && hosts.contains(name) {
+                return refuse(format!("hosts serve no requests: write {}", quote(&format!("{name}/*"))));
+            }
+            let stated = options.fleets.iter().rfind(|(service, _)| service == name).map(|(_, fleet)| *fleet);
+            let count = || services.iter().map(|service| service.count(scenario) as u32).sum();
+            let id = targets.intern(name, is_instance.then(|| stated.unwrap_or_else(count).max(1)));
+            targets.maps.push((pattern, id, false));
+        }
+        let has_fleet = |name: &str| targets.all.iter().any(|own| own.service == name && own.fleet.is_some());
+        match options.fleets.iter().find(|(name, _)| !has_fleet(name)) {
+            Some((name, _)) => {
+                let map = quote(&format!("--map 'PATTERN={name}/*'"));
+                Err(FitError::Options(format!("`--fleet` has no effect without rows of instances: add {map}")))
+            }
+            None => Ok(targets),
+        }
+    }
+
+    /// The target of the first map that matches a subject, or else of the first subject that names a service, with
+    /// that subject. A row without a subject has the empty one.
+    pub fn find<'t>(&mut self, subjects: &[&'t str]) -> Option<(TargetId, &'t str)> {
+        let mut found = None;
+        for (pattern, target, is_used) in &mut self.maps {
+            if let Some(subject) = subjects.iter().find(|subject| matches(pattern, subject)) {
+                *is_used = true;
+                found = found.or(Some((*target, *subject)));
+            }
+        }
+        found.or_else(|| {
+            let (name, subject) =
+                subjects.iter().find_map(|own| Some((*self.services.get(&own.to_lowercase())?, *own)))?;
+            Some((self.intern(name, None), subject))
+        })
+    }
+
+    /// The target of a log that has no subjects.
+    pub fn entry(&mut self) -> Option<TargetId> {
+        self.entry.filter(|_| self.maps.is_empty()).map(|name| self.intern(name, None))
+    }
+
+    /// A pattern that has matched no row, and is probably mistyped.
+    pub fn unused_pattern(&self) -> Option<&'s str> {
+        self.maps.iter().find(|(.., is_used)| !is_used).map(|(pattern, ..)| *pattern)
+    }
+
+    /// A service for an example in a message.
+    pub fn example(&self) -> &str {
+        self.entry.or(self.services.values().next().copied()).unwrap_or("SERVICE")
+    }
+
+    fn intern(&mut self, service: &str, fleet: Option<u32>) -> TargetId {
+        let known = self.all.iter().position(|own| own.service == service && own.fleet == fleet);
+        known.unwrap_or_else(|| {
+            self.all.push(Target { service: service.into(), fleet });
+            self.all.len() - 1
+        }) as TargetId
+    }
+}

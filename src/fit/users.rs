@@ -1,0 +1,87 @@
+//! Sets the logged downtime of each user group beside the simulated one.
+
+use super::history::History;
+use super::statistics::{Outage, Sample, merge};
+use super::write::OUTAGE;
+use crate::ordering::SharedSort;
+use crate::phrase::{all, quote};
+use crate::results::amount::{YEAR, percent};
+use crate::results::calibration::{Calibration, Prediction, UserDowntime};
+use crate::results::{Metric, Report, Row, Scope};
+use std::collections::BTreeMap;
+
+/// A larger share of the downtime that is counted twice gives a warning.
+const TOLERATED: f64 = 0.2;
+
+fn annual_rows(report: &Report) -> impl Iterator<Item = &Row> {
+    let is_annual = |row: &&Row| row.metric == Metric::Unavailability && row.scope() == Scope::Year;
+    report.rows.iter().filter(is_annual).filter(|row| row.feature.is_none())
+}
+
+impl History {
+    /// Completes the result with the simulations of the scenario before and after the fit.
+    pub fn compare(mut self, before: &Report, fitted: &Report) -> Calibration {
+        let mut observations = BTreeMap::new();
+        let fits = &self.calibration.fits;
+        let is_cause = |fit: usize, row: &Row| {
+            fits[fit].fleet.is_none() && row.because == Some(format!("{} outage: {OUTAGE}", fits[fit].service))
+        };
+        let mut users = Vec::new();
+        for row in annual_rows(fitted).filter(|row| row.because.is_none()) {
+            let own = |report| annual_rows(report).filter(|other| other.of == row.of);
+            let causes: Vec<usize> = (0..fits.len()).filter(|&fit| own(fitted).any(|row| is_cause(fit, row))).collect();
+            let services = causes.iter().map(|&fit| fits[fit].service.clone()).collect();
+            let (observed, next_year) = *observations.entry(causes).or_insert_with_key(|causes| self.observe(causes));
+            let before = own(before).find(|row| row.because.is_none()).map(|row| YEAR * row.value);
+            users.push(UserDowntime {
+                of: row.of.clone(),
+                services,
+                before,
+                observed,
+                fitted: YEAR * row.value,
+                next_year,
+            });
+        }
+        let mut warnings = Vec::new();
+        for (causes, (observed, _)) in &observations {
+            let sum: f64 = causes.iter().map(|&fit| self.calibration.affected * fits[fit].observed).sum();
+            if let Some(excess) = observed.map(|observed| sum / observed - 1.0).filter(|excess| *excess > TOLERATED) {
+                warnings.push(format!(
+                    "Outages of {} overlap, but are simulated as independent, which adds {} to the downtime. \
+                     Map their subjects to one service.",
+                    all(causes.iter().map(|&fit| &fits[fit].service)),
+                    percent(excess)
+                ));
+            }
+        }
+        let shares = users.iter().filter_map(|own| Some((own.before? / own.observed?, &own.of)));
+        if let Some((share, of)) = shares.filter(|(share, _)| *share > TOLERATED).max_by(|a, b| a.0.total_cmp(&b.0)) {
+            warnings.push(format!(
+                "The scenario already predicted {} of the observed downtime of {}. Failures that it simulates count \
+                 twice if the log has them too: leave those out with `--skip`.",
+                percent(share),
+                quote(of)
+            ));
+        }
+        let is_unseen = |fit: &usize| !users.is_empty() && !observations.keys().any(|causes| causes.contains(fit));
+        for fit in (0..fits.len()).filter(is_unseen).map(|fit| &fits[fit]) {
+            let text = format!("The outages of {} cause no downtime in the simulation.", quote(&fit.service));
+            warnings.extend((fit.fleet.is_none() && fit.rates.is_some()).then_some(text));
+        }
+        self.calibration.warnings.extend(warnings);
+        Calibration { users, ..self.calibration }
+    }
+
+    /// The annual downtime of users who need all these services, and its prediction.
+    fn observe(&self, fits: &[usize]) -> (Option<f64>, Option<Prediction>) {
+        let mut outages: Vec<Outage> = fits.iter().flat_map(|&fit| &self.outages[fit]).copied().collect();
+        outages.shared_sort_by(|a, b| a.start.total_cmp(&b.start));
+        let (outages, share) = (merge(&mut outages.into_iter()), self.calibration.affected);
+        let sample = Sample::new(&outages, self.period.clone(), 1.0);
+        let scaled = |Prediction { median, interval: (low, high) }| Prediction {
+            median: share * median,
+            interval: (share * low, share * high),
+        };
+        ((!outages.is_empty()).then(|| share * YEAR * sample.unavailability()), sample.predict(self.seed).map(scaled))
+    }
+}

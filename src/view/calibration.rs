@@ -1,0 +1,139 @@
+//! The screen of `hadr fit`.
+
+use super::table::{Cell, Ink, Table, WIDTH, wrap};
+use super::title::title;
+use crate::results::Report;
+use crate::results::amount::{count, time};
+use crate::results::calibration::{Calibration, Fit, Prediction};
+
+/// The backtested years that are shown for each fit, unless all are asked for.
+const YEARS: usize = 5;
+
+/// How the rows of the logs were used, the fitted rates, the downtime before and after, and the backtest.
+pub fn calibration(report: &Report, full: bool, color: bool) -> String {
+    let Some(fit) = &report.calibration else { return title(report, color) };
+    let lines = |text: &str, ink: Ink| {
+        wrap(text, WIDTH, 2).iter().map(|line| ink.paint(line, color) + "\n").collect::<String>()
+    };
+    let warnings = fit.warnings.iter().map(|text| lines(&format!("! {text}"), Ink::Doubtful));
+    let mut assumed = Table::text(&["ASSUMED"]);
+    fit.assumptions.iter().for_each(|text| assumed.row(vec![format!("  {text}").into()]));
+    let tables = [Some(rates(fit)), severities(fit), Some(downtime(fit))].into_iter().flatten();
+    let tables = tables.chain(fit.fits.iter().map(|fit| backtest(fit, full)));
+    let mut parts =
+        vec![title(report, color) + &rows(fit).iter().map(|text| lines(text, Ink::Plain)).collect::<String>()];
+    parts.extend(tables.map(|table| table.print(WIDTH, color)));
+    parts.extend((!fit.warnings.is_empty()).then(|| warnings.collect::<String>()));
+    parts.extend((!fit.assumptions.is_empty()).then(|| assumed.print(usize::MAX, color)));
+    parts.join("\n")
+}
+
+/// In hours from one hour on, in which logs and objectives are usually compared.
+pub(super) fn hours(seconds: f64) -> String {
+    match seconds / 3_600.0 {
+        ..1.0 => time(seconds),
+        hours @ ..100.0 => format!("{hours:.1} h"),
+        hours => format!("{} h", count(hours)),
+    }
+}
+
+pub(super) fn interval(prediction: Prediction) -> String {
+    let (low, high) = prediction.interval;
+    let bound =
+        |seconds: f64| if seconds < 3_600.0 { time(seconds) } else { format!("{} h", count(seconds / 3_600.0)) };
+    format!("{} to {}", if low > 0.0 { bound(low) } else { "0".into() }, bound(high))
+}
+
+pub(super) fn subject(fit: &Fit) -> String {
+    format!("{}, {}", fit.service, if fit.fleet.is_some() { "per instance" } else { "as a whole" })
+}
+
+fn rows(fit: &Calibration) -> Vec<String> {
+    let files = fit.logs.iter().map(|log| {
+        let columns: Vec<String> = log.columns.iter().map(|(role, name)| format!("{role}: {name}")).collect();
+        let noun = if log.rows == 1 { "row" } else { "rows" };
+        format!("{}: {} {noun} ({})", log.name, count(log.rows as f64), columns.join(", "))
+    });
+    let rows = &fit.rows;
+    let others = [
+        (rows.outside, "outside the period".into()),
+        (rows.unmapped, format!("unmapped ({})", fit.unmapped.join(", "))),
+        (rows.filtered, "filtered".into()),
+        (rows.planned, format!("planned ({})", hours(fit.planned_downtime))),
+        (rows.empty, "of zero or negative length".into()),
+        (rows.unclosed, "never closed".into()),
+        (rows.superseded, "superseded by a later row".into()),
+        (rows.uptime, "of uptime".into()),
+        (rows.undated, "without a date".into()),
+    ];
+    let others =
+        others.iter().filter(|(rows, _)| *rows > 0).map(|(rows, what)| format!(", {} {what}", count(*rows as f64)));
+    let uses = format!("{} fitted{}", count(rows.fitted as f64), others.collect::<String>());
+    files.chain([uses, format!("Period: from {} until {}", fit.from, fit.until)]).collect()
+}
+
+/// A table of figures. Its last column stays empty, since it would be aligned left.
+fn figures(head: &[&str], rows: impl Iterator<Item = Vec<String>>) -> Table {
+    let mut table = Table::new(&[head, &[""]].concat());
+    rows.for_each(|row| table.row(row.into_iter().map(Cell::from).collect()));
+    table
+}
+
+fn rates(calibration: &Calibration) -> Table {
+    let row = |fit: &Fit| {
+        let mut cells = vec![format!("  {}", subject(fit)), count(fit.outages as f64), hours(fit.total_downtime)];
+        match fit.rates {
+            None => cells.push(format!("over {}", hours(fit.mtbf_bound))),
+            Some(rates) => {
+                let between = format!("{} to {}", hours(rates.mtbf_interval.0), hours(rates.mtbf_interval.1));
+                let is_short = (60.0..36_000.0).contains(&rates.mean);
+                let duration =
+                    |seconds| if is_short { format!("{} min", count(seconds / 60.0)) } else { hours(seconds) };
+                cells.extend([hours(rates.mtbf), between, duration(rates.median), duration(rates.mean)]);
+            }
+        }
+        cells
+    };
+    let head = ["FITTED", "outages", "downtime", "MTBF", "90% interval", "median", "mean"];
+    figures(&head, calibration.fits.iter().map(row))
+}
+
+fn severities(calibration: &Calibration) -> Option<Table> {
+    let rows = calibration.severities.iter().map(|(name, downtime)| vec![format!("  {name}"), hours(*downtime)]);
+    (calibration.severities.len() > 1).then(|| figures(&["SEVERITY", "downtime/year"], rows))
+}
+
+fn downtime(calibration: &Calibration) -> Table {
+    let row = |name: String, times: [Option<f64>; 3], next_year: Option<Prediction>| {
+        let times = times.map(|seconds| seconds.map(hours).unwrap_or_default());
+        [format!("  {name}")].into_iter().chain(times).chain(next_year.map(interval)).collect()
+    };
+    let users = calibration.users.iter();
+    let is_shown = |fit: &&Fit| fit.fleet.is_none() && users.clone().any(|own| own.services == [&*fit.service]);
+    let others = calibration.fits.iter().filter(|fit| !is_shown(fit));
+    let rows =
+        users.clone().map(|own| row(own.of.clone(), [own.before, own.observed, Some(own.fitted)], own.next_year));
+    let rows = rows.chain(others.map(|fit| row(subject(fit), [None, Some(fit.observed), None], fit.next_year)));
+    figures(&["DOWNTIME/YEAR", "before", "observed", "fitted", "next year (90%)"], rows)
+}
+
+fn backtest(fit: &Fit, full: bool) -> Table {
+    let (heading, (inside, tested)) = (format!("BACKTEST: {}", fit.target()), fit.coverage());
+    let mut table = Table::new(&[&heading, "predicted (90%)", "observed", ""]);
+    let years = fit.years.iter().filter_map(|year| Some((year, year.predicted?)));
+    let hidden = if full { 0 } else { tested.saturating_sub(YEARS) };
+    for (year, predicted) in years.skip(hidden) {
+        let verdict = match year.is_inside() {
+            Some(true) => Cell::from("inside"),
+            _ => Cell::new(if year.observed > predicted.median { "above" } else { "below" }, Ink::Bad),
+        };
+        let name = format!("  {}{}", if year.label() == year.from { "year from " } else { "" }, year.label());
+        table.row(vec![name.into(), interval(predicted).into(), hours(year.observed).into(), verdict]);
+    }
+    let summary = match tested {
+        0 => "Too little data: a backtest needs two years of log, with an outage before the last.".into(),
+        _ => format!("{inside} of {tested} inside{}", if hidden > 0 { "; --full shows all years" } else { "" }),
+    };
+    table.row(vec![Cell::new(format!("  {summary}"), Ink::Faint)]);
+    table
+}
