@@ -3,7 +3,7 @@
 //!
 //! In the README and the tutorial:
 //! - a `yaml` block that starts with `# NAME` is that file, and one with `# NAME, continued` is appended to it;
-//! - the `hadr` lines of an `sh` block are run;
+//! - the `hadr` lines of an `sh` block are run, and its `cp FILE .` lines copy from the repository;
 //! - a `console` block is one command and its output. With `...` lines it is an excerpt of whole paragraphs, each
 //!   identified by its first word.
 
@@ -116,6 +116,9 @@ fn execute(directory: &Path, block: &str) -> String {
     match block.split_once('\n') {
         Some(("yaml", text)) => save(directory, text),
         Some(("sh", script)) => {
+            for file in script.lines().filter_map(|line| line.strip_prefix("cp ")?.strip_suffix(" .")) {
+                fs::copy(file, directory.join(file_name(Path::new(file)))).expect("the file is in the repository");
+            }
             for arguments in script.lines().filter_map(|line| line.strip_prefix("hadr ")) {
                 hadr(directory, arguments);
             }

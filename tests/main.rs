@@ -11,6 +11,7 @@ mod designs;
 mod disasters;
 #[cfg(feature = "charts")]
 mod docs;
+mod fit;
 mod generated;
 mod import;
 mod input;

@@ -1,6 +1,6 @@
 //! Service-wide `outages`, and the outage duration of a service with an `sla`, against closed forms.
 
-use crate::support::{assert_says, baseline, run, run_mean_times, try_read};
+use crate::support::{assert_says, baseline, read, run, run_mean_times, try_read};
 use hadr::results::{Metric, Report, Row};
 use hadr::study::Asked;
 use hadr::view;
@@ -88,6 +88,15 @@ fn a_managed_service_states_its_outage_duration() {
     assert_estimates(annual(&report, Metric::Unavailability), 0.001);
     assert_estimates(annual(&report, Metric::MeanOutageDuration), 1800.0);
     assert_eq!(report.losses[0].lasts, 1800.0);
+}
+
+#[test]
+fn a_dependency_that_hides_outages_gives_a_warning() {
+    for (need, warnings) in [("{}", 0), ("{then: limited}", 1), ("{tolerate: 1 min}", 1)] {
+        let text = scenario(&format!("web: {{in: a, needs: {{db: {need}}}}}, db: {{in: a, {OUTAGES}}}"));
+        let found = read(&text, &[]).warnings.render(false);
+        assert_eq!(found.matches("the `outages` of `db` do not affect `web`").count(), warnings, "{found}");
+    }
 }
 
 #[test]

@@ -19,7 +19,7 @@ const SEVERITY: &str = "impact severity priority urgency level type";
 /// The columns whose values can mark planned work, or an event that is no outage.
 const KIND: &str = "impact severity type event status category";
 /// The name of a duration column, after its unit is removed.
-const DURATION: [&str; 6] = ["duration", "downtime", "outageduration", "outage", "toresolve", ""];
+const DURATION: [&str; 6] = ["duration", "downtime", "outageduration", "toresolve", "", "outage"];
 /// Seconds, and the words for them in the name of a column.
 const UNITS: [(f64, &str); 5] = [
     (1e-3, "milliseconds ms"),

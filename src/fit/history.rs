@@ -54,6 +54,7 @@ impl History {
         let mut calibration = Calibration {
             logs: std::mem::take(&mut log.files),
             unmapped: log.unmapped.ranked().into_iter().take(5).map(subject_name).collect(),
+            filtered: log.filtered.ranked().into_iter().take(5).map(subject_name).collect(),
             from: periods.calendar.day(periods.fitted.start),
             until: periods.calendar.day(periods.fitted.end),
             affected,
@@ -161,7 +162,8 @@ impl Periods {
             }
             is_kept
         });
-        incidents.shared_sort_by(|a, b| {
+        // The shared sort is several times slower for a million rows.
+        incidents.sort_unstable_by(|a, b| {
             let by_time = a.start.total_cmp(&b.start).then(b.end.total_cmp(&a.end));
             (a.target, a.host).cmp(&(b.target, b.host)).then(by_time)
         });

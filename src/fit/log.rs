@@ -83,6 +83,8 @@ pub(super) struct Log {
     pub span: Option<(f64, f64)>,
     /// The subjects of the rows that pass the filters, and map to nothing.
     pub unmapped: Values,
+    /// The values for which `--where` has left out a row.
+    pub filtered: Values,
     pub severities: Vec<String>,
     pub warnings: Vec<String>,
     pub lacks_zones: bool,
@@ -138,7 +140,10 @@ impl Log {
         for ((columns, patterns), (seen, has_matched)) in columns.only.iter().zip(&mut self.filters) {
             values(row, columns).for_each(|value| seen.add(value));
             let matching = patterns.iter().zip(has_matched).filter(|(pattern, _)| has(columns, pattern));
-            passes &= matching.map(|(_, has_matched)| *has_matched = true).count() > 0;
+            if matching.map(|(_, has_matched)| *has_matched = true).count() == 0 {
+                passes = false;
+                self.filtered.add(cell(row, columns[0]));
+            }
         }
         passes && !columns.skip.iter().any(|(columns, patterns)| patterns.iter().any(|pattern| has(columns, pattern)))
     }

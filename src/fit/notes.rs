@@ -38,7 +38,7 @@ pub(super) fn of_fit(fit: &Fit, sample: &Sample, options: &FitOptions, to: &mut 
         to.assumptions.push(format!("The log covers {instances}, including any that never failed ({flag})."));
     }
     let Some(rates) = &fit.rates else {
-        let what = if fit.outages == 0 { "no outage in the period" } else { "no outage that has ended" };
+        let what = if fit.outages == 0 { "no outage in the period" } else { "no outage with an end (see `--column`)" };
         to.warnings.push(format!("Too little data: {name} has {what}, so it is left unchanged."));
         return Ok(());
     };

@@ -1,6 +1,5 @@
 //! Estimates rates and durations from outages, and predicts a year's downtime.
 
-use crate::ordering::SharedSort;
 use crate::results::amount::YEAR;
 use crate::results::calibration::{FittedRates, Prediction};
 use rand::SeedableRng;
@@ -37,7 +36,8 @@ pub(super) fn merge(sorted: &mut dyn Iterator<Item = Outage>) -> Vec<Outage> {
             _ => merged.push(outage),
         }
     }
-    merged.shared_sort_by(|a, b| a.start.total_cmp(&b.start));
+    // The shared sort is several times slower for a million rows.
+    merged.sort_unstable_by(|a, b| a.start.total_cmp(&b.start).then(a.host.cmp(&b.host)));
     merged
 }
 

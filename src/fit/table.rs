@@ -42,8 +42,8 @@ impl<'t> Table<'t> {
     /// The header of a CSV file is the first row that `is_header` accepts, or else the widest.
     pub fn new(name: &'t str, text: &'t str, is_header: &dyn Fn(&[String]) -> bool) -> Result<Self, String> {
         let mut table = Self { name, header: Vec::new(), text, format: Format::Json };
-        let start = text.trim_start();
-        if start.is_empty() {
+        let start = skip_filler(text);
+        if text.trim().is_empty() {
             return Err(format!("{} is empty", quote(name)));
         } else if ["PK\u{3}\u{4}", "\u{1f}", "ÐÏ", "%PDF"].iter().any(|magic| text.starts_with(magic)) {
             return Err(format!("{} is a workbook, an archive or a PDF: export the log as CSV or JSON", quote(name)));
@@ -128,7 +128,7 @@ impl<'t> Table<'t> {
     fn objects(&self, part: &'t str, visit: Visitor<'_, Object<'t>>) -> Result<bool, String> {
         let (mut rest, mut depth) = (part, 0);
         loop {
-            rest = rest.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
+            rest = skip_filler(rest);
             let at = rest.as_ptr() as usize - self.text.as_ptr() as usize;
             let invalid = |at: usize, reason: &str| format!("{}: invalid JSON: {}", self.locate(at), one_line(reason));
             match rest.bytes().next() {
@@ -157,6 +157,17 @@ impl<'t> Table<'t> {
                 Some(_) => return Err(invalid(at, "expected an object for each incident")),
             }
         }
+    }
+}
+
+/// Skips what may stand between the objects of JSON: spaces, commas, comment lines and Markdown fences.
+fn skip_filler(mut text: &str) -> &str {
+    loop {
+        text = text.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
+        if !text.starts_with("//") && !text.starts_with("```") {
+            return text;
+        }
+        text = text.trim_start_matches(|c| c != '\n');
     }
 }
 

@@ -115,10 +115,12 @@ fn changed<'s>(
     before.services.iter().filter(is_changed).map(|(name, _)| base(name)).collect_tree()
 }
 
-/// `mtbf` and `mttr` with four digits. A range in place of the MTBF would bias the downtime.
+/// `mtbf` and `mttr` with three or four digits. A range in place of the MTBF would bias the downtime.
 fn values(rates: &FittedRates) -> (String, String) {
     let write = |seconds: f64, (size, unit): (f64, &str)| {
-        let rounded: f64 = format!("{:.3e}", seconds / size).parse().unwrap_or_default();
+        // Three decimals would look like thousands.
+        let decimals = if seconds < 10.0 * size { 2 } else { 3 };
+        let rounded: f64 = format!("{:.decimals$e}", seconds / size).parse().unwrap_or_default();
         format!("{rounded} {unit}")
     };
     let (hours, minutes) = ((3_600.0, "h"), (60.0, "min"));

@@ -10,6 +10,8 @@ pub struct Calibration {
     pub rows: RowCounts,
     /// The most frequent subjects of the unmapped rows.
     pub unmapped: Vec<String>,
+    /// The most frequent values for which `--where` has left out a row.
+    pub filtered: Vec<String>,
     /// The first day of the fitted period, as `2024-01-31`.
     pub from: String,
     /// The day after its last.

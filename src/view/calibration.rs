@@ -54,11 +54,15 @@ fn rows(fit: &Calibration) -> Vec<String> {
         let noun = if log.rows == 1 { "row" } else { "rows" };
         format!("{}: {} {noun} ({})", log.name, count(log.rows as f64), columns.join(", "))
     });
+    let listing = |what: &str, values: &[String]| match values {
+        [] => what.to_owned(),
+        _ => format!("{what} ({})", values.join(", ")),
+    };
     let rows = &fit.rows;
     let others = [
         (rows.outside, "outside the period".into()),
-        (rows.unmapped, format!("unmapped ({})", fit.unmapped.join(", "))),
-        (rows.filtered, "filtered".into()),
+        (rows.unmapped, listing("unmapped", &fit.unmapped)),
+        (rows.filtered, listing("filtered", &fit.filtered)),
         (rows.planned, format!("planned ({})", hours(fit.planned_downtime))),
         (rows.empty, "of zero or negative length".into()),
         (rows.unclosed, "never closed".into()),

@@ -4,7 +4,7 @@
 //! Failing inputs are saved in `target/tmp`.
 
 use super::mutator::Mutator;
-use crate::support::{files, run_mean_times};
+use crate::support::{files, model, run_mean_times};
 use hadr::results::Report;
 use hadr::scenario::{self, Design, Problems, slo};
 use hadr::text::decode;
@@ -53,6 +53,7 @@ const FORMATS: &[Format] = &[
         samples: &["tests/reports/*.json", "tests/compat/v0.2/*.json"],
         read: read_result,
     },
+    Format { name: "log", weight: 2, samples: &["tests/fit/logs/*"], read: read_log },
     Format { name: "import", weight: 3, samples: &["tests/import/files/*"], read: read_import },
     Format { name: "legacy-scenario", weight: 2, samples: &["tests/import/v01/scenarios/*.json"], read: read_legacy },
     Format { name: "legacy-result", weight: 1, samples: &["tests/import/v01/results/*.json"], read: read_result },
@@ -135,6 +136,20 @@ fn read_scenario(input: &[u8]) -> Result<(), String> {
 fn read_import(input: &[u8]) -> Result<(), String> {
     let imported = hadr::import::import(&[("mutation", input)]).map_err(|error| error.to_string())?;
     scenario::read("imported.yaml", imported.scenario.as_bytes()).unwrap_or_else(|problems| panic!("{problems}"));
+    Ok(())
+}
+
+/// Whatever is fitted can be shown and saved.
+fn read_log(input: &[u8]) -> Result<(), String> {
+    static MODEL: LazyLock<hadr::Model> =
+        LazyLock::new(|| model("hadr: 1\nservices: {web: {}}\nusers: {all: {count: 1, enter: web}}"));
+    let mut options = hadr::FitOptions::default();
+    options.maps.push(("*".into(), ["web", "web/*"][input.len() % 2].into()));
+    options.fleets.extend((input.len() % 2 == 1).then(|| ("web".into(), 10)));
+    let study = hadr::Study::new(&MODEL).trials(0).without_annual_estimate().threads(1);
+    let report = study.fit(&[("mutation", input)], &options).map_err(|error| error.to_string())?.report;
+    assert!(!view::calibration(&report, true, false).is_empty());
+    assert!(hadr::read_report("fit", view::json(&report).as_bytes()).is_ok());
     Ok(())
 }
 

@@ -2,7 +2,7 @@
 
 use super::limits::Limit;
 use super::palette::{BLUE, RED, SKY};
-use super::plot::{Plot, axis_height};
+use super::plot::{LINE, Plot, axis_height};
 use super::request::Chart;
 use super::scale::Scale;
 use super::slide::{BODY, Frame, TEXT};
@@ -22,20 +22,16 @@ impl Chart<'_> {
         let is_asked = |fit: &&Fit| self.of.is_none_or(|name| name == fit.service || name == fit.target());
         let fit = calibration.fits.iter().find(is_asked);
         let fit = fit.ok_or_else(|| self.unknown(targets.iter().map(String::as_str)))?;
-        let years = fit.years.iter().map(|year| (year.label().to_owned(), Some(year.observed), year.predicted));
+        let years =
+            fit.years.iter().map(|year| (year.label().replacen('-', "\n", 1), Some(year.observed), year.predicted));
         let mut columns: Vec<(String, Option<f64>, Option<Prediction>)> = years.collect();
         columns.extend(columns.is_empty().then(|| ("the period, per year".into(), Some(fit.observed), None)));
-        columns.push(("next year".into(), None, fit.next_year));
+        columns.push(("next\nyear".into(), None, fit.next_year));
         let users = calibration.users.iter().filter(|own| fit.fleet.is_none() && own.services.contains(&fit.service));
         let before = users.filter_map(|own| own.before).reduce(f64::max);
         let (name, observed) = (cut(&subject(fit), 50), hours(fit.observed));
-        let title = match (before, fit.next_year) {
-            (Some(before), _) => {
-                format!("The log shows {observed} of downtime a year; the scenario predicted {}", hours(before))
-            }
-            (None, Some(next)) => format!("The log shows {observed} of downtime a year; next year, {}", interval(next)),
-            (None, None) => format!("The log shows {observed} of downtime a year"),
-        };
+        let outlook = before.map(|before| format!("; the scenario predicted {}", hours(before)));
+        let title = format!("{observed} of downtime a year since {}{}", calibration.from, outlook.unwrap_or_default());
         let mut slide = self.slide(title, &format!("Downtime of {name}"));
         let (inside, tested) = fit.coverage();
         slide.legend = vec![(BLUE, "observed".into()), (SKY, "90% prediction interval".into())];
@@ -48,15 +44,17 @@ impl Chart<'_> {
             columns.iter().flat_map(|(_, observed, predicted)| [*observed, predicted.map(|own| own.interval.1)]);
         let top = 1.08 * heights.chain([before]).flatten().fold(60.0, f64::max) / HOUR;
         let axis = if fit.years.iter().any(|year| year.label() == year.from) { "Year from" } else { "" };
-        let x = Scale::categories(axis, columns.iter().map(|(label, ..)| label.clone()));
+        let ticks = (0..).map(f64::from).zip(columns.iter().map(|(label, ..)| label.clone())).collect();
+        let x = Scale::marked(axis, -0.5..columns.len() as f64 - 0.5, ticks);
+        let half = (0.05 * columns.len() as f64).min(0.3);
         let y = Scale::linear("Downtime per year (h)", 0.0..top, count);
         let right = BODY.right - if before.is_some() { 130 } else { 0 };
-        let frame = Frame { left: BODY.left + 80, right, bottom: BODY.bottom - axis_height(&x), ..BODY };
+        let frame = Frame { left: BODY.left + 80, top: BODY.top + LINE, right, bottom: BODY.bottom - axis_height(&x) };
         slide.render(self.format, |area| {
             let mut plot = Plot::new(area, frame, x, y, TEXT)?;
             let at = || (0..).map(f64::from).zip(&columns);
             for (x, (low, high)) in at().filter_map(|(x, (.., predicted))| Some((x, (*predicted)?.interval))) {
-                plot.bar([(x - 0.3, low / HOUR), (x + 0.3, high / HOUR)], SKY.mix(0.5))?;
+                plot.bar([(x - half, low / HOUR), (x + half, high / HOUR)], SKY.mix(0.5))?;
             }
             let line = before.map(|value| Limit {
                 value: value / HOUR,
@@ -70,7 +68,7 @@ impl Chart<'_> {
             }
             at().try_for_each(|(x, (_, observed, predicted))| match (observed, predicted) {
                 (Some(observed), _) => plot.label(&hours(*observed), (x, observed / HOUR), TEXT),
-                (None, Some(next)) => plot.main_label(&interval(*next), (x, next.interval.1 / HOUR), TEXT),
+                (None, Some(next)) => plot.caption(&format!("next year: {}", interval(*next)), x, TEXT),
                 (None, None) => Ok(()),
             })
         })
