@@ -31,9 +31,9 @@ const ABBREVIATIONS: [(i32, &str); 11] = [
 /// The order of the numbers in a date that does not begin with a year of four digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Order {
-    DayFirst,
-    MonthFirst,
-    YearFirst,
+    Dmy,
+    Mdy,
+    Ymd,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -71,9 +71,9 @@ impl Calendar {
         let only = |order| Ok(Self { orders: vec![order], ..calendar.clone() });
         match options.date_format.as_deref() {
             None => Ok(calendar.with_any_format()),
-            Some(format) if format.eq_ignore_ascii_case("dmy") => only(Order::DayFirst),
-            Some(format) if format.eq_ignore_ascii_case("mdy") => only(Order::MonthFirst),
-            Some(format) if format.eq_ignore_ascii_case("ymd") => only(Order::YearFirst),
+            Some(format) if format.eq_ignore_ascii_case("dmy") => only(Order::Dmy),
+            Some(format) if format.eq_ignore_ascii_case("mdy") => only(Order::Mdy),
+            Some(format) if format.eq_ignore_ascii_case("ymd") => only(Order::Ymd),
             Some(format) if format.contains('%') => Ok(Self { format: Some(format.into()), ..calendar }),
             Some(format) => Err(FitError::Options(format!(
                 "unknown date format {}: write `dmy`, `mdy`, `ymd`, or a format such as `%d.%m.%Y %H:%M`",
@@ -83,7 +83,7 @@ impl Calendar {
     }
 
     pub fn with_any_format(&self) -> Self {
-        let orders = vec![Order::DayFirst, Order::MonthFirst, Order::YearFirst];
+        let orders = vec![Order::Dmy, Order::Mdy, Order::Ymd];
         Self { zone: self.zone.clone(), format: None, orders }
     }
 
@@ -91,7 +91,7 @@ impl Calendar {
     pub fn narrow(&mut self, text: &str) -> bool {
         let is_valid = |order: &Order| {
             // With slashes or dots, a short year is last unless `ymd` is stated.
-            (*order != Order::YearFirst || text.get(2..3) == Some("-")) && self.read_as(text, &[*order]).is_ok()
+            (*order != Order::Ymd || text.get(2..3) == Some("-")) && self.read_as(text, &[*order]).is_ok()
         };
         let valid: Vec<Order> = self.orders.iter().copied().filter(is_valid).collect();
         let depends_on_order = !valid.is_empty() && self.read_as(text, &[]).is_err();
@@ -218,9 +218,9 @@ fn date(text: &str, orders: &[Order]) -> Result<Date, Unreadable> {
         (&[year @ (_, 4), month, day], None) => civil(year, month.0, day.0),
         (&[first, second, third], None) => {
             let mut dates = orders.iter().filter_map(|order| match order {
-                Order::DayFirst => civil(third, second.0, first.0),
-                Order::MonthFirst => civil(third, first.0, second.0),
-                Order::YearFirst => civil(first, second.0, third.0),
+                Order::Dmy => civil(third, second.0, first.0),
+                Order::Mdy => civil(third, first.0, second.0),
+                Order::Ymd => civil(first, second.0, third.0),
             });
             let found = dates.next();
             if dates.any(|other| Some(other) != found) {

@@ -257,12 +257,13 @@ impl File<'_> {
         let mut subjects: SmallVec<[&str; 4]> = values(row, &columns.subjects).collect();
         subjects.iter().for_each(|subject| log.subjects.add(subject));
         subjects.extend(subjects.is_empty().then_some(""));
-        let target = self.entry.map(|entry| (entry, "")).or_else(|| targets.find(&subjects));
+        let is_selected = log.selects(row, columns);
+        let target = self.entry.map(|entry| (entry, "")).or_else(|| targets.find(&subjects, is_selected));
         let is_kind = |kinds: &[&str]| {
             values(row, &columns.kinds).any(|value| kinds.iter().any(|kind| kind.eq_ignore_ascii_case(value)))
         };
         incident.used_as = match target {
-            _ if !log.selects(row, columns) => Use::Filtered,
+            _ if !is_selected => Use::Filtered,
             _ if is_kind(&UPTIME) => Use::Uptime,
             None => Use::Unmapped,
             Some(_) if is_kind(&PLANNED) => Use::Planned,

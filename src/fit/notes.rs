@@ -115,5 +115,5 @@ pub(super) fn of_log(log: &Log, length: f64, options: &FitOptions, to: &mut Cali
         (has_outages, "No design prevents the fitted outages: a log cannot tell which ones more redundancy would."),
     ];
     to.warnings.extend(warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)));
-    to.assumptions.extend(assumptions.into_iter().filter_map(|(applies, text)| applies.then(|| text.into())));
+    to.assumptions.extend(assumptions.into_iter().filter(|(applies, _)| *applies).map(|(_, text)| text.into()));
 }

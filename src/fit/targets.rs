@@ -82,13 +82,17 @@ impl<'s> Targets<'s> {
 
     /// The target of the first map that matches a subject, or else of the first subject that names a service, with
     /// that subject. A row without a subject has the empty one.
-    pub fn find<'t>(&mut self, subjects: &[&'t str]) -> Option<(TargetId, &'t str)> {
+    pub fn find<'t>(&mut self, subjects: &[&'t str], is_selected: bool) -> Option<(TargetId, &'t str)> {
         let mut found = None;
         for (pattern, target, is_used) in &mut self.maps {
             if let Some(subject) = subjects.iter().find(|subject| matches(pattern, subject)) {
                 *is_used = true;
                 found = found.or(Some((*target, *subject)));
             }
+        }
+        if !is_selected {
+            // A service must not become a target by rows that are filtered.
+            return None;
         }
         found.or_else(|| {
             let (name, subject) =

@@ -143,7 +143,7 @@ impl Source {
         self.next(&mut Parser::new_from_str(&self.0), 0)?.ok()
     }
 
-    /// The next value, or as the error the offset at which its list or object ends. `after` is the end of the one before.
+    /// The next value, or as the error the offset at which its list or object ends. `after` is where the last ended.
     fn next<'t>(&self, events: &mut Parser<'t, StrInput<'t>>, after: usize) -> Option<Result<Written, usize>> {
         let (form, mut range) = loop {
             let (event, span) = events.next_event()?.ok()?;

@@ -100,7 +100,7 @@ fn every_row_is_accounted_for() {
         3,Shop;web;db,major,2024-01-01 10:30,60
         4,web,major,2024-01-01 11:30,30
         5,mail,major,2024-02-01 10:00,60
-        6,web,minor,2024-03-01 10:00,60
+        6,db,minor,2024-03-01 10:00,60
         7,web,maintenance,2024-04-01 10:00,240
         8,web,major,2024-05-01 10:00,0
         9,web,major,2024-06-01 10:00,-5
@@ -113,8 +113,8 @@ fn every_row_is_accounted_for() {
     // Rows 2 to 4 overlap or touch.
     assert_eq!((found.fits.len(), found.fits[0].outages, found.fits[0].total_downtime), (1, 2, 3.0 * HOUR));
     let screen = hadr::view::calibration(&try_fit(SHOP, log, flags).expect("a fit").report, false, false);
-    let uses = "4 fitted, 1 outside the period, 1 unmapped (mail), 2 filtered, 1 planned (4.0 h), 2 of zero or negative \
-                length, 1 never closed, 1 superseded by a later row, 1 without a date";
+    let uses = "4 fitted, 1 outside the period, 1 unmapped (mail), 2 filtered, 1 planned (4.0 h), \
+                2 of zero or negative length, 1 never closed, 1 superseded by a later row, 1 without a date";
     let columns = "14 rows (start: start, duration: minutes, subject: service, id: id)";
     assert_says(&screen, &[columns, uses, "from 2023-01-01 until 2025-01-01", "line 15", "understated by 1 row"]);
 }

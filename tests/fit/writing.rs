@@ -18,14 +18,19 @@ fn written(scenario: &str, flags: &str) -> String {
 #[test]
 fn comments_and_layout_are_kept() {
     for case in [
-        "# Shop\nhadr: 1\nservices:\n  web:  # front\n    instances: 2  # two«\n    outages: {%O}»\n\n  # data\n  db: {}«\nsources:\n  - %S»\n# end\n",
-        "hadr: 1\r\nsources:\r\n- a  # first«\r\n- %S»\r\nservices:\r\n    web: {instances: 2«, outages: {%O}»}  # é\r\n",
+        "# Shop\nhadr: 1\nservices:\n  web:  # front\n    instances: 2  # two«\n    outages: {%O}»\n\
+         \n  # data\n  db: {}«\nsources:\n  - %S»\n# end\n",
+        "hadr: 1\r\nsources:\r\n- a  # first«\r\n- %S»\r\nservices:\r\n    web: {instances: 2«, outages: \
+         {%O}»}  # é\r\n",
         "hadr: 1\nsources: [a«, %S»]\nservices:\n  web:« {outages: {%O}}» # bare\n  db:\n",
         "{hadr: 1, services: {web: {«outages: {%O}»}}«, sources: [%S]»}",
-        "hadr: 1\nsources: «[»a«, %S]»\nservices:\n  web:\n    outages:\n      bugs: {mtbf: 1 year, mttr: 1 h}«\n      %O»",
-        "hadr: 1\nservices:\n  db: &base {instances: 2}\n  web: «{<<: »*base«, outages: {%O}}»\nquestion: |\n  Why?«\nsources:\n  - %S»\n\n",
+        "hadr: 1\nsources: «[»a«, %S]»\nservices:\n  web:\n    outages:\n      bugs: {mtbf: 1 year, mttr: \
+         1 h}«\n      %O»",
+        "hadr: 1\nservices:\n  db: &base {instances: 2}\n  web: «{<<: »*base«, outages: {%O}}»\nquestion: \
+         |\n  Why?«\nsources:\n  - %S»\n\n",
         // Services that inherit from `web` must not inherit its outages.
-        "hadr: 1\nsources: [«%S»]\nservices:\n  web: &web {retries: 1«, outages: {%O}»}\n  api: {like: web«, outages: {}»}\n  db: «{<<: »*web«, outages: {}}»",
+        "hadr: 1\nsources: [«%S»]\nservices:\n  web: &web {retries: 1«, outages: {%O}»}\n  api: {like: web«, \
+         outages: {}»}\n  db: «{<<: »*web«, outages: {}}»",
     ] {
         let before: String = case.split(['«', '»']).step_by(2).collect();
         let outage = format!("history: {{mtbf: 1000 h, {MTTR}, fails: 100%}}");
@@ -65,7 +70,8 @@ fn written_numbers_give_no_warning() {
 
 #[test]
 fn variants_and_places_inherit_the_fit() {
-    let scenario = "hadr: 1\nplaces: [a, b]\nservices: {web: {in_each: [a, b]}}\nwhat_if: {more: {services: {web: {instances: 2}}}}";
+    let scenario = "hadr: 1\nplaces: [a, b]\nservices: {web: {in_each: [a, b]}}\nwhat_if: {more: {services: \
+         {web: {instances: 2}}}}";
     let fitted = try_fit(scenario, LOG, PERIOD).expect("a fit");
     let services = fitted.model.designs().iter().flat_map(|design| design.scenario.services.values());
     assert_eq!(services.filter(|service| service.outages.contains_key("history")).count(), 4);
