@@ -158,6 +158,9 @@ impl Calendar {
     }
 
     fn read_as(&self, text: &str, orders: &[Order]) -> Result<Reading, Unreadable> {
+        if let Some((date, time, has_zone)) = plain_iso(text) {
+            return self.reading(date, Some(time), has_zone.then_some(&TimeZone::UTC)).ok_or(Unreadable::Invalid);
+        }
         let Some(colon) = text.find(':') else {
             // Without a time of day, or in the basic format of ISO 8601.
             let basic = || ["%Y%m%d", "%Y%m%dT%H%M%S", "%Y%m%dT%H%M%S%z"].into_iter();
@@ -186,6 +189,21 @@ pub(super) fn is_time_only(text: &str) -> bool {
     text.bytes()
         .position(|byte| !byte.is_ascii_digit())
         .is_some_and(|at| (1..=2).contains(&at) && text[at..].starts_with(':'))
+}
+
+/// A fast path for what large logs mostly have: `2024-03-25 14:30:00`, and whether a `Z` follows.
+fn plain_iso(text: &str) -> Option<(Date, Time, bool)> {
+    let bytes = text.as_bytes();
+    let [_, _, _, _, b'-', _, _, b'-', _, _, b'T' | b' ', _, _, b':', _, _, b':', _, _, zone @ ..] = bytes else {
+        return None;
+    };
+    let pair = |at: usize| {
+        let (tens, ones) = (bytes[at].wrapping_sub(b'0'), bytes[at + 1].wrapping_sub(b'0'));
+        (tens < 10 && ones < 10).then(|| (10 * tens + ones) as i8)
+    };
+    let date = Date::new(100 * i16::from(pair(0)?) + i16::from(pair(2)?), pair(5)?, pair(8)?).ok()?;
+    let time = Time::new(pair(11)?, pair(14)?, pair(17)?, 0).ok()?;
+    matches!(zone, [] | [b'Z']).then_some((date, time, !zone.is_empty()))
 }
 
 fn is_word(text: &str) -> bool {

@@ -4,7 +4,7 @@ use super::dates::Calendar;
 use super::log::{Incident, Log, Use};
 use super::notes;
 use super::options::{FitError, FitOptions};
-use super::statistics::{Outage, Sample, merge};
+use super::statistics::{Outage, Sample, by_start, merge};
 use super::targets::{Target, Targets};
 use crate::ordering::SharedSort;
 use crate::phrase::{all, cut, one_line, quote, shell_word};
@@ -66,13 +66,13 @@ impl History {
         for (id, target) in (0..).zip(&targets.all) {
             let [from, to] = [id, id + 1].map(|id| incidents.partition_point(|incident| incident.target < id));
             let (own, fleet) = (&incidents[from..to], f64::from(target.fleet.unwrap_or(1)));
-            let years = periods.backtest(&merged(own, &|_| true), fleet, seed);
+            let years = periods.backtest(&by_start(merged(own, &|_| true)), fleet, seed);
             let is_fitted = |incident: &Incident| periods.fitted.contains(&incident.start);
             for (severity, downtime) in (0..).zip(&mut by_severity).filter(|_| options.only.is_empty()) {
                 let part = merged(own, &|incident| is_fitted(incident) && incident.severity == Some(severity));
                 *downtime += YEAR * Sample::new(&part, periods.fitted.clone(), fleet).unavailability();
             }
-            let fitted = merged(own, &is_fitted);
+            let fitted = by_start(merged(own, &is_fitted));
             let sample = Sample::new(&fitted, periods.fitted.clone(), fleet);
             let fit = fit(target, &sample, years, seed);
             notes::of_fit(&fit, &sample, options, &mut calibration).map_err(FitError::Input)?;

@@ -7,7 +7,7 @@ use super::options::{FitError, FitOptions, matches};
 use super::table::{MAX_ROWS, TOO_MANY_ROWS, Table, cell};
 use super::targets::{TargetId, Targets};
 use crate::ordering::SharedSort;
-use crate::phrase::{cut, instead, one_line, quote};
+use crate::phrase::{instead, one_line, quote};
 use crate::results::calibration::LogSummary;
 use csv::StringRecord;
 use smallvec::SmallVec;
@@ -88,6 +88,7 @@ pub(super) struct Log {
     pub severities: Vec<String>,
     pub warnings: Vec<String>,
     pub lacks_zones: bool,
+    /// For suggestions.
     subjects: Values,
     /// By `--where`: the values of its column, and whether each of its patterns has matched.
     filters: Vec<(Values, Vec<bool>)>,
@@ -255,13 +256,15 @@ impl File<'_> {
             return Err(format!("the row has {} cells, but the header has {width}: {help}", row.len()));
         }
         let mut subjects: SmallVec<[&str; 4]> = values(row, &columns.subjects).collect();
-        subjects.iter().for_each(|subject| log.subjects.add(subject));
+        if log.subjects.0.len() < Values::MOST {
+            subjects.iter().for_each(|subject| log.subjects.add(subject));
+        }
         subjects.extend(subjects.is_empty().then_some(""));
         let is_selected = log.selects(row, columns);
         let target = self.entry.map(|entry| (entry, "")).or_else(|| targets.find(&subjects, is_selected));
-        let is_kind = |kinds: &[&str]| {
-            values(row, &columns.kinds).any(|value| kinds.iter().any(|kind| kind.eq_ignore_ascii_case(value)))
-        };
+        let kinds: SmallVec<[&str; 4]> = columns.kinds.iter().map(|&column| cell(row, column)).collect();
+        let is_kind =
+            |names: &[&str]| kinds.iter().any(|kind| names.iter().any(|name| name.eq_ignore_ascii_case(kind)));
         incident.used_as = match target {
             _ if !is_selected => Use::Filtered,
             _ if is_kind(&UPTIME) => Use::Uptime,
@@ -291,7 +294,7 @@ impl File<'_> {
             };
         }
         if incident.used_as == Use::Outage {
-            incident.severity = columns.severity.and_then(|column| log.severity(&cut(cell(row, column), 40)));
+            incident.severity = columns.severity.and_then(|column| log.severity(cell(row, column)));
             incident.used_as = if end > start.seconds { Use::Outage } else { Use::Empty };
             log.lacks_zones |= !start.has_zone;
             *lacks_times |= !start.has_time;

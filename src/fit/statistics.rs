@@ -27,7 +27,7 @@ pub(super) struct Outage {
     pub host: u64,
 }
 
-/// Joins the outages of each host that overlap or touch. They come sorted by host and start, and leave sorted by start.
+/// Joins the outages of each host that overlap or touch. They must be sorted by host and start.
 pub(super) fn merge(sorted: &mut dyn Iterator<Item = Outage>) -> Vec<Outage> {
     let mut merged: Vec<Outage> = Vec::new();
     for outage in sorted {
@@ -36,9 +36,13 @@ pub(super) fn merge(sorted: &mut dyn Iterator<Item = Outage>) -> Vec<Outage> {
             _ => merged.push(outage),
         }
     }
-    // The shared sort is several times slower for a million rows.
-    merged.sort_unstable_by(|a, b| a.start.total_cmp(&b.start).then(a.host.cmp(&b.host)));
     merged
+}
+
+/// The shared sort is several times slower for a million rows.
+pub(super) fn by_start(mut outages: Vec<Outage>) -> Vec<Outage> {
+    outages.sort_unstable_by(|a, b| a.start.total_cmp(&b.start).then(a.host.cmp(&b.host)));
+    outages
 }
 
 /// The outages that start in a period.
@@ -51,7 +55,7 @@ pub(super) struct Sample<'o> {
 }
 
 impl<'o> Sample<'o> {
-    /// `all` is sorted by start.
+    /// `all` must be sorted by start, unless all of them start in the period.
     pub fn new(all: &'o [Outage], period: Range<f64>, fleet: f64) -> Self {
         let [from, to] = [period.start, period.end].map(|time| all.partition_point(|outage| outage.start < time));
         Self { outages: &all[from..to], period, fleet, known_until: f64::MAX }

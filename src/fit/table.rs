@@ -4,6 +4,7 @@ use crate::phrase::{one_line, quote};
 use csv::StringRecord;
 use serde_json::Value;
 use serde_json::value::RawValue;
+use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most rows of all logs, and the most lines of a CSV file.
@@ -36,7 +37,17 @@ enum Format {
 
 /// Takes the cells of a row and its byte offset. Returns whether to read on.
 type Visitor<'v, Row> = &'v mut dyn FnMut(&Row, usize) -> Result<bool, String>;
-type Object<'t> = BTreeMap<String, &'t RawValue>;
+type Object<'t> = BTreeMap<Key<'t>, &'t RawValue>;
+
+/// Borrowed unless it has escapes, which a bare `Cow` never is.
+#[derive(PartialEq, Eq, PartialOrd, Ord, serde::Deserialize)]
+struct Key<'t>(#[serde(borrow)] Cow<'t, str>);
+
+impl Borrow<str> for Key<'_> {
+    fn borrow(&self) -> &str {
+        &self.0
+    }
+}
 
 impl<'t> Table<'t> {
     /// The header of a CSV file is the first row that `is_header` accepts, or else the widest.
@@ -50,7 +61,7 @@ impl<'t> Table<'t> {
         } else if start.strip_prefix(['{', '[']).is_some_and(|rest| rest.trim_start().starts_with(['{', '"', ']'])) {
             let (mut keys, mut rows) = (BTreeSet::new(), 0);
             table.objects(text, &mut |object, _| {
-                keys.extend(object.keys().cloned());
+                keys.extend(object.keys().map(|key| key.0.to_string()));
                 rows += 1;
                 Ok(rows < HEAD)
             })?;
@@ -101,7 +112,10 @@ impl<'t> Table<'t> {
             let mut row = |object: &Object, at| {
                 record.clear();
                 for (column, key) in self.header.iter().enumerate() {
-                    push_value(&mut record, wanted.contains(&column).then(|| object.get(key)).flatten().copied());
+                    push_value(
+                        &mut record,
+                        wanted.contains(&column).then(|| object.get(key.as_str())).flatten().copied(),
+                    );
                 }
                 visit(&record, at)
             };
@@ -194,7 +208,7 @@ fn push_value(row: &mut StringRecord, value: Option<&RawValue>) {
     }
     match value.map_or("\"\"", RawValue::get) {
         plain if plain.starts_with('"') && !plain.contains('\\') => row.push_field(&plain[1..plain.len() - 1]),
-        source if source.len() > LARGEST => row.push_field(source),
+        source if source.len() > LARGEST || source.starts_with(|c: char| c.is_ascii_digit()) => row.push_field(source),
         source => row.push_field(&serde_json::from_str(source).map_or(source.into(), |value| text(&value))),
     }
 }

@@ -1,9 +1,8 @@
 //! Sets the logged downtime of each user group beside the simulated one.
 
 use super::history::History;
-use super::statistics::{Outage, Sample, merge};
+use super::statistics::{Sample, by_start, merge};
 use super::write::OUTAGE;
-use crate::ordering::SharedSort;
 use crate::phrase::{all, quote};
 use crate::results::amount::{YEAR, percent};
 use crate::results::calibration::{Calibration, Prediction, UserDowntime};
@@ -56,12 +55,13 @@ impl History {
         }
         let shares = users.iter().filter_map(|own| Some((own.before? / own.observed?, &own.of)));
         if let Some((share, of)) = shares.filter(|(share, _)| *share > TOLERATED).max_by(|a, b| a.0.total_cmp(&b.0)) {
-            warnings.push(format!(
-                "The scenario already predicted {} of the observed downtime of {}. Failures that it simulates count \
-                 twice if the log has them too: leave those out with `--skip`.",
-                percent(share),
-                quote(of)
-            ));
+            let (of, twice) = (quote(of), "Failures that it simulates count twice if the log has them too");
+            warnings.push(if share > 1.0 {
+                format!("The scenario predicted more downtime of {of} than the log shows: check its rates. {twice}.")
+            } else {
+                let share = percent(share);
+                format!("The scenario already predicted {share} of the downtime of {of}. {twice}; see `--skip`.")
+            });
         }
         let is_unseen = |fit: &usize| !users.is_empty() && !observations.keys().any(|causes| causes.contains(fit));
         for fit in (0..fits.len()).filter(is_unseen).map(|fit| &fits[fit]) {
@@ -74,8 +74,7 @@ impl History {
 
     /// The annual downtime of users who need all these services, and its prediction.
     fn observe(&self, fits: &[usize]) -> (Option<f64>, Option<Prediction>) {
-        let mut outages: Vec<Outage> = fits.iter().flat_map(|&fit| &self.outages[fit]).copied().collect();
-        outages.shared_sort_by(|a, b| a.start.total_cmp(&b.start));
+        let outages = by_start(fits.iter().flat_map(|&fit| &self.outages[fit]).copied().collect());
         let (outages, share) = (merge(&mut outages.into_iter()), self.calibration.affected);
         let sample = Sample::new(&outages, self.period.clone(), 1.0);
         let scaled = |Prediction { median, interval: (low, high) }| Prediction {
