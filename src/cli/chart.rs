@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 pub struct Chart {
     /// A scenario, or a result in JSON; `-` is the standard input
     file: String,
-    /// By default `history` after a fit, `cost` after a search, `designs` if there are several, or else `availability`
+    /// By default `backtest` after a fit, `cost` after a search, `designs` if there are several, or else `availability`
     #[arg(value_enum)]
     chart: Option<Kind>,
     /// The picture: .svg or .png. May be repeated
@@ -75,7 +75,7 @@ impl Chart {
         let (model, analysis) = match self.chart {
             Some(Kind::Sweep) => grid(Analysis::Sweep)?,
             Some(Kind::Cost) if !self.selection.settings.is_empty() => grid(Analysis::Optimize)?,
-            Some(Kind::History) => return Err(Failure::usage("this chart needs a log: draw it with `hadr fit`")),
+            Some(Kind::Backtest) => return Err(Failure::usage("this chart needs a log: draw it with `hadr fit`")),
             Some(Kind::Tornado) => (one()?, Analysis::Sensitivity),
             Some(Kind::Cost | Kind::Designs | Kind::Availability) | None => {
                 (super::input::with_warnings(self.selection.parse(&self.file, bytes)?), Analysis::Run)

@@ -24,7 +24,7 @@ Exit codes:
     0  success: every objective is met
     1  a file cannot be read or written, or a work directory is incomplete
     2  invalid arguments
-    3  the scenario or an incident log has errors
+    3  the scenario or an incident log has errors, or a trial exceeds a limit
     4  an objective is missed
     5  an objective is inconclusive or untested, and none is missed
     6  a trial did not stabilize, or stalled without a primary: do not trust the
@@ -106,6 +106,8 @@ impl From<&Report> for End {
         let any = |held| report.objectives.iter().any(|objective| objective.verdict == held);
         if report.interrupted {
             Self::Interrupted
+        } else if !report.exceeded_limits.is_empty() {
+            Self::Invalid
         } else if !report.unsettled.is_empty() {
             Self::Unsettled
         } else if any(Held::Missed) {

@@ -30,14 +30,14 @@ pub enum Kind {
     /// Cost against the figures that decide, for the candidates of `hadr optimize` or for compared designs
     Cost,
     /// The years of an incident log against their prediction intervals, from a result of `hadr fit`
-    History,
+    Backtest,
 }
 
 impl Kind {
     /// The chart that is drawn if none is named.
     pub fn default_for(report: &Report) -> Self {
         match (&report.optimization, &report.comparison) {
-            _ if report.calibration.is_some() => Self::History,
+            _ if report.calibration.is_some() => Self::Backtest,
             (Some(_), _) => Self::Cost,
             (None, Some(_)) => Self::Designs,
             (None, None) => Self::Availability,
@@ -55,7 +55,7 @@ impl Kind {
             Self::Losses => chart.losses(),
             Self::Sweep => chart.sweep(),
             Self::Cost => chart.cost(),
-            Self::History => chart.history(),
+            Self::Backtest => chart.backtest(),
             Self::Tornado => chart.tornado(),
         };
         let picture = picture.map_err(Failure::usage)?;

@@ -44,6 +44,7 @@ pub fn analyze(study: Study, analysis: &Analysis) -> Result<Report, Failure> {
 }
 
 pub fn warn_unstable(report: &Report) {
+    report.exceeded_limits.iter().for_each(|message| say(&format!("error: {message}")));
     for what in &report.unsettled {
         say(&format!(
             "warning: do not trust these figures: a trial did not stabilize or stalled without a primary in {what}"

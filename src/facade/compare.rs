@@ -25,6 +25,7 @@ pub(super) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> O
             report.sampling.iter_mut().for_each(|summary| summary.design = Some(entry.title.clone()));
             first.sampling.append(&mut report.sampling);
             first.unsettled.append(&mut report.unsettled);
+            first.exceeded_limits.extend(report.exceeded_limits_in(&entry.title));
             (report.timelines, report.redistribution, report.assumed) = Default::default();
         }
         reports.push((entry.title.clone(), report));

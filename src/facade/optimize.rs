@@ -52,7 +52,8 @@ pub(super) fn run(session: &mut Session, model: &Model, invalid: &[(String, Stri
     let Leader { index, passes, report, .. } = search.leader?;
     let optimization =
         Some(Optimization { candidates, best: passes.then_some(index), invalid: invalid.into(), baseline });
-    Some(Report { optimization, interrupted: session.is_stopped(), unsettled: search.unsettled, ..report })
+    let Search { unsettled, exceeded_limits, .. } = search;
+    Some(Report { optimization, interrupted: session.is_stopped(), unsettled, exceeded_limits, ..report })
 }
 
 fn baseline(session: &mut Session, design: usize) -> Option<Scorecard> {
@@ -135,6 +136,7 @@ fn scorecard(report: &Report, evaluation: Evaluation, required: Vec<Verdict>) ->
 struct Search {
     leader: Option<Leader>,
     unsettled: Vec<String>,
+    exceeded_limits: Vec<String>,
 }
 
 /// The best candidate so far.
@@ -160,8 +162,9 @@ impl Search {
         best.is_none_or(|best| inventory.rank() < best.rank())
     }
 
-    fn add(&mut self, index: usize, Candidate { evaluation, scorecard, .. }: &Candidate, mut report: Report) {
+    fn add(&mut self, index: usize, Candidate { title, evaluation, scorecard, .. }: &Candidate, mut report: Report) {
         self.unsettled.append(&mut report.unsettled);
+        self.exceeded_limits.extend(report.exceeded_limits_in(title));
         let excess = scorecard.unmet().map(|objective| objective.value / objective.limit).fold(0.0, f64::max);
         let new = Leader { index, passes: scorecard.passes(), shortfall: (scorecard.unmet().count(), excess), report };
         if self.leader.as_ref().is_none_or(|leader| *evaluation == Evaluation::Full && new.order() < leader.order()) {

@@ -17,9 +17,13 @@ const BINS_PER_DOUBLING: f64 = 139.0;
 
 impl Spread {
     pub fn add(&mut self, value: f64) {
+        self.add_times(value, 1);
+    }
+
+    fn add_times(&mut self, value: f64, times: u32) {
         // The logarithms of 0 and of infinity end up in the first and the last bin.
-        *self.bins.entry((value.log2() * BINS_PER_DOUBLING).ceil() as i32).or_default() += 1;
-        self.count += 1;
+        *self.bins.entry((value.log2() * BINS_PER_DOUBLING).ceil() as i32).or_default() += times;
+        self.count += times;
         self.max = self.max.max(value);
     }
 
@@ -30,9 +34,14 @@ impl Spread {
     }
 
     /// Adds zeros until the histogram has `trials` values.
-    pub fn padded_to(mut self, trials: u32) -> Self {
-        let missing = trials.saturating_sub(self.count);
-        self.merge(Self { bins: BTreeMap::from([(i32::MIN, missing)]), count: missing, max: 0.0 });
+    pub fn padded_to(self, trials: u32) -> Self {
+        self.padded_with(0.0, trials)
+    }
+
+    pub(crate) fn padded_with(mut self, value: f64, trials: u32) -> Self {
+        if trials > self.count {
+            self.add_times(value, trials - self.count);
+        }
         self
     }
 

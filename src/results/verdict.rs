@@ -52,6 +52,10 @@ pub struct FailureVerdict {
     pub trials: u32,
     /// The trials that exceed the limit.
     pub violations: u32,
+    /// The probability of exceeding the limit, if it is not `violations / trials`, because trials with a failed
+    /// promotion, cold start or runbook step were sampled separately.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub weighted_share: Option<f64>,
     /// The trial with the highest value, numbered as `--trial` takes it.
     pub worst_trial: Option<u32>,
 }

@@ -1,6 +1,6 @@
 //! Values derived from the keys that describe placement and automatic recovery.
 
-use super::find::{site, stacks};
+use super::find::{host_pools, site, stacks};
 use super::model::{FailureDomain, Instances, Reschedule, ReschedulePolicy, Scenario, Service, ServiceName};
 use super::value::Law;
 use crate::ordering::CollectTree;
@@ -26,7 +26,10 @@ impl Service {
 
     /// Whether a scheduler can restart its instances in another site, as in a stretched cluster.
     pub(crate) fn is_stretched(&self, scenario: &Scenario) -> bool {
-        if self.runs_on.is_none() || self.placement.within.is_some() {
+        let moves = |pool: &Service| self.reschedule_policy(pool.reschedule.as_ref()) == ReschedulePolicy::Automatic;
+        if self.placement.within.is_some()
+            || !host_pools(scenario, self).iter().any(|&pool| moves(&scenario.services[pool]))
+        {
             return false;
         }
         let stacks = stacks(scenario, self);
@@ -40,9 +43,7 @@ impl Service {
             Some(FailureDomain::Zone) => zones.len(),
             Some(FailureDomain::Site) => sites.len(),
         };
-        sites.len() > 1
-            && self.stated() < domains
-            && pools.any(|pool| self.reschedule_policy(pool.reschedule.as_ref()) == ReschedulePolicy::Automatic)
+        sites.len() > 1 && self.stated() < domains && pools.any(moves)
     }
 
     /// `replaced_after`, where it applies: only a service with its own servers has any to replace.

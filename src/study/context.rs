@@ -1,16 +1,19 @@
 //! What all phases of a study share.
 
+use super::limits::Limit;
 use super::progress::Progress;
 use super::reuse::Memo;
+use super::work;
 use crate::checkpoint::{Checkpoint, Role, Unit};
 use crate::phrase::all;
 use crate::results::Goal;
+use crate::sim::Trial;
 use crate::sim::system::{Service, System};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 pub(super) struct Context<'a> {
     pub system: &'a System,
@@ -23,11 +26,52 @@ pub(super) struct Context<'a> {
     pub on_progress: &'a (dyn Fn(Progress) + Sync),
     /// Where a trial did not settle, and which services kept changing.
     pub unsettled: Mutex<BTreeSet<String>>,
+    /// Why the first trial that exceeded a limit did so. It ends the study of the design.
+    pub exceeded_limit: OnceLock<String>,
 }
 
+/// What has gone wrong in a part of the work: `Context::unsettled` and `Context::exceeded_limit`.
+type Problems = (BTreeSet<String>, Option<String>);
+
 impl Context<'_> {
-    pub fn is_stopped(&self) -> bool {
+    pub fn is_interrupted(&self) -> bool {
         self.stop.load(Relaxed)
+    }
+
+    pub fn is_stopped(&self) -> bool {
+        self.is_interrupted() || self.exceeded_limit.get().is_some()
+    }
+
+    /// Does a part of the work in a context of its own.
+    fn isolated<T>(&self, checkpoint: Option<Checkpoint>, compute: impl FnOnce(&Context) -> T) -> (T, Problems) {
+        let own = Context { unsettled: Mutex::default(), exceeded_limit: OnceLock::new(), checkpoint, ..*self };
+        (compute(&own), (own.unsettled.into_inner().unwrap_or_default(), own.exceeded_limit.into_inner()))
+    }
+
+    fn add_problems(&self, (mut unsettled, exceeded_limit): Problems) {
+        self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);
+        exceeded_limit.into_iter().for_each(|message| _ = self.exceeded_limit.set(message));
+    }
+
+    /// `work::share`, up to the first task in which a trial exceeds a limit. Which one that is does not depend on the
+    /// number of threads.
+    pub fn share<S, P, T: Send>(
+        &self,
+        tasks: impl Iterator<Item = P> + Send,
+        init: impl Fn() -> S + Sync,
+        work: impl Fn(&Context, &mut S, P) -> T + Sync,
+        mut consume: impl FnMut(T) + Send,
+    ) {
+        let run = |state: &mut S, task| self.isolated(self.checkpoint, |own| work(own, state, task));
+        let take = |(result, problems)| {
+            if self.exceeded_limit.get().is_none() {
+                self.add_problems(problems);
+            }
+            if self.exceeded_limit.get().is_none() {
+                consume(result);
+            }
+        };
+        work::share(self.threads, tasks.take_while(|_| !self.is_stopped()), self.stop, init, run, take);
     }
 
     /// Whether this process runs only its shard's part of the design.
@@ -42,11 +86,8 @@ impl Context<'_> {
         compute: impl FnOnce(&Context) -> T,
     ) -> Option<T> {
         let Some(checkpoint) = self.checkpoint else { return Some(compute(self)) };
-        let (value, mut unsettled) = checkpoint.get(unit, || {
-            let own = Context { unsettled: Mutex::default(), checkpoint: None, ..*self };
-            ((compute(&own), own.unsettled.into_inner().unwrap_or_default()), !self.is_stopped())
-        })?;
-        self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);
+        let (value, problems) = checkpoint.get(unit, || (self.isolated(None, compute), !self.is_interrupted()))?;
+        self.add_problems(problems);
         Some(value)
     }
 
@@ -67,9 +108,22 @@ impl Context<'_> {
         (self.on_progress)(progress);
     }
 
-    /// Returns whether a trial settled, and records it if not.
-    pub fn check_settled(&self, result: Result<(), Vec<Service>>, when: &str) -> bool {
+    /// Ends the study of the design.
+    pub fn exceed(&self, limit: Limit, trial: &Trial, when: &str) {
+        self.exceeded_limit.get_or_init(|| limit.explain(when, trial));
+    }
+
+    /// Returns whether a trial has kept within its limit on events, and records it if not.
+    pub fn check_limit(&self, trial: &Trial, when: &str) -> bool {
+        trial.events.exceeded.inspect(|&limit| self.exceed(Limit::Events(limit), trial, when)).is_none()
+    }
+
+    /// Returns whether a trial ran to its end with this result, and records it if not.
+    pub fn check_result(&self, result: Result<(), Vec<Service>>, trial: &Trial, when: &str) -> bool {
         let Err(services) = result else { return true };
+        if !self.check_limit(trial, when) {
+            return false;
+        }
         let names = all(services.iter().map(|&service| &*self.system.services[service as usize].name));
         self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).insert(format!("{when}: {names}"));
         false

@@ -7,6 +7,7 @@ use crate::phrase::{cut, length, one_line, plural, shell_word};
 use crate::results::amount::{availability, beside, count, figure, percent};
 use crate::results::overload::overloads;
 use crate::results::{Held, Metric, Report, Scope, Verdict};
+use crate::scenario::value::Share;
 use std::collections::BTreeSet;
 
 /// The most columns for a name.
@@ -118,9 +119,13 @@ fn violations(report: &Report, objective: &Verdict) -> Option<[String; 2]> {
     }
     let [violations, trials] = [worst.violations, worst.trials].map(f64::from);
     let mean_times = beside(objective.metric, &objective.unit, worst.mean_times, objective.limit);
-    let (share, failure) = (percent(violations / trials), shell_word(&terms::failure(report, &worst.when)));
+    let failure = shell_word(&terms::failure(report, &worst.when));
+    let how_often = match worst.weighted_share {
+        Some(share) => format!("with a probability of {}", Share(format!("{share:.1e}").parse().unwrap_or(share))),
+        None => format!("in {} of {} trials ({})", count(violations), count(trials), percent(violations / trials)),
+    };
     Some([
-        format!("missed in {} of {} trials ({share}); {mean_times} with mean times", count(violations), count(trials)),
+        format!("missed {how_often}; {mean_times} with mean times"),
         format!("to replay the worst, add --timeline {failure} --trial {trial}"),
     ])
 }

@@ -1,6 +1,6 @@
 //! The heading of terminal output: title, reliability warnings, and the size and cost of the design.
 
-use super::table::{Ink, WIDTH};
+use super::table::{Ink, WIDTH, wrap};
 use crate::phrase::{cut, one_line, plural};
 use crate::results::Report;
 
@@ -10,16 +10,23 @@ pub fn title(report: &Report, color: bool) -> String {
     let title = (Ink::Heading, one_line(&format!("{}{variant}", report.title)));
     let warnings = reliability_warnings(report).take(1 + usize::from(report.interrupted));
     let lines = std::iter::once(title).chain(warnings);
-    lines.map(|(ink, text)| ink.paint(&cut(&text, WIDTH), color) + "\n").collect()
+    // The remedy for a limit is at the end of its message.
+    let fit = |(ink, text): (Ink, String)| {
+        let is_limit = ink == Ink::Bad && !report.exceeded_limits.is_empty();
+        let lines = if is_limit { wrap(&text, WIDTH, 2) } else { vec![cut(&text, WIDTH)] };
+        lines.into_iter().map(move |line| ink.paint(&line, color) + "\n")
+    };
+    lines.flat_map(fit).collect()
 }
 
-/// A warning if the run was interrupted, and one for each case in which a trial was abandoned.
+/// A warning if the run was interrupted, and one for each case in which a trial was abandoned or exceeded a limit.
 pub fn reliability_warnings(report: &Report) -> impl Iterator<Item = (Ink, String)> {
     let interrupted = "Interrupted: these are partial results.";
     let unstable = "Unreliable results: a trial did not stabilize or stalled without a primary in";
     let unsettled =
         report.unsettled.iter().map(move |location| (Ink::Bad, format!("{unstable} {}", one_line(location))));
-    report.interrupted.then(|| (Ink::Doubtful, interrupted.to_owned())).into_iter().chain(unsettled)
+    let limits = report.exceeded_limits.iter().map(|message| (Ink::Bad, format!("Incomplete: {}", one_line(message))));
+    report.interrupted.then(|| (Ink::Doubtful, interrupted.to_owned())).into_iter().chain(limits).chain(unsettled)
 }
 
 /// `12 servers, $148,000 per year`.

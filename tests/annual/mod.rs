@@ -5,7 +5,7 @@ mod placement;
 mod solved;
 
 use crate::support::{NEVER, baseline};
-use hadr::results::{CaveatKind, Comparison, Held, Judged, Metric, Report, Row};
+use hadr::results::{CaveatKind, Comparison, FailureVerdict, Held, Judged, Metric, Report, Row};
 use hadr::scenario::model::Sampling;
 use hadr::study::{Asked, Phase, Runner};
 use hadr::view;
@@ -175,6 +175,66 @@ fn recovery_verdicts_do_not_depend_on_the_seed() {
         );
         (1..=seeds).for_each(|seed| assert_eq!(run(&text, seed, &[]).objectives[0].verdict, expected, "seed {seed}"));
     }
+}
+
+fn worst_case(report: &Report) -> &FailureVerdict {
+    let objective = &report.objectives[0];
+    objective.failures.iter().find(|own| Some(&own.when) == objective.when.as_ref()).unwrap()
+}
+
+/// A promotion fails once in 100,000 times, so ordinary trials never meet it.
+#[test]
+fn a_rare_failed_attempt_decides_a_verdict_and_can_be_replayed() {
+    let text = |success: &str, confidence: &str| {
+        format!(
+            "
+            hadr: 1
+            services:
+              store: {{instances: 2, failover: {{like: patroni, promotion: {{duration: 10 s, success: {success}, else: 1 h}}}}}}
+            users: {{staff: {{count: 100, enter: store}}}}
+            objectives: {{back: {{rto: {{at_most: 5 min, confidence: {confidence}}}}}}}
+            study: {{year: {{trials: 1}}}}"
+        )
+    };
+    let strict = text("99.999%", "100%");
+    let report = run(&strict, 1, &[]);
+    let worst = worst_case(&report);
+    assert!(worst.verdict == Held::Missed && (worst.weighted_share.unwrap() / 1e-5 - 1.0).abs() < 1e-6, "{worst:?}");
+    let replay = Runner::new(&NEVER).run(&baseline(&strict), &Asked { trial: worst.worst_trial, ..Asked::default() });
+    assert!(replay.objectives[0].value > HOUR);
+    // With mean times, the server is back before its failure is detected.
+    let blip = strict.replace("like: patroni", "voters: managed, detect: {noticed_after: {exponential: 60 s}}");
+    let blip = blip.replace("confidence:", "after: incident, confidence:")
+        + "\n            incidents: {blip: {crash: store/1, for: 50 s}}";
+    assert_eq!(run(&blip, 1, &[]).objectives[0].verdict, Held::Missed);
+    // (95/98)^223 < 0.001: the failed 2 % leave 3 % for the other trials, which never exceed the limit.
+    let report = run(&text("98%", "95%"), 1, &[]);
+    let worst = worst_case(&report);
+    assert_eq!((worst.verdict, worst.trials - worst.violations), (Held::Met, 223));
+}
+
+/// Two failures a year, each with a start of 15 s. One in 250 starts fails, and lasts until the first of two repairs ends.
+#[test]
+fn a_spare_without_failures_is_repaired_after_a_failed_start() {
+    let text = "
+        hadr: 1
+        assume: {server: {mttr: 2 h}, client: {retry: 0 s, timeout: 0 s}}
+        places: {hall: {failures: {}}}
+        users: {all: {count: 100, enter: power}}
+        services:
+          power: {members: [grid, generator]}
+          grid: {failures: {crash: {mtbf: 6 months, mttr: 2 h}}}
+          generator: {start: 15 s, fails_to_start: 0.4%, failures: {}}";
+    let exact = 2.0 * (15.0 + 0.004 * HOUR) / hadr::results::amount::YEAR;
+    assert_estimates(totals(&run(text, 1, &[]), Metric::Unavailability)[0], exact);
+}
+
+/// The switchovers of maintenance alone take two minutes a year.
+#[test]
+fn a_threshold_that_every_year_exceeds_has_probability_one() {
+    let report = run(&model("rare-switchover").replace("failures: {}\n    failover", "failover"), 1, &[]);
+    let row = report.rows.iter().find(|row| row.metric == Metric::Exceedance).unwrap();
+    assert_eq!((row.because.as_deref(), row.value), (Some("more than 1 min"), 1.0));
 }
 
 /// The designs have different plans and trial counts. Of 30 correct intervals, more than 6 miss in under 0.1 % of runs.

@@ -65,7 +65,7 @@ fn causes(estimate: &Estimate, system: &System) -> impl Iterator<Item = Row> {
 fn exceedance(estimate: &Estimate, system: &System) -> impl Iterator<Item = Row> {
     // Weighted estimates need not fall with the threshold, but the probabilities do.
     let (mut ceiling, mut bound) = (1.0_f64, 1.0_f64);
-    estimate.exceedance.iter().zip(LIMITS).filter_map(move |(mean, (_, limit))| {
+    estimate.exceedances().into_iter().zip(LIMITS).filter_map(move |(mean, (_, limit))| {
         let (share, (low, high)) = mean.proportion()?;
         (ceiling, bound) = (ceiling.min(share), bound.min(high));
         let row = row(estimate, Metric::Exceedance, ceiling, Some((low.min(ceiling), bound)), system);

@@ -15,8 +15,12 @@ pub(crate) struct Tally {
     pub largest: f64,
     /// The sum of the outages' squared downtime: the variance of a plain trial, if outages are independent.
     pub squares: f64,
+    /// The sum of the squared contributions of the outages in the trial itself, without its copies.
+    pub own_squares: f64,
     /// Years above each of `LIMITS`.
     pub exceeded: [f64; LIMITS.len()],
+    /// The same without weights, in the trial itself.
+    pub own_exceeded: [f64; LIMITS.len()],
     /// `PERIODS` with more downtime than the objective allows.
     pub breached: [f64; PERIODS.len()],
     /// The same for the objective's own `window`.
@@ -44,6 +48,15 @@ impl Period {
 }
 
 impl Tally {
+    /// Records that a year's downtime in the trial itself rose between two values.
+    #[inline]
+    pub(super) fn cross_own(&mut self, from: f64, to: f64) {
+        self.own_exceeded
+            .iter_mut()
+            .zip(LIMITS)
+            .for_each(|(years, (limit, _))| *years += f64::from(from <= limit && limit < to));
+    }
+
     /// Records the thresholds that one of `PERIODS` crossed when its downtime rose from `before`.
     #[inline]
     pub(super) fn cross(

@@ -43,6 +43,7 @@ impl Goal<'_> {
         self.name_subject(&mut verdict, &outcome.history, system);
         if worst.verdict == Held::Undecided {
             let [within, all] = [worst.trials - worst.violations, worst.trials].map(|trials| count(trials.into()));
+            let within = worst.weighted_share.map_or(within, |share| format!("{:.2}%", 100.0 * (1.0 - share)));
             verdict.note = Some(format!("met in {within} of {all} trials, {} required", Share(confidence)));
         }
         let is_listed = |own: &&(FailureVerdict, &Outcome)| {
@@ -128,15 +129,16 @@ impl Goal<'_> {
 /// None if the objective does not cover the failure.
 fn judge_failure(outcome: &Outcome, key: Key, confidence: f64, limit: f64) -> Option<FailureVerdict> {
     let (mean_times, test) = (*outcome.expected.get(&key)?, outcome.drawn.tests.get(&key));
-    let drawn = test.filter(|test| test.trials > 0).map(BinomialTest::quantile);
+    let drawn = test.filter(|test| test.trials() > 0).map(BinomialTest::quantile);
     let value = drawn.or_else(|| outcome.drawn.quantile(&key, confidence)).unwrap_or(mean_times);
     Some(FailureVerdict {
         when: outcome.loss.name.clone(),
         verdict: test.map_or(Some(value <= limit), BinomialTest::holds).map_or(Held::Undecided, held),
         value,
         mean_times,
-        trials: test.map_or(0, |test| test.trials),
-        violations: test.map_or(0, |test| test.violations),
+        trials: test.map_or(0, BinomialTest::trials),
+        violations: test.map_or(0, BinomialTest::violations),
+        weighted_share: test.filter(|test| test.rare_share() > 0.0).map(BinomialTest::violation_share),
         worst_trial: test.and_then(BinomialTest::worst_trial),
     })
 }

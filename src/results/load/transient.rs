@@ -37,6 +37,10 @@ pub(crate) struct Transients {
 }
 
 impl Transients {
+    pub fn start_at(&mut self, loads: &[f64]) {
+        self.loads = loads.into();
+    }
+
     /// Follows the users who have signed in since the last instant.
     pub fn follow_sign_in(&mut self, trial: &Trial, peaks: &[f64]) {
         if !trial.may_have_awaited_admission() {
@@ -66,6 +70,8 @@ impl Transients {
             && trial.health.changed().is_empty()
             && trial.serve.changed().is_empty()
             && !trial.health.reach_changed();
+        // Without a migration and without refusals, that also holds while the load rises.
+        let has_same_goal = trial.has_only_checked() && trial.system.graph.load_dependent.is_empty();
         let admitted = LazyCell::new(|| Admitted::new(trial));
         for (pool, load) in unchanged.chain(trial.traffic.loads(trial.system, &stages)) {
             let (peak, last) = (&mut peaks[pool as usize], std::mem::replace(&mut self.loads[pool as usize], load));
@@ -74,7 +80,7 @@ impl Transients {
             }
             let sustained = match () {
                 () if !may_be_transient => load,
-                () if only_admits && load <= last && was_open.contains(&pool) => *peak,
+                () if only_admits && (load <= last || has_same_goal) && was_open.contains(&pool) => *peak,
                 () if admitted.serves_more() => load,
                 () => peak.max(admitted.load(pool)),
             };

@@ -7,6 +7,7 @@ use super::spec::{ClusterSpec, Environment, PartitionId};
 use super::timing::Scheduler;
 use super::view::PartitionView;
 use crate::sim::order::Moment;
+use crate::sim::refill::clone_in_place;
 use crate::sim::system::graph::{Id, Table};
 use crate::sim::system::{Group, NodeSet, Service, System};
 use std::sync::Arc;
@@ -14,7 +15,6 @@ use std::sync::Arc;
 /// Primaries have been writing for this many seconds when a trial starts, so an early failure meets the full lag.
 const WARM_UP: f64 = 365.0 * 86_400.0;
 
-#[derive(Clone)]
 pub(crate) struct Cluster {
     pub(super) spec: Arc<ClusterSpec>,
     pub(super) nodes: Nodes,
@@ -29,6 +29,8 @@ pub(crate) struct Cluster {
     /// The partition whose primary reconfigures a dynamic or shrinking quorum.
     pub(super) manager: Option<PartitionId>,
 }
+
+clone_in_place!(Cluster { spec, nodes, quorum, partitions, separated, epoch, observed_quorum, manager });
 
 /// What a call of `Cluster::observe` has changed.
 #[derive(Clone, Copy)]
@@ -226,12 +228,13 @@ impl Cluster {
 }
 
 /// The clusters of a system.
-#[derive(Clone)]
 pub(crate) struct Clusters {
     all: Vec<Cluster>,
     /// By `Group`: an index into `all`.
     index: Arc<[u32]>,
 }
+
+clone_in_place!(Clusters { all, index });
 
 impl Clusters {
     pub fn new(system: &System) -> Self {

@@ -8,6 +8,7 @@ use super::timing::{jitter, next_heartbeat, next_probe, timeout};
 use super::view::PartitionView;
 use crate::sim::engine::on_grid;
 use crate::sim::order::{Event, Moment};
+use crate::sim::refill::clone_in_place;
 use crate::sim::system::graph::Table;
 use crate::sim::system::{Group, How, NodeId, NodeSet};
 use std::ops::Index;
@@ -31,28 +32,32 @@ pub(crate) struct Detector {
 }
 
 /// The detectors of one partition, by node. Only those of `ClusterSpec::watchers` run.
-#[derive(Clone, Default)]
-pub(crate) struct Detectors(Table<NodeId, Detector>);
+#[derive(Default)]
+pub(crate) struct Detectors {
+    all: Table<NodeId, Detector>,
+}
+
+clone_in_place!(Detectors { all });
 
 impl Index<NodeId> for Detectors {
     type Output = Detector;
 
     #[inline]
     fn index(&self, node: NodeId) -> &Detector {
-        &self.0[node]
+        &self.all[node]
     }
 }
 
 impl Detectors {
     pub fn reset(&mut self, nodes: usize, primary: NodeId) {
-        self.0.refill(std::iter::repeat_n(Detector::hearing(primary, 1, 0.0), nodes));
+        self.all.refill(std::iter::repeat_n(Detector::hearing(primary, 1, 0.0), nodes));
     }
 
     /// Returns whether any node has changed its belief.
     pub fn update(&mut self, view: PartitionView, group: Group, at: &mut Moment) -> bool {
         let (undisputed, mut has_changed) = (undisputed_primary(view), false);
         for node in view.spec.watchers {
-            let detector = &mut self.0[node];
+            let detector = &mut self.all[node];
             if undisputed.is_some_and(|(primary, recipients)| {
                 detector.is_hearing && detector.primary == primary && recipients.contains(node)
             }) {
@@ -70,15 +75,15 @@ impl Detectors {
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.all.is_empty()
     }
 
     pub(super) fn any_suspects(&self) -> bool {
-        self.0.iter().any(|detector| detector.suspects)
+        self.all.iter().any(|detector| detector.suspects)
     }
 
     pub fn has_timers(&self) -> bool {
-        self.0.iter().any(|detector| detector.next_due() < NEVER)
+        self.all.iter().any(|detector| detector.next_due() < NEVER)
     }
 }
 

@@ -138,6 +138,7 @@ impl Role {
     }
 
     /// The earliest of its timers. Infinite if none is running.
+    #[inline]
     pub(super) fn next_due(&self) -> f64 {
         match self {
             Self::Standby | Self::Released => f64::INFINITY,
@@ -147,7 +148,8 @@ impl Role {
             Self::Primary(timers) => {
                 let PrimaryTimers { rejoin: _, step_down, demotion, recount, placement, drops, fences } = &**timers;
                 let due = [step_down.due(), demotion.due(), recount.due(), placement.due(), drops.due(), fences.due()];
-                due.into_iter().fold(f64::INFINITY, f64::min)
+                // No time is NaN, and `f64::min` would have to check for that.
+                due.into_iter().fold(f64::INFINITY, |first, next| if next < first { next } else { first })
             }
         }
     }

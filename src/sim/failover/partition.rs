@@ -5,10 +5,11 @@ use super::nodes::{NodeState, Nodes};
 use super::spec::{ClusterSpec, Layout};
 use super::timing::Scheduler;
 use super::writes::WriteLog;
+use crate::sim::refill::clone_in_place;
 use crate::sim::system::graph::Table;
 use crate::sim::system::{NodeId, NodeSet};
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct Partition {
     /// For members and copies. Only `set_role` changes a role.
     pub members: Table<NodeId, Member>,
@@ -22,7 +23,7 @@ pub(super) struct Partition {
     claimants: NodeSet,
     /// The primary of the highest term so far.
     pub last_primary: NodeId,
-    last_term: u32,
+    pub last_term: u32,
     /// Whether an operator has promoted `last_primary`, and so made sure that no earlier primary resumes.
     pub was_forced: bool,
     /// The target of an ordered switchover that waits for it to catch up.
@@ -45,6 +46,27 @@ pub(super) struct Partition {
     pub is_dirty: bool,
 }
 
+clone_in_place!(Partition {
+    members,
+    records,
+    holders,
+    write_quorum,
+    claimants,
+    last_primary,
+    last_term,
+    was_forced,
+    switchover,
+    failback_check,
+    recent_failovers,
+    isolated,
+    degraded,
+    is_moving,
+    data,
+    seen_up,
+    seen_epoch,
+    is_dirty,
+});
+
 /// What one node, voters included, remembers about a partition.
 #[derive(Clone, Copy)]
 pub(super) struct Record {
@@ -64,7 +86,7 @@ pub(super) struct InSyncSet {
 }
 
 /// Who writes, and what has been written.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct WriteState {
     pub log: WriteLog,
     /// The primaries whose writes are acknowledged.
@@ -84,6 +106,18 @@ pub(super) struct WriteState {
     /// Seconds of writes that new primaries lacked.
     pub missing: f64,
 }
+
+clone_in_place!(WriteState {
+    log,
+    writers,
+    used,
+    is_flowing,
+    recorded_until,
+    is_reporting,
+    reported_until,
+    split_brain,
+    missing,
+});
 
 impl Partition {
     /// Puts it into its initial state, keeping its allocations. `promoted_at` sets the phase of the heartbeats.

@@ -2,6 +2,7 @@
 //! intervals, so data loss is measured in seconds of writes.
 
 use crate::ordering::SharedSort;
+use crate::sim::refill::clone_in_place;
 use crate::sim::system::graph::Table;
 use crate::sim::system::{NodeId, NodeSet};
 use smallvec::SmallVec;
@@ -20,13 +21,15 @@ struct Segment {
 }
 
 /// The replication logs of one partition: one for each member and copy, and one of all acknowledged writes.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(crate) struct WriteLog {
     logs: Table<NodeId, Vec<Segment>>,
     acknowledged: Vec<Segment>,
     /// The members that store no replica. The logs are truncated without waiting for them.
     ignored: NodeSet,
 }
+
+clone_in_place!(WriteLog { logs, acknowledged, ignored });
 
 impl WriteLog {
     pub fn reset(&mut self, nodes: usize) {

@@ -1,6 +1,7 @@
 //! Executes the steps of a runbook.
 
 use super::State;
+use crate::sim::attempts::Action;
 use crate::sim::change::Change;
 use crate::sim::failover::{Blocker, FailbackState, PartitionView};
 use crate::sim::order::NoEffect;
@@ -191,11 +192,12 @@ impl<'a> RunbookContext<'a> {
     pub fn finish_step(&mut self, index: usize, retries: u32, refused: bool) -> State {
         let spec = self.spec();
         let step = &spec.steps[index];
-        let key = spec.key ^ ((index as u64 + 1) << 8) ^ 1;
+        // A step without a duration is retried in the same instant.
+        let key = spec.key ^ ((index as u64 + 1) << 8) ^ (u64::from(retries) << 32) ^ 1;
         if step.limits && !refused {
             self.set_degraded(step, false);
         }
-        if refused || step.success < 1.0 && self.at.chance.phase(key, self.at.now) >= step.success {
+        if refused || !self.at.attempt(Action::Step(self.runbook, index), step.success, key) {
             return self.retry_or_abort(index, retries, if refused { "fails its precondition" } else { "fails" });
         }
         match () {

@@ -7,12 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub(crate) struct Placement {
-    /// Only for services whose instances can move.
-    pub rules: BTreeMap<Service, Rules>,
+    /// By service, up to the last one whose instances can move.
+    pub rules: Vec<Option<Rules>>,
     /// By host pool: the distinct `evict_after` of its guests, in seconds.
     pub eviction_timeouts: BTreeMap<Service, Vec<f64>>,
     /// By service, for those that recover without a repair.
     pub recovery: BTreeMap<Service, Recovery>,
+    /// By service: the repair after a failed start, if it has neither a failure mode nor such a recovery.
+    pub spare_repairs: BTreeMap<Service, Law>,
     /// By failure mode, where recovery races with repair: the slower of the two. The faster one is the repair time of
     /// the mode, so that importance sampling biases the time that usually ends the failure.
     pub cutoffs: BTreeMap<u32, Law>,
@@ -56,10 +58,12 @@ impl Rules {
 }
 
 impl System {
+    #[inline]
     pub(crate) fn rules_of(&self, instance: Instance) -> Option<&Rules> {
-        self.placement.rules.get(&self.service_of(instance))
+        self.placement.rules.get(self.service_of(instance) as usize)?.as_ref()
     }
 
+    #[inline]
     pub(crate) fn tenancy(&self, guest: Instance, host: Instance) -> Option<&Tenancy> {
         self.rules_of(guest)?.tenancy(self.service_of(host))
     }

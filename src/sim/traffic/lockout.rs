@@ -19,7 +19,7 @@ impl Traffic {
                 self.routing.retarget(flow);
             }
             // The phase and the causes of the wait can change while the flows do not.
-            if is_locked_out && self.groups[group].impaired != 0 {
+            if is_locked_out && self.impairments.count(group) > 0 {
                 self.group_changed(group);
             }
         }

@@ -3,7 +3,10 @@
 //! A trial is copied at random times, and in each copy, an *episode*, a set of failures is forced. Weights undo the
 //! forcing. `docs/methods/annual.md` describes the method.
 
+mod allocation;
 mod assessment;
+mod attempts;
+mod branching;
 mod classes;
 mod cut_search;
 mod detection;
@@ -13,6 +16,7 @@ mod plan;
 mod probe;
 mod rounds;
 mod sampler;
+mod schedule;
 mod shape;
 mod strategy;
 mod survey;

@@ -1,80 +1,97 @@
-//! Divides the work between the trials and each kind of episode, from pilot trials whose results are then discarded.
+//! Learns from pilot trials, whose results are then discarded, what each kind of branch costs and contributes.
 //!
-//! Work goes where it reduces the variance most (Neyman allocation). A fixed part follows the survey instead, because a
-//! small pilot cannot show that a proposal is useless.
+//! The pilot goes on in ever larger rounds until it has used a share of the work that the estimate is going to take.
 
+use super::allocation::{Allocation, Moments, Source, Stratum, allocate};
+use super::branching::Origin;
 use super::classes::{FailureSet, MAX_COUNT};
 use super::lasting;
 use super::plan::{Plan, Proposal};
-use super::sampler::{Sample, Sampler, copy_work};
+use super::sampler::{MIN_TRIALS, MIN_WORK, Sample, Sampler, copy_work};
 use super::shape::Shape;
 use super::survey::{NEGLIGIBLE, Survey};
 use super::weights::COOLDOWN;
 use crate::ordering::CollectTree;
 use crate::results::annual::{Estimates, Window};
 use crate::sim::engine::Draw;
-use crate::study::work;
+use crate::study::context::Context;
 use std::collections::BTreeMap;
 
-/// The share of the episodes' work that follows the pilot after each round.
-const LEARNED: [f64; 2] = [0.5, 0.7];
-/// The least and the most work in a round.
-const ROUND_WORK: (f64, f64) = (20_000.0, 100_000.0);
-/// The least and the greatest share of the work for the trials themselves.
-const NATURAL: (f64, f64) = (0.3, 0.8);
+/// The least work in the first round, the fewest rounds, and the trials in each, which may be shortened.
+const FIRST_ROUND: f64 = 10_000.0;
+const MIN_ROUNDS: u32 = 2;
+const ROUND_TRIALS: f64 = 4.0;
+/// The pilot's share of the work of the estimate, and its most work unless its first rounds take more.
+const SHARE: f64 = 0.2;
+const MAX_PILOT: f64 = 400_000.0;
+/// The least and the greatest work of the branches, over that of the trials themselves.
+const BRANCHES: (f64, f64) = (0.25, 3.0);
+/// The trials that ±10 % takes for each unit of their relative variance: (2.2 / 0.1)², with a margin.
+const TRIALS_PER_VARIANCE: f64 = 700.0;
+/// A pilot cannot show that the failure of an attempt is harmless, so at least this share of them is split.
+const MIN_SPLITS: f64 = 0.05;
 /// Plain Monte Carlo must also be cheap, in work times relative variance: ±10 % for 200,000 units. Beyond that, the
 /// pilot sees too few outages to compare the methods.
 const PLAIN_COST: f64 = 500.0;
 /// Plain Monte Carlo is chosen only if this much work leaves nothing of weight unseen.
 pub(super) const PLAIN_WORK: f64 = 100_000.0;
 
-pub(super) struct Allocation {
+pub(super) struct Choice {
     pub plan: Plan,
-    /// The work of a trial with its episodes, over that of a plain trial.
+    /// The work of a trial with its branches, over that of a plain trial.
     pub overhead: f64,
     /// Whether plain Monte Carlo reaches the precision with less work.
     pub plain_is_faster: bool,
 }
 
-#[derive(Default)]
-struct Candidate {
-    prior: f64,
-    learned: f64,
-    /// Includes one guessed episode.
-    episodes: f64,
-    work: f64,
-}
-
-/// The episodes of one proposal.
-#[derive(Default)]
-struct Yield {
-    episodes: f64,
-    work: f64,
-    /// The sum of their squared downtime, by the position of the measure.
-    squares: BTreeMap<usize, f64>,
-}
-
-struct Round {
-    estimates: Estimates,
-    yields: BTreeMap<Proposal, Yield>,
-    /// The work of the trials without their episodes.
-    natural_work: f64,
-    /// By measure: the sum of squares that plain trials would have.
-    plain_squares: Vec<f64>,
-}
+/// The branches of one kind in one round. Their moments are in weighted seconds.
+type Yields = BTreeMap<Source, Stratum>;
 
 struct Pilot<'a> {
     sampler: Sampler<'a>,
     survey: &'a Survey,
-    candidates: BTreeMap<Proposal, Candidate>,
-    /// The work of a plain trial per simulated second.
-    work_rate: f64,
-    natural: f64,
+    strata: BTreeMap<Source, Stratum>,
+    /// The work of a plain trial.
+    trial_work: f64,
+    /// By action: the splits in a trial if all of its attempts are split.
+    attempts: BTreeMap<Source, f64>,
+    /// All rounds so far: their trials, their simulated seconds and their work.
+    trials: u32,
+    simulated: f64,
+    work: f64,
+    /// By measure, in all rounds: the downtime, the variance that the trials themselves add to it, and the variance that
+    /// plain trials would have.
+    downtime: Vec<f64>,
+    own_squares: Vec<f64>,
+    plain_squares: Vec<f64>,
 }
 
-/// `work_rate` is the work of a plain trial per simulated second.
-pub(super) fn allocate(sampler: Sampler, survey: &Survey, work_rate: f64) -> Allocation {
-    let mut pilot = Pilot { sampler, survey, candidates: BTreeMap::new(), work_rate, natural: NATURAL.0 };
+/// A plan, and what is expected of it.
+struct Forecast {
+    plan: Plan,
+    branch_work: f64,
+    /// By measure: the relative variance that branches add to a trial.
+    variances: Vec<f64>,
+    /// The greatest relative variance of a trial.
+    widest: f64,
+}
+
+/// `trial_work` is the work of a plain trial.
+pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choice {
+    let zeros = vec![0.0; sampler.measures.len()];
+    let mut pilot = Pilot {
+        sampler,
+        survey,
+        strata: BTreeMap::new(),
+        trial_work,
+        attempts: BTreeMap::new(),
+        trials: 0,
+        simulated: 0.0,
+        work: 0.0,
+        downtime: zeros.clone(),
+        own_squares: zeros.clone(),
+        plain_squares: zeros,
+    };
     let classes = sampler.classes;
     classes.ids().for_each(|class| pilot.admit(&FailureSet::from_iter([class]), NEGLIGIBLE));
     for (set, guesses) in &survey.harmful {
@@ -84,17 +101,24 @@ pub(super) fn allocate(sampler: Sampler, survey: &Survey, work_rate: f64) -> All
             pilot.admit_with_subsets(set, share);
         }
     }
-    let (mut plan, mut plain_is_faster, mut trials) = (pilot.plan(0.0), true, 0);
-    for learned in LEARNED {
-        let round = pilot.run(&plan, trials);
-        if sampler.context.is_stopped() {
+    let mut forecast = pilot.forecast(Some(BRANCHES.1));
+    let mut round_work = FIRST_ROUND.max(trial_work / 4.0);
+    for round in 1.. {
+        pilot.run(&forecast, round_work);
+        forecast = pilot.forecast(None);
+        let trials = (TRIALS_PER_VARIANCE * forecast.widest).max(MIN_TRIALS.into());
+        let expected = trials * (trial_work + forecast.branch_work);
+        round_work *= 2.0;
+        if sampler.context.is_stopped()
+            || round >= MIN_ROUNDS && pilot.work + round_work > MAX_PILOT.min(SHARE * expected)
+        {
             break;
         }
-        trials += round.estimates.trials;
-        plain_is_faster = pilot.learn(&round);
-        plan = pilot.plan(learned);
+        // The pilot learns from branches, so it takes more of them than the estimate may need.
+        forecast = pilot.forecast(Some((2.0 * forecast.branch_work / trial_work).min(BRANCHES.1)));
     }
-    Allocation { overhead: pilot.natural.recip(), plan, plain_is_faster }
+    let plain_is_faster = pilot.is_plain_faster(&forecast);
+    Choice { plan: forecast.plan, overhead: 1.0 + forecast.branch_work / trial_work, plain_is_faster }
 }
 
 impl Pilot<'_> {
@@ -123,159 +147,167 @@ impl Pilot<'_> {
         shapes.extend((2..=3).contains(&set.order()).then_some((Shape::Spaced, 0.05)));
         let queued = set.members().filter(|&class| classes[class].queueing.is_some()).count();
         shapes.extend((queued > 1).then_some((Shape::Queue, 0.6)));
+        let parts: f64 = shapes.iter().map(|(_, part)| part).sum();
         for (shape, part) in shapes {
             let proposal = Proposal { set: set.clone(), shape };
-            let known = self.candidates.remove(&proposal);
-            let known = known.unwrap_or_else(|| Candidate {
-                episodes: 1.0,
-                work: self.guess_work(&proposal),
-                ..Candidate::default()
+            let source = Source::Episodes(proposal.clone());
+            let known = self.strata.remove(&source).unwrap_or_else(|| {
+                let guesses = self.survey.harmful.get(set).into_iter().flatten();
+                Stratum::guessed(
+                    self.guess_work(&proposal),
+                    guesses.map(|(measure, guess)| (measure.0, guess * part / parts)),
+                )
             });
-            self.candidates.insert(proposal, Candidate { prior: known.prior.max(part * share.sqrt()), ..known });
+            self.strata.insert(source, Stratum { prior: known.prior.max(part * share.sqrt()), ..known });
         }
     }
 
     /// An episode costs a copy, its own failures, and everything that happens naturally while it lasts.
     fn guess_work(&self, Proposal { set, shape }: &Proposal) -> f64 {
-        const DRAWS: u32 = 16;
-        let (classes, mut random) = (self.sampler.classes, Draw(0));
-        let lengths = (0..DRAWS).map(|_| {
-            let failures = shape.draw(set, 0.0, classes, &mut random);
+        const DRAWS: u32 = 8;
+        let (classes, horizon, mut random) = (self.sampler.classes, self.sampler.window.to, Draw(0));
+        let lengths = (0..DRAWS).map(|draw| {
+            let failures = shape.draw(set, 0.0, f64::from(draw) / f64::from(DRAWS), classes, &mut random);
             let length = failures.iter().map(|failure| failure.at + failure.repair).fold(0.0, f64::max);
-            (1.25 * length + COOLDOWN).min(self.sampler.window.to / 2.0)
+            (1.25 * length + COOLDOWN).min(horizon / 2.0)
         });
-        let between_failures = classes.rate().recip().min(self.sampler.window.to);
-        let length = lengths.sum::<f64>() / f64::from(DRAWS) + set.order() as f64 * between_failures;
-        copy_work(self.sampler.context.system) + self.work_rate * length
+        let natural = self.trial_work / horizon * lengths.sum::<f64>() / f64::from(DRAWS);
+        let own: f64 = set.members().filter_map(|class| self.survey.work.get(class.0)).sum();
+        copy_work(self.sampler.context.system) + own + natural
     }
 
-    fn plan(&self, learned: f64) -> Plan {
-        let sum = |of: fn(&Candidate) -> f64| self.candidates.values().map(of).sum::<f64>().max(f64::MIN_POSITIVE);
-        let (priors, total_learned) = (sum(|candidate| candidate.prior), sum(|candidate| candidate.learned));
-        let work_rate = self.work_rate * (1.0 - self.natural) / self.natural;
-        let rates = self.candidates.iter().map(|(proposal, candidate)| {
-            let share = (1.0 - learned) * candidate.prior / priors + learned * candidate.learned / total_learned;
-            (proposal.clone(), share * work_rate * candidate.episodes / candidate.work)
-        });
-        Plan::new(rates.chain(lasting::rates(&self.survey.lasting, self.sampler)).collect_tree(), self.sampler.classes)
+    /// The unavailability by measure. A short pilot can miss the largest parts, which the survey has guessed.
+    fn totals(&self) -> Vec<f64> {
+        let mut totals = vec![0.0; self.downtime.len()];
+        for stratum in self.strata.values() {
+            stratum.moments.iter().for_each(|(&measure, own)| totals[measure] += own.sum / stratum.count);
+        }
+        totals.iter().zip(&self.downtime).map(|(total, downtime)| total.max(downtime / self.simulated)).collect()
     }
 
-    /// Runs at least four trials, which are shortened if they would exceed the round's work.
-    fn run(&self, plan: &Plan, first: u32) -> Round {
-        let (context, full) = (self.sampler.context, self.sampler.window);
-        let one_of_each: f64 = self.candidates.values().map(|candidate| candidate.work / candidate.episodes).sum();
-        let work =
-            (20.0 * one_of_each).clamp(ROUND_WORK.0, ROUND_WORK.1).max(one_of_each.min(self.work_rate * full.to));
-        let trials = work * self.natural / (self.work_rate * full.to);
-        let window = if trials < 4.0 { Window { from: 0.0, to: full.to * trials / 4.0 } } else { full };
-        let sampler = Sampler { window, ..self.sampler };
-        let mut round = Round {
-            estimates: Estimates::new(sampler.measures),
-            yields: BTreeMap::new(),
-            natural_work: 0.0,
-            plain_squares: vec![0.0; sampler.measures.len()],
+    /// By measure: the relative variance of a full trial, from a sum of squared seconds in the pilot.
+    fn per_trial(&self, squares: &[f64], totals: &[f64]) -> Vec<f64> {
+        let scale = self.simulated * self.sampler.window.length();
+        let relative = |(square, total): (&f64, &f64)| if *square > 0.0 { square / scale / total / total } else { 0.0 };
+        squares.iter().zip(totals).map(relative).collect()
+    }
+
+    /// The best plan for this ratio of the branches' work to that of the trials, or else for the best ratio.
+    fn forecast(&self, ratio: Option<f64>) -> Forecast {
+        let totals = self.totals();
+        let natural = self.per_trial(&self.own_squares, &totals);
+        let at = |ratio: f64| {
+            let allocation = allocate(&self.strata, ratio * self.trial_work, &totals, &natural);
+            let widest = allocation.variances.iter().zip(&natural).map(|(a, b)| a + b).fold(0.0, f64::max);
+            // A run has a least size, so more branches than that needs are wasted.
+            let work = (1.0 + ratio) * self.trial_work;
+            let least = (f64::from(MIN_TRIALS) * work).max(MIN_WORK);
+            ((TRIALS_PER_VARIANCE * widest * work).max(least), widest * work, ratio, allocation, widest)
         };
-        let trial = |(): &mut (), number: u32| {
-            let mut yields: BTreeMap<Proposal, Yield> = BTreeMap::new();
-            let sample = sampler.trial(plan, number, |episode| {
-                let seen = episode.downtime.iter().enumerate().filter(|(_, downtime)| **downtime > 0.0);
-                let squares = seen.map(|(measure, downtime)| (measure, downtime * downtime));
-                yields.entry(episode.proposal.clone()).or_default().add(1.0, episode.work, squares);
-            });
-            (sample, yields)
-        };
-        let numbers = first..first + (trials as u32).max(4);
-        work::share(
-            context.threads,
-            numbers,
-            context.stop,
-            || (),
-            trial,
-            |(Sample { tallies, work, .. }, yields)| {
-                for (proposal, observed) in yields {
-                    // A lasting episode is a trial of its own.
-                    if proposal.shape == Shape::Lasting {
-                        round.natural_work += observed.work;
-                        continue;
-                    }
-                    round.yields.entry(proposal).or_default().add(
-                        observed.episodes,
-                        observed.work,
-                        observed.squares.into_iter(),
-                    );
+        let ratios = std::iter::successors(Some(BRANCHES.0), |ratio| Some(1.5 * ratio))
+            .take_while(|ratio| *ratio < 1.1 * BRANCHES.1);
+        let cheapest =
+            || ratios.map(at).min_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1))).expect("there are ratios");
+        let (.., ratio, Allocation { counts, variances }, widest) = ratio.map_or_else(cheapest, at);
+        Forecast { plan: self.plan(&counts), branch_work: ratio * self.trial_work, variances, widest }
+    }
+
+    /// `counts` are the branches of each stratum in a trial.
+    fn plan(&self, counts: &[f64]) -> Plan {
+        let (mut rates, mut shares) = (Vec::new(), BTreeMap::new());
+        for (source, count) in self.strata.keys().zip(counts) {
+            match source {
+                Source::Episodes(proposal) => rates.push((proposal.clone(), count / self.sampler.window.to)),
+                Source::Splits(action) => {
+                    _ = shares.insert(*action, (count / self.attempts[source]).clamp(MIN_SPLITS, 1.0))
                 }
-                round.natural_work += work;
-                round.plain_squares.iter_mut().zip(&tallies).for_each(|(sum, tally)| *sum += tally.squares);
-                round.estimates.add(0, tallies, window);
-            },
-        );
-        round
+            }
+        }
+        let rates = rates.into_iter().chain(lasting::rates(&self.survey.lasting, self.sampler)).collect_tree();
+        Plan::new(rates, self.sampler.classes).with_splits(shares, self.sampler.context.system)
     }
 
-    /// Updates the allocation, and returns whether plain Monte Carlo would have done better in this round.
-    fn learn(&mut self, round: &Round) -> bool {
-        let all = &round.estimates.all;
-        // All variances are relative to the square of the estimate.
-        let relative = |measure: usize, square: f64| {
-            if all[measure].downtime > 0.0 { square / all[measure].downtime / all[measure].downtime } else { 0.0 }
+    /// Runs a round of trials, which are shortened if they would exceed its work.
+    fn run(&mut self, forecast: &Forecast, work: f64) {
+        let (plan, full) = (&forecast.plan, self.sampler.window);
+        let trials = work / (self.trial_work + forecast.branch_work);
+        let window =
+            if trials < ROUND_TRIALS { Window { from: 0.0, to: full.to * trials / ROUND_TRIALS } } else { full };
+        let (sampler, mut estimates, mut yields) =
+            (Sampler { window, ..self.sampler }, Estimates::new(self.sampler.measures), Yields::new());
+        let mut own_squares = vec![0.0; self.downtime.len()];
+        let numbers = self.trials..self.trials + trials.max(ROUND_TRIALS) as u32;
+        let take = |(Sample { tallies, work, .. }, own): (Sample, Yields)| {
+            self.work += work + own.values().map(|stratum| stratum.work).sum::<f64>();
+            own.into_iter().for_each(|(source, stratum)| yields.entry(source).or_default().add(&stratum, 1.0));
+            for (measure, tally) in tallies.iter().enumerate() {
+                own_squares[measure] += tally.own_squares;
+                self.plain_squares[measure] += tally.squares;
+            }
+            estimates.add(0, tallies, window);
         };
-        let mut forced = vec![0.0; all.len()];
-        for (&measure, &square) in round.yields.values().flat_map(|observed| &observed.squares) {
-            forced[measure] += relative(measure, square);
-        }
-        let total: Vec<f64> = all.iter().map(|estimate| estimate.unavailability.relative_variance()).collect();
-        // What the episodes do not explain comes from the trials.
-        let natural: Vec<f64> = total.iter().zip(&forced).map(|(total, forced)| (total - forced).max(0.0)).collect();
-        // The widest figure decides when the run stops, so wide ones count more.
-        let emphasis = |measure: usize| (forced[measure] + natural[measure]).sqrt();
-        let merit = |observed: &Yield| {
-            let variance =
-                observed.squares.iter().map(|(&measure, &square)| emphasis(measure) * relative(measure, square));
-            (variance.sum::<f64>() * observed.work).sqrt()
-        };
-        let variance: f64 = natural.iter().enumerate().map(|(measure, variance)| emphasis(measure) * variance).sum();
-        let natural_merit = (variance * round.natural_work).sqrt();
-        let merits = (natural_merit + round.yields.values().map(merit).sum::<f64>()).max(f64::MIN_POSITIVE);
-        self.natural = ((self.natural + natural_merit / merits) / 2.0).clamp(NATURAL.0, NATURAL.1);
-        for (proposal, observed) in &round.yields {
-            if let Some(candidate) = self.candidates.get_mut(proposal) {
-                candidate.learned += merit(observed) / merits;
-                candidate.episodes += observed.episodes;
-                candidate.work += observed.work;
-            }
-            // A very long repair gives the other shapes their outliers, and a pilot is too short to meet one.
-            if let Some(guard) =
-                self.candidates.get_mut(&Proposal { set: proposal.set.clone(), shape: Shape::LongRepair })
-                && self.sampler.classes.is_heavy_tailed(&proposal.set)
-            {
-                guard.learned += merit(observed) / merits;
+        sampler.context.share(
+            numbers,
+            || (),
+            |context: &Context, (), number| trial(Sampler { context, ..sampler }, plan, number),
+            take,
+        );
+        (self.trials, self.simulated) = (self.trials + estimates.trials, self.simulated + estimates.simulated);
+        self.learn(plan, yields, window.to * f64::from(estimates.trials));
+        for (measure, estimate) in estimates.all.iter().enumerate() {
+            // Trials also differ in lasting states. That shows only as variance which nothing else explains.
+            let expected = forecast.variances[measure] * full.length() / estimates.simulated;
+            let unexplained = estimate.unavailability.relative_variance() - 2.0 * expected;
+            self.own_squares[measure] += own_squares[measure].max(unexplained * estimate.downtime.powi(2));
+            self.downtime[measure] += estimate.downtime;
+            // Cut sets that the survey missed and the pilot met.
+            for (components, downtime) in estimate.causes.iter().filter(|(_, own)| *own > 0.01 * estimate.downtime) {
+                self.admit(&sampler.classes.set_of(components), (downtime / estimate.downtime).min(0.1));
             }
         }
-        // Cut sets that the survey missed and the pilot met.
-        for estimate in all {
-            for (components, downtime) in
-                estimate.causes.iter().filter(|(_, downtime)| *downtime > 0.01 * estimate.downtime)
-            {
-                self.admit(&self.sampler.classes.set_of(components), (downtime / estimate.downtime).min(0.1));
-            }
+    }
+
+    /// Adds the branches of a round that took so many simulated seconds.
+    fn learn(&mut self, plan: &Plan, yields: Yields, seconds: f64) {
+        for (source, observed) in yields {
+            let rate = match &source {
+                Source::Episodes(Proposal { shape: Shape::Lasting, .. }) => continue,
+                Source::Episodes(proposal) => plan.rate(proposal),
+                Source::Splits(action) => {
+                    let per_trial = observed.count * self.sampler.window.to / seconds;
+                    self.attempts.insert(source.clone(), per_trial / plan.split_share(*action));
+                    observed.count / seconds
+                }
+            };
+            self.strata.entry(source).or_default().add(&observed, rate);
         }
-        let work = round.natural_work + round.yields.values().map(|observed| observed.work).sum::<f64>();
-        let widest = total.iter().chain(&forced).copied().fold(0.0, f64::max);
+    }
+
+    fn is_plain_faster(&self, forecast: &Forecast) -> bool {
+        let (totals, work) = (self.totals(), self.trial_work);
+        let cost = (forecast.widest * (work + forecast.branch_work)).min(PLAIN_COST);
         // What plain trials could overlook, by the rule of three, must not matter either.
-        let classes = self.sampler.classes;
-        let unseen =
-            3.0 * self.work_rate / PLAIN_WORK * classes.ids().map(|class| classes[class].duration).fold(0.0, f64::max);
-        (0..all.len()).all(|measure| {
-            let cost = relative(measure, round.plain_squares[measure]) * round.natural_work;
-            cost < (widest * work).min(PLAIN_COST) && unseen <= 0.02 * all[measure].value()
-        })
+        let unseen = 3.0 * work / self.sampler.window.to / PLAIN_WORK * self.sampler.classes.longest_duration();
+        self.per_trial(&self.plain_squares, &totals).iter().all(|variance| variance * work < cost)
+            && self.downtime.iter().all(|downtime| unseen <= 0.02 * downtime / self.simulated)
     }
 }
 
-impl Yield {
-    fn add(&mut self, episodes: f64, work: f64, squares: impl Iterator<Item = (usize, f64)>) {
-        self.episodes += episodes;
-        self.work += work;
-        squares.for_each(|(measure, square)| *self.squares.entry(measure).or_default() += square);
-    }
+fn trial(sampler: Sampler, plan: &Plan, number: u32) -> (Sample, Yields) {
+    let (mut yields, mut nested_work) = (Yields::new(), 0.0);
+    let sample = sampler.trial(plan, number, |branch| {
+        // A split after another failed attempt is part of the one that it branches off from, which ends later.
+        let (source, nested) = match branch.origin {
+            Origin::Episode(proposal) => (Source::Episodes(proposal.clone()), 0.0),
+            Origin::Split(Some(action)) => (Source::Splits(action), std::mem::take(&mut nested_work)),
+            Origin::Split(None) => return nested_work += branch.work,
+        };
+        let stratum = yields.entry(source).or_default();
+        (stratum.count, stratum.work) = (stratum.count + 1.0, stratum.work + branch.work + nested);
+        for (measure, downtime) in branch.downtime.iter().enumerate().filter(|(_, downtime)| **downtime > 0.0) {
+            let Moments { sum, squares } = stratum.moments.entry(measure).or_default();
+            (*sum, *squares) = (*sum + downtime, *squares + downtime * downtime);
+        }
+    });
+    (sample, yields)
 }

@@ -4,6 +4,8 @@
 
 use super::classes::{ClassId, Classes, FailureSet};
 use super::shape::Shape;
+use crate::sim::Action;
+use crate::sim::system::System;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -27,6 +29,8 @@ pub(super) struct Plan {
     rates: Vec<(Proposal, f64)>,
     /// By class: the runs of `rates` that share a cluster and involve the class.
     by_class: Vec<Vec<Range<usize>>>,
+    /// The share of an action's attempts at which the trial is split; 1 if it is not listed. None: no splits.
+    split_shares: Option<BTreeMap<Action, f64>>,
 }
 
 impl Plan {
@@ -37,9 +41,27 @@ impl Plan {
             run[0].0.set.iter().for_each(|(class, _)| by_class[class.0].push(first..first + run.len()));
             first += run.len();
         }
-        Self { rates, by_class }
+        Self { rates, by_class, split_shares: None }
     }
 
+    pub fn with_splits(self, shares: BTreeMap<Action, f64>, system: &System) -> Self {
+        Self { split_shares: system.has_attempts().then_some(shares), ..self }
+    }
+
+    /// The same splits, and no episodes.
+    pub fn plain(self) -> Self {
+        Self { split_shares: self.split_shares, ..Self::default() }
+    }
+
+    pub fn splits(&self) -> bool {
+        self.split_shares.is_some()
+    }
+
+    pub fn split_share(&self, action: Action) -> f64 {
+        self.split_shares.as_ref().map_or(0.0, |shares| shares.get(&action).copied().unwrap_or(1.0))
+    }
+
+    /// Whether it forces no failure of a component.
     pub fn is_empty(&self) -> bool {
         self.rates.is_empty()
     }
@@ -51,6 +73,11 @@ impl Plan {
     /// The proposals that involve a class, grouped by cluster.
     pub fn involving(&self, class: ClassId) -> impl Iterator<Item = &[(Proposal, f64)]> {
         self.by_class[class.0].iter().map(|run| &self.rates[run.clone()])
+    }
+
+    /// Episodes per simulated second.
+    pub fn rate(&self, proposal: &Proposal) -> f64 {
+        self.rates.binary_search_by(|(own, _)| own.cmp(proposal)).map_or(0.0, |at| self.rates[at].1)
     }
 
     /// Episodes per simulated second that force a set.

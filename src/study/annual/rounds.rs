@@ -1,19 +1,15 @@
 //! Runs rounds of trials until every reported mean has the requested precision, or the work limit is reached.
 
 use super::assessment::assess;
-use super::sampler::{Block, Sampler};
+use super::sampler::{Block, MIN_TRIALS, MIN_WORK, Sampler};
 use super::strategy::Strategy;
 use crate::checkpoint::{Unit, digest};
 use crate::results::annual::{Estimate, Estimates, SamplingSummary};
 use crate::scenario::model::Year;
+use crate::study::context::Context;
 use crate::study::progress::{Phase, Progress};
-use crate::study::work;
 use std::ops::Range;
 
-/// The least work and the fewest trials before the precision is judged. A smaller sample that looks precise has often
-/// just missed its large values.
-const MIN_WORK: f64 = 200_000.0;
-const MIN_TRIALS: u32 = 12;
 /// The fewest trials of a system so large that they exceed the work limit.
 const MIN_LARGE_TRIALS: u32 = 8;
 /// The work after which a design gives up on ±10%. It grows with a tighter precision, down to ±2%.
@@ -40,7 +36,8 @@ impl Rounds<'_> {
         loop {
             let trials = limit.map_or(goal, |limit| if context.is_stripe() { limit } else { goal.min(limit) });
             let is_whole = self.extend(&mut total, trials, expected);
-            if !is_whole || context.is_stripe() || total.estimates.trials == 0 {
+            if !is_whole || context.is_stripe() || total.estimates.trials == 0 || context.exceeded_limit.get().is_some()
+            {
                 return (trials, None);
             }
             let summary = assess(&mut total, sampler, strategy, settings.precision.0);
@@ -74,7 +71,7 @@ impl Rounds<'_> {
         let blocks = (0..).zip(self.strategy.blocks(goal)).skip_while(|(_, trials)| trials.start < done);
         let saved_plan = context.checkpoint.and_then(|_| postcard::to_allocvec(&self.strategy.plan).ok());
         let basis = &digest(&saved_plan.unwrap_or_default());
-        let run = |(): &mut (), (number, trials): (u32, Range<u32>)| {
+        let run = |context: &Context, (): &mut (), (number, trials): (u32, Range<u32>)| {
             let unit =
                 Unit { name: format!("trials-{}-{}", trials.start, trials.end - 1), number: Some(number + 1), basis };
             (
@@ -93,7 +90,7 @@ impl Rounds<'_> {
             context
                 .report(Progress { precision, ..Progress::new(Phase::Annual, end.into(), expected.max(goal).into()) });
         };
-        work::share(context.threads, blocks, context.stop, || (), run, take);
+        context.share(blocks, || (), run, take);
         is_whole
     }
 }

@@ -82,9 +82,10 @@ impl Shape {
         Reach { slope, offset }
     }
 
-    /// The failures of one episode in order of time, the first one at `start`.
-    pub fn draw(self, set: &FailureSet, start: f64, classes: &Classes, random: &mut Draw) -> Failures {
-        let processes = pick(set, classes, random);
+    /// The failures of one episode in order of time, the first one at `start`. The uniform random number `choice` picks
+    /// one of the components.
+    pub fn draw(self, set: &FailureSet, start: f64, choice: f64, classes: &Classes, random: &mut Draw) -> Failures {
+        let processes = pick(set, choice, classes, random);
         // The anchor is the first failure of a queue, and otherwise the last one.
         let [anchor, long] = [(); 2].map(|()| random.random_range(0..processes.len()));
         let mut failures = Failures::new();
@@ -169,11 +170,13 @@ impl Shape {
 }
 
 /// Picks distinct components uniformly, and a failure mode of each.
-fn pick<'a>(set: &FailureSet, classes: &'a Classes, random: &mut Draw) -> SmallVec<[&'a Process; 4]> {
+fn pick<'a>(set: &FailureSet, choice: f64, classes: &'a Classes, random: &mut Draw) -> SmallVec<[&'a Process; 4]> {
     let mut picked: SmallVec<[&Process; 4]> = SmallVec::new();
     for class in set.members() {
         let modes = loop {
-            let component = random.random_range(0..classes[class].size());
+            let size = classes[class].size();
+            let component =
+                if picked.is_empty() { (choice * size as f64) as usize } else { random.random_range(0..size) };
             if picked.iter().all(|process| (process.class, process.component) != (class, component)) {
                 break &classes[class].components[component];
             }

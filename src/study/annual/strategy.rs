@@ -10,6 +10,7 @@ use super::survey::Survey;
 use crate::results::annual::Window;
 use crate::scenario::model::Sampling;
 use crate::sim::engine::mix;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The work for the search for cut sets.
@@ -49,16 +50,21 @@ impl Strategy {
         let work_rate = calibration.trial(&Plan::default(), 0, |_| {}).work / length;
         let trial_work = work_rate * sampler.window.to;
         let survey = Survey::new(sampler, SURVEY_WORK);
-        let plain = Self { survey, trial_work, ..Self::unplanned(sampler) };
+        let plain = Self {
+            survey,
+            trial_work,
+            plan: Plan::default().with_splits(BTreeMap::new(), sampler.context.system),
+            ..Self::unplanned(sampler)
+        };
         if sampling == Sampling::Plain || sampler.context.is_stopped() {
             return plain;
         }
-        let pilot::Allocation { plan, overhead, plain_is_faster } = pilot::allocate(sampler, &plain.survey, work_rate);
+        let pilot::Choice { plan, overhead, plain_is_faster } = pilot::choose(sampler, &plain.survey, trial_work);
         let missed = plain.unsampled(sampler, pilot::PLAIN_WORK / work_rate);
         let meets_all = missed.iter().zip(&plain.survey.totals).all(|(missed, total)| *missed <= 0.001 * total)
             && plain.survey.lasting.is_empty();
         if sampling == Sampling::Auto && plain_is_faster && meets_all {
-            return plain;
+            return Self { plan: plan.plain(), ..plain };
         }
         Self { plan, trial_work: trial_work * overhead, ..plain }
     }

@@ -7,6 +7,7 @@ use super::shape::Shape;
 use crate::results::Goal;
 use crate::results::amount::YEAR;
 use crate::results::annual::{Measures, Window};
+use crate::sim::Action;
 use crate::sim::system::System;
 use crate::study::context::Context;
 use std::sync::atomic::AtomicBool;
@@ -26,8 +27,24 @@ services:
       wear: {mtbf: {weibull: {mean: 40 h, shape: 2}}, mttr: {uniform: [1 h, 3 h]}}
 ";
 
+/// A primary fails every 20 hours. Some promotions take an hour, in which any failure may intervene.
+const GROUP: &str = "
+hadr: 1
+places: {hall: {failures: {}}}
+users: {all: {count: 1, enter: store}}
+services:
+  store:
+    instances: 3
+    failures: {crash: {mtbf: 20 h, mttr: 1 h}}
+    failover: {voters: managed, detect: {noticed_after: 0 s}, promotion: {duration: 1 min, success: 98%, else: 1 h}}
+";
+
 fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
-    let document = crate::scenario::read("pool.yaml", POOL.as_bytes()).ok().unwrap();
+    with_system(POOL, shapes, order, test);
+}
+
+fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
+    let document = crate::scenario::read("pool.yaml", text.as_bytes()).ok().unwrap();
     let (system, stop) = (System::new(&document.designs[0].scenario), AtomicBool::new(false));
     let context = Context {
         system: &system,
@@ -39,6 +56,7 @@ fn with_plan(shapes: &[Shape], order: usize, test: impl Fn(Sampler, &Plan)) {
         stop: &stop,
         on_progress: &|_| {},
         unsettled: Default::default(),
+        exceeded_limit: Default::default(),
     };
     let window = Window { from: YEAR / 100.0, to: YEAR / 10.0 };
     let (classes, counted) = (Classes::new(&system, window.to), Goal::counted(&[], &system));
@@ -68,6 +86,24 @@ fn every_shape_is_unbiased() {
             assert!(mean.precision() < 0.1, "{shapes:?}: {mean:?}");
         });
     }
+}
+
+/// Splits in trials, in episodes and in other splits all have to agree with plain sampling, within four standard errors.
+#[test]
+fn splits_are_unbiased() {
+    use Shape::*;
+    with_system(GROUP, &[], 1, |sampler, empty| {
+        let plain = sampler.block(empty, 0..1500).estimates.all[0].unavailability;
+        for (shapes, order) in [(&[][..], 1), (&[Overlap, Trigger], 1), (&[Trigger], 2)] {
+            with_system(GROUP, shapes, order, |sampler, plan| {
+                let shares = [(Action::Promotion(0), 0.1)].into();
+                let plan = plan.clone().with_splits(shares, sampler.context.system);
+                let mean = sampler.block(&plan, 2000..2150).estimates.all[0].unavailability;
+                let margin = 2.0 * mean.half_width().hypot(plain.half_width());
+                assert!((mean.mean - plain.mean).abs() < margin && margin < 0.15 * plain.mean, "{mean:?}, {plain:?}");
+            });
+        }
+    });
 }
 
 #[test]

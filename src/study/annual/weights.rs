@@ -8,19 +8,28 @@
 //! A lasting episode has episodes of its own. So a cluster that lies wholly after a lasting one can also be produced by
 //! both together, and its exposure grows by that factor.
 //!
+//! A failed attempt opens a cluster too. Any copy of the trial can be split at it, so it multiplies the weight by
+//! `1 / (1 + its exposure)`.
+//!
 //! Invariant: whether and how long a cluster is open depends only on what happened, never on what was forced.
 
+use super::attempts::{Split, Splitter};
 use super::classes::{Classes, HOUR};
 use super::plan::{Plan, Proposal};
-use super::shape::{Observed, Shape};
+use super::shape::{Failures, Observed, Shape};
 use crate::results::annual::Ledger;
-use crate::sim::{Failure, Observer, Occurrence, Source, Trial};
+use crate::sim::engine::TICK;
+use crate::sim::{AttemptId, Failure, Observer, Occurrence, Source, Trial};
 use smallvec::SmallVec;
 
 /// A cluster outlasts its repairs by this time and a quarter of its length, to cover catch-up and failback.
 pub(super) const COOLDOWN: f64 = 6.0 * HOUR;
 /// Below this, the trials sample the failures far better than the episodes do, and no cluster is opened.
 const MIN_EXPOSURE: f64 = 0.02;
+/// The cluster of a failed attempt waits for the repairs of the moment, but for no hidden failure.
+const MAX_WAIT: f64 = 72.0 * HOUR;
+/// An outage that began this long before a failed attempt can be the one that it prolongs.
+const LOOKBACK: f64 = 7.0 * 24.0 * HOUR;
 
 #[derive(Clone)]
 struct Cluster {
@@ -30,6 +39,7 @@ struct Cluster {
     unrepaired: SmallVec<[Source; 4]>,
     cooled_at: f64,
     is_forced: bool,
+    is_attempt: bool,
     /// When it opened if it is lasting, and otherwise infinite.
     lasts_from: f64,
 }
@@ -52,14 +62,19 @@ pub(super) struct Weighted<'a> {
     /// Failures that a later one can still join, sorted by component.
     recent: Vec<Observed<'a>>,
     clusters: Vec<Cluster>,
-    episode: Option<(&'a Proposal, &'a [Failure])>,
+    episode: Option<(&'a Proposal, Failures)>,
+    splitter: Splitter,
+    /// How many failed attempts are forced in this copy of the trial, or in those that it was made from.
+    forced_attempts: usize,
+    /// The trial is paused once `work` reaches this.
+    pause_at: f64,
     /// In an episode of a lasting episode: when the lasting cluster opened.
     nested_after: f64,
     now: f64,
 }
 
 impl<'a> Weighted<'a> {
-    pub fn new(ledger: Ledger<'a>, classes: &'a Classes, plan: &'a Plan) -> Self {
+    pub fn new(ledger: Ledger<'a>, classes: &'a Classes, plan: &'a Plan, seed: u64) -> Self {
         Self {
             ledger,
             work: 0.0,
@@ -68,34 +83,93 @@ impl<'a> Weighted<'a> {
             recent: Vec::new(),
             clusters: Vec::new(),
             episode: None,
+            splitter: Splitter { seed, ..Splitter::default() },
+            forced_attempts: 0,
+            pause_at: f64::INFINITY,
             nested_after: f64::NEG_INFINITY,
             now: 0.0,
         }
     }
 
-    /// The observer of an episode that forces these failures.
-    pub fn branch<'e>(&mut self, proposal: &'e Proposal, failures: &'e [Failure]) -> Weighted<'e>
-    where
-        'a: 'e,
-    {
-        let (ledger, recent) = (self.ledger.branch(), self.recent.clone());
-        let clusters = self.clusters.iter().map(|cluster| Cluster { is_forced: false, ..cluster.clone() }).collect();
-        let nested_after = self.forced().map_or(f64::NEG_INFINITY, |cluster| cluster.lasts_from);
-        Weighted { ledger, recent, clusters, episode: Some((proposal, failures)), work: 0.0, nested_after, ..*self }
+    /// The observer of a copy of the trial. Its ledger has no tallies, and the weight 0.
+    pub fn fork(&self) -> Self {
+        let (recent, clusters, episode) = (self.recent.clone(), self.clusters.clone(), self.episode.clone());
+        Self {
+            ledger: self.ledger.fork(),
+            recent,
+            clusters,
+            episode,
+            splitter: self.splitter.clone(),
+            work: 0.0,
+            ..*self
+        }
+    }
+
+    /// Makes it the observer of an episode that forces these failures.
+    pub fn expect_episode(&mut self, proposal: &'a Proposal, failures: Failures, seed: u64) {
+        self.nested_after = self.forced().map_or(f64::NEG_INFINITY, |cluster| cluster.lasts_from);
+        self.clusters.iter_mut().for_each(|cluster| cluster.is_forced &= cluster.is_attempt);
+        (self.episode, self.splitter.seed) = (Some((proposal, failures)), seed);
+    }
+
+    /// Makes it the observer of a split.
+    pub fn expect_failure(&mut self, attempt: AttemptId) {
+        self.splitter.pending.push(attempt);
+        self.forced_attempts += 1;
+    }
+
+    pub fn may_split(&self) -> bool {
+        self.plan.splits()
+    }
+
+    pub fn take_splits(&mut self) -> Vec<Split> {
+        std::mem::take(&mut self.splitter.splits)
+    }
+
+    pub fn pause_after(&mut self, work: f64) {
+        self.pause_at = self.work + work;
+    }
+
+    pub fn is_paused(&self) -> bool {
+        self.work >= self.pause_at
     }
 
     /// Whether downtime counts now.
     pub fn counts(&self) -> bool {
-        self.episode.is_none() || self.forced().is_some()
+        (self.episode.is_none() || self.forced().is_some()) && self.forced_attempts().count() == self.forced_attempts
     }
 
+    /// Whether downtime stops counting for good by a time, up to which nothing else happens.
+    pub fn ends_by(&self, time: f64) -> bool {
+        self.end() <= time
+    }
+
+    /// The cluster that this episode has forced.
     fn forced(&self) -> Option<&Cluster> {
-        self.clusters.iter().find(|cluster| cluster.is_forced)
+        self.clusters.iter().find(|cluster| cluster.is_forced && !cluster.is_attempt)
+    }
+
+    fn forced_attempts(&self) -> impl Iterator<Item = &Cluster> {
+        self.clusters.iter().filter(|cluster| cluster.is_forced && cluster.is_attempt)
+    }
+
+    /// When downtime stops counting for good, unless something else happens.
+    #[inline]
+    fn end(&self) -> f64 {
+        let of_episode = match self.episode.as_ref().and_then(|(_, failures)| failures.last()) {
+            Some(last) if last.at <= self.now => self.forced().map_or(self.now, |cluster| cluster.end(&self.ledger)),
+            _ => f64::INFINITY,
+        };
+        match self.forced_attempts - self.splitter.pending.len() {
+            0 => of_episode,
+            occurred if self.forced_attempts().count() < occurred => self.now,
+            _ => self.forced_attempts().map(|cluster| cluster.end(&self.ledger)).fold(of_episode, f64::min),
+        }
     }
 
     /// Books everything up to the end of the trial, or of the episode if that is earlier.
     pub fn close(&mut self, end: f64) {
-        let end = end.min(self.deadline()).max(self.now);
+        let end = end.min(self.end()).max(self.now);
         self.advance(end);
         self.ledger.close(end);
     }
@@ -116,8 +190,10 @@ impl<'a> Weighted<'a> {
     }
 
     fn reweigh(&mut self) {
-        let exposure: f64 = self.clusters.iter().map(|cluster| cluster.exposure).sum();
-        self.ledger.set_weight(if self.counts() { 1.0 / (1.0 + exposure) } else { 0.0 }, self.now);
+        let of = |is_attempt: bool| self.clusters.iter().filter(move |cluster| cluster.is_attempt == is_attempt);
+        let failures = 1.0 + of(false).map(|cluster| cluster.exposure).sum::<f64>();
+        let paths = of(true).fold(failures, |paths, cluster| paths * (1.0 + cluster.exposure));
+        self.ledger.set_weight(if self.counts() { paths.recip() } else { 0.0 }, self.now);
     }
 
     #[inline(never)]
@@ -125,13 +201,41 @@ impl<'a> Weighted<'a> {
         let (now, system) = (trial.at.now, trial.system);
         self.work += 0.02 * self.clusters.len() as f64;
         self.advance(now);
-        trial.health.occurrences().iter().for_each(|occurrence| self.open(occurrence, trial));
+        if !self.plan.is_empty() {
+            trial.health.occurrences().iter().for_each(|occurrence| self.open(occurrence, trial));
+        }
+        if self.splitter.seen < trial.at.attempts.count() {
+            self.follow_attempts(trial);
+        }
         for cluster in &mut self.clusters {
             if cluster.unrepaired.iter().any(|&source| !trial.health.has_failed(source, system)) {
                 cluster.unrepaired.retain(|source| trial.health.has_failed(*source, system));
                 if cluster.unrepaired.is_empty() {
                     cluster.cooled_at = now + COOLDOWN + (now - cluster.began) / 4.0;
                 }
+            }
+        }
+    }
+
+    fn follow_attempts(&mut self, trial: &Trial) {
+        let attempts = &trial.at.attempts;
+        for attempt in attempts.since(std::mem::replace(&mut self.splitter.seen, attempts.count())) {
+            let depth = self.clusters.iter().filter(|cluster| cluster.is_attempt).count();
+            let exposure = self.splitter.consider(attempt, depth, self.plan);
+            if attempt.has_failed && exposure > 0.0 {
+                self.clusters.push(Cluster {
+                    exposure,
+                    began: (self.now - LOOKBACK).max(TICK),
+                    unrepaired: SmallVec::new(),
+                    cooled_at: self.now
+                        + attempt.delay
+                        + COOLDOWN
+                        + (3.0 * self.classes.longest_duration()).min(MAX_WAIT),
+                    is_forced: self.splitter.pending.extract_if(.., |id| *id == attempt.id).count() > 0,
+                    is_attempt: true,
+                    lasts_from: f64::INFINITY,
+                });
+                self.reweigh();
             }
         }
     }
@@ -151,8 +255,11 @@ impl<'a> Weighted<'a> {
         });
         let occurred =
             |forced: &Failure| *forced == failure || self.recent.iter().any(|observed| observed.failure == *forced);
-        let completed =
-            self.episode.filter(|(_, forced)| forced.last() == Some(&failure) && forced.iter().all(occurred));
+        let completed = self
+            .episode
+            .as_ref()
+            .filter(|(_, forced)| forced.last() == Some(&failure) && forced.iter().all(occurred))
+            .map(|(proposal, _)| *proposal);
         let mut earlier: SmallVec<[Observed; 8]> = SmallVec::new();
         for proposals in self.plan.involving(process.class) {
             let first @ Proposal { set, shape } = &proposals[0].0;
@@ -188,7 +295,8 @@ impl<'a> Weighted<'a> {
                     unrepaired: down.map(|failure| failure.source).filter(|_| !is_lasting).collect(),
                     cooled_at: f64::INFINITY,
                     is_forced: self.nested_after < oldest
-                        && completed.is_some_and(|(proposal, _)| proposal.shares_cluster(first)),
+                        && completed.is_some_and(|proposal| proposal.shares_cluster(first)),
+                    is_attempt: false,
                 });
             }
         }
@@ -208,7 +316,7 @@ impl Observer for Weighted<'_> {
         let quarters =
             1 + trial.health.changed().len() + 4 * trial.traffic.changed().len() + 8 * trial.serve.updates().len();
         self.work += f64::from(quarters as u32) / 4.0;
-        if !self.plan.is_empty() {
+        if !self.plan.is_empty() || self.plan.splits() {
             self.update(trial);
         }
         self.ledger.after(trial);
@@ -216,11 +324,6 @@ impl Observer for Weighted<'_> {
 
     #[inline]
     fn deadline(&self) -> f64 {
-        match self.episode {
-            Some((_, [.., last])) if last.at <= self.now => {
-                self.forced().map_or(self.now, |cluster| cluster.end(&self.ledger))
-            }
-            _ => f64::INFINITY,
-        }
+        if self.is_paused() { f64::NEG_INFINITY } else { self.end() }
     }
 }

@@ -1,6 +1,7 @@
 //! Charts as SVG or PNG. They need only a report, so they can be redrawn from a saved result.
 
 mod availability;
+mod backtest;
 mod canvas;
 mod causes;
 mod contender;
@@ -8,7 +9,6 @@ mod cost;
 mod designs;
 mod exceedance;
 mod fallback;
-mod history;
 mod letters;
 mod limits;
 mod load;

@@ -63,7 +63,8 @@ pub(super) struct Slide {
 impl Slide {
     /// `about` says what is plotted.
     pub fn new(report: &Report, title: String, about: &str) -> Self {
-        let doubt = (report.interrupted || !report.unsettled.is_empty()).then_some("INCOMPLETE RUN");
+        let doubt = (report.interrupted || !report.unsettled.is_empty() || !report.exceeded_limits.is_empty())
+            .then_some("INCOMPLETE RUN");
         let parts = [doubt, Some(about), report.variant.as_deref(), Some(&report.title)];
         let parts: Vec<&str> = parts.into_iter().flatten().filter(|part| !part.is_empty()).collect();
         Self { title, subtitle: parts.join(" · "), ..Self::default() }

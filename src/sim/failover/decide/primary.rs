@@ -66,6 +66,9 @@ impl Decider<'_> {
     /// that do not reach each other both go on, whatever their common standbys have heard.
     fn knows_successor(&self, node: NodeId) -> bool {
         let view = self.view();
+        if view.member(node).term >= view.state.last_term {
+            return false;
+        }
         let is_free = |other| other == node || view.primary_of(other).is_none_or(|primary| primary == node);
         let asked = if self.consults_voters() {
             view.reach(node)

@@ -1,6 +1,7 @@
 //! The promotion of a node, from its start to its completion.
 
 use super::Decider;
+use crate::sim::attempts::Action;
 use crate::sim::change::Change;
 use crate::sim::failover::member::{Cause, Promotion, Role};
 use crate::sim::failover::timing::Timer;
@@ -9,12 +10,14 @@ use crate::sim::system::NodeId;
 impl Decider<'_> {
     /// Starts to promote a node, in the first of its terms from `least` on.
     pub(super) fn begin_promotion(&mut self, node: NodeId, least: u32, cause: Cause) {
+        let spec = self.view().spec;
+        let (action, success, key) = (Action::Promotion(spec.rules.service), spec.rules.success, spec.key_of(node));
+        let succeeds = self.scheduler.at.attempt(action, success, key ^ 2);
         let (view, at, now) = (self.view(), &*self.scheduler.at, self.now);
-        let (rules, key) = (&view.spec.rules, view.spec.key_of(node));
+        let rules = &view.spec.rules;
         // Each node has terms of its own, so no two primaries share one, even if neither knows of the other.
         let (turn, nodes) = (u32::from(view.layout.rank[node]) + 1, view.spec.data_nodes().len());
         let term = least + (turn + nodes - least % nodes) % nodes;
-        let succeeds = rules.success >= 1.0 || at.chance.phase(key ^ 2, now) < rules.success;
         let duration = match &rules.cross_site_promotion {
             _ if !succeeds => &rules.by_hand,
             Some(remote) if !view.is_local(node) => remote,
@@ -31,6 +34,9 @@ impl Decider<'_> {
         if let Some(fencing) = self.fencing_time(node, former) {
             promotion.fencing.start(former, now + fencing, &mut self.scheduler);
             duration += fencing;
+        }
+        if !succeeds {
+            self.scheduler.at.attempts.delay_by(duration);
         }
         if duration > 0.0 {
             let manner = if succeeds { "" } else { ", manually: the automatic attempt failed" };

@@ -9,6 +9,8 @@ impl Builder<'_> {
     pub(super) fn recovery(&mut self, id: Service, service: &model::Service) {
         let (restart, replacement) = (service.restart.as_ref().map(Law::new), service.replacement_time().map(Law::new));
         if restart.is_none() && replacement.is_none() {
+            let repair = self.scenario.assume.server.mttr.as_ref().filter(|_| service.fails_to_start.0 > 0.0);
+            self.system.placement.spare_repairs.extend(repair.map(|mttr| (id, Law::rate(mttr))));
             return;
         }
         // A guest has no hardware, so a restart ends every failure that states no repair time of its own.

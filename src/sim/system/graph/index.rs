@@ -88,8 +88,18 @@ impl<I: Id> Ids<I> {
 }
 
 /// A vector indexed by `I`.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Table<I, T>(Vec<T>, PhantomData<I>);
+
+impl<I, T: Clone> Clone for Table<I, T> {
+    fn clone(&self) -> Self {
+        Self(self.0.clone(), PhantomData)
+    }
+
+    fn clone_from(&mut self, source: &Self) {
+        self.0.clone_from(&source.0);
+    }
+}
 
 impl<I: Id, T> Table<I, T> {
     pub fn with_len(len: usize) -> Self

@@ -11,6 +11,7 @@ mod pools;
 mod profile;
 mod repoints;
 mod schedule;
+mod traversal;
 
 use super::{Group, Instance, NeedSpec, Place, Site, Spot};
 use crate::scenario::model::{Overload, ReadFrom};
@@ -80,9 +81,6 @@ impl Graph {
     }
 }
 
-/// A set of flows of one user group. All flows beyond the 63rd share the last bit.
-pub(crate) type FlowSet = u64;
-
 pub(crate) struct UserGroupSpec {
     /// Demand at the peak.
     pub peak: f64,
@@ -101,18 +99,18 @@ pub(crate) struct UserGroupSpec {
     /// The flows in which its users sign in: those to its entry points, and on to their members. Empty without
     /// `sign_in_needs`.
     pub sign_in_flows: Vec<FlowId>,
+    /// Whether nothing on its paths reacts to the single steps of a migration or of retries.
+    pub allows_ramps: bool,
 }
 
 pub(crate) struct EntrySpec {
     pub edge: EdgeId,
-    pub downstream: FlowSet,
 }
 
 pub(crate) struct FeatureSpec {
     /// Whether it is available while service is degraded.
     pub works_limited: bool,
     pub needs: Vec<FeatureNeed>,
-    pub downstream: FlowSet,
 }
 
 /// A dependency of a feature, resolved from the place where its users are served.
@@ -247,12 +245,16 @@ pub(crate) struct FlowSpec {
     pub cells: Ids<CellId>,
     pub targets: Ids<TargetId>,
     pub branches: Ids<BranchId>,
-    pub bit: FlowSet,
-    /// All flows that it can reach, without and with itself.
-    pub dependencies: FlowSet,
-    pub downstream: FlowSet,
+    /// Its position in `UserGroupSpec::flows`.
+    pub position: u32,
+    /// The flows that have a route to it.
+    pub callers: SmallVec<[FlowId; 4]>,
     /// Whether several paths lead here.
     pub merges: bool,
+    /// Whether one user can depend on several of those paths at once.
+    pub is_shared: bool,
+    /// Whether so many paths lead on from here that a traversal remembers its result.
+    pub is_memoized: bool,
     /// Whether its pool has no dependencies, no admission limits and no sticky sessions, and nobody can be locked out.
     pub is_sink: bool,
     /// Whether it determines where its users are served, and so what their features depend on.
@@ -295,6 +297,8 @@ pub(crate) struct BranchSpec {
     /// The placement. None for a pool of members, whose only edge leads to them.
     pub spot: Option<Spot>,
     pub edges: Ids<EdgeId>,
+    /// Whether its users always fare as those of the flow's previous branch do.
+    pub repeats_previous: bool,
 }
 
 pub(crate) struct EdgeSpec {

@@ -13,6 +13,8 @@ pub(crate) struct Step {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Schedule {
     pub steps: Vec<Step>,
+    /// Whether the steps are equal and evenly spaced.
+    pub is_uniform: bool,
 }
 
 /// The quantile at which an unbounded distribution is cut off.
@@ -37,7 +39,7 @@ impl Schedule {
                 nodes.windows(2).map(|p| step(p[0], 1.0 - (p[0] + p[1]) / 2.0)).chain([step(last, 0.0)]).collect()
             }
         };
-        Self { steps }
+        Self { steps, is_uniform: matches!(distribution, Distribution::Uniform { .. }) }
     }
 
     /// The same steps, counted from the first.
@@ -47,9 +49,15 @@ impl Schedule {
         self
     }
 
+    /// For a schedule that began at `start`: how many steps have been taken by `now`.
+    #[inline]
+    pub fn steps_by(&self, start: f64, now: f64) -> usize {
+        self.steps.partition_point(|step| start + step.delay <= now)
+    }
+
     /// For a schedule that began at `start`: the share still waiting at `now`, and the time of the next step.
     pub fn progress(&self, start: f64, now: f64) -> (f64, f64) {
-        let done = self.steps.partition_point(|step| start + step.delay <= now);
+        let done = self.steps_by(start, now);
         let remaining = done.checked_sub(1).map_or(1.0, |last| self.steps[last].remaining);
         (remaining, self.steps.get(done).map_or(f64::INFINITY, |next| start + next.delay))
     }

@@ -79,6 +79,7 @@ impl Pools {
     fn instance_loads(&self, id: PoolId, views: &Views, cx: &Context) -> Vec<(Instance, Option<f64>)> {
         let pool = &cx.graph.pools[id];
         let mut loads: Vec<_> = pool.instances.clone().map(|instance| (instance, None)).collect();
+        let classes: Vec<usize> = pool.instances.clone().map(|instance| cx.class_of(id, instance)).collect();
         let mut by_class = vec![0.0; pool.classes.len()];
         for (view, spec) in pool.views.iter().zip(&cx.graph.views[pool.views]) {
             for (class, (load, target)) in by_class.iter_mut().zip(&views.targets[spec.targets]).enumerate() {
@@ -86,8 +87,11 @@ impl Pools {
                     |flow: FlowId| self.cells[cx.graph.flows[flow].cells.at(class)].sessions * self.flows[flow].weight;
                 *load = spec.flows.iter().map(of_flow).sum::<f64>() / f64::from(target.serving.max(1));
             }
-            for (instance, load) in loads.iter_mut().filter(|(instance, _)| views.is_serving(view, *instance, cx)) {
-                *load.get_or_insert(0.0) += by_class[cx.class_of(id, *instance)];
+            let (targets, open) = (&views.targets[spec.targets], cx.watch.checks.open_instances(view.0, cx.system));
+            for (((_, load), &class), is_open) in loads.iter_mut().zip(&classes).zip(open) {
+                if targets[class].serving > 0 && (pool.per_instance || is_open) {
+                    *load.get_or_insert(0.0) += by_class[class];
+                }
             }
         }
         loads

@@ -8,6 +8,7 @@ mod policy;
 use super::context::NEGLIGIBLE;
 use super::pool::Arrival;
 use super::worklist::Worklist;
+use crate::sim::refill::clone_in_place;
 use crate::sim::system::graph::{BranchId, EntryId, FlowId, Graph, Inflow, RouteId, Table};
 use entry::Migration;
 
@@ -28,7 +29,6 @@ struct Inbox {
     retargeted: bool,
 }
 
-#[derive(Clone)]
 pub(super) struct Routing {
     pub routes: Table<RouteId, Route>,
     pub branches: Table<BranchId, Route>,
@@ -37,6 +37,8 @@ pub(super) struct Routing {
     /// Flows to update.
     pub pending: Worklist<FlowId>,
 }
+
+clone_in_place!(Routing { routes, branches, migrations, inboxes, pending });
 
 impl Routing {
     pub fn new(graph: &Graph) -> Self {

@@ -6,6 +6,7 @@ mod monitor;
 mod replicated;
 
 use super::context::Context;
+use crate::sim::refill::clone_in_place;
 use crate::sim::system::graph::{Graph, PoolKind, Table, TargetId, ViewId};
 use crate::sim::system::{Group, Instance, Level, NodeId, NodeSet};
 use crate::sim::watch::InstanceNews;
@@ -80,7 +81,6 @@ pub(super) enum DisconnectKind {
     Unanswered(Instance),
 }
 
-#[derive(Clone)]
 pub(super) struct Views {
     pub all: Table<ViewId, View>,
     pub targets: Table<TargetId, Target>,
@@ -88,6 +88,8 @@ pub(super) struct Views {
     /// The result of the last `refresh`.
     pub disconnects: Vec<Disconnect>,
 }
+
+clone_in_place!(Views { all, targets, partition_primaries, disconnects });
 
 impl Views {
     pub fn new(graph: &Graph) -> Self {

@@ -1,0 +1,141 @@
+//! Attempts that succeed only with some probability, and the means to stratify trials by their outcomes.
+
+use super::engine::{Chance, mix};
+use super::system::{Runbook, Service, System};
+use smallvec::SmallVec;
+
+/// Keys the random number that decides the first failed attempt of a scripted trial.
+const FIRST_FAILURE: u64 = 0x4154_5445_4D50_5453;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub(crate) enum Action {
+    Promotion(Service),
+    ColdStart(Service),
+    /// A runbook, and the index of its step.
+    Step(Runbook, usize),
+}
+
+/// Identifies an attempt within a trial, and within every copy of it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct AttemptId {
+    /// In seconds.
+    pub at: f64,
+    key: u64,
+}
+
+impl System {
+    /// Whether any action can both succeed and fail.
+    pub(crate) fn has_attempts(&self) -> bool {
+        let promotions = self.groups.iter().map(|group| group.success);
+        let steps = self.runbooks.iter().flat_map(|runbook| &runbook.steps).map(|step| step.success);
+        let starts = self.services.iter().map(|service| service.fails_to_start);
+        promotions.chain(steps).chain(starts).any(|probability| 0.0 < probability && probability < 1.0)
+    }
+}
+
+impl AttemptId {
+    pub fn hash(self) -> u64 {
+        mix(self.key ^ mix(self.at.to_bits()))
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Attempt {
+    pub id: AttemptId,
+    pub action: Action,
+    pub failure_probability: f64,
+    pub has_failed: bool,
+    /// The seconds by which its failure delays the recovery, if that is known at once.
+    pub delay: f64,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Attempts {
+    /// Those at the time of the latest one.
+    latest: Vec<Attempt>,
+    count: usize,
+    forced: SmallVec<[AttemptId; 2]>,
+    /// The probability that any attempt so far fails.
+    risk: f64,
+    /// Until an attempt of a scripted trial has failed: the `risk` beyond which one does.
+    threshold: Option<f64>,
+}
+
+impl Attempts {
+    /// A scripted trial has a failed attempt if its attempts together fail with a higher probability than this uniform
+    /// random number. Trials can therefore be assigned to strata before they run.
+    pub fn threshold(chance: Chance) -> f64 {
+        chance.phase(FIRST_FAILURE, 0.0)
+    }
+
+    pub(super) fn reset(&mut self, chance: Chance, is_scripted: bool) {
+        let threshold = (is_scripted && chance != Chance::Expected).then(|| Self::threshold(chance));
+        *self = Self { threshold, ..Self::default() };
+    }
+
+    pub fn count(&self) -> usize {
+        self.count
+    }
+
+    pub fn risk(&self) -> f64 {
+        self.risk
+    }
+
+    /// The attempts after the first `count`, all of which must have been made in the current instant.
+    pub fn since(&self, count: usize) -> &[Attempt] {
+        &self.latest[self.latest.len() - (self.count - count)..]
+    }
+
+    /// Makes a future attempt fail.
+    pub fn force_failure(&mut self, id: AttemptId) {
+        self.forced.push(id);
+    }
+
+    /// Returns whether an attempt succeeds. Attempts with the same `key` and time are one.
+    pub(super) fn make(&mut self, action: Action, success: f64, key: u64, chance: Chance, now: f64) -> bool {
+        if success >= 1.0 || success <= 0.0 {
+            return success >= 1.0;
+        }
+        let id = AttemptId { at: now, key };
+        if self.latest.first().is_some_and(|earlier| earlier.id.at != now) {
+            self.latest.clear();
+        }
+        if let Some(same) = self.latest.iter().rfind(|earlier| earlier.id == id) {
+            return !same.has_failed;
+        }
+        self.risk += (1.0 - self.risk) * (1.0 - success);
+        let by_chance = self.threshold.map_or_else(|| chance.phase(key, now) >= success, |limit| limit < self.risk);
+        let has_failed = by_chance || self.forced.contains(&id);
+        self.threshold.take_if(|_| has_failed);
+        self.latest.push(Attempt { id, action, failure_probability: 1.0 - success, has_failed, delay: 0.0 });
+        self.count += 1;
+        !has_failed
+    }
+
+    /// Sets the `delay` of the attempt that has just failed.
+    pub(super) fn delay_by(&mut self, seconds: f64) {
+        self.latest.last_mut().into_iter().for_each(|attempt| attempt.delay = seconds);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The standard error of each share is below 0.0016.
+    #[test]
+    fn attempts_of_a_scripted_trial_are_independent() {
+        let mut counts = [0.0; 4];
+        for number in 0..100_000 {
+            let (chance, mut attempts) = (Chance::trial(1, number), Attempts::default());
+            attempts.reset(chance, true);
+            let [first, second] = [(0.9, 1), (0.7, 2)]
+                .map(|(success, key)| usize::from(attempts.make(Action::Promotion(0), success, key, chance, 5.0)));
+            assert_eq!(first + second < 2, Attempts::threshold(chance) < 1.0 - 0.9 * 0.7);
+            counts[2 * first + second] += 1e-5;
+        }
+        for (found, exact) in counts.into_iter().zip([0.1 * 0.3, 0.1 * 0.7, 0.9 * 0.3, 0.9 * 0.7]) {
+            assert!(f64::abs(found - exact) < 0.006, "{counts:?}");
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! The limits on the events of one trial, and what keeps a trial busy when it reaches one.
+
+use super::order::{Event, Order};
+use super::system::{Service, System};
+
+/// Each limit has a fixed part, and a part for each instance and each simulated partition. Simultaneous events count as
+/// one.
+const CASCADE: (u64, u64) = (1_000_000, 200);
+const TOTAL: (u64, u64) = (50_000_000, 5_000);
+/// The limits are checked, and the activity is judged, after so many events.
+const INTERVAL: u64 = 4096;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum EventLimit {
+    /// So many events without a random failure, a random repair or a scripted event between them.
+    Cascade(u64),
+    Total(u64),
+}
+
+impl EventLimit {
+    pub fn cascade(system: &System) -> u64 {
+        scaled(CASCADE, system)
+    }
+}
+
+fn scaled((fixed, each): (u64, u64), system: &System) -> u64 {
+    fixed + each * (system.instances.len() + system.groups.len()) as u64
+}
+
+/// The source of a trial's latest events. Of several, the last variant counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Activity {
+    #[default]
+    Failures,
+    Failover(Service),
+    Maintenance,
+    Demand,
+    Crashes(Service),
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct EventCount {
+    pub total: u64,
+    /// The total at the latest event with an outside cause.
+    cascade_start: u64,
+    /// The activities of the current interval, each with its events.
+    tallies: Vec<(Activity, u64)>,
+    pub activity: Activity,
+    pub exceeded: Option<EventLimit>,
+}
+
+impl EventCount {
+    /// Counts an instant, and returns whether the trial may go on.
+    #[inline]
+    pub(super) fn count(&mut self, system: &System) -> bool {
+        self.total += 1;
+        !self.total.is_multiple_of(INTERVAL) || self.check(system)
+    }
+
+    #[inline]
+    pub(super) fn begin_cascade(&mut self) {
+        self.cascade_start = self.total;
+    }
+
+    #[inline]
+    pub(super) fn note_event(&mut self, event: Event, system: &System) {
+        match event {
+            Event::Script(_) | Event::Forced | Event::CommonCause(_) => self.begin_cascade(),
+            // The first interval is not analyzed, since most trials end in it.
+            _ if self.total < INTERVAL => {}
+            Event::DemandStep if !system.graph.profiled.is_empty() => self.tally(Activity::Demand),
+            Event::MaintenanceTimer => self.tally(Activity::Maintenance),
+            Event::FailoverTimer(group) => self.tally(Activity::Failover(system.groups[group as usize].service)),
+            _ => {}
+        }
+    }
+
+    pub(super) fn note_order(&mut self, order: Order, system: &System) {
+        if let Order::Stop(instance) = order {
+            self.tally(Activity::Crashes(system.service_of(instance)));
+        }
+    }
+
+    fn tally(&mut self, activity: Activity) {
+        match self
+            .tallies
+            .iter_mut()
+            .find(|(known, _)| std::mem::discriminant(known) == std::mem::discriminant(&activity))
+        {
+            Some((known, count)) => (*known, *count) = (activity, *count + 1),
+            None => self.tallies.push((activity, 1)),
+        }
+    }
+
+    #[cold]
+    fn check(&mut self, system: &System) -> bool {
+        // One crash or step is followed by several events.
+        let frequent = self.tallies.drain(..).filter(|(_, count)| *count > INTERVAL / 32);
+        self.activity = frequent.map(|(activity, _)| activity).max().unwrap_or_default();
+        let (cascade, total) = (scaled(CASCADE, system), scaled(TOTAL, system));
+        self.exceeded = match () {
+            () if self.total - self.cascade_start > cascade => Some(EventLimit::Cascade(cascade)),
+            () if self.total > total => Some(EventLimit::Total(total)),
+            () => None,
+        };
+        self.exceeded.is_none()
+    }
+}

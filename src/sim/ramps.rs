@@ -1,0 +1,70 @@
+//! Uniform migrations and retries without an event for each step.
+//!
+//! A ramp keeps the steps of its `Schedule`. While nothing else is due, it skips from one of them to a later one.
+//! Observers draw a straight line from the state after the first to that before the second, which has the same area.
+
+use super::system::graph::{FlowId, Graph, Schedule, UserGroupId};
+
+/// Whose cohorts move: all entries of a user group, or the clients who retry in one flow.
+#[derive(Clone, Copy)]
+pub(crate) enum Mover {
+    Entries,
+    Retries(FlowId),
+}
+
+/// Times are in seconds.
+#[derive(Clone, Copy)]
+pub(crate) struct Ramp {
+    pub group: UserGroupId,
+    pub mover: Mover,
+    pub start: f64,
+    pub next_step: f64,
+}
+
+impl Ramp {
+    pub fn schedule(self, graph: &Graph) -> &Schedule {
+        match self.mover {
+            Mover::Entries => &graph.groups[self.group].migration,
+            Mover::Retries(_) => &graph.retry,
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Ramps {
+    /// Otherwise every step has an event.
+    pub is_enabled: bool,
+    pub active: Vec<Ramp>,
+    /// Whether the current instant began with steps that had no event, and with users who were signing in.
+    pub has_caught_up: bool,
+    pub was_signing_in: bool,
+    /// Whether it has a step of its own.
+    pub has_stepped: bool,
+    /// Whether the last instant had a step, whose cohort found no queue.
+    pub follows_step: bool,
+    /// For the skipped steps: users in a sign-in queue, such that a line from 0 to them has the area of its waits.
+    pub queued: Vec<(UserGroupId, f64)>,
+}
+
+impl Ramps {
+    pub(super) fn reset(&mut self) {
+        *self = Self { is_enabled: self.is_enabled, ..Self::default() };
+    }
+
+    /// Takes charge of a ramp's next step. Returns false if that needs an event.
+    #[inline]
+    pub(super) fn adopt(&mut self, ramp: Ramp, graph: &Graph) -> bool {
+        let schedule = ramp.schedule(graph);
+        let is_adopted = self.is_enabled
+            && graph.groups[ramp.group].allows_ramps
+            && schedule.is_uniform
+            // The line begins at the first step.
+            && ramp.start + schedule.steps[0].delay < ramp.next_step
+            && ramp.next_step < f64::INFINITY;
+        if is_adopted {
+            self.active.push(ramp);
+            self.has_stepped = true;
+        }
+        is_adopted
+    }
+}

@@ -1,0 +1,84 @@
+//! Which flows are impaired, and which lead to one. Queries skip all others, whose users have full service.
+
+use crate::sim::refill::clone_in_place;
+use crate::sim::system::graph::{FlowId, Graph, Table, UserGroupId};
+
+#[derive(Clone, Copy, Default)]
+struct FlowState {
+    /// Whether some of its users may have less than full service at its own pool.
+    is_impaired: bool,
+    /// How many of the flows that it calls are impaired, or lead to one that is.
+    affected_dependencies: u32,
+}
+
+pub(super) struct Impairments {
+    flows: Table<FlowId, FlowState>,
+    /// The number of impaired flows.
+    groups: Table<UserGroupId, u32>,
+}
+
+clone_in_place!(Impairments { flows, groups });
+
+impl Impairments {
+    pub fn none(graph: &Graph) -> Self {
+        Self { flows: Table::with_len(graph.flows.len()), groups: Table::with_len(graph.groups.len()) }
+    }
+
+    /// With these, a query about the group skips no path.
+    pub fn all(group: UserGroupId, graph: &Graph) -> Self {
+        let mut all = Self::none(graph);
+        graph.groups[group].flows.iter().for_each(|&flow| all.set(flow, true, graph));
+        all.groups[group] = u32::MAX;
+        all
+    }
+
+    pub fn reset(&mut self) {
+        self.flows.fill(FlowState::default());
+        self.groups.fill(0);
+    }
+
+    #[inline]
+    pub fn count(&self, group: UserGroupId) -> u32 {
+        self.groups[group]
+    }
+
+    #[inline]
+    pub fn contains(&self, flow: FlowId) -> bool {
+        self.flows[flow].is_impaired
+    }
+
+    #[inline]
+    pub fn affect_dependencies_of(&self, flow: FlowId) -> bool {
+        self.flows[flow].affected_dependencies > 0
+    }
+
+    /// Whether a flow, or any that it leads to, is impaired.
+    #[inline]
+    pub fn affect(&self, flow: FlowId) -> bool {
+        self.contains(flow) | self.affect_dependencies_of(flow)
+    }
+
+    #[inline]
+    pub fn set(&mut self, flow: FlowId, is_impaired: bool, graph: &Graph) {
+        if std::mem::replace(&mut self.flows[flow].is_impaired, is_impaired) != is_impaired {
+            let step = if is_impaired { 1 } else { -1 };
+            let count = &mut self.groups[graph.flows[flow].group];
+            *count = count.wrapping_add_signed(step);
+            if !self.affect_dependencies_of(flow) {
+                self.notify_callers(flow, step, graph);
+            }
+        }
+    }
+
+    /// `step` is 1 if the flow has become affected, and -1 if it no longer is.
+    fn notify_callers(&mut self, flow: FlowId, step: i32, graph: &Graph) {
+        for &caller in &graph.flows[flow].callers {
+            let was_affected = self.affect(caller);
+            let count = &mut self.flows[caller].affected_dependencies;
+            *count = count.wrapping_add_signed(step);
+            if self.affect(caller) != was_affected {
+                self.notify_callers(caller, step, graph);
+            }
+        }
+    }
+}

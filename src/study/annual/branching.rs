@@ -1,0 +1,159 @@
+//! Follows a trial, and the copies that branch off from it: its episodes, and its splits at attempts.
+
+use super::attempts::Split;
+use super::plan::Proposal;
+use super::sampler::{Sampler, copy_work};
+use super::schedule::{Schedule, Start};
+use super::weights::Weighted;
+use crate::results::annual::Tally;
+use crate::sim::engine::{Draw, TICK};
+use crate::sim::{Action, Trial, TrialOptions};
+use rand::RngExt;
+use std::cell::RefCell;
+
+/// The label in the message about a trial that does not stabilize, or exceeds a limit.
+pub(super) const WHEN: &str = "an average year";
+/// An attempt is made in the middle of an instant, so a split starts from an earlier copy and repeats the events since.
+/// That copy is renewed after so many times its own work.
+const COPY_INTERVAL: f64 = 16.0;
+const MAX_CANDIDATES: f64 = 32.0;
+
+/// A trial or one of its copies.
+pub(super) struct Path<'a> {
+    pub trial: Trial<'a>,
+    pub observer: Weighted<'a>,
+    pub starts: Schedule<'a>,
+}
+
+/// Trials whose memory can be used again.
+#[derive(Default)]
+pub(super) struct Spares<'a>(RefCell<Vec<Trial<'a>>>);
+
+impl<'a> Spares<'a> {
+    pub fn copy(&self, source: &Trial<'a>) -> Trial<'a> {
+        let Some(mut trial) = self.0.borrow_mut().pop() else { return source.clone() };
+        trial.copy_from(source);
+        trial
+    }
+
+    pub fn give_back(&self, trial: Trial<'a>) {
+        self.0.borrow_mut().push(trial);
+    }
+
+    /// A copy that counts nothing yet.
+    fn fork(&self, path: &Path<'a>) -> Path<'a> {
+        Path { trial: self.copy(&path.trial), observer: path.observer.fork(), starts: path.starts.clone() }
+    }
+}
+
+/// Why a copy was made.
+#[derive(Clone, Copy)]
+pub(super) enum Origin<'a> {
+    Episode(&'a Proposal),
+    /// None after another failed attempt.
+    Split(Option<Action>),
+}
+
+/// What one copy has contributed, with the copies that branch off from it.
+pub(super) struct Branch<'a> {
+    pub origin: Origin<'a>,
+    /// Without those copies.
+    pub work: f64,
+    /// Weighted seconds by measure.
+    pub downtime: &'a [f64],
+}
+
+pub(super) struct Branching<'a, 'b> {
+    pub sampler: &'a Sampler<'a>,
+    pub options: TrialOptions<'a>,
+    pub spares: &'b Spares<'a>,
+    pub on_branch: &'b mut dyn FnMut(Branch),
+}
+
+impl<'a> Branching<'a, '_> {
+    /// Runs a path to its end, and returns whether it got there. `recreate` gives a copy of its present state; without
+    /// it, one is made at once if it may be needed.
+    pub fn follow(&mut self, path: &mut Path<'a>, recreate: Option<&dyn Fn() -> Path<'a>>) -> bool {
+        let (context, end, spares) = (self.sampler.context, self.sampler.window.to, self.spares);
+        let interval =
+            if path.observer.may_split() { COPY_INTERVAL * copy_work(context.system) } else { f64::INFINITY };
+        let mut copy = (recreate.is_none() && interval.is_finite()).then(|| spares.fork(path));
+        path.observer.pause_after(interval);
+        loop {
+            let mut start = path.starts.peek();
+            // The margin keeps a forced failure, rounded to the grid, after the last instant.
+            let result =
+                path.trial.resume(&self.options, start.map_or(end, |start| start.at - TICK), &mut path.observer);
+            if !context.check_result(result, &path.trial, WHEN) || context.is_stopped() {
+                return false;
+            }
+            let mut tallies = path.observer.ledger.take_tallies();
+            for split in path.observer.take_splits() {
+                let earlier =
+                    || copy.as_ref().map(|copy| spares.fork(copy)).or_else(|| recreate.map(|recreate| recreate()));
+                self.split(split, &|| earlier().expect("a path that splits has a copy"), &mut tallies);
+            }
+            let is_paused = path.observer.is_paused();
+            start.take_if(|start| is_paused || path.observer.ends_by(start.at - TICK));
+            if let Some(start) = start {
+                path.starts.advance();
+                if path.observer.counts() {
+                    self.episode(path, start, &mut tallies);
+                }
+            }
+            path.observer.ledger.put_tallies(tallies);
+            if is_paused {
+                copy.take().into_iter().for_each(|old| spares.give_back(old.trial));
+                copy = Some(spares.fork(path));
+                path.observer.pause_after(interval);
+            } else if start.is_none() {
+                copy.into_iter().for_each(|old| spares.give_back(old.trial));
+                return true;
+            }
+        }
+    }
+
+    fn split(&mut self, split: Split, earlier: &dyn Fn() -> Path<'a>, tallies: &mut Vec<Tally>) {
+        let create = || {
+            let mut path = earlier();
+            path.trial.at.attempts.force_failure(split.id);
+            path.observer.expect_failure(split.id);
+            path
+        };
+        self.branch(Origin::Split(split.is_first.then_some(split.action)), &create, tallies);
+    }
+
+    fn episode(&mut self, parent: &Path<'a>, start: Start<'a>, tallies: &mut Vec<Tally>) {
+        let (Start { proposal, seed, .. }, mut random) = (start, Draw(start.seed));
+        // The candidates should cost less than the copy.
+        let candidates = copy_work(self.sampler.context.system).min(MAX_CANDIDATES) as usize;
+        let failures = start.draw(self.sampler.classes, candidates, &mut random);
+        if !failures.iter().all(|failure| failure.at < self.sampler.window.to) {
+            return (self.on_branch)(Branch { origin: Origin::Episode(proposal), work: 1.0, downtime: &[] });
+        }
+        let (stream, spares) = (random.random(), self.spares);
+        let create = || {
+            let mut path = Path { starts: parent.starts.nested(proposal.shape, stream), ..spares.fork(parent) };
+            path.trial.health.force(&failures, &mut path.trial.at);
+            path.observer.expect_episode(proposal, failures.clone(), seed);
+            path
+        };
+        self.branch(Origin::Episode(proposal), &create, tallies);
+    }
+
+    fn branch(&mut self, origin: Origin, create: &dyn Fn() -> Path<'a>, tallies: &mut Vec<Tally>) {
+        let mut downtime: Vec<f64> = tallies.iter().map(|tally| -tally.downtime).collect();
+        let mut path = create();
+        path.observer.ledger.put_tallies(std::mem::take(tallies));
+        let is_complete = self.follow(&mut path, Some(create));
+        path.observer.close(if is_complete { self.sampler.window.to } else { path.trial.at.now });
+        *tallies = path.observer.ledger.take_tallies();
+        downtime.iter_mut().zip(tallies).for_each(|(change, tally)| *change += tally.downtime);
+        (self.on_branch)(Branch {
+            origin,
+            work: path.observer.work + copy_work(path.trial.system),
+            downtime: &downtime,
+        });
+        self.spares.give_back(path.trial);
+    }
+}

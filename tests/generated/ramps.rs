@@ -1,0 +1,62 @@
+//! Random trials skip the steps of uniform migrations and retries, and a replay takes them all. Both must agree.
+
+use super::{DEFAULT_COUNT, Generator, check_all};
+use crate::support::{baseline, run_failures};
+use hadr::results::{Metric, Report, Row};
+use hadr::sim::engine::mix;
+use hadr::study::Asked;
+
+fn scenario(seed: u64) -> String {
+    let random = &mut Generator(mix(seed));
+    let retry = random.pick(&["{uniform: [5 s, 60 s]}", "{uniform: [0 s, 10 min]}", "10 s"]);
+    let check = random.pick(&["none", "none", "kubernetes"]);
+    let rate = random.pick(&["", ", sign_in_rate_each: 1 users/s", ", sign_in_rate_each: 20 users/s"]);
+    let via = random.pick(&["", ", via: {dns: {ttl: 5 min}}", ", via: {dns: {ttl: 1 min}}"]);
+    let needs = random.pick(&["", ", needs: edge@any"]);
+    let (delay, lasts) = (random.pick(&["10 s", "100 s", "1 h"]), random.pick(&["2 min", "8 h"]));
+    format!(
+        "hadr: 1
+places: [east, west]
+assume: {{client: {{retry: {retry}, timeout: 20 s}}}}
+services:
+  web: {{in_each: [east, west], instances: 3, capacity_each: 2000 users, health_check: {check}, needs: db{rate}}}
+  edge: {{in_each: [east, west], instances: 2, health_check: {check}}}
+  db: {{in_each: [east, west], instances: 3, failover: patroni}}
+users:
+  staff: {{count: 3000, enter: web@east, fallback: web@west{via}{needs}}}
+  guests: {{count: 1000, enter: web@west, fallback: web@east{via}}}
+incidents:
+  site and server: [{{outage: east, for: {lasts}}}, {{at: {delay}, crash: web@west/1, for: 1 h}}]
+  two servers: [{{crash: web@east/1, for: 1 h}}, {{at: {delay}, crash: edge@east/1, for: 1 h}}]"
+    )
+}
+
+/// The sum of a user group's or a service's figures of one metric.
+fn total(report: &Report, like: &Row, value: fn(&Row) -> f64) -> f64 {
+    let is_like = |row: &&Row| {
+        (&row.when, &row.of, &row.feature, row.metric) == (&like.when, &like.of, &like.feature, like.metric)
+    };
+    report.rows.iter().filter(is_like).map(value).sum()
+}
+
+#[test]
+fn ramps_have_the_figures_of_their_steps() {
+    check_all(DEFAULT_COUNT / 4, scenario, &|seed, text| {
+        let run = |asked: Asked| run_failures(baseline(text), &Asked { seed: Some(seed), threads: 1, ..asked });
+        let (ramps, steps) =
+            (run(Asked { trials: Some(1), ..Asked::default() }), run(Asked { trial: Some(1), ..Asked::default() }));
+        let mut compared = 0;
+        for row in ramps.rows.iter().filter(|row| row.drawn.is_some()) {
+            let tolerance = match row.metric {
+                Metric::Waiting => 0.02,
+                Metric::TimeToRecover | Metric::PeakLoad | Metric::Out => 1e-3,
+                _ => continue,
+            };
+            let found = total(&ramps, row, |row| row.drawn.map_or(0.0, |drawn| drawn.worst));
+            let exact = total(&steps, row, |row| row.value);
+            assert!((found - exact).abs() <= tolerance * exact, "system {seed}: {found}, not {exact}, for {row:?}");
+            compared += 1;
+        }
+        assert!(compared > 50, "{compared}");
+    });
+}
