@@ -1,6 +1,6 @@
 use super::end::{End, Failure};
 use super::input::{load, read, warn};
-use super::new_scenario::{announce, save};
+use super::new_scenario::{announce, check_vacant, save};
 use super::options::Sampling;
 use super::output::{Output, refused, say, suffix};
 use super::supervise::{supervise, warn_unstable};
@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 #[derive(Args)]
 #[command(after_help = "Examples:
   hadr fit shop.yaml incidents.csv --map Storefront=web --where impact=major,critical -o fitted.yaml
-  hadr fit shop.yaml repairs.csv --map 'srv-*=node/*' --fleet node=400 -o history.png")]
+  hadr fit shop.yaml repairs.csv --map 'srv-*=node/*' --fleet node=400 -o backtest.png")]
 pub struct Fit {
     /// The scenario
     file: String,
@@ -32,7 +32,7 @@ pub struct Fit {
     /// Leave out the rows with one of these values
     #[arg(long, value_name = "COLUMN=A,B", value_parser = filter)]
     skip: Vec<(String, Vec<String>)>,
-    /// Name the column of a role: start, end, duration, seconds, minutes, hours, subject or id
+    /// Name the column of a role: start, end, duration, seconds, minutes, hours, subject, id, severity or type
     #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
     columns: Vec<(String, String)>,
     /// The first day of the log to use and fit; by default, the last 24 months are fitted
@@ -85,6 +85,9 @@ impl Fit {
         let inputs: Vec<&String> = self.logs.iter().chain([&self.file]).collect();
         let outputs = self.output.iter().map(|path| Ok((path, content(path)?, Output::new(Some(path), &inputs)?)));
         let outputs = outputs.collect::<Result<Vec<_>, Failure>>()?;
+        for (path, ..) in outputs.iter().filter(|(_, content, _)| matches!(content, Content::Scenario)) {
+            check_vacant(path, self.force)?;
+        }
         let model = load(&self.file)?;
         let contents = self.logs.iter().map(|log| read(log)).collect::<Result<Vec<_>, _>>()?;
         let logs: Vec<(&str, &[u8])> =
@@ -107,7 +110,7 @@ impl Fit {
                 #[cfg(feature = "charts")]
                 Content::Chart(format) => {
                     let chart = view::chart::Chart::new(report, format);
-                    output.write(&super::picture::Kind::History.draw(chart, None, false)?)?;
+                    output.write(&super::picture::Kind::Backtest.draw(chart, None, false)?)?;
                 }
             }
         }

@@ -6,6 +6,8 @@ use std::fs::File;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 
+const REPLACE: &str = "choose another name, or replace it with `--force`";
+
 /// Scenarios are read by their suffix, and comments need YAML.
 pub fn check_suffix(path: &Path) -> Result<(), Failure> {
     match suffix(path) {
@@ -19,7 +21,7 @@ pub fn create(path: &Path, text: &str, help: &str) -> Result<(), Failure> {
     // The first error is the one to report, so a failure to remove the partial file is ignored.
     let write = |mut file: File| file.write_all(text.as_bytes()).inspect_err(|_| _ = std::fs::remove_file(path));
     File::create_new(path).and_then(write).map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists => Failure::input_output(format!("`{}` already exists: {help}", path.display())),
+        ErrorKind::AlreadyExists => exists(path, help),
         _ => Failure::input_output(format!("cannot write `{}`: {error}", path.display())),
     })
 }
@@ -30,7 +32,17 @@ pub fn save(path: &Path, output: &Output, text: &str, force: bool) -> Result<(),
     if force || path.metadata().is_ok_and(|old| old.len() == 0 || old.len() == text.len() as u64 && is_same()) {
         return output.write(text.as_bytes());
     }
-    create(path, text, "choose another name, or replace it with `--force`")
+    create(path, text, REPLACE)
+}
+
+/// Refuses a file with content before a long computation, rather than after it.
+pub fn check_vacant(path: &Path, force: bool) -> Result<(), Failure> {
+    let is_taken = !force && path.metadata().is_ok_and(|old| old.is_file() && old.len() > 0);
+    if is_taken { Err(exists(path, REPLACE)) } else { Ok(()) }
+}
+
+fn exists(path: &Path, help: &str) -> Failure {
+    Failure::input_output(format!("`{}` already exists: {help}", path.display()))
 }
 
 pub fn announce(path: &Path) {

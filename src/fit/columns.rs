@@ -28,7 +28,8 @@ const UNITS: [(f64, &str); 5] = [
     (3_600.0, "hours hrs h"),
     (86_400.0, "days"),
 ];
-const ROLES: [&str; 8] = ["start", "end", "duration", "seconds", "minutes", "hours", "subject", "id"];
+const ROLES: [&str; 10] =
+    ["start", "end", "duration", "seconds", "minutes", "hours", "subject", "id", "severity", "type"];
 
 /// A column of times, with the column of dates that completes them if they are only times of day.
 #[derive(Clone, Copy)]
@@ -99,13 +100,18 @@ impl<'o> Columns<'o> {
                 columns.contains(column) && patterns.iter().all(|pattern| !pattern.contains('*'))
             })
         };
+        let stated = ["type", "severity"].into_iter().filter_map(|role| header.stated(role));
+        let mut kinds = Vec::new();
+        for column in stated.chain(KIND.split(' ').filter_map(|name| header.first(name))).filter(is_free) {
+            kinds.extend((!kinds.contains(&column)).then_some(column));
+        }
         Ok(Self {
             start,
             length,
             subjects: subject.map(|column| header.named(&table.header[column])).unwrap_or_default(),
             id: header.stated("id").or_else(|| header.first(ID)),
-            severity: header.first(SEVERITY),
-            kinds: KIND.split(' ').filter_map(|name| header.first(name)).filter(is_free).collect(),
+            severity: header.stated("severity").or_else(|| header.first(SEVERITY)),
+            kinds,
             is_of_tickets: header.first(TICKET_START) == Some(start.time),
             only,
             skip,
@@ -126,14 +132,16 @@ impl<'o> Columns<'o> {
         };
         let roles =
             [("start", Some(self.start.time)), length, ("subject", self.subjects.first().copied()), ("id", self.id)];
-        roles.into_iter().filter_map(|(role, column)| Some((role, column?))).collect()
+        let roles = roles.into_iter().chain([("severity", self.severity)]);
+        let types = self.kinds.iter().filter(|column| Some(**column) != self.severity).map(|column| ("type", *column));
+        roles.filter_map(|(role, column)| Some((role, column?))).chain(types).collect()
     }
 
     pub fn used(&self) -> Vec<usize> {
         let end_date = if let Length::End(end) = self.length { end.date } else { None };
         let filters = self.only.iter().chain(&self.skip).flat_map(|(columns, _)| columns);
-        let lists = filters.chain(&self.subjects).chain(&self.kinds).copied();
-        let others = [self.start.date, end_date, self.severity].into_iter().flatten();
+        let lists = filters.chain(&self.subjects).copied();
+        let others = [self.start.date, end_date].into_iter().flatten();
         self.roles().into_iter().map(|(_, column)| column).chain(lists).chain(others).collect()
     }
 }

@@ -61,20 +61,22 @@ impl History {
             warnings: std::mem::take(&mut log.warnings),
             ..Calibration::default()
         };
+        calibration.warnings.extend(targets.warnings());
         let incidents = periods.select(std::mem::take(&mut log.incidents), &mut calibration);
         let (mut outages, mut by_severity) = (Vec::new(), vec![0.0; log.severities.len()]);
         for (id, target) in (0..).zip(&targets.all) {
             let [from, to] = [id, id + 1].map(|id| incidents.partition_point(|incident| incident.target < id));
             let (own, fleet) = (&incidents[from..to], f64::from(target.fleet.unwrap_or(1)));
-            let years = periods.backtest(&by_start(merged(own, &|_| true)), fleet, seed);
+            let share = if target.fleet.is_some() { 1.0 } else { affected };
+            let years = periods.backtest(&by_start(merged(own, &|_| true)), fleet, share, seed);
             let is_fitted = |incident: &Incident| periods.fitted.contains(&incident.start);
             for (severity, downtime) in (0..).zip(&mut by_severity).filter(|_| options.only.is_empty()) {
                 let part = merged(own, &|incident| is_fitted(incident) && incident.severity == Some(severity));
-                *downtime += YEAR * Sample::new(&part, periods.fitted.clone(), fleet).unavailability();
+                *downtime += share * YEAR * Sample::new(&part, periods.fitted.clone(), fleet).unavailability();
             }
             let fitted = by_start(merged(own, &is_fitted));
             let sample = Sample::new(&fitted, periods.fitted.clone(), fleet);
-            let fit = fit(target, &sample, years, seed);
+            let fit = fit(target, &sample, years, share, seed);
             notes::of_fit(&fit, &sample, options, &mut calibration).map_err(FitError::Input)?;
             calibration.fits.push(fit);
             outages.push(fitted);
@@ -110,17 +112,18 @@ fn merged(sorted: &[Incident], is_wanted: &dyn Fn(&Incident) -> bool) -> Vec<Out
     merge(&mut wanted.map(|&Incident { start, end, host, .. }| Outage { start, end, host }))
 }
 
-fn fit(target: &Target, sample: &Sample, years: Vec<ObservedYear>, seed: u64) -> Fit {
+/// `share` is the part of each outage that counts as downtime.
+fn fit(target: &Target, sample: &Sample, years: Vec<ObservedYear>, share: f64, seed: u64) -> Fit {
     Fit {
         service: target.service.clone(),
         fleet: target.fleet,
         outages: sample.outages.len(),
         open: sample.open(),
         total_downtime: sample.downtime(),
-        observed: YEAR * sample.unavailability(),
+        observed: share * YEAR * sample.unavailability(),
         mtbf_bound: sample.mtbf_bound(),
         rates: sample.rates(),
-        next_year: sample.predict(seed),
+        next_year: sample.predict(seed).map(|year| year.times(share)),
         years,
     }
 }
@@ -192,15 +195,18 @@ impl Periods {
     }
 
     /// The whole years before the end of the period. Each is predicted from what was known when it began.
-    fn backtest(&self, outages: &[Outage], fleet: f64, seed: u64) -> Vec<ObservedYear> {
+    fn backtest(&self, outages: &[Outage], fleet: f64, share: f64, seed: u64) -> Vec<ObservedYear> {
         let back = |years: i32| self.calendar.midnight(self.logged.end, -years, 0);
         let year = |years: i32| {
             let earlier = Sample::new(outages, back(years + WINDOW).max(self.logged.start)..back(years), fleet);
             let earlier = Sample { known_until: back(years), ..earlier };
             ObservedYear {
                 from: self.calendar.day(back(years)),
-                observed: Sample::new(outages, back(years)..back(years - 1), fleet).downtime() / fleet,
-                predicted: (back(years + 1) >= self.logged.start).then(|| earlier.predict(seed)).flatten(),
+                observed: share * Sample::new(outages, back(years)..back(years - 1), fleet).downtime() / fleet,
+                predicted: (back(years + 1) >= self.logged.start)
+                    .then(|| earlier.predict(seed))
+                    .flatten()
+                    .map(|year| year.times(share)),
             }
         };
         (1..=YEARS).rev().filter(|years| back(*years) >= self.logged.start).map(year).collect()

@@ -112,6 +112,7 @@ pub(super) fn of_log(log: &Log, length: f64, options: &FitOptions, to: &mut Cali
         (options.from.is_none() || options.until.is_none(), ends),
         (log.lacks_zones && options.time_zone.is_none(), "Times without a zone are in UTC (`--time-zone`)."),
         (has_outages && options.affected.is_none(), "Each outage affects all users (`--affected`)."),
+        (has_outages, "Next year and the backtest are of the logged outages only, without the scenario's failures."),
         (has_outages, "No design prevents the fitted outages: a log cannot tell which ones more redundancy would."),
     ];
     to.warnings.extend(warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)));

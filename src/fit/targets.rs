@@ -2,7 +2,7 @@
 
 use super::options::{FitError, FitOptions, matches};
 use crate::ordering::CollectTree;
-use crate::phrase::{instead, quote};
+use crate::phrase::{cut, instead, one_line, quote, shell_word};
 use crate::scenario::Scenario;
 use crate::scenario::find::{callers, host_pools};
 use crate::scenario::model::{Service, ServiceName};
@@ -20,10 +20,23 @@ pub(super) struct Target {
 /// An index into `Targets::all`.
 pub(super) type TargetId = u32;
 
+/// A pattern with so many subjects probably matches hosts.
+const MANY_SUBJECTS: usize = 5;
+/// No more subjects are counted.
+const MOST_SUBJECTS: usize = 1_000;
+
+/// One `--map`.
+struct Map<'s> {
+    pattern: &'s str,
+    target: TargetId,
+    has_matched: bool,
+    /// The subjects that it has mapped, if it is a wildcard for the whole of a service that has instances.
+    subjects: Option<BTreeSet<String>>,
+}
+
 pub(super) struct Targets<'s> {
     pub all: Vec<Target>,
-    /// (pattern, target, whether it has matched a row).
-    maps: Vec<(&'s str, TargetId, bool)>,
+    maps: Vec<Map<'s>>,
     /// The services that a subject can name, by their names in lower case.
     services: BTreeMap<String, &'s str>,
     /// The service that all users enter.
@@ -60,7 +73,8 @@ impl<'s> Targets<'s> {
                 return refuse(format!("unknown service: {}", instead(name, names.iter().copied())));
             }
             let services = places(scenario, name);
-            if is_instance && services.iter().any(|service| service.sla.is_some() || !service.members.is_empty()) {
+            let has_instances = services.iter().all(|service| service.sla.is_none() && service.members.is_empty());
+            if is_instance && !has_instances {
                 return refuse(format!("it has no instances: write {}", quote(name)));
             } else if !is_instance && hosts.contains(name) {
                 return refuse(format!("hosts serve no requests: write {}", quote(&format!("{name}/*"))));
@@ -68,7 +82,8 @@ impl<'s> Targets<'s> {
             let stated = options.fleets.iter().rfind(|(service, _)| service == name).map(|(_, fleet)| *fleet);
             let count = || services.iter().map(|service| service.count(scenario) as u32).sum();
             let id = targets.intern(name, is_instance.then(|| stated.unwrap_or_else(count).max(1)));
-            targets.maps.push((pattern, id, false));
+            let subjects = (has_instances && !is_instance && pattern.contains('*')).then(BTreeSet::new);
+            targets.maps.push(Map { pattern, target: id, has_matched: false, subjects });
         }
         let has_fleet = |name: &str| targets.all.iter().any(|own| own.service == name && own.fleet.is_some());
         match options.fleets.iter().find(|(name, _)| !has_fleet(name)) {
@@ -84,9 +99,15 @@ impl<'s> Targets<'s> {
     /// that subject. A row without a subject has the empty one.
     pub fn find<'t>(&mut self, subjects: &[&'t str], is_selected: bool) -> Option<(TargetId, &'t str)> {
         let mut found = None;
-        for (pattern, target, is_used) in &mut self.maps {
+        for Map { pattern, target, has_matched, subjects: seen } in &mut self.maps {
             if let Some(subject) = subjects.iter().find(|subject| matches(pattern, subject)) {
-                *is_used = true;
+                *has_matched = true;
+                if let Some(seen) = seen.as_mut().filter(|_| is_selected && found.is_none())
+                    && seen.len() < MOST_SUBJECTS
+                    && !seen.contains(*subject)
+                {
+                    seen.insert((*subject).into());
+                }
                 found = found.or(Some((*target, *subject)));
             }
         }
@@ -108,7 +129,23 @@ impl<'s> Targets<'s> {
 
     /// A pattern that has matched no row, and is probably mistyped.
     pub fn unused_pattern(&self) -> Option<&'s str> {
-        self.maps.iter().find(|(.., is_used)| !is_used).map(|(pattern, ..)| *pattern)
+        self.maps.iter().find(|map| !map.has_matched).map(|map| map.pattern)
+    }
+
+    /// For each map that seems to take failures of hosts for outages of a whole service.
+    pub fn warnings(&self) -> impl Iterator<Item = String> {
+        self.maps.iter().filter_map(|map| {
+            let count = map.subjects.as_ref().map(BTreeSet::len).filter(|count| *count >= MANY_SUBJECTS)?;
+            let service = &self.all[map.target as usize].service;
+            Some(format!(
+                "{} matches {}{count} subjects, and each row counts as an outage of all of {}. \
+                 If they are single instances, write `--map {}`.",
+                quote(map.pattern),
+                if count == MOST_SUBJECTS { "at least " } else { "" },
+                quote(service),
+                shell_word(&format!("{}={service}/*", cut(&one_line(map.pattern), 60)))
+            ))
+        })
     }
 
     /// A service for an example in a message.

@@ -43,7 +43,7 @@ impl History {
         }
         let mut warnings = Vec::new();
         for (causes, (observed, _)) in &observations {
-            let sum: f64 = causes.iter().map(|&fit| self.calibration.affected * fits[fit].observed).sum();
+            let sum: f64 = causes.iter().map(|&fit| fits[fit].observed).sum();
             if let Some(excess) = observed.map(|observed| sum / observed - 1.0).filter(|excess| *excess > TOLERATED) {
                 warnings.push(format!(
                     "Outages of {} overlap, but are simulated as independent, which adds {} to the downtime. \
@@ -77,10 +77,7 @@ impl History {
         let outages = by_start(fits.iter().flat_map(|&fit| &self.outages[fit]).copied().collect());
         let (outages, share) = (merge(&mut outages.into_iter()), self.calibration.affected);
         let sample = Sample::new(&outages, self.period.clone(), 1.0);
-        let scaled = |Prediction { median, interval: (low, high) }| Prediction {
-            median: share * median,
-            interval: (share * low, share * high),
-        };
-        ((!outages.is_empty()).then(|| share * YEAR * sample.unavailability()), sample.predict(self.seed).map(scaled))
+        let next_year = sample.predict(self.seed).map(|year| year.times(share));
+        ((!outages.is_empty()).then(|| share * YEAR * sample.unavailability()), next_year)
     }
 }

@@ -16,6 +16,9 @@ use std::path::Path;
 /// The name of a fitted service-wide outage.
 pub(crate) const OUTAGE: &str = "history";
 
+/// In a source, it precedes the rates that the first fit has replaced.
+const REPLACES: &str = "; replaces ";
+
 /// The scenario with the fitted values, as YAML.
 pub(crate) fn write(name: &str, text: &str, fits: &mut Calibration, options: &FitOptions) -> Result<String, FitError> {
     let mut source = Source::new(name, text);
@@ -23,13 +26,16 @@ pub(crate) fn write(name: &str, text: &str, fits: &mut Calibration, options: &Fi
     for (fit, rates) in fits.fits.iter().filter_map(|fit| Some((fit, fit.rates.as_ref()?))) {
         let (mtbf, mttr) = values(rates);
         let outage = format!("{{mtbf: {mtbf}, mttr: {mttr}, fails: {}}}", Share(fits.affected));
-        let edited = read(&source).and_then(|before| match fit.fleet {
-            None => with_outage(&source, &before, &fit.service, &outage),
-            Some(_) => with_rates(&source, &before, &fit.service, [&mtbf, &mttr], &mut warnings),
-        });
         let topic =
             format!("{} of {}: hadr fit", if fit.fleet.is_some() { "Failures" } else { "Outages" }, fit.service);
-        let cited = |edited: Source| edited.with_source(&topic, &format!("{topic} {}", citation(fit, fits, options)));
+        let edited = read(&source).and_then(|before| match fit.fleet {
+            None => with_outage(&source, &before, &fit.service, &outage).map(|edited| (edited, None)),
+            Some(_) => with_rates(&source, &before, &fit.service, [&mtbf, &mttr], &topic, &mut warnings),
+        });
+        let cited = |(edited, old): (Source, Option<String>)| {
+            let old = old.map(|old| format!("{REPLACES}{old}")).unwrap_or_default();
+            edited.with_source(&topic, &format!("{topic} {}{old}", citation(fit, fits, options)))
+        };
         source = edited.and_then(|edited| cited(edited).ok_or("`sources` is not a list".into())).map_err(|reason| {
             FitError::Input(format!(
                 "cannot write the fit of {} (`mtbf: {mtbf}, mttr: {mttr}`) into the scenario: {reason}",
@@ -70,29 +76,40 @@ fn with_outage(source: &Source, before: &Scenario, service: &str, outage: &str) 
     }
 }
 
+/// Also returns the rates that the user had stated. `topic` begins the source of an earlier fit.
 fn with_rates(
     source: &Source,
     before: &Scenario,
     service: &str,
     [mtbf, mttr]: [&str; 2],
+    topic: &str,
     warnings: &mut Vec<String>,
-) -> Result<Source, String> {
+) -> Result<(Source, Option<String>), String> {
     let is_plain = |mode: &Rates| mode.fails.is_none() && mode.tested.is_none() && !mode.destroys;
     let modes = places(before, service).into_iter().flat_map(|own| own.failures.iter().flatten());
     let modes: BTreeSet<&str> = modes.filter(|(_, mode)| is_plain(mode)).map(|(name, _)| &**name).collect_tree();
     if modes.len() > 1 {
         return Err(format!("the log does not tell the failure modes {} apart: keep one", all(modes)));
     }
+    let earlier_fit = before.sources.iter().find(|text| text.starts_with(topic));
     let attempt = |owner: &[&str]| {
         let at = |key| [owner, &[key]].concat();
+        let (mut source, mut stated) = (source.clone(), Vec::new());
+        for key in ["mtbf", "afr", "failures", "mttr"].into_iter().filter(|_| earlier_fit.is_none()) {
+            let is_rate = |value: &String| key != "failures" || !value.starts_with(['{', '[', '*']);
+            if let Some(value) = source.value(&at(key)).filter(is_rate) {
+                stated.push(format!("{key}: {value}"));
+                source = source.with_comment_dated(&at(key));
+            }
+        }
         // These state the rate in other ways.
         let source = source.with_scalar_renamed(&at("afr"), "mtbf").with_scalar_renamed(&at("failures"), "mtbf");
         let source = source.with(&at("mtbf"), mtbf).and_then(|source| source.with(&at("mttr"), mttr));
         let source = source.ok_or(NOT_AN_OBJECT)?;
-        Ok::<_, String>((read(&source)?, source))
+        Ok::<_, String>((read(&source)?, source, stated))
     };
     let mode = modes.first().copied().unwrap_or("crash");
-    let (after, source) =
+    let (after, source, stated) =
         attempt(&["services", service]).or_else(|_| attempt(&["services", service, "failures", mode]))?;
     let failures = |own: &Service| serde_json::to_string(&own.failures).unwrap_or_default();
     let mut heirs = changed(before, &after, &|_, old, new| failures(old) != failures(new));
@@ -101,7 +118,8 @@ fn with_rates(
     warnings.extend((!heirs.is_empty()).then(|| format!("The rates of {name} are inherited by {}.", all(heirs))));
     let own_rates = places(&after, service).windows(2).any(|pair| failures(pair[0]) != failures(pair[1]));
     warnings.extend(own_rates.then(|| format!("Places of {name} that state their own rates keep them.")));
-    Ok(source)
+    let original = earlier_fit.and_then(|text| text.rsplit_once(REPLACES)).map(|(_, old)| old.to_owned());
+    Ok((source, original.or_else(|| (!stated.is_empty()).then(|| stated.join(", ")))))
 }
 
 /// The services that differ, without their places.

@@ -75,7 +75,8 @@ pub struct Fit {
     pub open: usize,
     /// In the period, summed over the fleet.
     pub total_downtime: f64,
-    /// Downtime per year of the service, or of one instance.
+    /// Downtime per year: of the service times the affected share, or the mean of an instance. The same holds for
+    /// `next_year` and `years`.
     pub observed: f64,
     /// The MTBF is above this with 95% probability.
     pub mtbf_bound: f64,
@@ -110,7 +111,7 @@ pub struct Prediction {
 pub struct ObservedYear {
     /// Its first day.
     pub from: String,
-    /// The downtime of the service, or of one instance.
+    /// The downtime of the service times the affected share, or the mean of an instance.
     pub observed: f64,
     /// From earlier data only. None without 12 earlier months, or without an outage in the last 24.
     pub predicted: Option<Prediction>,
@@ -129,6 +130,7 @@ pub struct UserDowntime {
     pub observed: Option<f64>,
     /// Simulated, with the fit.
     pub fitted: f64,
+    /// Of the logged outages only, without the other failures of the scenario.
     pub next_year: Option<Prediction>,
 }
 
@@ -142,6 +144,12 @@ impl Fit {
     pub fn coverage(&self) -> (usize, usize) {
         let tested = self.years.iter().filter_map(ObservedYear::is_inside);
         (tested.clone().filter(|is_inside| *is_inside).count(), tested.count())
+    }
+}
+
+impl Prediction {
+    pub(crate) fn times(self, share: f64) -> Self {
+        Self { median: share * self.median, interval: (share * self.interval.0, share * self.interval.1) }
     }
 }
 

@@ -58,6 +58,35 @@ impl Source {
         }
     }
 
+    /// The value at a path as it is written, on one line.
+    pub fn value(&self, path: &[&str]) -> Option<String> {
+        let root = self.parse()?;
+        let (_, found, []) = root.descend(path) else { return None };
+        (found.form != Form::Null).then(|| self.on_one_line(found))
+    }
+
+    /// Ties the comment after a value to that value, so that it stays true when the value is replaced.
+    pub fn with_comment_dated(&self, path: &[&str]) -> Self {
+        let dated = self.parse().and_then(|root| {
+            let (_, found, []) = root.descend(path) else { return None };
+            let comment = self.0[found.range.end..].trim_start_matches([' ', '\t', ',']).strip_prefix('#')?;
+            let at = self.0.len() - comment.len();
+            (found.form != Form::Null).then(|| self.splice(at..at, &format!(" was {}:", self.on_one_line(found))))
+        });
+        dated.unwrap_or_else(|| self.clone())
+    }
+
+    fn on_one_line(&self, value: &Written) -> String {
+        let children = || value.children.iter().map(|child| self.on_one_line(child)).collect::<Vec<_>>();
+        match value.form {
+            Form::List(_) => format!("[{}]", children().join(", ")),
+            Form::Object(_) => {
+                format!("{{{}}}", children().chunks(2).map(|pair| pair.join(": ")).collect::<Vec<_>>().join(", "))
+            }
+            _ => self.of(value).split_whitespace().collect::<Vec<_>>().join(" "),
+        }
+    }
+
     /// Renames the key at a path, if it exists and holds a single value.
     pub fn with_scalar_renamed(&self, path: &[&str], name: &str) -> Self {
         let renamed = self.parse().and_then(|root| match root.descend(path) {

@@ -2,12 +2,15 @@
 
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
+use crate::phrase::plural;
 use crate::results::Report;
 use crate::results::amount::{count, time};
 use crate::results::calibration::{Calibration, Fit, Prediction};
 
 /// The backtested years that are shown for each fit, unless all are asked for.
 const YEARS: usize = 5;
+/// If the scenario's own downtime is a larger share of the observed one, the table says that `next year` lacks it.
+const NOTICEABLE: f64 = 0.05;
 
 /// How the rows of the logs were used, the fitted rates, the downtime before and after, and the backtest.
 pub fn calibration(report: &Report, full: bool, color: bool) -> String {
@@ -44,7 +47,18 @@ pub(super) fn interval(prediction: Prediction) -> String {
     format!("{} to {}", if low > 0.0 { bound(low) } else { "0".into() }, bound(high))
 }
 
-pub(super) fn subject(fit: &Fit) -> String {
+/// With the four digits that the fitted scenario has.
+fn mtbf(seconds: f64) -> String {
+    hours(format!("{:.3e}", seconds / 3_600.0).parse().map_or(seconds, |hours: f64| hours * 3_600.0))
+}
+
+/// Whose downtime a fit states. A single instance varies far more than the mean of its fleet.
+pub(super) fn downtime_subject(fit: &Fit) -> String {
+    let mean = |fleet: u32| format!("{}, mean of {}", fit.service, plural(fleet as usize, "instance"));
+    fit.fleet.map_or_else(|| subject(fit), mean)
+}
+
+fn subject(fit: &Fit) -> String {
     format!("{}, {}", fit.service, if fit.fleet.is_some() { "per instance" } else { "as a whole" })
 }
 
@@ -89,11 +103,11 @@ fn rates(calibration: &Calibration) -> Table {
         match fit.rates {
             None => cells.push(format!("over {}", hours(fit.mtbf_bound))),
             Some(rates) => {
-                let between = format!("{} to {}", hours(rates.mtbf_interval.0), hours(rates.mtbf_interval.1));
+                let between = format!("{} to {}", mtbf(rates.mtbf_interval.0), mtbf(rates.mtbf_interval.1));
                 let is_short = (60.0..36_000.0).contains(&rates.mean);
                 let duration =
                     |seconds| if is_short { format!("{} min", count(seconds / 60.0)) } else { hours(seconds) };
-                cells.extend([hours(rates.mtbf), between, duration(rates.median), duration(rates.mean)]);
+                cells.extend([mtbf(rates.mtbf), between, duration(rates.median), duration(rates.mean)]);
             }
         }
         cells
@@ -117,12 +131,21 @@ fn downtime(calibration: &Calibration) -> Table {
     let others = calibration.fits.iter().filter(|fit| !is_shown(fit));
     let rows =
         users.clone().map(|own| row(own.of.clone(), [own.before, own.observed, Some(own.fitted)], own.next_year));
-    let rows = rows.chain(others.map(|fit| row(subject(fit), [None, Some(fit.observed), None], fit.next_year)));
-    figures(&["DOWNTIME/YEAR", "before", "observed", "fitted", "next year (90%)"], rows)
+    let rows =
+        rows.chain(others.map(|fit| row(downtime_subject(fit), [None, Some(fit.observed), None], fit.next_year)));
+    let mut table = figures(&["DOWNTIME/YEAR", "before", "observed", "fitted", "next year (90%)"], rows);
+    let has_new_rates = calibration.fits.iter().any(|fit| fit.fleet.is_some());
+    let mut both = users.filter_map(|own| own.before.zip(own.observed));
+    if both.any(|(before, observed)| has_new_rates || before > NOTICEABLE * observed) {
+        let note = "  Next year is of the logged outages only: add the scenario's own downtime.";
+        table.row(vec![Cell::new(note, Ink::Doubtful)]);
+    }
+    table
 }
 
 fn backtest(fit: &Fit, full: bool) -> Table {
-    let (heading, (inside, tested)) = (format!("BACKTEST: {}", fit.target()), fit.coverage());
+    let heading = format!("BACKTEST: {}{}", fit.target(), if fit.fleet.is_some() { ", fleet mean" } else { "" });
+    let (inside, tested) = fit.coverage();
     let mut table = Table::new(&[&heading, "predicted (90%)", "observed", ""]);
     let years = fit.years.iter().filter_map(|year| Some((year, year.predicted?)));
     let hidden = if full { 0 } else { tested.saturating_sub(YEARS) };

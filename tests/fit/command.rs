@@ -20,9 +20,9 @@ fn the_command_writes_new_files_and_keeps_its_inputs() {
     assert_eq!(fit("--format json").exits(0).stdout, read_text(path("fit.json")));
     #[cfg(feature = "charts")]
     {
-        hadr("chart fit.json -o history.svg").exits(0);
+        hadr("chart fit.json -o backtest.svg").exits(0);
         assert_says(
-            &read_text(path("history.svg")),
+            &read_text(path("backtest.svg")),
             &["of downtime a year since 2022-12-28; the scenario predicted", "90% prediction interval", "next year: "],
         );
     }
@@ -30,9 +30,40 @@ fn the_command_writes_new_files_and_keeps_its_inputs() {
     for input in ["shop.yaml", "log.txt"] {
         assert_says(&fit(&format!("-o {input} --force")).exits(2).stderr, &["is an input"]);
     }
-    assert_says(&fit("--where impact=major -o new.yaml").exits(1).stderr, &["already exists", "--force"]);
+    let refused = fit("--where impact=major -o new.yaml").exits(1);
+    assert_says(&refused.stderr, &["already exists", "--force"]);
+    assert_eq!(refused.stdout, "");
     fit("--where impact=major -o new.yaml --force").exits(0);
     assert_says(&read_text(path("new.yaml")), &["where impact=major"]);
     assert_says(&hadr("fit shop.yaml shop.yaml").exits(3).stderr, &["no column for the start"]);
     assert_eq!(read_text(path("shop.yaml")), scenario);
+}
+
+#[test]
+fn the_table_and_the_chart_say_whose_downtime_they_show() {
+    let directory = temp_dir();
+    let path = |name: &str| directory.path().join(name);
+    let scenario = SHOP.replace("db: {}", "db: {mtbf: 500 h, mttr: 1 h}")
+        + "study: {incidents: {trials: 2}, year: {trials: 4, horizon: 1 year, sampling: plain}}";
+    fs::write(path("shop.yaml"), scenario).expect("writable");
+    fs::write(path("log.csv"), "host,start,hours\na,2023-03-01 10:00,8\na,2024-03-01 10:00,8").expect("writable");
+    let check = |flags: &str, table: &[&str], chart: &[&str]| {
+        let output = if cfg!(feature = "charts") { "-o chart.svg" } else { "" };
+        let line = format!("fit shop.yaml log.csv --from 2023-01-01 --until 2025-01-01 {flags} {output}");
+        assert_says(&hadr_in(directory.path(), &line).exits(0).stdout, table);
+        if !output.is_empty() {
+            assert_says(&read_text(path("chart.svg")), chart);
+        }
+    };
+    check(
+        "--map a=web --affected 50%",
+        &["4.0 h inside", "Next year is of the logged outages only: add"],
+        &["4.0 h of downtime a year per user", "1 of 1 year inside"],
+    );
+    // The MTBF is (8 × 731 × 24 h − 16 h) / 2.5 = 56,134 h, which the scenario has with four digits.
+    check(
+        "--map a=web/* --fleet web=8",
+        &["web, mean of 8 instances", "BACKTEST: web/*, fleet mean", "56,130 h"],
+        &["a year for the average instance", "mean of 8 instances"],
+    );
 }

@@ -144,3 +144,21 @@ users: {shop: {count: 1, enter: web}, staff: {count: 1, enter: mail}}";
     let warnings = ["`db` and `web` overlap, but are simulated as independent, which adds 100%", "downtime of `staff`"];
     assert_says(&second.warnings.join(" "), &warnings);
 }
+
+#[test]
+fn the_affected_share_scales_every_annual_downtime() {
+    let figures = |flags: &str| {
+        let found = fit(of_web([(100.0, 8.0), (500.0, 8.0)]), &format!("{TWO_YEARS}; {flags}")).fits.remove(0);
+        let [next, tested] = [found.next_year, found.years[1].predicted].map(|own| own.expect("a prediction"));
+        [found.observed, found.years[1].observed, next.interval.1, tested.interval.1]
+    };
+    assert_eq!(figures("affected 50%"), figures("").map(|all| all / 2.0));
+}
+
+#[test]
+fn hosts_that_are_mapped_to_a_whole_service_are_flagged() {
+    let rows = log((0..6).map(|host| (format!("srv-{host}"), f64::from(50 + host * 120), 1.0)));
+    let warnings = |flags: &str| fit(&rows, &format!("{flags}; {TWO_YEARS}")).warnings.join(" ");
+    assert_says(&warnings("map srv-*=web"), &["`srv-*` matches 6 subjects", "srv-*=web/*"]);
+    assert!(!warnings("map srv-*=web/*; fleet web=6").contains("subjects"));
+}

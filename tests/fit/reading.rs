@@ -116,7 +116,7 @@ fn every_row_is_accounted_for() {
     let screen = hadr::view::calibration(&try_fit(SHOP, log, flags).expect("a fit").report, false, false);
     let uses = "4 fitted, 1 outside the period, 1 unmapped (mail), 2 filtered, 1 planned (4.0 h), \
                 2 of zero or negative length, 1 never closed, 1 superseded by a later row, 1 without a date";
-    let columns = "14 rows (start: start, duration: minutes, subject: service, id: id)";
+    let columns = "14 rows (start: start, duration: minutes, subject: service, id: id, severity: impact)";
     assert_says(&screen, &[columns, uses, "from 2023-01-01 until 2025-01-01", "line 15", "understated by 1 row"]);
 }
 
@@ -162,4 +162,12 @@ fn a_refusal_names_the_cause() {
         assert_says(&refusal(log, flags), &[message]);
     }
     assert_says(&refusal(vec![0; 250_000_001], ""), &["larger than 250 MB"]);
+}
+
+#[test]
+fn the_columns_of_type_and_severity_can_be_named() {
+    let log = "start,minutes,Art,Stufe\n2024-01-01 10:00,5,Fehler,P1\n2024-02-01 10:00,5,Maintenance,P2";
+    let found = fit(log, "column type=Art; column severity=Stufe");
+    assert_eq!((found.rows.fitted, found.rows.planned, &*found.severities[0].0), (1, 1, "P1"));
+    assert_eq!(found.logs[0].columns[2..], [("severity".into(), "Stufe".into()), ("type".into(), "Art".into())]);
 }

@@ -101,3 +101,11 @@ fn text_from_a_log_stays_text() {
         assert!(!output.contains('\u{1b}') && !output.contains("\nhadr: 2"), "{output}");
     }
 }
+
+#[test]
+fn replaced_rates_are_cited_and_keep_their_comments() {
+    let before = "hadr: 1\nservices:\n  web:\n    mtbf: 3 years  # data sheet\n    mttr: 4 h\n";
+    let after = written(before, "map web=web/*");
+    assert_says(&after, &["mtbf: 1000 h # was 3 years: data sheet", "; replaces mtbf: 3 years, mttr: 4 h"]);
+    assert_eq!(written(&after, "map web=web/*"), after);
+}
