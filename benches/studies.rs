@@ -3,6 +3,7 @@
 //!     cargo bench --bench studies               the flagship scenario, and a generated company of 500 servers
 //!     cargo bench --bench studies -- 5000       a company of this many servers; see `support::company`
 //!     cargo bench --bench studies -- flagship   `lync-paired-datacenters` with its variants
+//!     cargo bench --bench studies -- stress     double failures of the flagship and of a company of 500 servers
 //!     cargo bench --bench studies -- optimize   what a search saves over a sweep
 //!     cargo bench --bench studies -- shards     what shards cost over one process
 //!
@@ -26,10 +27,11 @@ fn main() -> Result<(), Error> {
     for argument in &arguments {
         match (argument.as_str(), argument.parse()) {
             ("flagship", _) => whole_study("lync-paired-datacenters", &std::fs::read(FLAGSHIP).expect("a scenario"))?,
+            ("stress", _) => stress()?,
             ("optimize", _) => optimize()?,
             ("shards", _) => shards()?,
             (_, Ok(servers)) => whole_study(&format!("company of {servers} servers"), company(servers).as_bytes())?,
-            _ => panic!("unknown argument `{argument}`: use flagship, optimize, shards or a number of servers"),
+            _ => panic!("unknown argument `{argument}`: use flagship, stress, optimize, shards or a number of servers"),
         }
     }
     println!("peak memory: {} MB", peak_megabytes());
@@ -49,6 +51,16 @@ fn whole_study(name: &str, scenario: &[u8]) -> Result<(), Error> {
             100.0 * summary.target_precision,
             summary.caveats.len(),
         );
+    }
+    Ok(())
+}
+
+fn stress() -> Result<(), Error> {
+    for model in [Model::load(FLAGSHIP)?, Model::parse("company of 500 servers", company(500))?] {
+        let (report, seconds) = timed(cpu_seconds, || Study::new(&model).threads(1).stress())?;
+        let stress = report.stress.expect("a search");
+        let pairs = format!("{} pairs tried, {} independent", stress.tried, stress.independent);
+        println!("{}: {seconds:.1} s, {pairs}, {} trials", model.name(), stress.trials);
     }
     Ok(())
 }

@@ -8,6 +8,7 @@ mod dependencies;
 mod disasters;
 mod features;
 mod load;
+mod pairs;
 mod ramps;
 mod renaming;
 

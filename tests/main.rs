@@ -24,6 +24,7 @@ mod plan;
 mod products;
 mod runbooks;
 mod sources;
+mod stress;
 mod studies;
 mod support;
 mod topology;

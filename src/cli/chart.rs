@@ -21,7 +21,7 @@ pub struct Chart {
     /// The picture: .svg or .png. May be repeated
     #[arg(short, long, value_name = "FILE", required = true)]
     output: Vec<PathBuf>,
-    /// The failure or incident of a timeline or load chart; the worst by default
+    /// The failure, incident or sequence ("A, then B") of a timeline or load chart; the worst by default
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
     /// The objective, feature or user group to show, or the pool of a load chart; by default, what decides
@@ -76,13 +76,15 @@ impl Chart {
             Some(Kind::Sweep) => grid(Analysis::Sweep)?,
             Some(Kind::Cost) if !self.selection.settings.is_empty() => grid(Analysis::Optimize)?,
             Some(Kind::Backtest) => return Err(Failure::usage("this chart needs a log: draw it with `hadr fit`")),
+            Some(Kind::Stress) => (one()?, Analysis::Stress),
             Some(Kind::Tornado) => (one()?, Analysis::Sensitivity),
             Some(Kind::Cost | Kind::Designs | Kind::Availability) | None => {
                 (super::input::with_warnings(self.selection.parse(&self.file, bytes)?), Analysis::Run)
             }
             Some(_) => (one()?, Analysis::Run),
         };
-        analyze(self.sampling.study(&model), &analysis).inspect(|report| say_verdict(report, &analysis))
+        analyze(self.sampling.study(&model).replay(self.when.as_deref()), &analysis)
+            .inspect(|report| say_verdict(report, &analysis))
     }
 }
 

@@ -26,7 +26,8 @@ Exit codes:
     2  invalid arguments
     3  the scenario or an incident log has errors, or a trial exceeds a limit
     4  an objective is missed
-    5  an objective is inconclusive or untested, and none is missed
+    5  an objective is inconclusive or untested, or a search was cut short,
+       and no objective is missed
     6  a trial did not stabilize, or stalled without a primary: do not trust the
        figures, and report the file
   130  interrupted: the result is partial";
@@ -79,7 +80,7 @@ impl Failure {
 impl End {
     pub fn of(report: &Report, analysis: &Analysis) -> Self {
         match (analysis, Self::without_verdict(report), report.optimization.as_ref().map(Optimization::verdict)) {
-            (Analysis::Run | Analysis::Against(_), ..) => report.into(),
+            (Analysis::Run | Analysis::Against(_) | Analysis::Stress, ..) => report.into(),
             (_, Self::Fine, Some(Held::Missed)) => Self::Missed,
             (_, Self::Fine, Some(Held::Undecided)) => Self::Undecided,
             (_, end, _) => end,
@@ -112,7 +113,10 @@ impl From<&Report> for End {
             Self::Unsettled
         } else if any(Held::Missed) {
             Self::Missed
-        } else if any(Held::Undecided) || any(Held::Untested) {
+        } else if any(Held::Undecided)
+            || any(Held::Untested)
+            || report.stress.iter().any(|own| !own.incomplete.is_empty())
+        {
             Self::Undecided
         } else {
             Self::Fine

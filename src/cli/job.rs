@@ -3,7 +3,7 @@
 use super::end::{End, Failure};
 use super::options::Execution;
 use super::supervise::{analyze, run_shard};
-use super::target::{Sinks, Target};
+use super::target::{Screen, Sinks, Target};
 use hadr::study::Asked;
 use hadr::{Analysis, Model, Study};
 
@@ -20,6 +20,7 @@ impl Job<'_> {
     pub fn study(&self) -> Study<'_> {
         let Execution { sampling, matters, work_dir, .. } = self.execution;
         let study = sampling.study(&self.model).trial(self.trial).matters(matters.0);
+        let study = if let Screen::Timeline(when) = &self.sinks.screen { study.replay(when.as_deref()) } else { study };
         match work_dir {
             Some(work_dir) => study.work_dir(work_dir),
             None => study,

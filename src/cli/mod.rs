@@ -31,6 +31,7 @@ mod schema;
 mod sensitivity;
 mod shard;
 mod show;
+mod stress;
 mod studies;
 mod supervise;
 mod sweep;

@@ -29,6 +29,9 @@ pub enum Kind {
     Tornado,
     /// Cost against the figures that decide, for the candidates of `hadr optimize` or for compared designs
     Cost,
+    /// First against second failure, for the pairs that `hadr stress` lists
+    #[value(alias = "matrix")]
+    Stress,
     /// The years of an incident log against their prediction intervals, from a result of `hadr fit`
     Backtest,
 }
@@ -38,6 +41,7 @@ impl Kind {
     pub fn default_for(report: &Report) -> Self {
         match (&report.optimization, &report.comparison) {
             _ if report.calibration.is_some() => Self::Backtest,
+            _ if report.stress.is_some() => Self::Stress,
             (Some(_), _) => Self::Cost,
             (None, Some(_)) => Self::Designs,
             (None, None) => Self::Availability,
@@ -55,6 +59,7 @@ impl Kind {
             Self::Losses => chart.losses(),
             Self::Sweep => chart.sweep(),
             Self::Cost => chart.cost(),
+            Self::Stress => chart.stress(),
             Self::Backtest => chart.backtest(),
             Self::Tornado => chart.tornado(),
         };

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 pub struct Plan {
     /// The scenario, in YAML or JSON; `-` is the standard input
     file: String,
-    /// The failure or incident; the worst by default
+    /// The failure, incident or sequence ("A, then B"); the worst by default
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
     /// The plan as .md, or its steps as .csv with a column to fill in at a drill. May be repeated
@@ -45,7 +45,7 @@ impl Plan {
         let model = self.selection.load_one(&self.file, &read(&self.file)?)?;
         let study = || self.sampling.study(&model).without_annual_estimate();
         // Mean times identify the failure. Only that one gets random trials.
-        let mut report = analyze(study().trials(0), &Analysis::Run)?;
+        let mut report = analyze(study().trials(0).replay(self.when.as_deref()), &Analysis::Run)?;
         let when = view::which(&report, self.when.as_deref()).map_err(Failure::usage)?.to_owned();
         if !report.interrupted {
             report = analyze(study().only(&when), &Analysis::Run)?;

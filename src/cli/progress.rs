@@ -75,6 +75,7 @@ fn status(Progress { phase, done, expected, precision, .. }: Progress, elapsed: 
     let name = match phase {
         Phase::Failures => "failure",
         Phase::Annual => "annual",
+        Phase::Pairs => "double-failure",
         _ => return "searching for rare failure combinations".into(),
     };
     let mut parts = vec![format!("{} {name} trials", count(done as f64))];

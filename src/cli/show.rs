@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 pub struct Show {
     /// A scenario, or a result in JSON; `-` is the standard input
     file: String,
-    /// Show what is down and where the load went during this failure or incident
+    /// Show what is down and where the load went during this failure, incident or sequence ("A, then B")
     #[arg(long, value_name = "FAILURE")]
     when: Option<String>,
     /// A diagram as .svg, .png or .mmd (Mermaid), or the tables as .txt. May be repeated
@@ -68,7 +68,7 @@ impl Show {
     fn simulate(&self, bytes: &[u8]) -> Result<Report, Failure> {
         let model = self.selection.load_one(&self.file, bytes)?;
         let study = || Study::new(&model).threads(self.threads.count()).trials(0).without_annual_estimate();
-        let report = analyze(study(), &Analysis::Run)?;
+        let report = analyze(study().replay(self.when.as_deref()), &Analysis::Run)?;
         if self.when.is_none() || report.interrupted {
             return Ok(report);
         }

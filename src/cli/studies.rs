@@ -2,12 +2,13 @@
 
 use super::end::Failure;
 use super::job::Job;
-use super::{compare, optimize, run, sensitivity, sweep};
+use super::{compare, optimize, run, sensitivity, stress, sweep};
 use clap::Subcommand;
 
 #[derive(Subcommand)]
 pub enum Studies {
     Run(run::Run),
+    Stress(stress::Stress),
     Compare(compare::Compare),
     Sweep(sweep::Sweep),
     Optimize(optimize::Optimize),
@@ -18,6 +19,7 @@ impl Studies {
     pub fn job(&self) -> Result<Job<'_>, Failure> {
         match self {
             Self::Run(run) => run.job(),
+            Self::Stress(stress) => stress.job(),
             Self::Compare(compare) => compare.job(),
             Self::Sweep(sweep) => sweep.job(),
             Self::Optimize(optimize) => optimize.job(),

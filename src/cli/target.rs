@@ -134,6 +134,7 @@ impl Sinks {
                 view::timeline(report, when.as_deref(), self.full, color).map_err(Failure::usage)?
             }
             (Screen::Assumptions, _) => view::assumed(report, color),
+            (_, Analysis::Stress) => view::stress(report, self.full, color),
             (_, Analysis::Optimize(_)) => view::optimization(report, self.full, color),
             (_, Analysis::Sweep(_)) if is_compared && !self.full => view::sweep(report, color),
             (_, Analysis::Sensitivity) if is_compared && !self.full => view::sensitivity(report, color),
@@ -162,6 +163,7 @@ impl Sinks {
 pub fn say_verdict(report: &Report, analysis: &Analysis) {
     say(&match analysis {
         Analysis::Compare(_) | Analysis::Sweep(_) | Analysis::Optimize(_) => view::recommendation(report).join("\n"),
+        Analysis::Stress => view::stress_verdict(report, color(&io::stderr())),
         _ => view::verdict(report, color(&io::stderr())),
     });
 }

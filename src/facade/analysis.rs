@@ -26,6 +26,7 @@ pub enum Analysis {
     Sweep(Vec<Parameter>),
     Sensitivity,
     Optimize(Vec<Parameter>),
+    Stress,
 }
 
 /// One design of a study.
@@ -88,6 +89,7 @@ impl Designs {
             }
             Analysis::Compare(others) => designs.add_files(std::iter::once(model).chain(others).collect()),
             Analysis::Sweep(parameters) => designs.add_sweep(model, parameters)?,
+            Analysis::Stress => designs.entries.push(Entry::new(BASELINE, model.design())),
             Analysis::Sensitivity => designs.add_sensitivity(model),
             Analysis::Optimize(parameters) => {
                 designs.add_candidates(model, parameters)?;

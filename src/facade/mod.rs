@@ -10,6 +10,7 @@ mod optimize;
 mod parameter;
 mod saved_report;
 mod session;
+mod stress;
 mod study;
 mod upgrade;
 mod work_dir;

@@ -53,6 +53,8 @@ pub(super) struct Options {
     pub trials: Option<u32>,
     pub trial: Option<u32>,
     pub only: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replay: Option<String>,
     pub skips_year: bool,
     /// Seconds.
     pub matters: Option<f64>,

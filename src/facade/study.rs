@@ -7,9 +7,10 @@ use super::model::Model;
 use super::parameter::Parameter;
 use super::session::{Event, Options, Part, Session};
 use super::work_dir::{Location, SavedStudy, identity};
-use super::{compare, optimize};
+use super::{compare, optimize, stress};
 use crate::checkpoint::{Findings, Shard, Store};
 use crate::fit::FitOptions;
+use crate::phrase::one_line;
 use crate::results::Report;
 use crate::study::{Asked, Progress, Runner};
 use std::num::NonZeroU32;
@@ -78,7 +79,14 @@ impl<'a> Study<'a> {
         self
     }
 
-    /// Simulates only the failure or incident of this name.
+    /// Also simulates a sequence of failures, such as `site lisbon, then web@porto/1`, and reports it under this name.
+    /// The name of a single failure or an incident changes nothing.
+    pub fn replay<'n>(mut self, name: impl Into<Option<&'n str>>) -> Self {
+        self.options.replay = name.into().map(Into::into);
+        self
+    }
+
+    /// Simulates only the failure, incident or [sequence](Self::replay) of this name.
     pub fn only(mut self, failure: &str) -> Self {
         self.options.only = Some(failure.into());
         self
@@ -161,6 +169,18 @@ impl<'a> Study<'a> {
         self.analyze(&Analysis::Optimize(parameters.into()))
     }
 
+    /// Tries every pair of failures, and every failure during maintenance: see [`Report::stress`].
+    ///
+    /// ```
+    /// let model = hadr::Model::load("scenarios/sql-mirror.yaml")?;
+    /// let stress = hadr::Study::new(&model).stress()?.stress.unwrap();
+    /// println!("the greatest risk is {}", stress.pairs[0].name());
+    /// # Ok::<(), hadr::Error>(())
+    /// ```
+    pub fn stress(&self) -> Result<Report, Error> {
+        self.analyze(&Analysis::Stress)
+    }
+
     /// Fits service-wide outages and instance failure rates to incident logs, each a file's name and its CSV or JSON.
     /// It simulates the model before and after the fit, without its variants or a work directory.
     ///
@@ -233,6 +253,10 @@ impl<'a> Study<'a> {
 
     fn designs(&self, analysis: &Analysis) -> Result<Designs, Error> {
         let designs = Designs::new(self.model, analysis)?;
+        if let Some(name) = self.options.only.as_ref().or(self.options.replay.as_ref()) {
+            let checked = Runner::new(&AtomicBool::new(false)).check_name(&designs.entries[0].design.scenario, name);
+            checked.map_err(|help| Error::UnknownFailure { name: one_line(name), help })?;
+        }
         designs.warnings.iter().for_each(|warnings| (self.on_event)(Event::Warnings(warnings)));
         if matches!(analysis, Analysis::Sensitivity) {
             designs.invalid.iter().for_each(|(title, reason)| (self.on_event)(Event::LeftOut { title, reason }));
@@ -293,13 +317,13 @@ impl<'a> Study<'a> {
     }
 
     fn simulate(&self, analysis: &Analysis, designs: &Designs, store: Option<&Store>, part: Part) -> Option<Report> {
-        let (Options { trials, trial, only, skips_year, matters, .. }, on_event) =
+        let (Options { trials, trial, only, replay, skips_year, matters, .. }, on_event) =
             (self.options.clone(), &*self.on_event);
         let on_progress = |progress| on_event(Event::Progress(progress));
         let on_failures = |report: &Report| on_event(Event::Failures(report));
         let runner = Runner::new(self.stop).on_progress(&on_progress).on_failures(&on_failures);
         let mut runner = if matches!(analysis, Analysis::Sensitivity) { runner.share_plan() } else { runner };
-        runner.skips_year = skips_year;
+        (runner.skips_year, runner.request.replay) = (skips_year, replay);
         let seed = Some(self.common_seed(designs));
         // One thread holds one block at a time, which bounds the memory of a merge.
         let threads = if part == Part::Merge { 1 } else { self.threads };
@@ -307,6 +331,7 @@ impl<'a> Study<'a> {
         let session = &mut Session { entries: &designs.entries, asked, runner, store, part, stop: self.stop, on_event };
         match (analysis, part) {
             (Analysis::Optimize(_), _) => optimize::run(session, self.model, &designs.invalid),
+            (Analysis::Stress, _) => stress::run(session),
             (_, Part::Shard(shard)) => {
                 compare::run_shard(session, analysis, shard);
                 None

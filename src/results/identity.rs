@@ -53,6 +53,9 @@ pub enum Condition {
     /// Only the service hours count, which are this share of the week.
     ServiceHours(f64),
     ExcludingMaintenance,
+    /// A second failure, of this kind if one is given.
+    SecondFailure(Option<Kind>),
+    DuringMaintenance,
 }
 
 /// Identifies one figure of a study.

@@ -11,7 +11,10 @@ pub(crate) const FULL: f64 = 1.000_001;
 pub(crate) fn overloads(report: &Report) -> Vec<(f64, &Row)> {
     let of = |metric| report.rows.iter().filter(move |row| row.metric == metric);
     let capacity: BTreeMap<&str, f64> = of(Metric::Capacity).map(|row| (&*row.of, row.value)).collect_tree();
-    let peaks = of(Metric::PeakLoad).filter_map(|row| Some((row.value / capacity.get(&*row.of)?, row)));
+    // Double failures are simulated only as far as an objective needs them, and it reports their load.
+    let sequences: Vec<&str> = report.losses.iter().filter(|own| own.is_sequence()).map(|own| &*own.name).collect();
+    let peaks = of(Metric::PeakLoad).filter(|row| !sequences.contains(&&*row.when));
+    let peaks = peaks.filter_map(|row| Some((row.value / capacity.get(&*row.of)?, row)));
     let mut all: Vec<(f64, &Row)> = peaks.filter(|(utilization, _)| *utilization > FULL).collect();
     all.shared_sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)));
     all

@@ -33,7 +33,7 @@ pub struct Scorecard {
 
 impl Scorecard {
     pub fn of(report: &Report) -> Self {
-        let is_kept = &report.without_maintenance();
+        let is_kept = &report.standard_rows();
         let rows = |metric| {
             report
                 .rows

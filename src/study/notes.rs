@@ -60,7 +60,9 @@ fn stretched_cluster(outcomes: &[Outcome], scenario: &Scenario, system: &System)
 /// After a single failure, a step without effect is routine, unless it fails while users lack full service.
 fn failed_steps(outcomes: &[Outcome]) -> Vec<Finding> {
     let mut steps: Vec<(&str, Vec<String>)> = Vec::new();
-    for Outcome { loss, history, .. } in outcomes.iter().filter(|outcome| !outcome.loss.is_scripted()) {
+    for Outcome { loss, history, .. } in
+        outcomes.iter().filter(|outcome| !outcome.loss.is_scripted() && !outcome.loss.is_sequence())
+    {
         let matters = |at: &f64| {
             let mut outages = history.kinds.iter().flat_map(|group| group.interruptions(0.0, true));
             outages.any(|(from, to)| (from..to).contains(at))

@@ -10,6 +10,8 @@ pub enum Phase {
     Planning,
     /// The trials of the annual estimate.
     Annual,
+    /// The search for double failures, which comes first if there is one.
+    Pairs,
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -17,6 +17,7 @@ pub fn csv(report: &Report) -> String {
         .iter()
         .flat_map(|load| load.rows())
         .chain(report.disaster_rows())
+        .chain(report.stress.iter().flat_map(|stress| stress.rows()))
         .map(|row| fields(variant, &row, None, None));
     let compared = report.comparison.iter().flat_map(|comparison| &comparison.designs);
     let candidates = report.optimization.iter().flat_map(|search| &search.candidates);

@@ -215,7 +215,7 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
         .collect();
     let weight = |summary: &FailureSummary| {
         [
-            f64::from(!summary.failure.is_maintenance()),
+            f64::from(summary.failure.is_standard()),
             f64::from(summary.data_loss.is_infinite()),
             summary.total_wait,
             summary.time_degraded,

@@ -137,7 +137,15 @@ fn scripted_incidents_follow_the_single_failures() {
         let rows: Vec<Row> = report.rows.iter().filter(|row| row.when == when).cloned().collect();
         report.rows.extend(rows.into_iter().map(|row| Row { when: name.into(), ..row }));
         let (kind, name) = (Kind::Incident, name.to_owned());
-        report.losses.push(Loss { kind, of: name.clone(), name, any_of: 1, classes: Vec::new(), lasts: 50_400.0 });
+        report.losses.push(Loss {
+            kind,
+            of: name.clone(),
+            name,
+            any_of: 1,
+            classes: Vec::new(),
+            sequence: Vec::new(),
+            lasts: 50_400.0,
+        });
     }
     let text = view::answer(&report, false);
     let (_, incidents) = text.split_once("\nSCRIPTED INCIDENTS\n").expect("they have a heading");
@@ -253,7 +261,7 @@ fn company(services: usize) -> Report {
     let mut add_failure = |kind: Kind, of: String, any_of: u32, rows: Vec<Row>| {
         let name = format!("{kind} {of}");
         report.rows.extend(rows.into_iter().map(|row| Row { when: name.clone(), ..row }));
-        report.losses.push(Loss { name, kind, of, any_of, classes: Vec::new(), lasts: 50_400.0 });
+        report.losses.push(Loss { name, kind, of, any_of, classes: Vec::new(), sequence: Vec::new(), lasts: 50_400.0 });
     };
     let users = |service: usize| 200.0 + (service * 7919 % 9000) as f64;
     let impact = |service: usize, affected: f64, time: f64, because: &str| {

@@ -125,7 +125,7 @@ impl Figure {
 /// Adds an incident that began at `start`, with its timeline.
 pub(super) fn add_loss(report: &mut Report, name: &str, story: &[Line], start: f64, lasts: f64) {
     let (kind, classes) = (Kind::Incident, vec![Kind::Incident]);
-    report.losses.push(Loss { name: name.into(), kind, classes, of: name.into(), any_of: 1, lasts });
+    report.losses.push(Loss::new(name.into(), kind, classes, name.into(), 1, lasts));
     let moments = story.iter().map(|line| ((line.at_seconds - start).max(0.0), line.text.clone())).collect();
     report.timelines.push(Timeline { when: name.into(), moments });
 }

@@ -62,11 +62,11 @@ impl<'a> DesignRows<'a> {
         let sizes = |metric| of(metric).map(|row| (&*row.of, row.value)).collect_tree::<BTreeMap<_, _>>();
         let capacity = sizes(Metric::Capacity);
         let is_reported = report.tells();
-        let is_kept = report.without_maintenance();
+        let is_kept = report.standard_rows();
         let failures: BTreeMap<&str, &Loss> = report
             .losses
             .iter()
-            .filter(|failure| !failure.is_maintenance())
+            .filter(|failure| failure.is_standard())
             .map(|failure| (failed_component(failure), failure))
             .collect_tree();
         let names: BTreeMap<&str, &str> =

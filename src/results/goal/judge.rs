@@ -27,7 +27,7 @@ impl Goal<'_> {
             years.inspect(|years| self.judge_availability(&mut verdict, &years.estimates(system), system));
             return verdict;
         };
-        let judged = |outcome| Some((judge_failure(outcome, key, confidence, verdict.limit)?, outcome));
+        let judged = |outcome| Some((self.judge_failure(outcome, key, confidence)?, outcome));
         let all: Vec<(FailureVerdict, &Outcome)> = outcomes.iter().filter_map(judged).collect();
         // Of equally severe failures, keep the first.
         let order = |own: &FailureVerdict| (std::cmp::Reverse(own.verdict.rank()), own.value);
@@ -62,22 +62,32 @@ impl Goal<'_> {
         }
     }
 
-    fn untested(&self) -> Verdict {
+    /// The highest acceptable value.
+    pub(crate) fn limit(&self) -> f64 {
+        match self.objective {
+            Objective::Rto(rto) => rto.at_most.0,
+            Objective::Rpo(rpo) => rpo.at_most.0,
+            Objective::Utilization(own) => own.at_most.0,
+            Objective::Availability(own) => 1.0 - own.at_least.0,
+        }
+    }
+
+    pub(crate) fn untested(&self) -> Verdict {
         let at_most = |limit: &dyn Display, confidence: Share| {
             let condition = if confidence.0 == 0.95 { String::new() } else { format!(" in {confidence} of trials") };
             format!("at most {limit}{condition}")
         };
-        let (limit, asks) = match self.objective {
-            Objective::Rto(rto) => (rto.at_most.0, at_most(&rto.at_most, rto.confidence)),
-            Objective::Rpo(rpo) => (rpo.at_most.0, at_most(&rpo.at_most, rpo.confidence)),
-            Objective::Utilization(own) => (own.at_most.0, at_most(&own.at_most, own.confidence)),
+        let asks = match self.objective {
+            Objective::Rto(rto) => at_most(&rto.at_most, rto.confidence),
+            Objective::Rpo(rpo) => at_most(&rpo.at_most, rpo.confidence),
+            Objective::Utilization(own) => at_most(&own.at_most, own.confidence),
             Objective::Availability(Availability { at_least, hours, planned, .. }) => {
                 let hours = if hours.is_some() { " in service hours" } else { "" };
                 let planned = if *planned == Planned::Excluded { " excluding maintenance" } else { "" };
-                (1.0 - at_least.0, format!("at least {at_least}{hours}{planned}"))
+                format!("at least {at_least}{hours}{planned}")
             }
         };
-        Verdict::untested(self.name, self.limited_measure().metric, asks, limit)
+        Verdict::untested(self.name, self.limited_measure().metric, asks, self.limit())
     }
 
     /// Why no failure could have violated the objective, if none could.
@@ -124,23 +134,24 @@ impl Goal<'_> {
             measure: self.limited_measure(),
         });
     }
-}
 
-/// None if the objective does not cover the failure.
-fn judge_failure(outcome: &Outcome, key: Key, confidence: f64, limit: f64) -> Option<FailureVerdict> {
-    let (mean_times, test) = (*outcome.expected.get(&key)?, outcome.drawn.tests.get(&key));
-    let drawn = test.filter(|test| test.trials() > 0).map(BinomialTest::quantile);
-    let value = drawn.or_else(|| outcome.drawn.quantile(&key, confidence)).unwrap_or(mean_times);
-    Some(FailureVerdict {
-        when: outcome.loss.name.clone(),
-        verdict: test.map_or(Some(value <= limit), BinomialTest::holds).map_or(Held::Undecided, held),
-        value,
-        mean_times,
-        trials: test.map_or(0, BinomialTest::trials),
-        violations: test.map_or(0, BinomialTest::violations),
-        weighted_share: test.filter(|test| test.rare_share() > 0.0).map(BinomialTest::violation_share),
-        worst_trial: test.and_then(BinomialTest::worst_trial),
-    })
+    /// None if the objective does not cover the failure.
+    fn judge_failure(&self, outcome: &Outcome, key: Key, confidence: f64) -> Option<FailureVerdict> {
+        let (mean_times, test) = (*outcome.expected.get(&key)?, outcome.drawn.tests.get(&key));
+        let drawn = test.filter(|test| test.trials() > 0).map(BinomialTest::quantile);
+        let drawn = drawn.or_else(|| outcome.drawn.quantile(&key, confidence));
+        let value = drawn.filter(|_| !self.is_missed_with_mean_times(key, outcome)).unwrap_or(mean_times);
+        Some(FailureVerdict {
+            when: outcome.loss.name.clone(),
+            verdict: test.map_or(Some(value <= self.limit()), BinomialTest::holds).map_or(Held::Undecided, held),
+            value,
+            mean_times,
+            trials: test.map_or(0, BinomialTest::trials),
+            violations: test.map_or(0, BinomialTest::violations),
+            weighted_share: test.filter(|test| test.rare_share() > 0.0).map(BinomialTest::violation_share),
+            worst_trial: test.and_then(BinomialTest::worst_trial),
+        })
+    }
 }
 
 fn held(is_met: bool) -> Held {

@@ -5,7 +5,7 @@ use crate::ordering::CollectTree;
 use crate::phrase::{all, instead, plural, quote};
 use crate::scenario::find::{Unclear, each, find, ground, site};
 use crate::scenario::hosts::Hosting;
-use crate::scenario::model::{Event, InstanceName, Objective, Scenario, Service};
+use crate::scenario::model::{Coverage, Event, InstanceName, Kind, Objective, Scenario, Service};
 use std::collections::BTreeSet;
 
 pub fn check(checker: &mut Checker<'_>) {
@@ -162,5 +162,46 @@ fn check_objective(checker: &mut Checker<'_>, name: &str, objective: &Objective)
         let help = instead(of, known);
         let path = format!("objectives.{name}.{word}.of");
         checker.error(&path, format!("this objective cannot apply to {}", quote(of)), help);
+    }
+    check_combination(checker, &format!("objectives.{name}.{word}"), objective);
+}
+
+fn check_combination(checker: &mut Checker<'_>, path: &str, objective: &Objective) {
+    let (failures, then, during) = objective.combination();
+    let mut error = |key: &str, message: &str, help: &str| checker.error(&format!("{path}.{key}"), message, help);
+    match (failures, then, during) {
+        (Some(3..), ..) => {
+            error(
+                "failures",
+                "at most two failures are combined",
+                "write `failures: 2`, and script more under `incidents`",
+            );
+        }
+        (_, Some(_), Some(_)) => {
+            error("then", "only one failure is tried during maintenance", "select that failure with `after`");
+        }
+        (Some(2..), _, Some(_)) => {
+            error(
+                "failures",
+                "two failures during maintenance are not tried",
+                "write one objective for each of the two",
+            );
+        }
+        (Some(1), Some(_), _) => error("failures", "`then` needs a second failure", "write `failures: 2`"),
+        _ => {}
+    }
+    if objective.coverage() == Coverage::Single {
+        return;
+    }
+    for (key, kind) in [("after", objective.after()), ("then", then)] {
+        if let Some(Kind::Data | Kind::Release | Kind::Failback | Kind::Incident | Kind::Disaster) = kind {
+            let help =
+                "write `instance`, `primary`, `service`, `zone`, `site` or `link`, or script it under `incidents`";
+            error(key, "only outages of components are combined", help);
+        }
+    }
+    if during.is_some() && checker.scenario.maintenance.is_empty() {
+        let help = "describe it: `maintenance: {patching: {of: web, every: 30 days, duration: 20 min}}`";
+        checker.warn(&format!("{path}.during"), "there is no maintenance, so this objective is untested", help);
     }
 }

@@ -26,6 +26,24 @@ impl Objective {
         }
     }
 
+    /// `failures`, `then` and `during`.
+    pub(crate) fn combination(&self) -> (Option<u32>, Option<Kind>, Option<During>) {
+        match self {
+            Self::Rto(Rto { failures, then, during, .. })
+            | Self::Rpo(Rpo { failures, then, during, .. })
+            | Self::Utilization(Utilization { failures, then, during, .. }) => (*failures, *then, *during),
+            Self::Availability(_) => (None, None, None),
+        }
+    }
+
+    pub(crate) fn coverage(&self) -> Coverage {
+        match self.combination() {
+            (.., Some(During::Maintenance)) => Coverage::DuringMaintenance,
+            (Some(2..), then, _) | (_, then @ Some(_), _) => Coverage::Double { then },
+            _ => Coverage::Single,
+        }
+    }
+
     /// The user group, feature or service to which it is restricted.
     pub(crate) fn of(&self) -> Option<&str> {
         let (Self::Rto(Rto { of, .. })
@@ -34,6 +52,22 @@ impl Objective {
         | Self::Availability(Availability { of, .. })) = self;
         of.as_deref()
     }
+}
+
+/// What coincides with the failure that `after` selects.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Coverage {
+    Single,
+    Double { then: Option<Kind> },
+    DuringMaintenance,
+}
+
+/// A period in which a failure occurs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum During {
+    Maintenance,
 }
 
 /// The highest load of any server, as a share of its capacity.
@@ -45,6 +79,13 @@ pub struct Utilization {
     pub at_most: Share,
     /// Only for failures of this kind.
     pub after: Option<Kind>,
+    /// With 2, it must also hold for a second failure before the first is over.
+    #[schemars(range(min = 1, max = 2))]
+    pub failures: Option<u32>,
+    /// Only for second failures of this kind. Implies `failures: 2`.
+    pub then: Option<Kind>,
+    /// It must hold for a failure in this period.
+    pub during: Option<During>,
     /// Of this service or its members; by default, of all services with a capacity.
     pub of: Option<AnyName>,
     /// The share of each failure's trials in which it must hold.
@@ -59,6 +100,13 @@ pub struct Rto {
     pub at_most: Span,
     /// Only for failures of this kind.
     pub after: Option<Kind>,
+    /// With 2, it must also hold for a second failure before the first is over.
+    #[schemars(range(min = 1, max = 2))]
+    pub failures: Option<u32>,
+    /// Only for second failures of this kind. Implies `failures: 2`.
+    pub then: Option<Kind>,
+    /// It must hold for a failure in this period.
+    pub during: Option<During>,
     /// A user group, feature or service; by default, all users.
     pub of: Option<AnyName>,
     /// Whether degraded service (`limited`) counts as available.
@@ -79,6 +127,13 @@ pub struct Rpo {
     pub at_most: Span,
     /// Only for failures of this kind.
     pub after: Option<Kind>,
+    /// With 2, it must also hold for a second failure before the first is over.
+    #[schemars(range(min = 1, max = 2))]
+    pub failures: Option<u32>,
+    /// Only for second failures of this kind. Implies `failures: 2`.
+    pub then: Option<Kind>,
+    /// It must hold for a failure in this period.
+    pub during: Option<During>,
     /// A service; by default, all that hold data.
     pub of: Option<AnyName>,
     /// The share of each failure's trials in which it must hold.

@@ -13,6 +13,9 @@ pub struct Study {
     pub incidents: Horizon,
     /// Settings for the annual availability estimate.
     pub year: Year,
+    /// The most trials in the search for double failures; by default, 100,000.
+    #[schemars(range(min = 1))]
+    pub max_pair_trials: Option<u32>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

@@ -22,6 +22,7 @@ mod rows;
 mod scale;
 mod shortcuts;
 mod slide;
+mod stress;
 mod subject;
 mod sweep;
 pub(super) mod topology;

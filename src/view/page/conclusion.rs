@@ -6,10 +6,16 @@ use crate::results::{Held, Report, Scorecard};
 use crate::scenario::model::ServedAt;
 use crate::view::objectives::result;
 use crate::view::outages::is_cut_set;
-use crate::view::terms;
+use crate::view::{stress, terms};
 
 /// `This design meets all 7 objectives; the most downtime is 7.3 h a year (staff, conferences), mostly due to files.`
 pub(super) fn sentence(report: &Report) -> String {
+    // A search for double failures leaves out the other objectives.
+    if let Some((_, found)) = stress::conclusion(report).into_iter().next() {
+        let verdict = (!report.objectives.is_empty()).then(|| format!(" {}.", objectives(report)));
+        let doubt = report.stress.iter().any(|own| !own.incomplete.is_empty()).then_some(" The search was cut short.");
+        return one_line(&(found + doubt.unwrap_or_default() + &verdict.unwrap_or_default()));
+    }
     let clauses: Vec<String> = [Some(objectives(report)), downtime(report)].into_iter().flatten().collect();
     one_line(&format!("{}.", clauses.join("; ")))
 }

@@ -8,7 +8,9 @@ use crate::view::designs::{beside, legend_and_conclusions};
 use crate::view::recommendation::recommendation;
 use crate::view::table::Table;
 use crate::view::topology::{self, scene::Scene};
-use crate::view::{assumed, findings, full, load, optimization, outages, sampling, scorecards, sensitivity, year};
+use crate::view::{
+    assumed, findings, full, load, optimization, outages, sampling, scorecards, sensitivity, stress, year,
+};
 use maud::{Markup, html};
 
 const TABLE_ROWS: usize = 100;
@@ -21,6 +23,17 @@ pub(super) fn search(report: &Report) -> Markup {
         @if let Some(search) = &report.optimization {
             (list(recommendation(report)))
             (pair("Cost", Chart::new(report, Format::Svg).cost(), optimization::table(search, optimization::ROWS)))
+        }
+    }
+}
+
+pub(super) fn double_failures(report: &Report) -> Markup {
+    html! {
+        @if let Some(own) = &report.stress {
+            @for (ink, text) in stress::conclusion(report) { p.(ink.class()) { (text) } }
+            (pair("Double failures", Chart::new(report, Format::Svg).stress(), each(stress::pairs(report, own, TABLE_ROWS))))
+            @for text in stress::notes(own) { p.faint { (text) } }
+            (each(stress::tolerance(own, TABLE_ROWS)))
         }
     }
 }

@@ -1,0 +1,29 @@
+use super::end::Failure;
+use super::input::read;
+use super::job::Job;
+use super::options::{Execution, Selection};
+use super::target::Target;
+use clap::Args;
+use hadr::Analysis;
+
+/// Try every pair of failures, and every failure during maintenance; list those that are worse than their parts
+#[derive(Args)]
+pub struct Stress {
+    /// The scenario, in YAML or JSON; `-` is the standard input
+    file: String,
+    #[command(flatten)]
+    selection: Selection,
+    #[command(flatten)]
+    target: Target,
+    #[command(flatten)]
+    execution: Execution,
+}
+
+impl Stress {
+    pub fn job(&self) -> Result<Job<'_>, Failure> {
+        let Self { file, selection, target, execution } = self;
+        let sinks = target.open(&[file], execution.work_dir.as_deref())?;
+        let model = selection.load_one(file, &read(file)?)?;
+        Ok(Job { sinks, model, analysis: Analysis::Stress, trial: None, target, execution })
+    }
+}

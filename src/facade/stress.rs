@@ -1,0 +1,18 @@
+//! The search for double failures as a study.
+
+use super::session::Session;
+use crate::results::Report;
+use crate::scenario::model::Coverage;
+use crate::study::Asked;
+
+/// The report has only the objectives that cover double failures, and random trials only if there are any.
+pub(super) fn run(session: &mut Session) -> Option<Report> {
+    let objectives = &session.entries[0].design.scenario.objectives;
+    let is_kept = |name: &str| objectives.get(name).is_some_and(|own| own.coverage() != Coverage::Single);
+    let trials = if objectives.keys().any(|name| is_kept(name)) { session.asked.trials.unwrap_or(1) } else { 0 };
+    (session.runner.skips_year, session.runner.request.is_stress) = (true, true);
+    let mut report = session.simulate(0, session.role(0), &Asked { trials: Some(trials), ..session.asked.clone() })?;
+    report.objectives.retain(|verdict| is_kept(&verdict.name));
+    report.redistribution.iter_mut().for_each(|load| load.rto.retain(|mark| is_kept(&mark.objective)));
+    Some(report)
+}

@@ -1,0 +1,243 @@
+//! The double failures that are worse than their parts, and how many failures each service tolerates.
+
+use super::{Kind, Metric, Row, endless};
+use crate::ordering::SharedSort;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+/// The result of a search for double failures. All figures are from trials with mean times.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Stress {
+    /// By descending frequency times harm.
+    pub pairs: Vec<DoubleFailure>,
+    pub tolerance: Vec<Tolerance>,
+    /// The ordered pairs that were simulated, one for each class of equivalent components.
+    pub tried: u64,
+    /// Those that were skipped, because their failures cannot interact.
+    pub independent: u64,
+    pub trials: u64,
+    /// The first failures for which the search was cut short.
+    pub incomplete: Vec<String>,
+}
+
+/// One failure in a sequence.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Step {
+    /// With its role at that time: `web/2`, `primary db/1`, `site lisbon` or `maintenance patching`.
+    pub name: String,
+    /// The same without its number, if any instance of the pool or any primary would do: `web` or `primary db`.
+    pub class: String,
+    /// `Incident` for maintenance too.
+    pub kind: Kind,
+    /// Further kinds that it counts as, for an objective.
+    pub classes: Vec<Kind>,
+    pub is_maintenance: bool,
+}
+
+/// An ordered pair of failures that is worse than its parts.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DoubleFailure {
+    pub first: Step,
+    pub second: Step,
+    /// By descending frequency times harm. There is at least one.
+    pub effects: Vec<Effect>,
+}
+
+/// The state of the first failure when the second occurs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Phase {
+    Simultaneous,
+    Detection,
+    Failover,
+    /// The system has done all it can, and waits for the repair.
+    FailedOver,
+    CatchUp,
+    Failback,
+    Maintenance,
+}
+
+/// A figure that exceeds what the two failures cause on their own.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Effect {
+    /// `TimeToRecover`, `TimeLimited`, `DataLost` or `Utilization`.
+    pub metric: Metric,
+    /// The service, or the user group that is affected longest.
+    pub of: String,
+    pub feature: Option<String>,
+    /// The longest interruption or the data loss in seconds, or the utilization.
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    /// The higher of the two values on their own.
+    #[serde(deserialize_with = "endless")]
+    pub alone: f64,
+    /// The mean share of the group's users who are affected.
+    pub share: f64,
+    /// How many further user groups have this effect.
+    pub other_groups: u32,
+    /// The seconds between the failures that give `value`.
+    pub delay: f64,
+    /// The phases of the first failure in which the second has this effect, or a like one of at least a quarter of it.
+    pub phases: Vec<Phase>,
+    /// How often the pair occurs in those phases, among all components that it stands for.
+    pub per_year: f64,
+    /// For ranking: the added harm, as seconds of downtime for all users.
+    pub harm: f64,
+}
+
+/// How many failures of its own instances a service tolerates.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Tolerance {
+    pub service: String,
+    /// Including copies.
+    pub instances: u32,
+    /// 0, 1, or 2 for two or more.
+    pub failures: u32,
+    /// What one more failure does; none if two are tolerated.
+    pub limit: Option<Shortfall>,
+}
+
+/// Why a failure is not tolerated.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Shortfall {
+    Down,
+    /// This user group lacks full service or a feature.
+    Users(String),
+    Overload {
+        pool: String,
+        utilization: f64,
+    },
+}
+
+/// Pairs that differ only in their places, their instances or their order, and have the same main effects.
+pub(crate) struct Equivalent<'a> {
+    /// The first represents them.
+    pub pairs: Vec<&'a DoubleFailure>,
+    /// Of the first effect.
+    pub per_year: f64,
+}
+
+impl Stress {
+    /// By descending frequency times harm.
+    pub(crate) fn merged(&self) -> Vec<Equivalent<'_>> {
+        let mut groups: BTreeMap<_, Vec<&DoubleFailure>> = BTreeMap::new();
+        for pair in &self.pairs {
+            let mut steps = [&pair.first, &pair.second].map(Step::category);
+            steps.shared_sort();
+            let main = pair.effects.iter().filter(|own| own.per_year >= 0.5 * pair.effects[0].per_year);
+            let mut effects: Vec<_> = main.map(Effect::category).collect();
+            effects[1..].shared_sort();
+            groups.entry((steps, effects)).or_default().push(pair);
+        }
+        let merge = |mut pairs: Vec<_>| {
+            let per_year = |own: &&DoubleFailure| own.effects[0].per_year;
+            let highest = pairs.iter().map(per_year).fold(0.0, f64::max);
+            pairs.shared_sort_by_key(|own| (per_year(own) < 0.1 * highest, own.first.precedence(), own.name()));
+            Equivalent { per_year: pairs.iter().map(per_year).sum(), pairs }
+        };
+        let mut all: Vec<Equivalent> = groups.into_values().map(merge).collect();
+        all.shared_sort_by_key(|own| rank(own.pairs.iter().flat_map(|pair| &pair.effects)));
+        all
+    }
+
+    /// For CSV. The `because` of an effect is `stress`, so that it repeats no other row's key.
+    pub(crate) fn rows(&self) -> impl Iterator<Item = Row> {
+        let pairs = self.pairs.iter().flat_map(|pair| {
+            pair.effects.iter().flat_map(|own| {
+                let name = format!("{} {}", pair.name(), timing(own.delay));
+                let unit = if own.metric == Metric::Utilization { "1" } else { "s" };
+                let row = |metric, value, unit| Row {
+                    feature: own.feature.clone(),
+                    because: Some("stress".into()),
+                    ..Row::new(&name, &own.of, metric, value, unit)
+                };
+                [row(own.metric, own.value, unit), row(Metric::OutagesPerYear, own.per_year, "1/year")]
+            })
+        });
+        let tolerated =
+            |own: &Tolerance| Row::new("stress", &own.service, Metric::Count, own.failures.into(), "failures");
+        pairs.chain(self.tolerance.iter().map(tolerated))
+    }
+}
+
+impl DoubleFailure {
+    /// The name that replays it: `site lisbon, then web@porto/1`.
+    pub fn name(&self) -> String {
+        format!("{}, then {}", self.first.name, self.second.name)
+    }
+
+    /// A shorter name, which replays the worst pair of its classes: `web, then another web`.
+    pub(crate) fn label(&self) -> String {
+        let article = match (self.first.class == self.second.class, self.second.kind) {
+            (true, _) if self.first.name == self.second.name => return self.name(),
+            (true, Kind::Leader) => "the new ",
+            (true, _) => "another ",
+            (false, _) => "",
+        };
+        format!("{}, then {article}{}", self.first.class, self.second.class)
+    }
+}
+
+/// Sorts the greatest frequency times harm first. Rounding keeps symmetric pairs in their order.
+pub(crate) fn rank<'a>(effects: impl IntoIterator<Item = &'a Effect>) -> (Reverse<u32>, Reverse<u32>) {
+    let sums =
+        effects.into_iter().fold([0.0; 2], |[risk, harm], own| [risk + own.per_year * own.harm, harm + own.harm]);
+    sums.map(|sum| Reverse((sum as f32).to_bits() >> 8)).into()
+}
+
+/// A delay as a name states it, without rounding.
+pub(crate) fn timing(delay: f64) -> String {
+    let units = [(3_600.0, "h"), (60.0, "min")];
+    let (size, unit) = units.into_iter().find(|(size, _)| delay % size == 0.0).unwrap_or((1.0, "s"));
+    if delay == 0.0 { "at once".into() } else { format!("after {} {unit}", delay / size) }
+}
+
+impl Step {
+    pub(crate) fn is(&self, kind: Option<Kind>) -> bool {
+        kind.is_none_or(|kind| self.kind == kind || self.classes.contains(&kind))
+    }
+
+    /// Equal for the same failure in different places.
+    pub(crate) fn category(&self) -> (Kind, &str) {
+        match self.kind {
+            Kind::Zone | Kind::Site | Kind::Link => (self.kind, ""),
+            _ => (self.kind, self.class.split(['@', '/']).next().unwrap_or_default()),
+        }
+    }
+
+    /// Which order of a pair represents both: that which begins with the larger failure domain, or with no primary.
+    fn precedence(&self) -> usize {
+        let order = [Kind::Site, Kind::Zone, Kind::Link, Kind::Service, Kind::Instance];
+        order.iter().take_while(|kind| **kind != self.kind).count()
+    }
+}
+
+impl Effect {
+    /// Whether two effects differ at most in their size and their user group.
+    pub(crate) fn is_same_kind(&self, other: &Self) -> bool {
+        let is_of_users = matches!(self.metric, Metric::TimeToRecover | Metric::TimeLimited);
+        (self.metric, &self.feature) == (other.metric, &other.feature) && (is_of_users || self.of == other.of)
+    }
+
+    /// Equal for the same effect in different places, to two digits.
+    fn category(&self) -> (Metric, Option<&str>, &str, String) {
+        let is_service = matches!(self.metric, Metric::DataLost | Metric::Utilization);
+        let digits = if self.metric == Metric::Utilization { 2 } else { 1 };
+        let figures = format!("{:.digits$e} {:.1} {}", self.value, self.share, self.other_groups);
+        (self.metric, self.feature.as_deref(), if is_service { without_place(&self.of) } else { "" }, figures)
+    }
+}
+
+/// `web` for `web@lisbon`.
+pub(crate) fn without_place(service: &str) -> &str {
+    service.split('@').next().unwrap_or_default()
+}

@@ -1,0 +1,119 @@
+//! Which failures cannot interact, so that the searches for cut sets and for double failures skip their combination.
+//!
+//! Invariant: a footprint holds everything whose state a failure can change. If two are disjoint, then each figure of
+//! the combination is that of one of its parts. Where the rules are unsure, the footprint is larger.
+
+use crate::ordering::CollectTree;
+use crate::sim::system::graph::PoolId;
+use crate::sim::system::{Component, Kind, Service, System, When};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Element {
+    /// Whether it works, and for whom.
+    Service(Service),
+    /// Only its utilization.
+    Load(Service),
+    Users(Kind),
+    /// Operators and spare parts.
+    Staff,
+    /// The bandwidth that replication shares.
+    Network,
+    /// A stated runbook can test and change anything, and a place or link can cut any path.
+    Everything,
+}
+
+/// What a failure can affect.
+#[derive(Clone, Default)]
+pub(super) struct Footprint(BTreeSet<Element>);
+
+impl Footprint {
+    pub fn is_independent_of(&self, other: &Self) -> bool {
+        [self, other].iter().all(|own| !own.0.contains(&Element::Everything)) && self.0.is_disjoint(&other.0)
+    }
+}
+
+/// For each element, those that it affects directly.
+#[derive(Default)]
+pub(super) struct Influence(BTreeMap<Element, BTreeSet<Element>>);
+
+impl Influence {
+    pub fn new(system: &System) -> Self {
+        let mut influence = Self::default();
+        (0..system.services.len() as Service).for_each(|service| influence.add_service(service, system));
+        for (users, group) in (0..).zip(system.graph.groups.iter()) {
+            for service in group.sign_in_needs.iter().flat_map(|need| need.all()) {
+                influence.add(Element::Service(service), Element::Users(users));
+            }
+            group.flows.iter().for_each(|&flow| influence.add_flow(users, system.graph.flows[flow].pool, system));
+        }
+        for runbook in &system.runbooks {
+            let trigger = match runbook.when {
+                When::Lost(service) | When::Back(service) | When::Bad(service) => Element::Service(service),
+                When::Leaderless(group, _) | When::Apart(group) => {
+                    Element::Service(system.groups[group as usize].service)
+                }
+                When::Misled(users) => Element::Users(users),
+            };
+            influence.add(trigger, if runbook.name.is_some() { Element::Everything } else { Element::Staff });
+        }
+        influence
+    }
+
+    /// What the failure of these components can affect.
+    pub fn footprint(&self, components: impl IntoIterator<Item = Component>, system: &System) -> Footprint {
+        let element = |component| match component {
+            Component::Instance(own) | Component::Work(own) => Element::Service(system.service_of(own)),
+            Component::Place(_) | Component::Link(_) | Component::Release(_) => Element::Everything,
+        };
+        let mut reached: BTreeSet<Element> = components.into_iter().map(element).collect_tree();
+        let mut open: Vec<Element> = reached.iter().copied().collect();
+        while let Some(next) = open.pop() {
+            open.extend(self.0.get(&next).into_iter().flatten().filter(|&&affected| reached.insert(affected)));
+        }
+        Footprint(reached)
+    }
+
+    fn add(&mut self, cause: Element, affected: Element) {
+        self.0.entry(cause).or_default().insert(affected);
+    }
+
+    fn add_service(&mut self, service: Service, system: &System) {
+        let (spec, own) = (&system.services[service as usize], Element::Service(service));
+        let spots = &system.spots[spec.spots.start as usize..spec.spots.end as usize];
+        let needs = spots.iter().flat_map(|spot| spot.needs.iter().chain(&spot.to_start)).flat_map(|need| need.all());
+        let scheduler = system.hosts.get(&service).into_iter().flat_map(|host| &host.reschedule);
+        for used in needs.chain(spec.members.iter().copied()).chain(scheduler.flat_map(|own| own.needs.iter().copied()))
+        {
+            self.add(Element::Service(used), own);
+        }
+        for &group in &spec.groups {
+            self.add(own, Element::Service(system.groups[group as usize].service));
+        }
+        // Guests compete for the slots of their hosts, and a failover group decides what its members serve.
+        let rules = system.placement.rules.get(service as usize).into_iter().flatten();
+        let members = spec.members.iter().filter(|_| spec.group().is_some());
+        let partners = rules.flat_map(|rules| &rules.apart_from).chain(members).copied();
+        for other in system.pools_below(service).into_iter().chain(partners).map(Element::Service) {
+            self.add(own, other);
+            self.add(other, own);
+        }
+        if spec.parts.clone().any(|part| system.mode_of(part).crew.is_some()) {
+            self.add(own, Element::Staff);
+        }
+        if spec.group().is_some() && system.links.iter().any(|link| link.bandwidth.is_finite()) {
+            self.add(own, Element::Network);
+        }
+    }
+
+    /// Users who are down or rerouted change the load on every pool that they can reach.
+    fn add_flow(&mut self, users: Kind, pool: PoolId, system: &System) {
+        let (spec, service, users) = (&system.graph.pools[pool], Element::Service(pool.0), Element::Users(users));
+        self.add(service, users);
+        if spec.limits_admission() || system.graph.load_dependent.binary_search(&pool).is_ok() {
+            self.add(users, service);
+        } else if spec.capacity.is_finite() {
+            self.add(users, Element::Load(pool.0));
+        }
+    }
+}

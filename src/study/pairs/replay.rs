@@ -1,0 +1,238 @@
+//! Turns a name such as `site lisbon, then primary db after 20 min` into a case.
+
+use super::candidate::{Candidate, Candidates, begin_with};
+use super::harm::{Harm, Severity};
+use super::windows::Windows;
+use crate::ordering::CollectTree;
+use crate::phrase::{either, instead, quote};
+use crate::results::amount::YEAR;
+use crate::results::stress::Phase;
+use crate::scenario::value::Span;
+use crate::sim::Trial;
+use crate::sim::system::{Component, Instance, System};
+use crate::study::cases::{Case, is_link};
+use crate::study::failures::FailureStudy;
+use crate::study::maintenance;
+use crate::study::peaks::{self, Peaks};
+use std::collections::BTreeSet;
+
+const MAX_STEPS: usize = 8;
+const PHASES: [(&str, Phase); 7] = [
+    (" at once", Phase::Simultaneous),
+    (" during detection", Phase::Detection),
+    (" during failover", Phase::Failover),
+    (" after failover", Phase::FailedOver),
+    (" during catch-up", Phase::CatchUp),
+    (" during failback", Phase::Failback),
+    (" during maintenance", Phase::Maintenance),
+];
+
+#[derive(Clone, Copy)]
+enum Timing {
+    Worst,
+    In(Phase),
+    /// Seconds after the previous failure.
+    After(f64),
+}
+
+/// Whether the component is up when it fails, and the harm that it adds.
+type Rank = (bool, Severity);
+
+/// The components that one part of a name can mean.
+struct Target {
+    components: Vec<Component>,
+    /// Whether the one that fails must be a primary at that time, or must not.
+    is_primary: Option<bool>,
+}
+
+impl Target {
+    fn admits(&self, candidate: &Candidate) -> bool {
+        self.components.contains(&candidate.component) && self.is_primary.is_none_or(|own| own == candidate.is_primary)
+    }
+}
+
+/// The case that a name describes; none if it is no sequence, or part of the name of one of `study.cases`. The error
+/// says how to correct the name.
+pub(super) fn case(name: &str, study: &FailureStudy, candidates: &Candidates) -> Result<Option<Case>, String> {
+    let typed = name.split_whitespace().collect::<Vec<_>>().join(" ");
+    let is_known =
+        |case: &Case| case.loss.name == name || case.loss.label().to_lowercase().contains(&typed.to_lowercase());
+    let text = typed.replace(",then ", " then ").replace(", then ", " then ");
+    let parts: Vec<String> = match text.split_once(" and ") {
+        _ if text.contains(" then ") => text.split(" then ").map(Into::into).collect(),
+        Some((first, rest)) => {
+            std::iter::once(first.into()).chain(rest.split(" and ").map(|own| format!("{own} at once"))).collect()
+        }
+        None => return Ok(None),
+    };
+    if study.cases.iter().any(is_known) {
+        return Ok(None);
+    }
+    if parts.len() > MAX_STEPS {
+        return Err(format!("a name holds at most {MAX_STEPS} failures: write more under `incidents`"));
+    }
+    let replay = Replay { study, candidates, system: study.context.system };
+    let mut cases = replay.firsts(&parts[0])?;
+    for part in &parts[1..] {
+        let tried: Vec<_> = cases.iter().map(|earlier| replay.next(earlier, part)).collect();
+        // Of equally bad ones, keep the first.
+        let worst = tried.into_iter().rev().max_by_key(|own| own.as_ref().ok().map(|(rank, _)| *rank));
+        cases = worst.transpose()?.into_iter().map(|(_, case)| case).collect();
+    }
+    let Some(mut case) = cases.pop() else {
+        return Err(format!("{} is no primary at the start: name its service", quote(&parts[0])));
+    };
+    case.loss.name = name.into();
+    Ok(Some(case))
+}
+
+struct Replay<'a> {
+    study: &'a FailureStudy<'a>,
+    candidates: &'a Candidates<'a>,
+    system: &'a System,
+}
+
+impl Replay<'_> {
+    /// One case for each class that the first part of a name can mean.
+    fn firsts(&self, part: &str) -> Result<Vec<Case>, String> {
+        let (system, peaks) = (self.system, Peaks::new(self.system));
+        let rounds: Vec<Case> = (0..system.maintenance.len() as u32)
+            .filter_map(|number| maintenance::round(number, &peaks, system))
+            .collect();
+        let others = || rounds.iter().chain(self.study.cases).filter(|case| !case.loss.names_component());
+        let is_named = |case: &&Case| {
+            let is_round =
+                case.loss.is_maintenance() && (part == case.loss.of || part == "maintenance" && rounds.len() == 1);
+            is_round || case.loss.name.eq_ignore_ascii_case(part)
+        };
+        if let Some(case) = others().find(is_named) {
+            return Ok(vec![begin_with(case)]);
+        }
+        let target = self.target(part, others().map(|case| case.loss.name.clone()).collect())?;
+        let (healthy, _) = peaks::simulate(system, &[], 0.0);
+        let begin = |first: Candidate| self.candidates.begin(first, peaks.time_for(first.component, system));
+        Ok(self.matches(&target, &healthy).into_iter().map(begin).collect())
+    }
+
+    /// One component for each class that a target admits in this state. If all are down, any one.
+    fn matches(&self, target: &Target, trial: &Trial) -> Vec<Candidate> {
+        let instances = target.components.iter().filter_map(|own| instance(*own));
+        let services: BTreeSet<_> = instances.map(|own| self.system.service_of(own)).collect_tree();
+        let classes = services.into_iter().flat_map(|own| self.candidates.of_service(own, &BTreeSet::new(), trial));
+        let classes: Vec<Candidate> = classes.filter(|own| target.admits(own)).collect();
+        let any = target.components.iter().map(|&own| self.candidates.one(own, trial)).filter(|own| target.admits(own));
+        if classes.is_empty() { any.take(1).collect() } else { classes }
+    }
+
+    /// Adds the failure that a part names, at the worst time that it allows.
+    fn next(&self, earlier: &Case, part: &str) -> Result<(Rank, Case), String> {
+        let (study, system) = (self.study, self.system);
+        let (name, timing) = timing(part)?;
+        let (target, trial) = (self.target(name, Vec::new())?, &mut Trial::new(system));
+        let moments: Vec<(f64, f64)> = match timing {
+            Timing::After(delay) => vec![(delay, 0.0)],
+            Timing::Worst | Timing::In(_) => {
+                let windows = Windows::after(earlier, self.candidates, study.scenario, study.context, trial).all;
+                let windows =
+                    windows.into_iter().filter(|own| !matches!(timing, Timing::In(phase) if phase != own.phase));
+                windows.flat_map(|own| own.delays.into_iter().map(move |delay| (delay, own.length))).collect()
+            }
+        };
+        if moments.is_empty() {
+            return Err(format!(
+                "{} has no such phase: leave it out, or write a time such as `after 20 min`",
+                quote(&earlier.loss.name)
+            ));
+        }
+        let before = Harm::of(&study.mean_times(trial, earlier, None), system);
+        let mut worst: Option<(Rank, Case)> = None;
+        for (delay, length) in moments.into_iter().take_while(|_| !study.context.is_stopped()) {
+            // The state includes the events of that time.
+            let (state, _) = peaks::simulate(system, &earlier.script, (earlier.last_failure() + delay).next_up());
+            for second in self.matches(&target, &state) {
+                let case = self.candidates.extend(earlier, second, delay);
+                let [both, alone] = [&case, &self.candidates.begin(second, case.last_failure())]
+                    .map(|case| Harm::of(&study.mean_times(trial, case, None), system));
+                let overlap = earlier.loss.lasts.min(self.candidates.duration(second.component).unwrap_or(YEAR));
+                let harm = both
+                    .excess([&before, &alone], overlap, delay, system)
+                    .iter()
+                    .map(|own| own.harm)
+                    .fold(0.0, f64::max);
+                let is_up = instance(second.component).is_none_or(|own| state.health.up(own));
+                let rank = (is_up, Severity::new(harm, length));
+                if worst.as_ref().is_none_or(|(known, _)| rank > *known) {
+                    worst = Some((rank, case));
+                }
+            }
+        }
+        worst.ok_or_else(|| format!("nothing is {} at that time: name an instance, or another time", quote(name)))
+    }
+
+    /// `others` are further names to suggest.
+    fn target(&self, part: &str, others: Vec<String>) -> Result<Target, String> {
+        let system = self.system;
+        let text = ["another ", "the ", "new "].iter().fold(part, |text, word| text.strip_prefix(word).unwrap_or(text));
+        let (word, rest) = text.split_once(' ').unwrap_or_default();
+        let rest = rest.strip_prefix("of ").unwrap_or(rest);
+        let instances = |name: &str| system.named(name).into_iter().map(Component::Instance).collect::<Vec<_>>();
+        let places = |name: &str| {
+            (0..).zip(&system.places).filter(|(_, own)| own.name == name).map(|(id, _)| Component::Place(id)).collect()
+        };
+        let links = |name: &str| {
+            let links = (0..).zip(&system.links).filter(|(_, own)| is_link(name, &own.name, self.study.scenario));
+            links.map(|(id, _)| Component::Link(id)).collect()
+        };
+        let (components, is_primary) = match &*word.to_lowercase() {
+            "site" | "zone" => (places(rest), None),
+            "link" => (links(rest), None),
+            "primary" | "leader" => (instances(rest), Some(true)),
+            "replica" => (instances(rest), Some(false)),
+            "instance" | "host" | "copy" | "service" => (instances(rest), None),
+            _ => (Vec::new(), None),
+        };
+        let readings = [
+            (components, is_primary),
+            (instances(part), None),
+            (instances(text), None),
+            (places(part), None),
+            (links(part), None),
+        ];
+        let found = readings.into_iter().find(|(components, _)| !components.is_empty());
+        found.map(|(components, is_primary)| Target { components, is_primary }).ok_or_else(|| {
+            let (healthy, _) = peaks::simulate(system, &[], 0.0);
+            let steps =
+                self.candidates.all(&BTreeSet::new(), &healthy).into_iter().map(|own| self.candidates.step(own).name);
+            let names: Vec<String> = steps.chain(others).collect();
+            format!("nothing is named {}: {}", quote(part), instead(part, names.iter().map(String::as_str)))
+        })
+    }
+}
+
+fn instance(component: Component) -> Option<Instance> {
+    if let Component::Instance(instance) = component { Some(instance) } else { None }
+}
+
+/// Splits the time off the end of a part.
+fn timing(part: &str) -> Result<(&str, Timing), String> {
+    if let Some(found) = PHASES.iter().find_map(|(words, phase)| Some((part.strip_suffix(words)?, Timing::In(*phase))))
+    {
+        return Ok(found);
+    }
+    let Some((name, time)) = part.rsplit_once(" after ").or_else(|| part.rsplit_once(" during ")) else {
+        return Ok((part, Timing::Worst));
+    };
+    match time.parse::<Span>() {
+        Ok(Span(delay)) if (0.0..=YEAR).contains(&delay) && part.ends_with(&format!(" after {time}")) => {
+            Ok((name, Timing::After(delay)))
+        }
+        _ => {
+            let phases = PHASES.map(|(words, _)| words.trim());
+            Err(format!(
+                "{} is no phase, or time of up to a year: write `after 20 min`, {}",
+                quote(time),
+                either(phases)
+            ))
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! Which instances fail alike, so that the searches for cut sets and for double failures try only one of each kind.
+
+use crate::ordering::{CollectTree, SharedSort};
+use crate::sim::Trial;
+use crate::sim::system::graph::PoolId;
+use crate::sim::system::{Command, Instance, Service, Site, Spot, System, Who};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The main differences between the instances of a service, in the current state of a trial.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Role {
+    pub site: Site,
+    pub is_primary: bool,
+    /// Orders the instances by capacity.
+    pub size: u64,
+    /// The services that run on it, directly or through other hosts.
+    pub guests: BTreeSet<Service>,
+}
+
+impl Role {
+    pub fn of(instance: Instance, trial: &Trial) -> Self {
+        let system = trial.system;
+        let service = system.service_of(instance);
+        let is_primary = system.partitions_of(service).any(|group| {
+            trial
+                .serve
+                .partition(group)
+                .primaries()
+                .iter()
+                .any(|node| system.node(group, node) == Who::Instance(instance))
+        });
+        let size = if system.hosts.contains_key(&service) {
+            system.slots_of(instance) as u64
+        } else {
+            system.graph.pools[PoolId(service)].size_of(instance).to_bits()
+        };
+        let (mut open, mut guests) = (trial.health.guests_of(instance).to_vec(), BTreeSet::new());
+        while let Some(guest) = open.pop() {
+            guests.insert(system.service_of(guest));
+            open.extend(trial.health.guests_of(guest));
+        }
+        Self { site: trial.health.site_of(instance, system), is_primary, size, guests }
+    }
+}
+
+/// All that tells an instance from another, apart from its host.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Shape {
+    role: Role,
+    spot: Spot,
+    /// The instance, if no other can stand for it.
+    identity: Option<Instance>,
+    is_up: bool,
+    is_drained: bool,
+    has_changed: bool,
+    guests: Vec<Shape>,
+}
+
+pub(super) struct Symmetry {
+    /// Copies, the nodes of failover groups, whose order decides elections, and instances that a runbook names.
+    distinct: BTreeSet<Instance>,
+}
+
+impl Symmetry {
+    pub fn new(system: &System) -> Self {
+        let nodes = system.groups.iter().flat_map(|group| &group.nodes);
+        let nodes = nodes.filter_map(|node| if let Who::Instance(instance) = node.who { Some(instance) } else { None });
+        let commands = system.runbooks.iter().flat_map(|runbook| &runbook.steps).flat_map(|step| &step.commands);
+        let named = commands.filter_map(|command| if let Command::Start(own) = command { Some(*own) } else { None });
+        let copies = system.services.iter().flat_map(|service| service.copies.clone());
+        Self { distinct: nodes.chain(named).chain(copies).collect_tree() }
+    }
+
+    pub fn is_distinct(&self, instance: Instance) -> bool {
+        self.distinct.contains(&instance)
+    }
+
+    /// The instances of a service that are up, in classes whose failures are equivalent. Those that have `changed` may
+    /// still be starting or awaiting their health check, and so differ from the others.
+    pub fn classes(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Vec<Instance>> {
+        let spec = &trial.system.services[service as usize];
+        let mut classes: BTreeMap<Vec<Shape>, Vec<Instance>> = BTreeMap::new();
+        for instance in spec.instances.clone().chain(spec.copies.clone()).filter(|&own| trial.health.up(own)) {
+            let stack = std::iter::once(instance).chain(trial.health.hosts_of(instance));
+            classes.entry(stack.map(|own| self.shape(own, changed, trial)).collect()).or_default().push(instance);
+        }
+        let mut classes: Vec<_> = classes.into_values().collect();
+        classes.shared_sort();
+        classes
+    }
+
+    pub fn shape(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Shape {
+        let mut guests: Vec<Shape> =
+            trial.health.guests_of(instance).iter().map(|&guest| self.shape(guest, changed, trial)).collect();
+        guests.shared_sort();
+        Shape {
+            role: Role::of(instance, trial),
+            spot: trial.health.spot_of(instance, trial.system),
+            identity: self.distinct.get(&instance).copied(),
+            is_up: trial.health.up(instance),
+            is_drained: trial.health.drains(instance),
+            has_changed: changed.contains(&instance),
+            guests,
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! The matrix of first against second failure.
+
+use super::canvas::font;
+use super::letters::Letters;
+use super::palette::GRID;
+use super::request::Chart;
+use super::slide::{Area, BODY, Drawn, NOTE, TEXT, write};
+use crate::ordering::SharedSort;
+use crate::results::Metric;
+use crate::results::stress::{DoubleFailure, Effect, Step, Stress};
+use crate::view::stress::{effect, figure};
+use plotters::prelude::{Color, FontTransform, RGBColor, Rectangle};
+use plotters::style::text_anchor::{HPos, Pos, VPos};
+
+/// The most rows, and the most columns.
+const MOST: usize = 20;
+/// The most pixels for a name.
+const NAME: f64 = 190.0;
+const LINE: i32 = 18;
+/// Tints of the palette, light enough for text.
+const KINDS: [(RGBColor, &str); 4] = [
+    (RGBColor(232, 134, 70), "users down"),
+    (RGBColor(222, 168, 198), "data loss"),
+    (RGBColor(246, 222, 130), "overload"),
+    (RGBColor(170, 217, 244), "feature down or degraded"),
+];
+
+impl Chart<'_> {
+    /// The double failures that are worse than their parts, each with the effect that has the greatest risk.
+    pub fn stress(&self) -> Result<Vec<u8>, String> {
+        let stress = self.report.stress.as_ref().ok_or("this chart needs a result of `hadr stress`")?;
+        if self.of.is_some() {
+            return Err(self.unknown([]));
+        }
+        let title = match stress.merged().first().map(|own| own.pairs[0]) {
+            Some(pair) => format!("Greatest risk: {}: {}", pair.label(), effect(self.report, &pair.effects[0])),
+            None if stress.incomplete.is_empty() => "No double failure is worse than its parts".into(),
+            None => "No double failure that was tried is worse than its parts".into(),
+        };
+        let about = "Double failures that are worse than their parts";
+        let about = if stress.incomplete.is_empty() { about.into() } else { format!("SEARCH CUT SHORT · {about}") };
+        let mut slide = self.slide(title, &about);
+        let [rows, columns] = [axis(stress, |pair| &pair.first), axis(stress, |pair| &pair.second)];
+        let position = |pair: &DoubleFailure| {
+            let find = |names: &[&str], step: &Step| names.iter().position(|own| *own == step.class);
+            find(&rows, &pair.first).zip(find(&columns, &pair.second))
+        };
+        // Pairs come by descending risk, and a cell shows the first of its pairs.
+        let mut cells: Vec<((usize, usize), &Effect)> =
+            stress.pairs.iter().filter_map(|pair| Some((position(pair)?, &pair.effects[0]))).collect();
+        slide.omit(stress.pairs.len() - cells.len());
+        cells.shared_sort_by_key(|(at, _)| *at);
+        cells.dedup_by_key(|(at, _)| *at);
+        let used = KINDS.iter().filter(|kind| cells.iter().any(|(_, effect)| kind_of(effect) == **kind));
+        slide.legend = used.map(|(color, name)| (*color, (*name).into())).collect();
+        slide.notes.extend(
+            (!cells.is_empty() && stress.incomplete.is_empty()).then(|| "blank: no worse than its parts".into()),
+        );
+        slide.render(self.format, |area| if cells.is_empty() { Ok(()) } else { draw(area, [&rows, &columns], &cells) })
+    }
+}
+
+/// The failures in the greatest risks: maintenance, places and links, then the services by name.
+fn axis<'a>(stress: &'a Stress, step: fn(&DoubleFailure) -> &Step) -> Vec<&'a str> {
+    let mut steps: Vec<&Step> = Vec::new();
+    for own in stress.pairs.iter().map(step) {
+        if steps.len() < MOST && steps.iter().all(|known| known.class != own.class) {
+            steps.push(own);
+        }
+    }
+    steps.shared_sort_by_key(|&own| {
+        (!own.is_maintenance, !own.category().1.is_empty(), own.class.trim_start_matches("primary "), &own.class)
+    });
+    steps.into_iter().map(|own| &*own.class).collect()
+}
+
+fn kind_of(effect: &Effect) -> (RGBColor, &'static str) {
+    KINDS[match (effect.metric, &effect.feature) {
+        (Metric::TimeToRecover, None) => 0,
+        (Metric::DataLost, _) => 1,
+        (Metric::Utilization, _) => 2,
+        _ => 3,
+    }]
+}
+
+fn draw(area: &Area, [rows, columns]: [&[&str]; 2], cells: &[((usize, usize), &Effect)]) -> Drawn {
+    let (bold, names) = (Letters { bold: true, ..TEXT }, Letters { size: 14.0, ..TEXT });
+    let widest = |all: &[&str]| all.iter().map(|own| names.width(own)).fold(0.0, f64::max).min(NAME).ceil() as i32;
+    let left = BODY.left + widest(rows).max(bold.width("First failure") as i32) + 12;
+    let width = ((BODY.right - left) / columns.len() as i32).min(200);
+    let is_upright = widest(columns) + 8 <= width;
+    let top = BODY.top + LINE + 10 + if is_upright { LINE } else { widest(columns) };
+    let height = ((BODY.bottom - top) / rows.len() as i32).min(64);
+    let center =
+        |row: usize, column: usize| (left + column as i32 * width + width / 2, top + row as i32 * height + height / 2);
+    let corners =
+        |(x, y): (i32, i32)| [(x - width / 2 + 1, y - height / 2 + 1), (x + width / 2 - 1, y + height / 2 - 1)];
+    write(area, "First failure", (left - 12, top - LINE / 2 - 4), HPos::Right, bold)?;
+    write(area, "Second failure", (left + columns.len() as i32 * width / 2, BODY.top + LINE / 2), HPos::Center, bold)?;
+    for (column, name) in columns.iter().enumerate() {
+        let (name, x) = (names.name(name, NAME), center(0, column).0);
+        if is_upright {
+            write(area, &name, (x, top - LINE / 2 - 4), HPos::Center, names)?;
+        } else {
+            let style = font(names).transform(FontTransform::Rotate270).pos(Pos::new(HPos::Center, VPos::Center));
+            area.draw_text(&name, &style, (x, top - 6 - names.width(&name) as i32 / 2))?;
+        }
+    }
+    for (row, name) in rows.iter().enumerate() {
+        write(area, &names.name(name, NAME), (left - 12, center(row, 0).1), HPos::Right, names)?;
+        for column in 0..columns.len() {
+            let effect = cells.iter().find(|(at, _)| *at == (row, column)).map(|(_, effect)| effect);
+            let color = effect.map_or(GRID.mix(0.4), |effect| kind_of(effect).0.mix(1.0));
+            area.draw(&Rectangle::new(corners(center(row, column)), color.filled()))?;
+            let Some(effect) = effect else { continue };
+            let (text, letters) = (figure(effect, effect.value), Letters { color: TEXT.color, ..NOTE });
+            let letters = letters.scaled((f64::from(width - 6) / letters.width(&text)).min(1.0));
+            write(area, &text, center(row, column), HPos::Center, letters)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,261 @@
+//! The result of `hadr stress`.
+
+use super::alike::together;
+use super::objectives;
+use super::table::{Cell, Ink, Table, WIDTH, wrap};
+use super::title::title;
+use crate::ordering::SharedSort;
+use crate::phrase::{cut, length, one_line, plural, shell_word};
+use crate::results::amount::{YEAR, beside, count, lasting, percent, time};
+use crate::results::stress::{Effect, Equivalent, Phase, Shortfall, Stress, Tolerance, timing, without_place};
+use crate::results::{Metric, Report};
+
+/// The rows of each table that is not `--full`.
+pub(super) const ROWS: usize = 16;
+
+/// The objectives that cover double failures, the pairs that are worse than their parts, and each service's tolerance.
+/// With `full`, no pairs are merged, and all their effects are listed.
+pub fn stress(report: &Report, full: bool, color: bool) -> String {
+    let mut text = title(report, color) + "\n" + &stress_verdict(report, color);
+    let Some(stress) = &report.stress else { return text };
+    let (rows, width) = if full { (usize::MAX, usize::MAX) } else { (ROWS, WIDTH) };
+    let pairs = if full { details(report, stress) } else { pairs(report, stress, ROWS) };
+    text.extend(
+        pairs.into_iter().chain(tolerance(stress, rows)).map(|table| format!("\n{}", table.print(width, color))),
+    );
+    let replay = stress.merged().first().map(|own| {
+        let (pair, effect) = (own.pairs[0], &own.pairs[0].effects[0]);
+        let is_worst = pair.effects.iter().all(|other| other.harm <= effect.harm);
+        let name = if is_worst { pair.label() } else { format!("{} {}", pair.name(), timing(effect.delay)) };
+        format!("to replay one: hadr run FILE --timeline {}", shell_word(&name))
+    });
+    let notes = notes(stress).into_iter().flat_map(|note| wrap(&note, WIDTH, 2)).chain(replay.as_deref().map(one_line));
+    text + "\n" + &notes.map(|line| Ink::Faint.paint(&line, color) + "\n").collect::<String>()
+}
+
+/// The result of `hadr stress` in a sentence, and the objectives that cover double failures.
+pub fn stress_verdict(report: &Report, color: bool) -> String {
+    let sentence = conclusion(report)
+        .into_iter()
+        .flat_map(|(ink, text)| wrap(&text, WIDTH, 2).into_iter().map(move |line| ink.paint(&line, color) + "\n"));
+    let objectives = (!report.objectives.is_empty()).then(|| format!("\n{}", objectives::verdict(report, color)));
+    sentence.chain(objectives).collect()
+}
+
+/// How many pairs are worse than their parts, and what the search has left out.
+pub(super) fn conclusion(report: &Report) -> Vec<(Ink, String)> {
+    let Some(stress) = &report.stress else { return Vec::new() };
+    let is_complete = stress.incomplete.is_empty() && !report.interrupted;
+    let all = count((stress.tried + stress.independent) as f64);
+    let tried = if is_complete { "" } else { " tried so far" };
+    let found = match stress.pairs.len() {
+        0 if is_complete && stress.tried + stress.independent == 0 => {
+            "There are no two components that can fail.".into()
+        }
+        0 => format!("None of {all} ordered pairs of failures{tried} is worse than its parts."),
+        1 => format!("1 of {all} ordered pairs of failures{tried} is worse than its parts."),
+        worse => {
+            format!("{} of {all} ordered pairs of failures{tried} are worse than their parts.", count(worse as f64))
+        }
+    };
+    let cut_short = stress.incomplete.first().filter(|_| !report.interrupted).map(|first| {
+        let others = stress.incomplete.len() - 1;
+        let others = if others > 0 { format!(" and {}", plural(others, "other failure")) } else { String::new() };
+        let text = format!(
+            "The search was cut short after {}{others}: raise `study.max_pair_trials`, unless servers crash in a loop.",
+            one_line(first)
+        );
+        (Ink::Doubtful, text)
+    });
+    // Every pair with such a failure is as bad, and is not listed for that.
+    let points = report.topology.iter().flat_map(|own| &own.single_points).map(|point| &*point.of).collect::<Vec<_>>();
+    let single = (!points.is_empty()).then(|| {
+        (
+            Ink::Doubtful,
+            format!("Single points of failure, which need no second: {}.", cut(&one_line(&points.join(", ")), 140)),
+        )
+    });
+    std::iter::once((Ink::Heading, found)).chain(cut_short).chain(single).collect()
+}
+
+pub(super) fn notes(stress: &Stress) -> Vec<String> {
+    let method = "Each figure is the worst of all phases, with mean times. Gray failures, bad releases and destruction \
+                  are not combined.";
+    let merged = stress.merged().iter().any(|own| own.pairs.len() > 1);
+    let merged =
+        merged.then_some("(+n): further pairs with the same effect, counted in \"once in\"; --full lists them.");
+    merged.into_iter().chain([method]).map(Into::into).collect()
+}
+
+/// One row for each set of equivalent pairs, and one for its further effects. Long names get a row of their own.
+pub(super) fn pairs(report: &Report, stress: &Stress, rows: usize) -> Option<Table> {
+    let (mut table, merged) = (Table::text(&["DOUBLE FAILURES", "effect", "once in"]).keeping(2), stress.merged());
+    let lines: Vec<_> = merged.iter().take(rows).map(|own| (own, sentences(report, &own.pairs[0].effects))).collect();
+    let rest =
+        |(own, effects): &(&Equivalent, Vec<(String, &Effect)>)| length(&effects[0].0) + length(&once_in(own.per_year));
+    let room = WIDTH.saturating_sub(lines.iter().map(rest).max().unwrap_or(0) + 8);
+    for (own, effects) in &lines {
+        let others = if own.pairs.len() > 1 { format!(" (+{})", own.pairs.len() - 1) } else { String::new() };
+        let mut phases: Vec<Phase> = own.pairs.iter().flat_map(|own| own.effects[0].phases.iter().copied()).collect();
+        phases.shared_sort();
+        phases.dedup();
+        let mut name = format!("  {}{}{others}", own.pairs[0].label(), restriction(&phases));
+        if length(&name) > room && rows <= ROWS {
+            table.row(vec![std::mem::take(&mut name).into()]);
+        }
+        table.row(vec![name.into(), (&effects[0].0).into(), once_in(own.per_year).into()]);
+        let further = |(text, effect): &(String, &Effect)| {
+            let when = restriction(&effect.phases);
+            if when.is_empty() { text.clone() } else { format!("{text} ({})", when.trim_start()) }
+        };
+        let further: Vec<String> = effects[1..].iter().map(further).collect();
+        if !further.is_empty() {
+            table.row(vec![Cell::new(cut(&format!("      also {}", further.join("; ")), WIDTH), Ink::Faint)]);
+        }
+    }
+    table.more(merged.len().saturating_sub(rows), "see --full");
+    (!merged.is_empty()).then_some(table)
+}
+
+/// The text of each effect. Features that are down for the same time share one, and smaller repeats get none.
+fn sentences<'a>(report: &Report, effects: &'a [Effect]) -> Vec<(String, &'a Effect)> {
+    let key = |own: &Effect| own.feature.as_ref().map(|_| (time(own.value), own.phases.clone()));
+    let sentence = |group: Vec<&'a Effect>| {
+        let features: Vec<&str> = group.iter().filter_map(|own| own.feature.as_deref()).collect();
+        let feature = match features[..] {
+            [] => None,
+            [first, _, _, ..] => Some(format!("{first} and {}", plural(features.len() - 1, "feature"))),
+            _ => Some(features.join(", ")),
+        };
+        (effect(report, &Effect { feature, ..group[0].clone() }), group[0])
+    };
+    let is_lesser = |(index, own): &(usize, &Effect)| {
+        effects[..*index].iter().any(|earlier| earlier.is_same_kind(own) && earlier.harm > own.harm)
+    };
+    let effects = effects.iter().enumerate().filter(|own| !is_lesser(own)).map(|(_, own)| own);
+    together(effects, |a, b| key(a).is_some() && key(a) == key(b)).into_iter().map(sentence).collect()
+}
+
+/// Every effect of every ordered pair.
+pub(super) fn details(report: &Report, stress: &Stress) -> Option<Table> {
+    let mut table = Table::text(&["DOUBLE FAILURES", "effect", "alone", "once in", "worst", "phases"]);
+    for pair in &stress.pairs {
+        let mut name = format!("  {}", pair.name());
+        for own in &pair.effects {
+            let phases = own.phases.iter().map(|own| phase(*own)).collect::<Vec<_>>().join(", ");
+            let alone = if own.alone > 0.0 { figure(own, own.alone) } else { String::new() };
+            let cells = [
+                std::mem::take(&mut name),
+                effect(report, own),
+                alone,
+                once_in(own.per_year),
+                timing(own.delay),
+                phases,
+            ];
+            table.row(cells.map(Into::into).into());
+        }
+    }
+    (!stress.pairs.is_empty()).then_some(table)
+}
+
+/// Services that are alike in all their places share a row.
+pub(super) fn tolerance(stress: &Stress, rows: usize) -> Option<Table> {
+    let mut table = Table::text(&["FAILURES TOLERATED", "instances", "level", "one more failure of its instances"]);
+    let key = |own: &Tolerance| (own.failures, without_place(&own.service).to_owned(), own.instances, limit(own, true));
+    let mut all: Vec<&Tolerance> = stress.tolerance.iter().collect();
+    all.shared_sort_by_key(|own| key(own));
+    let groups: Vec<_> = all.chunk_by(|a, b| key(a) == key(b)).collect();
+    for group in groups.iter().take(rows) {
+        let (own, is_merged) = (group[0], group.len() > 1);
+        let places =
+            stress.tolerance.iter().filter(|other| without_place(&other.service) == without_place(&own.service));
+        let name = match () {
+            () if !is_merged => own.service.clone(),
+            () if group.len() == places.count() => without_place(&own.service).into(),
+            () => format!("{} (+{})", own.service, group.len() - 1),
+        };
+        let instances = format!("{}{}", count(own.instances.into()), if is_merged { " each" } else { "" });
+        let level = Cell::new(format!("N+{}", own.failures), if own.failures == 0 { Ink::Bad } else { Ink::Plain });
+        table.row(vec![format!("  {name}").into(), instances.into(), level, limit(own, is_merged).into()]);
+    }
+    table.more(groups.len().saturating_sub(rows), "see --full");
+    (!groups.is_empty()).then_some(table)
+}
+
+fn limit(own: &Tolerance, omits_places: bool) -> String {
+    match &own.limit {
+        None => "not tried: at least two are tolerated".into(),
+        Some(Shortfall::Down) => "takes it down".into(),
+        Some(Shortfall::Users(_)) if omits_places => "leaves users without full service".into(),
+        Some(Shortfall::Users(group)) => format!("leaves {group} without full service"),
+        Some(Shortfall::Overload { pool, utilization }) => {
+            let pool = if omits_places { without_place(pool) } else { pool };
+            format!("loads {pool} to {}", beside(Metric::Utilization, "1", *utilization, 1.0))
+        }
+    }
+}
+
+fn phase(phase: Phase) -> &'static str {
+    match phase {
+        Phase::Simultaneous => "at once",
+        Phase::Detection => "detection",
+        Phase::Failover => "failover",
+        Phase::FailedOver => "failed over",
+        Phase::CatchUp => "catch-up",
+        Phase::Failback => "failback",
+        Phase::Maintenance => "maintenance",
+    }
+}
+
+/// When an effect occurs, if it does not for most of the first failure.
+fn restriction(phases: &[Phase]) -> String {
+    match phases {
+        _ if phases.contains(&Phase::FailedOver) || phases.contains(&Phase::Maintenance) => String::new(),
+        [Phase::Simultaneous] => " at once".into(),
+        _ => {
+            let phases = phases.iter().filter(|own| **own != Phase::Simultaneous);
+            format!(" during {}", phases.map(|own| phase(*own)).collect::<Vec<_>>().join(" or "))
+        }
+    }
+}
+
+/// A value of an effect's metric.
+pub(super) fn figure(effect: &Effect, value: f64) -> String {
+    match effect.metric {
+        Metric::Utilization => beside(Metric::Utilization, "1", value, 1.0),
+        Metric::DataLost if value.is_infinite() => "all".into(),
+        _ => time(value),
+    }
+}
+
+/// `web@porto at 150%`, or `search down for 8 h`.
+pub(super) fn effect(report: &Report, effect: &Effect) -> String {
+    let Effect { metric, of, feature, value, share, other_groups, .. } = effect;
+    let groups = report.rows.iter().filter(|row| row.metric == Metric::Count).count();
+    let users = match *other_groups as usize + 1 {
+        all if all == groups => "users".into(),
+        1 => of.clone(),
+        some => format!("{some} user groups"),
+    };
+    let part = if *share < 0.9 { format!("{} of ", percent(*share)) } else { String::new() };
+    match (metric, feature) {
+        (Metric::Utilization, _) => format!("{of} at {}", figure(effect, *value)),
+        (Metric::DataLost, _) if value.is_infinite() => format!("{of} loses all data"),
+        (Metric::DataLost, _) => format!("data loss {} in {of}", time(*value)),
+        (Metric::TimeLimited, _) => format!("{part}{users} degraded {}", lasting(*value)),
+        (_, Some(feature)) => format!("{feature} down {}", lasting(*value)),
+        (_, None) => format!("{part}{users} down {}", lasting(*value)),
+    }
+}
+
+/// The mean time between occurrences, to two digits.
+pub(super) fn once_in(per_year: f64) -> String {
+    let years: f64 = format!("{:.1e}", per_year.recip()).parse().unwrap_or(f64::INFINITY);
+    match years {
+        f64::INFINITY => "no rate".into(),
+        1e9.. => format!("{years:.0e} years"),
+        1e6.. => format!("{} million years", count(years / 1e6)),
+        1.05.. => format!("{} years", count(years)),
+        _ => time(YEAR / per_year),
+    }
+}

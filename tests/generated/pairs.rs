@@ -1,0 +1,130 @@
+//! The search for double failures, which prunes by symmetry and independence, against a trial of every pair.
+
+use super::{check_all, features, load_system, system};
+use crate::support::NEVER;
+use hadr::Study;
+use hadr::results::stress::{DoubleFailure, Step};
+use hadr::results::{Metric, TrialRecord};
+use hadr::sim::engine::Chance;
+use hadr::sim::system::{Component, System};
+use hadr::sim::{ScriptAction, Trial, TrialOptions};
+use hadr::study::cases::single_failures;
+
+/// In seconds: harm that the search must report.
+const CLEAR: f64 = 900.0;
+
+#[test]
+fn pruning_loses_no_double_failure() {
+    check_all(8, system, &check);
+    check_all(6, features::scenario, &check);
+    check_all(1, load_system, &check);
+}
+
+/// A component, the service or place that it belongs to, and the time and duration of its failure.
+#[derive(Clone)]
+struct Failure {
+    component: Component,
+    of: String,
+    at: f64,
+    lasts: f64,
+}
+
+fn failures(system: &System) -> Vec<Failure> {
+    let instances = system.services.iter().flat_map(|own| {
+        (own.instances.start..own.copies.end).map(|instance| (Component::Instance(instance), &own.name, own.repair))
+    });
+    let places = (0..).zip(&system.places).map(|(place, own)| (Component::Place(place), &own.name, own.repair));
+    let links = (0..).zip(&system.links).map(|(link, own)| (Component::Link(link), &own.name, own.repair));
+    let singles = single_failures(system);
+    let failure = |(component, of, lasts): (Component, &String, Option<f64>)| {
+        Some(Failure {
+            component,
+            of: of.clone(),
+            at: singles.iter().find(|case| case.loss.of == *of)?.at,
+            lasts: lasts?,
+        })
+    };
+    instances.chain(places).chain(links).filter_map(failure).collect()
+}
+
+fn record(trial: &mut Trial, failures: &[(&Failure, f64)]) -> TrialRecord {
+    let actions = |&(own, at): &(&Failure, f64)| {
+        let repair = trial.system.waits_for_repair(own.component).map(|part| (at, ScriptAction::Repair(part)));
+        [
+            (at, ScriptAction::Lose(own.component, false)),
+            repair.unwrap_or((at + own.lasts, ScriptAction::Mend(own.component))),
+        ]
+    };
+    let mut script: Vec<_> = failures.iter().flat_map(actions).collect();
+    script.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let options = TrialOptions {
+        chance: Chance::Expected,
+        start: 0.0,
+        failures: false,
+        script: &script,
+        story: false,
+        stop: &NEVER,
+    };
+    let mut record = TrialRecord::new(trial.system, &[]);
+    _ = trial.simulate(&options, script[script.len() - 1].0 + 14.0 * 86_400.0, &mut record);
+    record.finish(trial)
+}
+
+/// The longest and the total downtime of each user group, and the data loss and the utilization of each service.
+fn figures(record: &TrialRecord, system: &System) -> Vec<(Metric, f64, f64)> {
+    let downtime = record.kinds.iter().map(|group| {
+        let lengths: Vec<f64> = group.interruptions(0.0, false).iter().map(|(from, to)| to - from).collect();
+        (Metric::TimeToRecover, lengths.iter().copied().fold(0.0, f64::max), lengths.iter().sum())
+    });
+    let data = record.data.iter().map(|data| (Metric::DataLost, data.1, data.1));
+    let loads =
+        record.peaks.iter().zip(&system.services).map(|(peak, own)| (Metric::Utilization, peak / own.capacity, 0.0));
+    downtime.chain(data).chain(loads).collect()
+}
+
+fn check(seed: u64, text: &str) {
+    let Ok(model) = hadr::Model::parse("generated.yaml", text) else { return };
+    let report = Study::new(&model).threads(1).stress().unwrap();
+    // Servers that crash in a loop end the search, and the report says so.
+    let Some(stress) = report.stress.filter(|own| own.incomplete.is_empty() && report.exceeded_limits.is_empty())
+    else {
+        return;
+    };
+    let system = &System::new(&model.design().scenario);
+    let (all, trial) = (failures(system), &mut Trial::new(system));
+    let is_of = |step: &Step, own: &Failure| {
+        let name = step.name.split('/').next().unwrap();
+        name == own.of || name.split_once(' ').is_some_and(|(_, name)| name == own.of)
+    };
+    for (first, second) in
+        all.iter().flat_map(|a| all.iter().map(move |b| (a, b))).filter(|(a, b)| a.component != b.component)
+    {
+        for delay in [0.0, first.lasts / 2.0] {
+            let steps = [(first, first.at), (second, first.at + delay)];
+            let [both, a, b] =
+                [&steps[..], &steps[..1], &steps[1..]].map(|steps| figures(&record(trial, steps), system));
+            // A new primary is compared with the first one.
+            let primary = all.iter().find(|own| own.of == second.of).unwrap();
+            let c = figures(&record(trial, &[(primary, primary.at)]), system);
+            let is_listed = |pair: &&DoubleFailure| is_of(&pair.first, first) && is_of(&pair.second, second);
+            let effects: Vec<_> = stress.pairs.iter().filter(is_listed).flat_map(|pair| &pair.effects).collect();
+            for (index, &(metric, value, _)) in both.iter().enumerate() {
+                let is_found = match metric {
+                    Metric::Utilization => {
+                        value <= 1.001 * [a[index].1, b[index].1, c[index].1].into_iter().fold(1.0, f64::max)
+                            || effects.iter().any(|own| own.metric == metric && own.value >= 0.999 * value)
+                    }
+                    _ => {
+                        value <= a[index].2 + b[index].2.max(c[index].2) + CLEAR
+                            || effects.iter().any(|own| own.metric == metric)
+                    }
+                };
+                let names = [first, second].map(|own| system.name_of(own.component));
+                assert!(
+                    is_found,
+                    "system {seed}: {names:?} after {delay} s has {metric} {value}, but the search has {effects:?}"
+                );
+            }
+        }
+    }
+}

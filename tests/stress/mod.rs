@@ -1,0 +1,200 @@
+//! Double failures: the search, objectives that cover them, and their replay by name.
+
+mod command;
+mod objectives;
+mod replay;
+
+use crate::support::model;
+use hadr::results::stress::{DoubleFailure, Effect, Phase, Shortfall, Stress};
+use hadr::results::{Metric, Report};
+use hadr::{Study, view};
+
+const HOUR: f64 = 3_600.0;
+const YEAR: f64 = 8_766.0 * HOUR;
+
+/// Servers fail once a year for 4 h, and sites once in ten years for 10 h.
+fn scenario(rest: &str) -> String {
+    format!("hadr: 1\nassume: {{server: {{mtbf: 1 year, mttr: 4 h}}, site: {{mtbf: 10 years, mttr: 10 h}}}}\n{rest}\n")
+}
+
+/// 3,000 users on `web`.
+fn pool(web: &str, rest: &str) -> String {
+    scenario(&format!("services: {{web: {{{web}}}}}\nusers: {{staff: {{count: 3000, enter: web}}}}\n{rest}"))
+}
+
+/// Each site carries all users at 75%, and at 150% with one of its two servers.
+fn two_sites(rest: &str) -> String {
+    scenario(&format!(
+        "places: [east, west]
+links: {{wan: {{between: [east, west], failures: {{}}}}}}
+services: {{web: {{in_each: [east, west], instances: 2, capacity_each: 2000 users}}}}
+users:
+  a: {{count: 1500, enter: web@east, fallback: web@west}}
+  b: {{count: 1500, enter: web@west, fallback: web@east}}
+{rest}"
+    ))
+}
+
+fn mirror(rest: &str) -> String {
+    scenario(&format!(
+        "services: {{db: {{instances: 2, failover: {{like: sql-mirroring, witness: witness}}}}, witness: {{}}}}
+users: {{staff: {{count: 100, enter: db}}}}\n{rest}"
+    ))
+}
+
+fn report(text: &str) -> Report {
+    Study::new(&model(text)).threads(1).stress().unwrap()
+}
+
+fn search(text: &str) -> Stress {
+    report(text).stress.unwrap()
+}
+
+#[track_caller]
+fn pair<'a>(stress: &'a Stress, name: &str) -> &'a DoubleFailure {
+    let names = || stress.pairs.iter().map(DoubleFailure::name).collect::<Vec<_>>();
+    stress.pairs.iter().find(|pair| pair.name() == name).unwrap_or_else(|| panic!("{name} is not in {:?}", names()))
+}
+
+#[track_caller]
+fn effect<'a>(stress: &'a Stress, name: &str, metric: Metric) -> &'a Effect {
+    pair(stress, name).effects.iter().find(|effect| effect.metric == metric).expect("the effect")
+}
+
+#[track_caller]
+fn assert_near(value: f64, exact: f64, share: f64) {
+    assert!((value - exact).abs() <= share * exact, "{value} is not {exact}");
+}
+
+#[test]
+fn a_pair_of_servers_fails_at_twice_the_squared_rate_times_the_repair_time() {
+    let stress = search(&pool("instances: 2", ""));
+    let outage = effect(&stress, "web/1, then web/2", Metric::TimeToRecover);
+    assert_near(outage.per_year, 2.0 * 4.0 * HOUR / YEAR, 0.005);
+    assert_near(outage.value, 4.0 * HOUR, 0.005);
+    assert_eq!(stress.pairs.len(), 1);
+}
+
+#[test]
+fn an_overload_counts_every_ordered_choice_of_two_servers() {
+    let stress = search(&pool("instances: 4, capacity_each: 1200 users", ""));
+    let overload = effect(&stress, "web/1, then web/2", Metric::Utilization);
+    assert_near(overload.value, 1.25, 1e-9);
+    assert_near(overload.alone, 1_000.0 / 1_200.0, 1e-9);
+    assert_near(overload.per_year, 4.0 * 3.0 * 4.0 * HOUR / YEAR, 0.005);
+}
+
+#[test]
+fn each_order_of_a_site_and_a_server_has_the_duration_of_its_first_failure() {
+    let report = report(&two_sites(""));
+    let stress = report.stress.as_ref().unwrap();
+    let [one, other] = ["site east, then web@west/1", "web@west/1, then site east"];
+    let [one, other] = [one, other].map(|name| effect(stress, name, Metric::Utilization));
+    assert_near(one.value, 1.5, 1e-9);
+    // Users move back some minutes after the repair.
+    assert_near(one.per_year, 0.1 * 2.0 * 10.0 * HOUR / YEAR, 0.02);
+    assert_near(other.per_year, 0.1 * 2.0 * 4.0 * HOUR / YEAR, 0.02);
+    // Both orders in both sites: once in 8766 / (2 * 0.2 * 14) = 1,565 years.
+    let text = view::stress(&report, false, false);
+    let line =
+        text.lines().find(|line| line.contains("site east, then web@west (+3)")).unwrap_or_else(|| panic!("{text}"));
+    assert!(line.contains("web@west at 150%") && line.ends_with("1,600 years"), "{line}");
+}
+
+#[test]
+fn frequencies_include_hidden_time_common_causes_and_cold_standbys() {
+    let per_year = |web: &str| {
+        let stress = search(&pool(&format!("instances: 2, {web}"), ""));
+        let outages = stress.pairs.iter().map(|pair| &pair.effects[0]).filter(|own| own.value > HOUR);
+        outages.map(|own| own.per_year).sum::<f64>()
+    };
+    let overlap = 4.0 * HOUR / YEAR;
+    assert_near(per_year("failures: {crash: {tested: 8 h}}"), 2.0 * 2.0 * overlap, 0.01);
+    assert_near(per_year("failures: {crash: {beta: 10%}}"), 0.1 + 2.0 * 0.81 * overlap, 0.001);
+    assert_near(per_year("failures: {crash: {}, disk: {mttr: 12 h}}"), 2.0 * 2.0 * 4.0 * overlap, 0.01);
+    // Only the primary can fail first, and then the standby that has taken over.
+    assert_near(per_year("failover: {standby: cold, quorum: 1}"), overlap, 0.05);
+}
+
+#[test]
+fn roles_are_those_at_the_time_of_the_second_failure() {
+    let stress = search(&mirror(""));
+    let again = effect(&stress, "primary db/1, then primary db/2", Metric::TimeToRecover);
+    assert!(again.phases.contains(&Phase::FailedOver) && !again.phases.contains(&Phase::Detection), "{again:?}");
+    let early = effect(&stress, "primary db/1, then db/2", Metric::TimeToRecover);
+    assert!(early.phases.contains(&Phase::Detection) && !early.phases.contains(&Phase::FailedOver), "{early:?}");
+    assert_near(effect(&stress, "witness/1, then primary db/1", Metric::TimeToRecover).value, 4.0 * HOUR, 0.01);
+}
+
+#[test]
+fn a_pair_that_only_adds_its_parts_is_not_listed() {
+    let text = "services: {web: {instances: 5, needs: [api, db]}, api: {instances: 3}, db: {}}
+users: {staff: {count: 100, enter: web}}";
+    let stress = search(&scenario(text));
+    assert!(stress.pairs.is_empty() && stress.tried >= 8, "{stress:?}");
+}
+
+#[test]
+fn only_failures_that_cannot_interact_are_skipped() {
+    let search = |shared: &str| {
+        search(&scenario(&format!(
+            "people: {{tech: {{count: 1, notice: 0 s, decide: 0 s}}}}
+services: {{a: {{{shared}}}, b: {{{shared}}}}}\nusers: {{a: {{count: 1, enter: a}}, b: {{count: 1, enter: b}}}}"
+        )))
+    };
+    assert_eq!((search("").independent, search("").pairs.len()), (2, 0));
+    let queued = search("repair: {by: tech}");
+    assert_eq!(queued.independent, 0);
+    assert!(effect(&queued, "a/1, then b/1", Metric::TimeToRecover).value > 7.9 * HOUR);
+}
+
+#[test]
+fn maintenance_exposes_a_pool_for_its_whole_round() {
+    let maintenance = "maintenance: {patching: {of: web, every: 30 days, duration: 1 h, drain: 5 min}}";
+    let stress = search(&pool("instances: 40, capacity_each: 78 users", maintenance));
+    let overload = &stress.pairs.iter().find(|pair| pair.first.is_maintenance).unwrap().effects[0];
+    assert_near(overload.value, 3_000.0 / 38.0 / 78.0, 1e-9);
+    let found = stress.pairs.iter().filter(|pair| pair.first.is_maintenance).map(|pair| pair.effects[0].per_year);
+    // For 40 h or a little more in each round, any of 39 servers can fail.
+    assert_near(found.sum(), 365.25 / 30.0 * 39.0 * 40.0 * (65.0 / 60.0) * HOUR / YEAR, 0.1);
+    assert!(stress.incomplete.is_empty() && stress.trials < 200, "{}", stress.trials);
+}
+
+#[test]
+fn tolerance_needs_capacity_and_quorum_and_ignores_restarts() {
+    let tolerance = |web: &str| {
+        let own = search(&pool(web, "")).tolerance.remove(0);
+        (own.failures, own.limit)
+    };
+    assert_eq!(tolerance("instances: 1, replaced_after: 1 min"), (0, Some(Shortfall::Down)));
+    assert_eq!(tolerance("instances: 2"), (1, Some(Shortfall::Down)));
+    assert_eq!(tolerance("instances: 3"), (2, None));
+    assert_eq!(tolerance("instances: 4, min_available: 3"), (1, Some(Shortfall::Down)));
+    assert_eq!(tolerance("instances: 3, failover: etcd").0, 1);
+    assert_eq!(tolerance("instances: 5, failover: etcd").0, 2);
+    let overload = Shortfall::Overload { pool: "web".into(), utilization: 1.25 };
+    assert_eq!(tolerance("instances: 4, capacity_each: 1200 users"), (1, Some(overload.clone())));
+    assert_eq!(tolerance("instances: 3, capacity_each: 1200 users, overload: crash").0, 0);
+    assert_eq!(tolerance("instances: 3, capacity_each: 1200 users, overload: refuse").0, 0);
+}
+
+#[test]
+fn hosts_tolerate_what_their_free_slots_allow() {
+    let text = "services:
+  esx: {instances: 3, capacity_each: 2 instances, reschedule: vmware-ha}
+  vm: {runs_on: esx, instances: 4, min_available: 4}
+users: {staff: {count: 1, enter: vm}}";
+    let stress = search(&scenario(text));
+    assert_eq!(stress.tolerance.iter().find(|own| own.service == "esx").unwrap().failures, 1);
+    assert!(
+        stress.pairs.iter().any(|pair| pair.second.class.starts_with("esx/") && pair.effects[0].value > 3.9 * HOUR)
+    );
+}
+
+#[test]
+fn the_result_is_the_same_at_any_thread_count_and_reads_back() {
+    let model = model(&two_sites("objectives: {n2: {rto: {at_most: 1 h, after: instance, then: instance}}}"));
+    let [one, three] = [1, 3].map(|threads| Study::new(&model).threads(threads).stress().unwrap());
+    assert!(view::json(&one) == view::json(&three));
+    assert!(hadr::read_report("saved.json", view::json(&one).as_bytes()).unwrap().stress == one.stress);
+}

@@ -1,0 +1,129 @@
+use super::{HOUR, assert_near, mirror, pool, two_sites};
+use crate::support::{assert_says, model, try_read};
+use hadr::results::{Held, Verdict};
+use hadr::{Parameter, Study};
+
+const PATCHING: &str = "maintenance: {patching: {of: web, every: 30 days, duration: 1 h, drain: 5 min}}";
+
+fn verdict(text: &str) -> Verdict {
+    Study::new(&model(text)).trials(1).without_annual_estimate().run().unwrap().objectives.remove(0)
+}
+
+#[test]
+fn after_selects_the_first_failure_and_then_the_second() {
+    for (options, held, value) in [
+        ("after: site", Held::Met, 0.75),
+        ("after: site, failures: 1", Held::Met, 0.75),
+        ("after: site, then: instance", Held::Missed, 1.5),
+        ("after: instance, then: site", Held::Missed, 1.5),
+        ("after: instance, then: instance", Held::Met, 0.75),
+        ("failures: 2", Held::Missed, 1.5),
+        ("after: zone, then: instance", Held::Untested, 0.0),
+    ] {
+        let verdict =
+            verdict(&two_sites(&format!("objectives: {{own: {{utilization: {{at_most: 100%, {options}}}}}}}")));
+        assert_eq!((verdict.verdict, verdict.value), (held, value), "{options}");
+    }
+}
+
+#[test]
+fn other_objectives_and_figures_do_not_see_the_pairs() {
+    let run = |more: &str| {
+        let text = two_sites(&format!("objectives: {{a: {{utilization: 100%}}, b: {{rto: 1 h}}, {more}}}"));
+        Study::new(&model(&text)).trials(20).without_annual_estimate().run().unwrap()
+    };
+    let (before, after) =
+        (run(""), run("c: {utilization: {at_most: 100%, failures: 2}}, d: {rto: {at_most: 1 h, failures: 2}}"));
+    assert_eq!((&before.objectives[..], &before.findings), (&after.objectives[..2], &after.findings));
+    assert!(
+        after.objectives[2..]
+            .iter()
+            .all(|own| own.verdict == Held::Missed && own.when.as_ref().unwrap().contains(", then "))
+    );
+    assert_says(&hadr::view::answer(&after, false), &["DOUBLE FAILURES"]);
+}
+
+#[test]
+fn an_rto_finds_the_new_primary_and_an_rpo_the_longest_backlog() {
+    let rto = verdict(&mirror("objectives: {own: {rto: {at_most: 1 h, after: primary, then: primary}}}"));
+    assert_eq!(rto.verdict, Held::Missed);
+    assert_near(rto.value, 4.0 * HOUR, 0.02);
+    // The link is down for 6 h, and the site fails just before the replica has caught up, after a tenth of that.
+    let text = "hadr: 1
+places: [east, west, north]
+links: {wan: {between: [east, west], failures: {cut: {mttr: 6 h}}}}
+people: {dba: {notice: 1 min, decide: 1 min}}
+services: {db: {in: [east, west], failover: {replication: async, decided_by: dba}}}
+users: {staff: {count: 1, enter: db}}
+objectives: {own: {rpo: {at_most: 1 h, after: link, then: site}}}";
+    assert_near(verdict(text).value, 6.6 * HOUR, 0.01);
+    assert_eq!(verdict(&text.replace("after: link, then: site", "after: site")).verdict, Held::Met);
+}
+
+#[test]
+fn a_pair_that_holds_with_mean_times_gets_random_trials() {
+    // The second failure needs the operator, who takes 20 min on average, but over 45 min in 10% of the trials.
+    let text = mirror(
+        "people: {dba: {notice: 0 s, decide: {exponential: 20 min}, act: 0 s}}
+objectives: {own: {rto: {at_most: 45 min, after: instance, then: primary}}}",
+    );
+    let text = text.replace(
+        "instances: 2, failover: {like: sql-mirroring, witness: witness}}, witness: {}",
+        "instances: 3, failover: {like: etcd, forced_by: dba}}",
+    );
+    let verdict = verdict(&text);
+    let worst = &verdict.failures.iter().find(|own| Some(&own.when) == verdict.when.as_ref()).unwrap();
+    assert!(verdict.verdict == Held::Missed && worst.mean_times < 45.0 * 60.0 && worst.violations > 0, "{verdict:?}");
+}
+
+#[test]
+fn during_maintenance_adds_one_failure_to_a_round() {
+    let objective = "objectives: {own: {utilization: {at_most: 100%, during: maintenance}}}";
+    let judged = |instances: u32, maintenance: &str| {
+        let verdict = verdict(&pool(
+            &format!("instances: {instances}, capacity_each: 1200 users"),
+            &format!("{maintenance}\n{objective}"),
+        ));
+        (verdict.verdict, (verdict.value * 1e3).round())
+    };
+    assert_eq!(judged(4, PATCHING), (Held::Missed, 1_250.0));
+    assert_eq!(judged(5, PATCHING), (Held::Met, 833.0));
+    assert_eq!(judged(5, "").0, Held::Untested);
+}
+
+#[test]
+fn a_search_that_is_cut_short_is_no_pass() {
+    let text = two_sites("objectives: {own: {rto: {at_most: 1 year, failures: 2}}}");
+    assert_eq!(verdict(&text).verdict, Held::Met);
+    let verdict = verdict(&format!("{text}study: {{max_pair_trials: 20}}"));
+    assert!(verdict.verdict == Held::Undecided && verdict.note.unwrap().contains("cut short"));
+}
+
+#[test]
+fn sweep_and_optimize_size_for_two_failures() {
+    let objective = "objectives: {own: {utilization: {at_most: 100%, failures: 2}}}\nstudy: {year: {trials: 1}}";
+    let model = model(&pool("instances: 3, capacity_each: 1200 users", objective));
+    let study = Study::new(&model).trials(1);
+    let search = study.optimize(&[Parameter::new("services.web.instances", 3..=7)]).unwrap().optimization.unwrap();
+    assert_eq!(search.chosen().unwrap().settings[0].1, "5");
+    let sweep = study.sweep("services.web.instances", 4..=5).unwrap().comparison.unwrap();
+    assert_eq!(sweep.designs.iter().map(|design| design.missed).collect::<Vec<_>>(), [1, 0]);
+}
+
+#[test]
+fn impossible_options_are_errors() {
+    for (options, message) in [
+        ("rto: {at_most: 1 h, failures: 3}", "failures"),
+        ("rto: {at_most: 1 h, failures: 0}", "failures"),
+        ("rto: {at_most: 1 h, failures: 1, then: site}", "needs a second failure"),
+        ("rpo: {at_most: 1 h, after: disaster, then: site}", "only outages of components"),
+        ("rto: {at_most: 1 h, then: failback}", "only outages of components"),
+        ("rto: {at_most: 1 h, during: maintenance, failures: 2}", "one objective for each"),
+        ("rto: {at_most: 1 h, during: maintenance, then: site}", "with `after`"),
+        ("rto: {at_most: 1 h, during: lunch}", "maintenance"),
+        ("availability: {at_least: 99%, failures: 2}", "failures"),
+    ] {
+        let text = pool("instances: 2", &format!("{PATCHING}\nobjectives: {{own: {{{options}}}}}"));
+        assert_says(&try_read(&text, &[]).err().expect(options).render(false), &[message]);
+    }
+}
