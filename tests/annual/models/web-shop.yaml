@@ -1,5 +1,5 @@
-# unavailability: 4.014e-5
-# The site is exact, 14 h / (43 years + 14 h); failovers add 0.30e-5, from long plain runs.
+# unavailability: 4.085e-5
+# The site is exact, 14 h / (43 years + 14 h); failovers add 0.37e-5, from 400,000 plain trials without it.
 hadr: 1
 title: A web shop with one database pair
 places: {frankfurt: {zones: 3}}
