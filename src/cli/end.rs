@@ -1,6 +1,6 @@
 //! Exit codes, and the errors that end a command.
 
-use hadr::results::{Held, Optimization, Report};
+use hadr::results::{Capacity, Held, Optimization, Report};
 use hadr::scenario::Problems;
 use hadr::{Analysis, Error};
 use std::process::ExitCode;
@@ -80,6 +80,8 @@ impl End {
     pub fn of(report: &Report, analysis: &Analysis) -> Self {
         match (analysis, Self::without_verdict(report), report.optimization.as_ref().map(Optimization::verdict)) {
             (Analysis::Run | Analysis::Against(_), ..) => report.into(),
+            (_, Self::Fine, _) if report.capacity.as_ref().is_some_and(Capacity::has_shortfall) => Self::Missed,
+            (Analysis::Capacity { .. }, ..) => report.into(),
             (_, Self::Fine, Some(Held::Missed)) => Self::Missed,
             (_, Self::Fine, Some(Held::Undecided)) => Self::Undecided,
             (_, end, _) => end,

@@ -1,6 +1,7 @@
 //! The command line: parses the arguments, and dispatches to the subcommands, which have a file each.
 
 mod batch;
+mod capacity;
 #[cfg(feature = "charts")]
 mod chart;
 mod check;

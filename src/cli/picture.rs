@@ -29,6 +29,8 @@ pub enum Kind {
     Tornado,
     /// Cost against the figures that decide, for the candidates of `hadr optimize` or for compared designs
     Cost,
+    /// The utilization of each pool as demand grows, from a result of `hadr capacity`
+    Capacity,
     /// The years of an incident log against their prediction intervals, from a result of `hadr fit`
     Backtest,
 }
@@ -38,6 +40,7 @@ impl Kind {
     pub fn default_for(report: &Report) -> Self {
         match (&report.optimization, &report.comparison) {
             _ if report.calibration.is_some() => Self::Backtest,
+            _ if report.capacity.is_some() => Self::Capacity,
             (Some(_), _) => Self::Cost,
             (None, Some(_)) => Self::Designs,
             (None, None) => Self::Availability,
@@ -55,6 +58,7 @@ impl Kind {
             Self::Losses => chart.losses(),
             Self::Sweep => chart.sweep(),
             Self::Cost => chart.cost(),
+            Self::Capacity => chart.capacity(),
             Self::Backtest => chart.backtest(),
             Self::Tornado => chart.tornado(),
         };

@@ -2,7 +2,7 @@
 
 use super::end::Failure;
 use super::job::Job;
-use super::{compare, optimize, run, sensitivity, sweep};
+use super::{capacity, compare, optimize, run, sensitivity, sweep};
 use clap::Subcommand;
 
 #[derive(Subcommand)]
@@ -11,6 +11,7 @@ pub enum Studies {
     Compare(compare::Compare),
     Sweep(sweep::Sweep),
     Optimize(optimize::Optimize),
+    Capacity(capacity::Capacity),
     Sensitivity(sensitivity::Sensitivity),
 }
 
@@ -21,6 +22,7 @@ impl Studies {
             Self::Compare(compare) => compare.job(),
             Self::Sweep(sweep) => sweep.job(),
             Self::Optimize(optimize) => optimize.job(),
+            Self::Capacity(capacity) => capacity.job(),
             Self::Sensitivity(sensitivity) => sensitivity.job(),
         }
     }

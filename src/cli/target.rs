@@ -134,6 +134,7 @@ impl Sinks {
                 view::timeline(report, when.as_deref(), self.full, color).map_err(Failure::usage)?
             }
             (Screen::Assumptions, _) => view::assumed(report, color),
+            (_, Analysis::Capacity { .. }) => view::capacity(report, self.full, color),
             (_, Analysis::Optimize(_)) => view::optimization(report, self.full, color),
             (_, Analysis::Sweep(_)) if is_compared && !self.full => view::sweep(report, color),
             (_, Analysis::Sensitivity) if is_compared && !self.full => view::sensitivity(report, color),
@@ -161,6 +162,7 @@ impl Sinks {
 /// The verdict on the standard error, for results that go to files.
 pub fn say_verdict(report: &Report, analysis: &Analysis) {
     say(&match analysis {
+        Analysis::Capacity { .. } => view::capacity_summary(report),
         Analysis::Compare(_) | Analysis::Sweep(_) | Analysis::Optimize(_) => view::recommendation(report).join("\n"),
         _ => view::verdict(report, color(&io::stderr())),
     });

@@ -26,6 +26,11 @@ pub enum Analysis {
     Sweep(Vec<Parameter>),
     Sensitivity,
     Optimize(Vec<Parameter>),
+    /// `growth` is a fraction per year, for the user groups that state none.
+    Capacity {
+        growth: Option<f64>,
+        years: u32,
+    },
 }
 
 /// One design of a study.
@@ -88,6 +93,7 @@ impl Designs {
             }
             Analysis::Compare(others) => designs.add_files(std::iter::once(model).chain(others).collect()),
             Analysis::Sweep(parameters) => designs.add_sweep(model, parameters)?,
+            Analysis::Capacity { .. } => return Err(Error::Parameters(super::capacity::UNSAVED.into())),
             Analysis::Sensitivity => designs.add_sensitivity(model),
             Analysis::Optimize(parameters) => {
                 designs.add_candidates(model, parameters)?;
@@ -243,7 +249,7 @@ fn candidate_title(variant: &str, settings: &[Setting], parameters: &[Parameter]
     if parts.is_empty() { BASELINE.into() } else { parts.join(", ") }
 }
 
-fn first_error(problems: &Problems) -> String {
+pub(super) fn first_error(problems: &Problems) -> String {
     let error = problems.iter().find(|problem| problem.severity == Severity::Error);
     error.map(|error| error.message.clone()).unwrap_or_default()
 }

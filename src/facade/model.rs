@@ -162,11 +162,30 @@ impl Model {
         self.build(settings, Selection { variant, own: self.own_count(settings.len()), checked: 0 })
     }
 
+    pub(super) fn derive_with_warnings(
+        &self,
+        variant: &str,
+        added: &[Setting],
+    ) -> Result<(Design, Problems), Problems> {
+        self.build_with_warnings(added, Selection { variant, own: self.own_count(added.len()), checked: 0 })
+    }
+
+    /// What has been changed since its file was read.
+    pub(super) fn settings(&self) -> &[Setting] {
+        &self.source.settings
+    }
+
     fn build(&self, added: &[Setting], selection: Selection<'_>) -> Result<Design, Problems> {
+        self.build_with_warnings(added, selection).map(|(design, _)| design)
+    }
+
+    fn build_with_warnings(&self, added: &[Setting], selection: Selection<'_>) -> Result<(Design, Problems), Problems> {
         let Source { name, text, settings, .. } = &self.source;
         let settings = [settings, added].concat();
+        let Document { mut designs, warnings } =
+            Current::new(name, text.as_bytes(), &settings)?.read(Some(selection))?;
         // A document has at least one design.
-        Ok(Current::new(name, text.as_bytes(), &settings)?.read(Some(selection))?.designs.swap_remove(0))
+        Ok((designs.swap_remove(0), warnings))
     }
 
     /// Like `derive`, without the settings that the variant overrides or has no use for. Returns the others too, so

@@ -7,7 +7,7 @@ use super::model::Model;
 use super::parameter::Parameter;
 use super::session::{Event, Options, Part, Session};
 use super::work_dir::{Location, SavedStudy, identity};
-use super::{compare, optimize};
+use super::{capacity, compare, optimize};
 use crate::checkpoint::{Findings, Shard, Store};
 use crate::fit::FitOptions;
 use crate::results::Report;
@@ -161,6 +161,13 @@ impl<'a> Study<'a> {
         self.analyze(&Analysis::Optimize(parameters.into()))
     }
 
+    /// Finds the growth margin of each pool and the servers to add each year, and runs that design: see
+    /// [`Report::capacity`]. `growth` is a fraction per year, for the user groups that state none. It takes no work
+    /// directory.
+    pub fn capacity(&self, growth: impl Into<Option<f64>>, years: u32) -> Result<Report, Error> {
+        self.analyze(&Analysis::Capacity { growth: growth.into(), years })
+    }
+
     /// Fits service-wide outages and instance failure rates to incident logs, each a file's name and its CSV or JSON.
     /// It simulates the model before and after the fit, without its variants or a work directory.
     ///
@@ -183,6 +190,14 @@ impl<'a> Study<'a> {
 
     /// Runs any kind of study.
     pub fn analyze(&self, analysis: &Analysis) -> Result<Report, Error> {
+        if let (&Analysis::Capacity { growth, years }, None) = (analysis, &self.work_dir) {
+            let (Options { seed, trials, skips_year, .. }, on_event) = (&self.options, &*self.on_event);
+            let on_progress = |progress| on_event(Event::Progress(progress));
+            let mut runner = Runner::new(self.stop).on_progress(&on_progress);
+            runner.skips_year = *skips_year;
+            let asked = Asked { seed: *seed, trials: *trials, threads: self.threads, ..Asked::default() };
+            return capacity::run(self.model, growth, years, runner, asked);
+        }
         let designs = self.designs(analysis)?;
         match &self.work_dir {
             Some(work_dir) => self.complete(analysis, &designs, &Location::of(work_dir)),

@@ -14,6 +14,21 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The zones of each site.
 type Sites = BTreeMap<String, Vec<String>>;
 
+/// By service, the (place, count) pairs of its `instances`.
+pub(super) type CountsPerPlace = BTreeMap<String, Vec<(String, u32)>>;
+
+/// What `instances: {a: 2, b: 1}` states, before it is expanded.
+pub(super) fn counts_per_place(design: &Node<'_>) -> CountsPerPlace {
+    let of_service = |service: &Entry<'_>| {
+        let counts = service.value.get("instances")?.child("$names")?.pairs();
+        Some((
+            service.name.to_string(),
+            counts.map(|own| (own.name.to_string(), own.value.read().unwrap_or(0))).collect(),
+        ))
+    };
+    design.get("services").into_iter().flat_map(Node::entries).filter_map(of_service).collect_tree()
+}
+
 /// Expands all shorthands of a design; `None` if it grows too large.
 pub fn expand(design: &mut Node<'_>, budget: &mut Budget, problems: &mut Problems) -> Option<()> {
     let sites = sites(design);

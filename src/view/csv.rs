@@ -4,8 +4,10 @@ use crate::phrase::one_line;
 use crate::results::{Change, Drawn, Metric, Report, Row, Scorecard, Verdict};
 
 const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,inputs_high,before,judged";
+/// The position of `metric` among them.
+const METRIC: usize = 5;
 
-/// The figures of compared designs follow the objectives, then load redistribution, and last the scorecards.
+/// After the objectives come compared designs, load redistribution, the scorecards and a capacity study.
 pub fn csv(report: &Report) -> String {
     let variant = report.variant.as_deref().unwrap_or_default();
     let rows = report.rows.iter().map(|row| fields(variant, row, None, None));
@@ -22,7 +24,12 @@ pub fn csv(report: &Report) -> String {
     let candidates = report.optimization.iter().flat_map(|search| &search.candidates);
     let scorecards = compared.filter_map(|design| Some(scorecard(&design.title, design.scorecard.as_ref()?)));
     let scorecards = scorecards.chain(candidates.map(|design| scorecard(&design.title, &design.scorecard))).flatten();
-    write(COLUMNS, rows.chain(objectives).chain(designs).chain(loads).chain(scorecards))
+    let capacity = report.capacity.iter().flat_map(super::capacity::rows).map(|(metric, row)| {
+        let mut fields = fields(variant, &row, None, None);
+        fields[METRIC] = metric.into();
+        fields
+    });
+    write(COLUMNS, rows.chain(objectives).chain(designs).chain(loads).chain(scorecards).chain(capacity))
 }
 
 /// These rows have `design` in `when`, and their worst failure in `because`, so that they repeat no other row's key.

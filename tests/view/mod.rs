@@ -2,6 +2,8 @@
 //! `HADR_RENEW=1 cargo test --test main view::` rewrites the output, for review.
 
 #[cfg(feature = "charts")]
+mod capacity_chart;
+#[cfg(feature = "charts")]
 mod charts;
 #[cfg(feature = "charts")]
 mod figures;

@@ -3,11 +3,13 @@
 use super::Checker;
 use super::names::{Use, unit};
 use crate::phrase::{all, quote};
+use crate::scenario::DEMAND_FACTORS;
 use crate::scenario::model::{Map, Need, Only, Via};
 use crate::scenario::value::Load;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub fn check(checker: &mut Checker<'_>) {
+    growth(checker);
     for (name, users) in &checker.scenario.users {
         let path = format!("users.{name}.rate");
         match &users.rate {
@@ -100,5 +102,23 @@ pub fn units(checker: &mut Checker<'_>, services: &[Use<'_>], users: &[Use<'_>])
             let key = scenario.services[name].capacity_key();
             checker.error(&format!("services.{name}.{key}"), message, "use the same unit for both");
         }
+    }
+}
+
+fn growth(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    let (demand, mut groups) = (scenario.stated_demand(), scenario.users.values());
+    let path = if scenario.study.after.is_some() { "study.after" } else { "study.demand" };
+    if groups.clone().any(|users| !DEMAND_FACTORS.contains(&scenario.demand_factor(users, demand))) {
+        checker.error(path, "demand changes more than a millionfold", "choose a factor nearer to 1, or less time");
+    } else if demand.1 > 0.0
+        && groups.all(|users| scenario.growth_of(users).is_none())
+        && checker.problems.errors() == 0
+    {
+        checker.warn(
+            path,
+            "no user group grows, so `after` changes nothing",
+            "add `growth: 20%` to `study` or a group",
+        );
     }
 }

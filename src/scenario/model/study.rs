@@ -1,6 +1,6 @@
 //! Simulation settings.
 
-use crate::scenario::value::{Share, Span};
+use crate::scenario::value::{Factor, Growth, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +13,15 @@ pub struct Study {
     pub incidents: Horizon,
     /// Settings for the annual availability estimate.
     pub year: Year,
+    /// Multiplies the `count` or `rate` of every user group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub demand: Option<Factor>,
+    /// The growth per year of the user groups that state none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub growth: Option<Growth>,
+    /// Simulates the demand after this much growth.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after: Option<Span>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

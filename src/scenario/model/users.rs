@@ -3,7 +3,7 @@
 use super::detection::HealthCheck;
 use super::names::{FeatureName, Map, PersonName, PlaceName, ServiceName};
 use super::service::Need;
-use crate::scenario::value::{Amount, Hours, Law, Price, Share, Span};
+use crate::scenario::value::{Amount, Growth, Hours, Law, Price, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -35,6 +35,9 @@ pub struct Users {
     pub split: Map<f64>,
     /// How demand varies over the day and week; constant by default.
     pub demand: Option<Demand>,
+    /// Its growth per year, for `hadr capacity` and `study.after`; by default, that of `study`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub growth: Option<Growth>,
     /// Alternative entry points, in order of preference.
     pub fallback: Vec<ServiceName>,
     /// How they fail over between entry points.

@@ -5,6 +5,7 @@
 mod amount;
 mod duration;
 mod frequency;
+mod growth;
 mod law;
 mod number;
 mod pattern;
@@ -16,6 +17,7 @@ pub use amount::{Amount, DataRate, Load, Price, Share, Until};
 pub use duration::Span;
 pub(super) use duration::period;
 pub(super) use frequency::{Afr, FailureRate};
+pub use growth::{Factor, Growth};
 pub use law::{Law, Lognormal, Weibull};
 pub(super) use number::{ambiguous_separator, count, count_pattern};
 pub(super) use pattern::{same_word, word_pattern};
@@ -71,6 +73,8 @@ quantities! {
     Load "a load" ["60 calls per 1000 users"];
     Price "a price with its period" ["$400/month", "5000 EUR/year"];
     Until "a recovery criterion" ["service", "all users", "99% of users"];
+    Growth "a percentage per year, above -100% and up to 1,000%" ["20%", "-5%"];
+    Factor "a positive factor" ["1.2", "120%"];
     FailureRate "a failure rate" ["3 per year", "once in 5 years"];
     Afr "an annual failure rate" ["12%", "3 per year"];
 }

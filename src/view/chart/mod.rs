@@ -3,6 +3,7 @@
 mod availability;
 mod backtest;
 mod canvas;
+mod capacity;
 mod causes;
 mod contender;
 mod cost;

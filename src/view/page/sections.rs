@@ -8,13 +8,27 @@ use crate::view::designs::{beside, legend_and_conclusions};
 use crate::view::recommendation::recommendation;
 use crate::view::table::Table;
 use crate::view::topology::{self, scene::Scene};
-use crate::view::{assumed, findings, full, load, optimization, outages, sampling, scorecards, sensitivity, year};
+use crate::view::{
+    assumed, capacity, findings, full, load, optimization, outages, sampling, scorecards, sensitivity, year,
+};
 use maud::{Markup, html};
 
 const TABLE_ROWS: usize = 100;
 /// Of each part of the appendix.
 const APPENDIX_BYTES: usize = 400_000;
 const FULL_OUTPUT: &str = "see hadr run --full";
+
+pub(super) fn growth(report: &Report) -> Markup {
+    html! {
+        @if let Some(result) = &report.capacity {
+            (each(capacity::tables(report, TABLE_ROWS)))
+            (list(capacity::notes(result)))
+            @if let Some(options) = capacity::options(report) {
+                p { (capacity::proposal(report)) ": " code { "hadr run FILE " (options) } }
+            }
+        }
+    }
+}
 
 pub(super) fn search(report: &Report) -> Markup {
     html! {

@@ -1,0 +1,41 @@
+use super::end::Failure;
+use super::input::read;
+use super::job::Job;
+use super::options::{Execution, Selection};
+use super::target::Target;
+use clap::Args;
+use hadr::Analysis;
+use hadr::scenario::value::Growth;
+
+/// Find when each pool runs out of headroom as demand grows, and the servers to add each year
+///
+/// A pool's limit is its utilization objective, or else 100% in every single failure and incident. The proposed design
+/// is then run, and its verdicts give the exit code.
+#[derive(Args)]
+#[command(mut_arg("work_dir", |arg| arg.hide(true)), mut_arg("shard", |arg| arg.hide(true)))]
+#[command(mut_arg("matters", |arg| arg.hide(true)))]
+pub struct Capacity {
+    /// The scenario
+    file: String,
+    /// The growth per year, such as 20%, of the user groups that state no `growth`
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true)]
+    growth: Option<Growth>,
+    /// The years to plan for, up to 30
+    #[arg(long, value_name = "N", default_value_t = 3, allow_negative_numbers = true)]
+    years: u32,
+    #[command(flatten)]
+    selection: Selection,
+    #[command(flatten)]
+    target: Target,
+    #[command(flatten)]
+    execution: Execution,
+}
+
+impl Capacity {
+    pub fn job(&self) -> Result<Job<'_>, Failure> {
+        let Self { file, growth, years, selection, target, execution } = self;
+        let (sinks, model) = (target.open(&[file], None)?, selection.load_one(file, &read(file)?)?);
+        let analysis = Analysis::Capacity { growth: growth.map(|growth| growth.0), years: *years };
+        Ok(Job { sinks, model, analysis, trial: None, target, execution })
+    }
+}

@@ -1,0 +1,74 @@
+//! Checks the question of a capacity study, and gives it the designs that it asks for.
+
+use super::analysis::first_error;
+use super::error::Error;
+use super::model::Model;
+use crate::phrase::{plural, quote};
+use crate::results::Report;
+use crate::scenario::model::Objective;
+use crate::scenario::value::Growth;
+use crate::scenario::{Design, Setting};
+use crate::study::{self, Asked, Runner};
+
+const MAX_YEARS: u32 = 30;
+/// Of any user group, over all years. It bounds the size of the designs.
+const MAX_FACTOR: f64 = 1_000.0;
+/// Random trials of each failure of the proposed design; verdicts draw more.
+const TRIALS: u32 = 50;
+
+pub(super) const UNSAVED: &str = "a capacity study cannot be saved or sharded, because each design follows from the one \
+                                  before: leave out `--work-dir`, `--shard` and `hadr batch`";
+
+pub(super) fn run(
+    model: &Model,
+    growth: Option<f64>,
+    years: u32,
+    mut runner: Runner,
+    asked: Asked,
+) -> Result<Report, Error> {
+    let invalid = || Error::Parameters("growth must be above -100% and at most 1,000% a year".into());
+    let growth = growth.map(|rate| Growth::new(rate).ok_or_else(invalid)).transpose()?;
+    let fixed = Vec::from_iter(growth.map(|rate| Setting { path: "study.growth".into(), value: rate.to_string() }));
+    let (model, variant) = (model.clone().without_variants(), &model.design().name);
+    let read = |settings: &[Setting]| model.derive_with_warnings(variant, &[&fixed, settings].concat());
+    let (today, known) = read(&[])?;
+    check(&today, years).map_err(Error::Parameters)?;
+    runner.skips_year |= !today.scenario.objectives.values().any(|own| matches!(own, Objective::Availability(_)));
+    let asked = Asked { trials: asked.trials.or(Some(TRIALS)), ..asked };
+    let derive = |settings: &[Setting]| read(settings).map(|(design, _)| design).map_err(|all| first_error(&all));
+    let mut report = study::capacity::run(&today, &derive, years, &runner, &asked);
+    if let Some(result) = report.capacity.as_mut().filter(|result| !result.settings.is_empty()) {
+        let own: Vec<Setting> = result.settings.drain(..).map(|(path, value)| Setting { path, value }).collect();
+        for warning in read(&own)?.1.iter().filter(|new| known.iter().all(|old| old.message != new.message)) {
+            let text = format!("{}; {}", warning.message, warning.help);
+            result.warnings.extend((!result.warnings.contains(&text)).then_some(text));
+        }
+        for Setting { path, value } in [model.settings(), &fixed, &own].concat() {
+            result.settings.retain(|(earlier, _)| *earlier != path);
+            result.settings.push((path, value));
+        }
+    }
+    Ok(report)
+}
+
+fn check(Design { scenario, .. }: &Design, years: u32) -> Result<(), String> {
+    if !(1..=MAX_YEARS).contains(&years) {
+        return Err(format!("a capacity study covers 1 to {MAX_YEARS} years, not {years}"));
+    }
+    if scenario.users.is_empty() {
+        return Err("the scenario has no demand to grow: add a user group".into());
+    }
+    if scenario.users.values().all(|users| scenario.growth_of(users).is_none()) {
+        return Err("no growth is stated: add `--growth 20%`, or `growth: 20%` to a user group".into());
+    }
+    let (factor, before) = scenario.stated_demand();
+    for (name, users) in &scenario.users {
+        let [own, all] = [(1.0, years.into()), (factor, before + f64::from(years))]
+            .map(|demand| scenario.demand_factor(users, demand));
+        if !(1.0 / MAX_FACTOR..=MAX_FACTOR).contains(&own) || !crate::scenario::DEMAND_FACTORS.contains(&all) {
+            let (name, years) = (quote(name), plural(years as usize, "year"));
+            return Err(format!("{name} changes more than 1,000-fold in {years}: choose fewer years, or a lower rate"));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,218 @@
+//! Capacity planning: the growth margin of each pool and RTO, the servers to add each year, and a run of the result.
+//!
+//! `docs/sizing.md` states the method.
+
+mod plan;
+mod probe;
+mod root;
+mod sizes;
+mod slots;
+
+use super::{Asked, Runner, begin};
+use crate::ordering::{CollectTree, SharedSort};
+use crate::results::{Capacity, Goal, Headroom, Held, Inventory, PoolCapacity, Report, Shortfall, Verdict};
+use crate::scenario::{Design, Setting};
+use crate::sim::system::System;
+use plan::{Plan, Planner};
+use probe::{Demand, Gauge, Probe};
+use root::{Crossing, Shape, is_over};
+use sizes::{Derive, Pool, Pools};
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering::Relaxed;
+
+const TODAY: Demand = (1.0, 0.0);
+/// Margins are searched up to this factor, or up to the demand of the last year if that is more.
+const SEARCHED: f64 = 16.0;
+/// Segments of a curve: a smooth one, and one with the teeth of autoscaling.
+const SEGMENTS: [u32; 2] = [9, 54];
+/// How often the study is repeated with an allowance for the random trials of an RTO.
+const CORRECTIONS: u32 = 2;
+
+/// The study was interrupted, or a trial exceeded a limit.
+struct Stopped;
+type Step<T> = Result<T, Stopped>;
+
+/// The report of the proposed design after so many years, with `capacity`. Only its last run is made by `runner`.
+pub(crate) fn run(today: &Design, derive: Derive, years: u32, runner: &Runner, asked: &Asked) -> Report {
+    let (scenario, system) = (&today.scenario, System::new(&today.scenario));
+    let growth = scenario.users.iter().map(|(name, users)| (name.clone(), scenario.growth_of(users).unwrap_or(0.0)));
+    let growth: BTreeMap<String, f64> = growth.collect_tree();
+    let fastest = growth.values().copied().fold(0.0, f64::max);
+    let max_margin = (1.0 + fastest).powf(years.into()).max(SEARCHED) - 1.0;
+    let probe = Probe::new(Pools::new(today, derive), runner, asked, 30 + 5 * u64::from(years));
+    let mut study = CapacityStudy {
+        spill_order: plan::spill_order(&probe, &system),
+        result: Capacity {
+            years,
+            growth,
+            max_margin,
+            inventory: Inventory::new(scenario, &system),
+            ..Capacity::default()
+        },
+        probe,
+        fastest,
+    };
+    let report = study.run(derive, runner, asked).unwrap_or_else(|Stopped| {
+        let note = Some("the study ended before the proposed design was run".to_owned());
+        let goals = Goal::all(scenario, &system);
+        let objectives = goals.iter().map(|goal| Verdict { note: note.clone(), ..goal.judge(0, &[], None, &system) });
+        Report {
+            objectives: objectives.collect(),
+            interrupted: runner.stop.load(Relaxed),
+            exceeded_limits: study.probe.exceeded_limits.take(),
+            ..begin(today, asked)
+        }
+    });
+    let mut unsettled = study.probe.unsettled.take();
+    unsettled.extend(report.unsettled.iter().cloned());
+    Report { capacity: Some(study.result), unsettled: unsettled.into_iter().collect(), ..report }
+}
+
+struct CapacityStudy<'a> {
+    probe: Probe<'a>,
+    spill_order: Vec<Option<usize>>,
+    /// The highest growth of any user group; 0 if none grows.
+    fastest: f64,
+    result: Capacity,
+}
+
+impl<'a> CapacityStudy<'a> {
+    fn run(&mut self, derive: Derive, runner: &Runner, asked: &Asked) -> Step<Report> {
+        let mut corrections = 0;
+        loop {
+            self.result.settings.clear();
+            self.find_margins()?;
+            let (plan, settings) = self.plan()?;
+            // The plan's sizes have been checked, and the caller has checked the demand.
+            let design = derive(&settings).map_err(|_| Stopped)?;
+            self.result.settings = settings.into_iter().map(|Setting { path, value }| (path, value)).collect();
+            let report = Runner { memo: None, baseline: None, ..*runner }.run(&design, asked);
+            if report.interrupted {
+                return Err(Stopped);
+            }
+            if corrections == CORRECTIONS || !self.allow_for_chance(&report, &plan) {
+                return Ok(report);
+            }
+            corrections += 1;
+        }
+    }
+
+    /// Returns whether an RTO that the plan meets with mean times is missed in random trials.
+    fn allow_for_chance(&mut self, report: &Report, plan: &Plan) -> bool {
+        let before = self.probe.allowances.clone();
+        for gauge in self.probe.gauges.iter().filter(|gauge| !plan.shortfalls.contains_key(gauge)) {
+            let Gauge::Recovery(name) = *gauge else { continue };
+            let missed = report.objectives.iter().find(|own| own.name == name && own.verdict == Held::Missed);
+            if let Some(worst) = missed.and_then(Verdict::worst_case).filter(|worst| worst.value > worst.mean_times) {
+                self.probe.allowances.insert(name, (worst.when.clone(), worst.value - worst.mean_times));
+            }
+        }
+        self.probe.forget();
+        self.probe.allowances != before
+    }
+
+    fn find_margins(&mut self) -> Step<()> {
+        let (pools, mut all) = (&self.probe.pools, BTreeMap::<Gauge, Headroom>::new());
+        for &gauge in &self.probe.gauges {
+            all.insert(gauge, self.headroom(gauge)?);
+        }
+        let counted = pools.counted(&pools.today);
+        let pool = |pool: Pool| PoolCapacity {
+            name: pools.names[pool].to_owned(),
+            is_host: pools.is_host(pool),
+            headroom: all.remove(&Gauge::Load(pool)).or_else(|| all.remove(&Gauge::Slots(pool))),
+            today: counted[pool],
+            plan: Vec::new(),
+            cost_each: pools.service(pool).cost_each.as_ref().map(|price| price.per_year),
+        };
+        self.result.pools = pools.all().map(pool).collect();
+        let objectives = all.into_iter().filter_map(|(gauge, headroom)| match gauge {
+            Gauge::Recovery(name) if headroom.margin.or(headroom.month).is_some() => Some((name.to_owned(), headroom)),
+            _ => None,
+        });
+        self.result.objectives = objectives.collect_tree();
+        Ok(())
+    }
+
+    fn headroom(&self, gauge: Gauge<'a>) -> Step<Headroom> {
+        let (probe, shape, months) = (&self.probe, self.probe.shape(gauge), self.result.months());
+        let read = |demand| probe.read(gauge, &probe.pools.today, demand);
+        let ratio = |demand| match gauge {
+            Gauge::Slots(_) => self.slots_ratio(gauge, demand),
+            _ => Ok(read(demand)?.ratio()),
+        };
+        let crossing = root::crossing(&|factor| ratio((factor, 0.0)), 1.0 + self.result.max_margin, shape)?;
+        // Time is searched as the demand of the fastest group, which no load outgrows.
+        let years = |grown: f64| grown.ln() / self.fastest.ln_1p();
+        let month = |crossing: &Crossing| (12.0 * years(crossing.within)).max(0.0);
+        let month = match self.result.common_growth() {
+            _ if is_over(ratio(TODAY)?) => Some(0.0),
+            _ if self.fastest == 0.0 => None,
+            Some(_) => crossing.as_ref().map(month),
+            None => {
+                let end = (1.0 + self.fastest).powf(months / 12.0);
+                root::crossing(&|grown| ratio((1.0, years(grown))), end, shape)?.as_ref().map(month)
+            }
+        };
+        let today = read(TODAY)?;
+        let first = crossing.as_ref().filter(|own| own.above > 1.0 && !matches!(gauge, Gauge::Slots(_)));
+        let when = first.map(|own| read((own.above, 0.0))).transpose()?.and_then(|own| own.when).or(today.when);
+        let mut curve = Vec::new();
+        if let Gauge::Load(_) = gauge {
+            let segments = SEGMENTS[usize::from(shape == Shape::Sawtooth)];
+            for month in (0..=segments).map(|step| months * f64::from(step) / f64::from(segments)) {
+                curve.push((month, ratio((1.0, month / 12.0))? * today.limit));
+            }
+            curve.extend(month.filter(|month| 0.0 < *month && *month < months).map(|month| (month, today.limit)));
+            curve.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
+        }
+        let margin = crossing.map(|own| own.within - 1.0);
+        Ok(Headroom { value: today.value, limit: today.limit, when, margin, month, curve, shortfall: None })
+    }
+
+    /// Hosts run out when they cannot take the guests that a demand calls for. That is a step, so it has no slope.
+    fn slots_ratio(&self, gauge: Gauge<'a>, demand: Demand) -> Step<f64> {
+        let (today, planner) = (self.today(), Planner { adds_slots: false, ..self.planner(demand) });
+        let sizes = planner.extend(&today)?.sizes;
+        let levers = gauge.pool().map_or_else(Vec::new, |pool| self.probe.pools.levers(pool));
+        let is_full = levers.iter().any(|&pool| sizes[pool] != today.sizes[pool])
+            || is_over(self.probe.read(gauge, &sizes, demand)?.ratio());
+        Ok(if is_full { f64::INFINITY } else { 0.0 })
+    }
+
+    /// Records the sizes of each year. Returns the last plan, and the settings of its design and demand.
+    fn plan(&mut self) -> Step<(Plan<'a>, Vec<Setting>)> {
+        let (mut plans, mut plan) = (Vec::new(), self.today());
+        for year in 0..=self.result.years {
+            let planner =
+                Planner { year_growth: (year > 0).then_some(self.fastest), ..self.planner((1.0, year.into())) };
+            plan = planner.extend(&plan)?;
+            plans.push(plan.clone());
+        }
+        for (year, Plan { sizes, shortfalls }) in (0..).zip(plans) {
+            let Capacity { pools, objectives, .. } = &mut self.result;
+            pools.iter_mut().zip(self.probe.pools.counted(&sizes)).for_each(|(pool, size)| pool.plan.push(size));
+            for (gauge, obstacle) in shortfalls {
+                let headroom = match gauge {
+                    Gauge::Load(pool) | Gauge::Slots(pool) => pools[pool].headroom.as_mut(),
+                    Gauge::Recovery(name) => objectives.get_mut(name),
+                };
+                if let Some(headroom) = headroom {
+                    headroom.shortfall.get_or_insert(Shortfall { year, obstacle });
+                }
+            }
+        }
+        let (_, settings) = self.probe.pools.build(&plan.sizes).map_err(|_| Stopped)?;
+        let years = self.probe.pools.design.scenario.stated_demand().1 + f64::from(self.result.years);
+        let value = format!("{years} {}", if years == 1.0 { "year" } else { "years" });
+        Ok((plan, std::iter::once(Setting { path: "study.after".into(), value }).chain(settings).collect()))
+    }
+
+    fn today(&self) -> Plan<'a> {
+        Plan { sizes: self.probe.pools.today.clone(), shortfalls: BTreeMap::new() }
+    }
+
+    fn planner(&self, demand: Demand) -> Planner<'_, 'a> {
+        Planner { probe: &self.probe, demand, year_growth: None, adds_slots: true, spill_order: &self.spill_order }
+    }
+}

@@ -1,0 +1,332 @@
+//! The result of a capacity study: headroom, the servers to add, and the verdicts of the proposed design.
+
+use super::markup::paragraph;
+use super::sampling::warnings;
+use super::table::{Cell, Ink, Table, WIDTH, wrap};
+use super::title::title;
+use super::{objectives, terms};
+use crate::ordering::SharedSort;
+use crate::phrase::{cut, one_line, plural, shell_word};
+use crate::results::amount::{beside, count, percent, time};
+use crate::results::{Capacity, Headroom, Metric, PoolCapacity, PoolSize, Report, Row};
+use crate::scenario::value::Share;
+
+/// The pools in a table that is not `--full`.
+const ROWS: usize = 15;
+/// Names in a sentence.
+const NAMES: usize = 8;
+
+/// The margins, the plan, and the verdicts of the proposed design with the options that reproduce it.
+pub fn capacity(report: &Report, full: bool, color: bool) -> String {
+    let Some(result) = &report.capacity else { return title(report, color) };
+    let wrapped = |ink: Ink, text: &str| -> String {
+        wrap(text, WIDTH, 2).iter().map(|line| ink.paint(line, color) + "\n").collect()
+    };
+    let mut text = title(report, color) + "\n" + &wrapped(Ink::Heading, &format!("{}.", headline(result)));
+    text.extend(
+        tables(report, if full { usize::MAX } else { ROWS }).iter().map(|own| format!("\n{}", own.print(WIDTH, color))),
+    );
+    text.extend(notes(result).iter().map(|note| wrapped(Ink::Doubtful, &format!("! {note}"))));
+    if let Some(options) = options(report) {
+        text += &format!(
+            "\n{}  {options}\n",
+            wrapped(Ink::Plain, &format!("{}, as `hadr run` gives it with:", proposal(report)))
+        );
+        text += &format!("\n{}", objectives::verdict(report, color));
+    }
+    text + &warnings(report, color)
+}
+
+/// What precedes the summary of the proposed design; empty for another study.
+pub(super) fn markdown(report: &Report) -> String {
+    let Some(result) = &report.capacity else { return String::new() };
+    let mut parts = vec![format!("**{}.**\n", paragraph(&headline(result)))];
+    parts.extend(tables(report, usize::MAX).iter().map(Table::markdown));
+    parts.extend(notes(result).iter().map(|note| paragraph(note) + "\n"));
+    parts.extend(options(report).map(|options| format!("### {}\n\n    hadr run FILE {options}\n", proposal(report))));
+    parts.join("\n") + "\n"
+}
+
+/// The pools of one service that have equal figures in all their places.
+pub(super) struct Line<'a> {
+    pub name: &'a str,
+    pub places: usize,
+    pub pool: &'a PoolCapacity,
+}
+
+impl Line<'_> {
+    fn label(&self) -> String {
+        let kinds =
+            [self.pool.is_host.then(|| "hosts".into()), (self.places > 1).then(|| format!("each of {}", self.places))];
+        let kinds: Vec<String> = kinds.into_iter().flatten().collect();
+        if kinds.is_empty() { self.name.into() } else { format!("{} ({})", self.name, kinds.join(", ")) }
+    }
+}
+
+/// The first to run out comes first.
+pub(super) fn lines(result: &Capacity) -> Vec<Line<'_>> {
+    let base = |pool: &PoolCapacity| pool.name.find('@').unwrap_or(pool.name.len());
+    let figures = |pool: &PoolCapacity| {
+        let shown = pool.headroom.as_ref().map(|own| {
+            let last = own.curve.last().map(|(_, value)| percent(*value));
+            (percent(own.value), own.limit, margin(own, result), month(own, result), last, own.shortfall.clone())
+        });
+        (shown, pool.today, pool.plan.clone(), pool.cost_each)
+    };
+    let mut all = Vec::new();
+    for pools in result.pools.chunk_by(|a, b| a.name[..base(a)] == b.name[..base(b)]) {
+        match pools {
+            [pool, others @ ..] if others.iter().all(|other| figures(other) == figures(pool)) && !others.is_empty() => {
+                all.push(Line { name: &pool.name[..base(pool)], places: pools.len(), pool });
+            }
+            _ => all.extend(pools.iter().map(|pool| Line { name: &pool.name, places: 1, pool })),
+        }
+    }
+    let order = |line: &Line| line.pool.headroom.as_ref().map_or([f32::MAX; 2], urgency);
+    all.shared_sort_by(|a, b| order(a).partial_cmp(&order(b)).unwrap_or(std::cmp::Ordering::Equal));
+    all
+}
+
+/// Rounded, so that equal pools stay in file order.
+fn urgency(own: &Headroom) -> [f32; 2] {
+    let unknown = if own.month == Some(0.0) { -1.0 } else { 1e9 };
+    [own.month.unwrap_or(1e9) as f32, own.margin.unwrap_or(unknown) as f32]
+}
+
+/// `At 20% growth a year, web runs out of headroom in 4.2 months`.
+pub(super) fn headline(result: &Capacity) -> String {
+    let rates = || result.growth.values().copied();
+    let growth = result.common_growth().map_or_else(
+        || format!("{} to {}", Share(rates().fold(f64::MAX, f64::min)), Share(rates().fold(f64::MIN, f64::max))),
+        |rate| Share(rate).to_string(),
+    );
+    let (lines, years) = (lines(result), plural(result.years as usize, "year"));
+    let pools = lines.iter().filter_map(|line| Some((cut(line.name, 40), line.pool.headroom.as_ref()?)));
+    let grows = result.objectives.iter().filter(|(_, own)| own.margin.is_some());
+    let all = pools.chain(grows.map(|(name, own)| (format!("“{}”", cut(name, 40)), own)));
+    let first = all.reduce(|first, next| if urgency(next.1) < urgency(first.1) { next } else { first });
+    let outcome = match first.as_ref().map(|(name, own)| (name, own.month.filter(|month| *month < result.months()))) {
+        None if result.pools.is_empty() => "no margin is known yet".into(),
+        None => "headroom is unknown: no pool has a `capacity_each`".into(),
+        Some((name, Some(0.0))) => format!("{name} has no headroom today"),
+        Some((name, Some(month))) => format!("{name} runs out of headroom in {} months", months(month)),
+        Some(_) if lines.iter().any(|line| line.pool.headroom.is_none()) => {
+            format!("no known limit is reached in {years}")
+        }
+        Some(_) => format!("headroom lasts for {years}"),
+    };
+    one_line(&format!("At {growth} growth a year, {outcome}"))
+}
+
+/// The headroom, and the servers to add.
+pub(super) fn tables(report: &Report, max_rows: usize) -> Vec<Table> {
+    let Some(result) = report.capacity.as_ref().filter(|result| !result.pools.is_empty()) else { return Vec::new() };
+    let has_plan = !result.settings.is_empty();
+    std::iter::once(headroom(report, result, max_rows)).chain(has_plan.then(|| purchases(result, max_rows))).collect()
+}
+
+fn headroom(report: &Report, result: &Capacity, max_rows: usize) -> Table {
+    let (lines, end) = (lines(result), format!("year {}", result.years));
+    let mut table = Table::new(&["HEADROOM", "today", "limit", "margin", "runs out", &end, "worst case"]);
+    let row = |name: &str, own: &Headroom, figures: [String; 2]| {
+        let ink = if own.month.is_some_and(|month| month < result.months()) { Ink::Bad } else { Ink::Plain };
+        let last = own.curve.last().map(|(_, value)| percent(*value)).unwrap_or_default();
+        let when = own.when.as_deref().map(|when| terms::failure(report, when)).unwrap_or_default();
+        let ([value, limit], name) = (figures.map(Cell::from), format!("  {name}").into());
+        vec![
+            name,
+            value,
+            limit,
+            margin(own, result).into(),
+            Cell::new(month(own, result), ink),
+            last.into(),
+            when.into(),
+        ]
+    };
+    let known: Vec<_> = lines.iter().filter_map(|line| Some((line, line.pool.headroom.as_ref()?))).collect();
+    for (line, own) in known.iter().take(max_rows) {
+        let value = beside(Metric::Utilization, "1", own.value, own.limit);
+        table.row(row(&line.label(), own, [value, Share(own.limit).to_string()]));
+    }
+    table.more(known.len().saturating_sub(max_rows), "see --full");
+    let mut objectives: Vec<_> = result.objectives.iter().collect();
+    objectives.shared_sort_by(|a, b| urgency(a.1).partial_cmp(&urgency(b.1)).unwrap_or(std::cmp::Ordering::Equal));
+    for (name, own) in objectives {
+        let value = beside(Metric::TimeToRecover, "s", own.value, own.limit);
+        table.row(row(&format!("RTO: {name}"), own, [value, time(own.limit)]));
+    }
+    let unknown: Vec<&str> = lines.iter().filter(|line| line.pool.headroom.is_none()).map(|line| line.name).collect();
+    let unknown = some_of(&unknown, max_rows.max(NAMES)).map(|names| format!("unknown, without a capacity: {names}"));
+    let rates: Vec<String> = result.growth.iter().map(|(name, rate)| format!("{name} {}", Share(*rate))).collect();
+    let rates =
+        some_of(&rates, max_rows).filter(|_| result.common_growth().is_none()).map(|all| format!("growth: {all}"));
+    let legend = "with today's servers and mean times; margin: the growth of all demand that fits".to_owned();
+    for note in [unknown, rates, Some(legend)].into_iter().flatten() {
+        table.row(vec![Cell::new(format!("  {note}"), Ink::Faint)]);
+    }
+    table
+}
+
+fn purchases(result: &Capacity, max_rows: usize) -> Table {
+    let lines = lines(result);
+    let mut all: Vec<_> = lines.iter().flat_map(|line| line.pool.purchases().map(move |step| (line, step))).collect();
+    all.shared_sort_by_key(|(_, (year, ..))| *year);
+    let mut table = Table::new(&["SERVERS TO ADD", "size", "added", "cost/year", ""]);
+    let cost = |amount: Option<f64>| Some(result.inventory.cost.as_ref()?.format(amount?));
+    let (mut servers, mut total, mut unpriced) = (0, None, Vec::new());
+    for (number, (line, (year, before, after))) in all.iter().enumerate() {
+        let added = after.instances.saturating_sub(before.instances) as usize * line.places;
+        let price = line.pool.cost_each.map(|each| each * added as f64);
+        (servers, total) = (servers + added, price.map(|price| price + total.unwrap_or(0.0)).or(total));
+        unpriced.extend((price.is_none() && !unpriced.contains(&line.name)).then_some(line.name));
+        let note = match (before.max, added) {
+            (None, _) => "",
+            (Some(_), 0) => "autoscaled: priced at its minimum",
+            (Some(_), _) => "the peak precedes the scale-out",
+        };
+        let name = format!("  {}: {}", period(*year), line.label());
+        let cells = [name, change(*before, *after), count(added as f64), cost(price).unwrap_or_default(), note.into()];
+        if number < max_rows.saturating_mul(2) {
+            table.row(cells.map(Cell::from).into());
+        }
+    }
+    table.more(all.len().saturating_sub(max_rows.saturating_mul(2)), "see --full");
+    let cells =
+        ["  total".into(), String::new(), count(servers as f64), cost(total).unwrap_or_default(), String::new()];
+    table.row(cells.map(|text| Cell::new(text, Ink::Heading)).into());
+    if let Some(names) = some_of(&unpriced, NAMES) {
+        table.row(vec![Cell::new(format!("  no `cost_each` for {names}"), Ink::Faint)]);
+    }
+    table
+}
+
+/// What servers do not fix, and what the proposed design is warned of.
+pub(super) fn notes(result: &Capacity) -> Vec<String> {
+    let from = |own: &Headroom, year: u32| match (own.margin, own.month) {
+        _ if year == 0 => "today".to_owned(),
+        // Servers may have put off what today's figures show.
+        (Some(_), Some(at)) if at >= 12.0 * f64::from(year - 1) && result.common_growth().is_some() => {
+            format!("from {} ({})", margin(own, result), month(own, result))
+        }
+        _ => format!("in {}", period(year)),
+    };
+    let of_pools = lines(result).into_iter().filter_map(|line| {
+        let own = line.pool.headroom.as_ref()?;
+        let shortfall = own.shortfall.as_ref()?;
+        let remedy = match &shortfall.obstacle {
+            Some(error) => format!("a larger pool is invalid: {error}"),
+            None => "it needs more capacity per instance, or another design".into(),
+        };
+        Some(format!("More servers do not fix {}, over its limit {}: {remedy}.", line.name, from(own, shortfall.year)))
+    });
+    let of_objectives = result.objectives.iter().filter_map(|(name, own)| {
+        Some(match (own.shortfall.as_ref()?.year, own.margin) {
+            (0, None) => format!("“{name}” is missed at any demand, so capacity is not the cause: see `hadr run`."),
+            (year, _) => format!("More servers do not fix “{name}”: it is missed {}.", from(own, year)),
+        })
+    });
+    let warnings = result.warnings.iter().map(|warning| format!("In the proposed design, {warning}."));
+    of_pools.chain(of_objectives).chain(warnings).map(|note| one_line(&note)).collect()
+}
+
+/// `The proposed design with the demand of year 3`.
+pub(super) fn proposal(report: &Report) -> String {
+    let years = report.capacity.as_ref().map_or(0, |result| result.years);
+    format!("The proposed design with the demand of year {years}")
+}
+
+/// The arguments of `hadr run` for the proposed design; none without a plan.
+pub(super) fn options(report: &Report) -> Option<String> {
+    let settings = &report.capacity.as_ref().filter(|result| !result.settings.is_empty())?.settings;
+    let word = |text: &str| shlex::try_quote(&one_line(text)).unwrap_or_default().into_owned();
+    let variant = report.variant.iter().map(|name| format!("--variant {}", shell_word(name)));
+    let settings = settings.iter().map(|(path, value)| format!("-P {}={}", word(path), word(value)));
+    Some(variant.chain(settings).collect::<Vec<_>>().join(" "))
+}
+
+/// The headline and the notes, for a result that goes to a file.
+pub fn capacity_summary(report: &Report) -> String {
+    let lines = report.capacity.iter().flat_map(|result| std::iter::once(headline(result) + ".").chain(notes(result)));
+    let verdicts = options(report).map(|_| format!("{}:\n{}", proposal(report), objectives::verdict(report, false)));
+    lines.chain(verdicts).collect::<Vec<_>>().join("\n")
+}
+
+/// The figures for CSV, each with the name of its metric.
+pub(super) fn rows(result: &Capacity) -> Vec<(&'static str, Row)> {
+    let mut all = Vec::new();
+    let mut add = |when: &str, of: &str, because: Option<String>, metric, value: Option<f64>, unit: &str| {
+        all.extend(value.map(|value| (metric, Row { because, ..Row::new(when, of, Metric::Count, value, unit) })));
+    };
+    let pools = result.pools.iter().filter_map(|pool| Some((&pool.name, pool.headroom.as_ref()?, "utilization", "1")));
+    for (name, own, metric, unit) in
+        pools.chain(result.objectives.iter().map(|(name, own)| (name, own, "time_to_recover", "s")))
+    {
+        let figures = [
+            (metric, Some(own.value), unit),
+            ("limit", Some(own.limit), unit),
+            ("growth_margin", own.margin, "1"),
+            ("runs_out", own.month, "months"),
+            ("shortfall", own.shortfall.as_ref().map(|own| own.year.into()), "year"),
+        ];
+        figures
+            .into_iter()
+            .for_each(|(metric, value, unit)| add("capacity", name, own.when.clone(), metric, value, unit));
+    }
+    let currency = format!("{}/year", result.inventory.cost.as_ref().map_or("", |cost| &cost.currency));
+    for pool in &result.pools {
+        let sizes = std::iter::once(&pool.today).chain(&pool.plan);
+        for (period, size) in std::iter::once("today".into()).chain((0..).map(|year| format!("year {year}"))).zip(sizes)
+        {
+            let added = f64::from(size.instances) - f64::from(pool.today.instances);
+            let figures = [
+                ("servers", Some(size.instances.into()), "servers"),
+                ("max_servers", size.max.map(f64::from), "servers"),
+                ("added_cost", pool.cost_each.map(|each| each * added), &*currency),
+            ];
+            for (metric, value, unit) in figures {
+                add("capacity", &pool.name, Some(String::clone(&period)), metric, value, unit);
+            }
+        }
+    }
+    all
+}
+
+/// `8 → 13`, or with autoscaling `2..8 → 2..12`.
+pub(super) fn change(before: PoolSize, after: PoolSize) -> String {
+    let [before, after] = [before, after].map(|size| match size.max {
+        Some(max) => format!("{}..{max}", size.instances),
+        None => size.instances.to_string(),
+    });
+    if before == after { before } else { format!("{before} → {after}") }
+}
+
+fn period(year: u32) -> String {
+    if year == 0 { "now".into() } else { format!("year {year}") }
+}
+
+fn margin(own: &Headroom, result: &Capacity) -> String {
+    match own.margin.map(|margin| (margin * 1e3).round() / 10.0 + 0.0) {
+        Some(percent) if percent.abs() < 10.0 => format!("{percent:+.1}%"),
+        Some(percent) => format!("{}{}%", if percent < 0.0 { '-' } else { '+' }, count(percent.abs())),
+        None if own.month == Some(0.0) => "none".into(),
+        None => format!("> +{}%", count(100.0 * result.max_margin)),
+    }
+}
+
+fn month(own: &Headroom, result: &Capacity) -> String {
+    match own.month {
+        Some(0.0) => "now".into(),
+        Some(month) => format!("month {}", months(month)),
+        None if result.growth.values().all(|rate| *rate <= 0.0) => "never".into(),
+        None => format!("> month {}", result.months()),
+    }
+}
+
+pub(super) fn months(month: f64) -> String {
+    if month < 9.95 { format!("{month:.1}") } else { count(month) }
+}
+
+fn some_of(names: &[impl AsRef<str>], most: usize) -> Option<String> {
+    let first = names.iter().take(most).map(|name| name.as_ref().to_owned()).reduce(|all, next| all + ", " + &next)?;
+    Some(if names.len() > most { format!("{first} and {} more", names.len() - most) } else { first })
+}
