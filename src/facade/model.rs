@@ -162,12 +162,17 @@ impl Model {
         self.build(settings, Selection { variant, own: self.own_count(settings.len()), checked: 0 })
     }
 
+    /// Like `derive`. An earlier setting of the same path is dropped, so that no warning calls it replaced.
     pub(super) fn derive_with_warnings(
         &self,
         variant: &str,
         added: &[Setting],
     ) -> Result<(Design, Problems), Problems> {
-        self.build_with_warnings(added, Selection { variant, own: self.own_count(added.len()), checked: 0 })
+        let (mut model, is_kept) = (self.clone(), |old: &Setting| added.iter().all(|new| new.path != old.path));
+        let Source { settings, own_settings, .. } = &mut model.source;
+        *own_settings = settings.iter().rev().take(*own_settings).filter(|old| is_kept(old)).count();
+        settings.retain(is_kept);
+        model.build_with_warnings(added, Selection { variant, own: model.own_count(added.len()), checked: 0 })
     }
 
     /// What has been changed since its file was read.

@@ -17,7 +17,7 @@ pub struct Capacity {
     pub inventory: Inventory,
     /// Every service that has instances. Empty if the study was interrupted before the margins were known.
     pub pools: Vec<PoolCapacity>,
-    /// By name: the RTOs that are missed today, or with more demand.
+    /// The RTOs, by name.
     pub objectives: BTreeMap<String, Headroom>,
     /// The (path, value) of the settings that give the proposed design with its demand. Empty without a plan.
     pub settings: Vec<(String, String)>,
@@ -31,6 +31,8 @@ pub struct PoolCapacity {
     pub name: String,
     /// Whether other services run on it. Its utilization is then that of its slots.
     pub is_host: bool,
+    /// Whether it runs on hosts, so that its instances are not servers.
+    pub is_guest: bool,
     /// None if the pool has no capacity.
     pub headroom: Option<Headroom>,
     pub today: PoolSize,
@@ -58,7 +60,8 @@ pub struct Headroom {
     #[serde(deserialize_with = "endless")]
     pub value: f64,
     pub limit: f64,
-    /// The failure in which the limit is first exceeded, or else today's worst; named as in a row.
+    /// The failure in which the limit is first exceeded, or else today's worst; named as in a row. None if the value
+    /// is zero.
     pub when: Option<String>,
     /// The fraction by which all demand can grow; negative if the limit is exceeded today. None if the limit holds up
     /// to `max_margin`, or at no demand.

@@ -6,10 +6,11 @@ use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::title::title;
 use super::{objectives, terms};
 use crate::ordering::SharedSort;
-use crate::phrase::{cut, one_line, plural, shell_word};
+use crate::phrase::{cut, one_line, plural};
 use crate::results::amount::{beside, count, percent, time};
 use crate::results::{Capacity, Headroom, Metric, PoolCapacity, PoolSize, Report, Row};
 use crate::scenario::value::Share;
+use std::cmp::Ordering;
 
 /// The pools in a table that is not `--full`.
 const ROWS: usize = 15;
@@ -24,13 +25,15 @@ pub fn capacity(report: &Report, full: bool, color: bool) -> String {
     };
     let mut text = title(report, color) + "\n" + &wrapped(Ink::Heading, &format!("{}.", headline(result)));
     text.extend(
-        tables(report, if full { usize::MAX } else { ROWS }).iter().map(|own| format!("\n{}", own.print(WIDTH, color))),
+        tables(report, if full { usize::MAX } else { ROWS })
+            .iter()
+            .map(|own| format!("\n{}", own.print(if full { usize::MAX } else { WIDTH }, color))),
     );
     text.extend(notes(result).iter().map(|note| wrapped(Ink::Doubtful, &format!("! {note}"))));
     if let Some(options) = options(report) {
         text += &format!(
             "\n{}  {options}\n",
-            wrapped(Ink::Plain, &format!("{}, as `hadr run` gives it with:", proposal(report)))
+            wrapped(Ink::Plain, &format!("{} (options of `hadr run`):", proposal(report)))
         );
         text += &format!("\n{}", objectives::verdict(report, color));
     }
@@ -55,9 +58,15 @@ pub(super) struct Line<'a> {
 }
 
 impl Line<'_> {
+    /// What follows a size that holds for each of several places.
+    pub fn each(&self) -> &'static str {
+        if self.places > 1 { " each" } else { "" }
+    }
+
     fn label(&self) -> String {
-        let kinds =
-            [self.pool.is_host.then(|| "hosts".into()), (self.places > 1).then(|| format!("each of {}", self.places))];
+        let PoolCapacity { is_host, is_guest, .. } = self.pool;
+        let role = is_host.then_some("hosts").or(is_guest.then_some("guests"));
+        let kinds = [role.map(String::from), (self.places > 1).then(|| plural(self.places, "place"))];
         let kinds: Vec<String> = kinds.into_iter().flatten().collect();
         if kinds.is_empty() { self.name.into() } else { format!("{} ({})", self.name, kinds.join(", ")) }
     }
@@ -82,15 +91,20 @@ pub(super) fn lines(result: &Capacity) -> Vec<Line<'_>> {
             _ => all.extend(pools.iter().map(|pool| Line { name: &pool.name, places: 1, pool })),
         }
     }
-    let order = |line: &Line| line.pool.headroom.as_ref().map_or([f32::MAX; 2], urgency);
-    all.shared_sort_by(|a, b| order(a).partial_cmp(&order(b)).unwrap_or(std::cmp::Ordering::Equal));
+    all.shared_sort_by(|a, b| match (&a.pool.headroom, &b.pool.headroom) {
+        (Some(a), Some(b)) => by_urgency(a, b),
+        (a, b) => a.is_none().cmp(&b.is_none()),
+    });
     all
 }
 
-/// Rounded, so that equal pools stay in file order.
-fn urgency(own: &Headroom) -> [f32; 2] {
-    let unknown = if own.month == Some(0.0) { -1.0 } else { 1e9 };
-    [own.month.unwrap_or(1e9) as f32, own.margin.unwrap_or(unknown) as f32]
+/// By month and then by margin. Both are rounded, so that equal pools stay in file order.
+fn by_urgency(a: &Headroom, b: &Headroom) -> Ordering {
+    let key = |own: &Headroom| {
+        let margin = own.margin.unwrap_or(if own.month == Some(0.0) { -1.0 } else { f64::MAX });
+        [10.0 * own.month.unwrap_or(f64::MAX), 1e3 * margin].map(|figure| figure.round() as i64)
+    };
+    key(a).cmp(&key(b))
 }
 
 /// `At 20% growth a year, web runs out of headroom in 4.2 months`.
@@ -101,10 +115,10 @@ pub(super) fn headline(result: &Capacity) -> String {
         |rate| Share(rate).to_string(),
     );
     let (lines, years) = (lines(result), plural(result.years as usize, "year"));
-    let pools = lines.iter().filter_map(|line| Some((cut(line.name, 40), line.pool.headroom.as_ref()?)));
+    let pools = lines.iter().filter_map(|line| Some((cut(line.name, 60), line.pool.headroom.as_ref()?)));
     let grows = result.objectives.iter().filter(|(_, own)| own.margin.is_some());
-    let all = pools.chain(grows.map(|(name, own)| (format!("“{}”", cut(name, 40)), own)));
-    let first = all.reduce(|first, next| if urgency(next.1) < urgency(first.1) { next } else { first });
+    let all = pools.chain(grows.map(|(name, own)| (format!("“{}”", cut(name, 60)), own)));
+    let first = all.min_by(|a, b| by_urgency(a.1, b.1));
     let outcome = match first.as_ref().map(|(name, own)| (name, own.month.filter(|month| *month < result.months()))) {
         None if result.pools.is_empty() => "no margin is known yet".into(),
         None => "headroom is unknown: no pool has a `capacity_each`".into(),
@@ -118,50 +132,59 @@ pub(super) fn headline(result: &Capacity) -> String {
     one_line(&format!("At {growth} growth a year, {outcome}"))
 }
 
-/// The headroom, and the servers to add.
+/// The headroom of pools and of RTOs, and the servers to add.
 pub(super) fn tables(report: &Report, max_rows: usize) -> Vec<Table> {
     let Some(result) = report.capacity.as_ref().filter(|result| !result.pools.is_empty()) else { return Vec::new() };
-    let has_plan = !result.settings.is_empty();
-    std::iter::once(headroom(report, result, max_rows)).chain(has_plan.then(|| purchases(result, max_rows))).collect()
+    let plan = (!result.settings.is_empty()).then(|| purchases(result, max_rows));
+    [Some(pools(report, result, max_rows)), recovery_times(report, result), plan].into_iter().flatten().collect()
 }
 
-fn headroom(report: &Report, result: &Capacity, max_rows: usize) -> Table {
-    let (lines, end) = (lines(result), format!("year {}", result.years));
-    let mut table = Table::new(&["HEADROOM", "today", "limit", "margin", "runs out", &end, "worst case"]);
-    let row = |name: &str, own: &Headroom, figures: [String; 2]| {
-        let ink = if own.month.is_some_and(|month| month < result.months()) { Ink::Bad } else { Ink::Plain };
-        let last = own.curve.last().map(|(_, value)| percent(*value)).unwrap_or_default();
-        let when = own.when.as_deref().map(|when| terms::failure(report, when)).unwrap_or_default();
-        let ([value, limit], name) = (figures.map(Cell::from), format!("  {name}").into());
-        vec![
-            name,
-            value,
-            limit,
-            margin(own, result).into(),
-            Cell::new(month(own, result), ink),
-            last.into(),
-            when.into(),
-        ]
-    };
+fn headroom_table(heading: &str, result: &Capacity) -> Table {
+    Table::new(&[heading, "today", "limit", "margin", "runs out", &format!("year {}", result.years), "worst case"])
+        .keeping(0)
+}
+
+/// `figures` are today's value and the limit.
+fn headroom_row(report: &Report, result: &Capacity, name: &str, own: &Headroom, figures: [String; 2]) -> Vec<Cell> {
+    let ink = if own.month.is_some_and(|month| month < result.months()) { Ink::Bad } else { Ink::Plain };
+    let last = own.curve.last().map(|(_, value)| percent(*value)).unwrap_or_default();
+    let when = own.when.as_deref().map_or("never in use".into(), |when| terms::failure(report, when));
+    let ([value, limit], name) = (figures.map(Cell::from), format!("  {name}").into());
+    vec![name, value, limit, margin(own, result).into(), Cell::new(month(own, result), ink), last.into(), when.into()]
+}
+
+/// The RTOs that are missed today or with more demand.
+fn recovery_times(report: &Report, result: &Capacity) -> Option<Table> {
+    let mut all: Vec<_> = result.objectives.iter().filter(|(_, own)| own.margin.or(own.month).is_some()).collect();
+    all.shared_sort_by(|a, b| by_urgency(a.1, b.1));
+    let mut table = headroom_table("RECOVERY TIME", result);
+    for (name, own) in &all {
+        let value = beside(Metric::TimeToRecover, "s", own.value, own.limit);
+        table.row(headroom_row(report, result, name, own, [value, time(own.limit)]));
+    }
+    (!all.is_empty()).then_some(table)
+}
+
+fn pools(report: &Report, result: &Capacity, max_rows: usize) -> Table {
+    let (lines, mut table) = (lines(result), headroom_table("HEADROOM", result));
     let known: Vec<_> = lines.iter().filter_map(|line| Some((line, line.pool.headroom.as_ref()?))).collect();
     for (line, own) in known.iter().take(max_rows) {
         let value = beside(Metric::Utilization, "1", own.value, own.limit);
-        table.row(row(&line.label(), own, [value, Share(own.limit).to_string()]));
+        table.row(headroom_row(report, result, &line.label(), own, [value, Share(own.limit).to_string()]));
     }
     table.more(known.len().saturating_sub(max_rows), "see --full");
-    let mut objectives: Vec<_> = result.objectives.iter().collect();
-    objectives.shared_sort_by(|a, b| urgency(a.1).partial_cmp(&urgency(b.1)).unwrap_or(std::cmp::Ordering::Equal));
-    for (name, own) in objectives {
-        let value = beside(Metric::TimeToRecover, "s", own.value, own.limit);
-        table.row(row(&format!("RTO: {name}"), own, [value, time(own.limit)]));
-    }
     let unknown: Vec<&str> = lines.iter().filter(|line| line.pool.headroom.is_none()).map(|line| line.name).collect();
     let unknown = some_of(&unknown, max_rows.max(NAMES)).map(|names| format!("unknown, without a capacity: {names}"));
     let rates: Vec<String> = result.growth.iter().map(|(name, rate)| format!("{name} {}", Share(*rate))).collect();
     let rates =
         some_of(&rates, max_rows).filter(|_| result.common_growth().is_none()).map(|all| format!("growth: {all}"));
     let legend = "with today's servers and mean times; margin: the growth of all demand that fits".to_owned();
-    for note in [unknown, rates, Some(legend)].into_iter().flatten() {
+    let hosts = known.iter().any(|(line, _)| line.pool.is_host);
+    let hosts =
+        hosts.then(|| "hosts: the share of slots in use; they run out when the guests to add do not fit".into());
+    let idle = known.iter().any(|(_, own)| own.when.is_none());
+    let idle = idle.then(|| "never in use: no failure that its limit covers sends it load".into());
+    for note in [unknown, rates, Some(legend), hosts, idle].into_iter().flatten() {
         table.row(vec![Cell::new(format!("  {note}"), Ink::Faint)]);
     }
     table
@@ -173,29 +196,41 @@ fn purchases(result: &Capacity, max_rows: usize) -> Table {
     all.shared_sort_by_key(|(_, (year, ..))| *year);
     let mut table = Table::new(&["SERVERS TO ADD", "size", "added", "cost/year", ""]);
     let cost = |amount: Option<f64>| Some(result.inventory.cost.as_ref()?.format(amount?));
-    let (mut servers, mut total, mut unpriced) = (0, None, Vec::new());
+    if all.is_empty() {
+        table.row(vec!["  none for the known limits".into()]);
+        return table;
+    }
+    let (mut servers, mut guests, mut total, mut unpriced) = (0, 0, None, Vec::new());
     for (number, (line, (year, before, after))) in all.iter().enumerate() {
         let added = after.instances.saturating_sub(before.instances) as usize * line.places;
         let price = line.pool.cost_each.map(|each| each * added as f64);
-        (servers, total) = (servers + added, price.map(|price| price + total.unwrap_or(0.0)).or(total));
-        unpriced.extend((price.is_none() && !unpriced.contains(&line.name)).then_some(line.name));
+        *(if line.pool.is_guest { &mut guests } else { &mut servers }) += added;
+        total = price.map(|price| price + total.unwrap_or(0.0)).or(total);
+        unpriced
+            .extend((price.is_none() && !line.pool.is_guest && !unpriced.contains(&line.name)).then_some(line.name));
         let note = match (before.max, added) {
             (None, _) => "",
             (Some(_), 0) => "autoscaled: priced at its minimum",
             (Some(_), _) => "the peak precedes the scale-out",
         };
         let name = format!("  {}: {}", period(*year), line.label());
-        let cells = [name, change(*before, *after), count(added as f64), cost(price).unwrap_or_default(), note.into()];
+        let cells = [
+            name,
+            change(*before, *after) + line.each(),
+            count(added as f64),
+            cost(price).unwrap_or_default(),
+            note.into(),
+        ];
         if number < max_rows.saturating_mul(2) {
             table.row(cells.map(Cell::from).into());
         }
     }
     table.more(all.len().saturating_sub(max_rows.saturating_mul(2)), "see --full");
-    let cells =
-        ["  total".into(), String::new(), count(servers as f64), cost(total).unwrap_or_default(), String::new()];
+    let guests = if guests > 0 { format!("and {}", plural(guests, "guest")) } else { String::new() };
+    let cells = ["  total".into(), String::new(), count(servers as f64), cost(total).unwrap_or_default(), guests];
     table.row(cells.map(|text| Cell::new(text, Ink::Heading)).into());
     if let Some(names) = some_of(&unpriced, NAMES) {
-        table.row(vec![Cell::new(format!("  no `cost_each` for {names}"), Ink::Faint)]);
+        table.row(vec![Cell::new(format!("  no price for {names}"), Ink::Faint)]);
     }
     table
 }
@@ -221,7 +256,12 @@ pub(super) fn notes(result: &Capacity) -> Vec<String> {
     });
     let of_objectives = result.objectives.iter().filter_map(|(name, own)| {
         Some(match (own.shortfall.as_ref()?.year, own.margin) {
-            (0, None) => format!("“{name}” is missed at any demand, so capacity is not the cause: see `hadr run`."),
+            (0, None) if own.month.is_some() => {
+                format!("“{name}” is missed even at a low demand: `hadr run` shows why.")
+            }
+            (year, None) => {
+                format!("“{name}” is met with today's servers, but not with those of {}.", period(year.max(1)))
+            }
             (year, _) => format!("More servers do not fix “{name}”: it is missed {}.", from(own, year)),
         })
     });
@@ -238,8 +278,10 @@ pub(super) fn proposal(report: &Report) -> String {
 /// The arguments of `hadr run` for the proposed design; none without a plan.
 pub(super) fn options(report: &Report) -> Option<String> {
     let settings = &report.capacity.as_ref().filter(|result| !result.settings.is_empty())?.settings;
-    let word = |text: &str| shlex::try_quote(&one_line(text)).unwrap_or_default().into_owned();
-    let variant = report.variant.iter().map(|name| format!("--variant {}", shell_word(name)));
+    let is_plain = |text: &str| text.ends_with('%') && text.chars().all(|c| c.is_ascii_digit() || "-.%".contains(c));
+    let quoted = |text: &str| shlex::try_quote(&one_line(text)).unwrap_or_default().into_owned();
+    let word = |text: &str| if is_plain(text) { text.into() } else { quoted(text) };
+    let variant = report.variant.iter().map(|name| format!("--variant {}", word(name)));
     let settings = settings.iter().map(|(path, value)| format!("-P {}={}", word(path), word(value)));
     Some(variant.chain(settings).collect::<Vec<_>>().join(" "))
 }

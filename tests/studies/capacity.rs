@@ -79,11 +79,11 @@ fn one_of_two_sites_must_carry_all_users() {
         &view::capacity(&report, false, false),
         &[
             "At 20% growth a year, front-end runs out of headroom in 4.2 months.",
-            "front-end (each of 2) 94% 100% +6.6% month 4.2 162% site",
-            "gateway (each of 2) 75% 100% +33% month 19 130%",
-            "edge (each of 2) 63% 100% +60% month 31 108%",
+            "front-end (2 places) 94% 100% +6.6% month 4.2 162% site",
+            "gateway (2 places) 75% 100% +33% month 19 130%",
+            "edge (2 places) 63% 100% +60% month 31 108%",
             "unknown, without a capacity: store",
-            "year 1: front-end (each of 2) 8 → 10 4 $24,000",
+            "year 1: front-end (2 places) 8 → 10 each 4 $24,000",
             "total 16 $92,000",
             "More servers do not fix “failback”: it is missed from +13% (month 8.2).",
             "-P services.front-end.instances=13",
@@ -233,11 +233,35 @@ fn replicas_do_not_relieve_a_primary() {
 }
 
 #[test]
+fn added_members_do_not_cost_a_quorum() {
+    let services = "web: {in: [a, b], instances: 4, capacity_each: 1000 users, \
+                    failover: {like: exchange-dag, witness: c, partitions: {count: 60, copies: 4}}}";
+    let rest = format!(
+        "places: [a, b, c], {STAFF}, objectives: {{back: {{rto: 10 min}}, \
+                        spare: {{utilization: {{at_most: 100%, after: instance}}}}}}"
+    );
+    // Five carry 3,400 users after a crash, but three of them would be in one site.
+    let report = study(&scenario(services, &rest), 0.7, 1);
+    assert_eq!((plan(&report, "web"), report.objectives[0].verdict), (vec![4, 6], Held::Met));
+}
+
+#[test]
 fn a_pool_beyond_the_size_of_its_profile_is_warned_of() {
     let model = scenario("web: {instances: 12, capacity_each: 200 users, failover: lync-front-end-pool}", STAFF);
     let report = study(&model, 0.3, 1);
     assert!(plan(&report, "web")[1] > 13, "2,600 users need 13 working servers");
     assert_says(&view::capacity(&report, false, false), &["the profile `lync-front-end-pool` covers"]);
+}
+
+#[test]
+fn the_options_of_the_proposed_design_include_those_of_todays() {
+    let model = scenario(WEB, &format!("{STAFF}, what_if: {{small: {{services: {{web: {{instances: 2}}}}}}}}"));
+    let model = model.variant("small").unwrap().set("services.web.instances", 3).unwrap().set("study.demand", 1.5);
+    let report = study(&model.unwrap(), 1.0, 1);
+    assert_eq!(result(&report).warnings, [""; 0]);
+    let options = "--variant small -P study.demand=1.5 -P study.growth=100% -P study.after='1 year' \
+                   -P services.web.instances=7";
+    assert_says(&view::capacity(&report, false, false), &[options]);
 }
 
 #[test]

@@ -120,6 +120,7 @@ impl<'a> CapacityStudy<'a> {
         let pool = |pool: Pool| PoolCapacity {
             name: pools.names[pool].to_owned(),
             is_host: pools.is_host(pool),
+            is_guest: !pools.hosts[pool].is_empty(),
             headroom: all.remove(&Gauge::Load(pool)).or_else(|| all.remove(&Gauge::Slots(pool))),
             today: counted[pool],
             plan: Vec::new(),
@@ -127,7 +128,7 @@ impl<'a> CapacityStudy<'a> {
         };
         self.result.pools = pools.all().map(pool).collect();
         let objectives = all.into_iter().filter_map(|(gauge, headroom)| match gauge {
-            Gauge::Recovery(name) if headroom.margin.or(headroom.month).is_some() => Some((name.to_owned(), headroom)),
+            Gauge::Recovery(name) => Some((name.to_owned(), headroom)),
             _ => None,
         });
         self.result.objectives = objectives.collect_tree();

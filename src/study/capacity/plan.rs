@@ -3,7 +3,7 @@
 use super::Step;
 use super::probe::{Demand, Gauge, Probe};
 use super::root::{self, Shape, is_over};
-use super::sizes::{Pool, Sizes};
+use super::sizes::{Pool, Pools, Sizes};
 use crate::ordering::CollectTree;
 use crate::results::PoolSize;
 use crate::scenario::model::Overload;
@@ -14,6 +14,8 @@ use std::collections::BTreeMap;
 const AMPLE: f64 = 16.0;
 /// A failover group is enlarged no further for the sake of a recovery time: it has at most 64 nodes.
 const MEMBERS: u32 = 48;
+/// A failover group is given up after so many more members without a new lowest load.
+const PATIENCE: u32 = 16;
 
 #[derive(Clone)]
 pub(super) struct Plan<'a> {
@@ -51,6 +53,8 @@ struct Search<'a> {
     /// None once the search has ended.
     next: Option<u32>,
     most: u32,
+    /// For a failover group, the lowest ratio so far. Its partitions fall unevenly on some sizes, so each is tried.
+    lowest: Option<f64>,
 }
 
 impl<'a> Planner<'_, 'a> {
@@ -127,9 +131,7 @@ impl<'a> Planner<'_, 'a> {
     /// Searches for all gauges at once, since one run measures them all.
     fn enlarge(self, sizes: &Sizes, over: &[(Gauge<'a>, f64)], key: Key) -> Step<Plan<'a>> {
         let pools = &self.probe.pools;
-        let search = |&(gauge, ratio): &(Gauge<'a>, f64)| {
-            Search::new(gauge, ratio, gauge.pool().map_or_else(Vec::new, |pool| pools.levers(pool)), sizes, key)
-        };
+        let search = |&(gauge, ratio): &(Gauge<'a>, f64)| Search::new(gauge, ratio, pools, sizes, key);
         let mut searches: Vec<Search> = over.iter().map(search).collect();
         let with = |searches: &[Search]| {
             let mut own = sizes.clone();
@@ -169,11 +171,21 @@ impl<'a> Planner<'_, 'a> {
         let delays = |&pool: &Pool| {
             pools.service(pool).sign_in_rate_each.is_some() || pools.service(pool).overload != Overload::Serve
         };
+        let is_met = |sizes: Sizes| Ok(!is_over(self.ratio(gauge, &pools.with_hosts(sizes))?));
+        // Added members may have put the majority of a failover group into one place, which a few more can undo.
+        for pool in
+            pools.all().filter(|&pool| pools.service(pool).failover.is_some() && sizes[pool] != pools.today[pool])
+        {
+            for own in (1..=3).map(|added| with(sizes, pool, Key::Instances.raised(sizes[pool], added))) {
+                if is_met(own.clone())? {
+                    return Ok(Some(pools.with_hosts(own)));
+                }
+            }
+        }
         let mut levers: Vec<Pool> = pools.all().filter(delays).flat_map(|pool| pools.levers(pool)).collect();
         let larger = |pool: Pool| pools.with_hosts(with(sizes, pool, Key::Instances.raised(sizes[pool], 1)));
         levers.retain(|&pool| self.probe.check(&larger(pool)).is_ok());
         let Some(largest) = levers.iter().map(|&pool| sizes[pool].instances).max() else { return Ok(None) };
-        let is_met = |sizes: Sizes| Ok(!is_over(self.ratio(gauge, &pools.with_hosts(sizes))?));
         // The largest pool gains `added`, and the others in proportion.
         let scaled = |added: u32| {
             let mut own = sizes.clone();
@@ -239,13 +251,15 @@ impl Key {
 }
 
 impl<'a> Search<'a> {
-    fn new(gauge: Gauge<'a>, ratio: f64, levers: Vec<Pool>, sizes: &Sizes, key: Key) -> Self {
+    fn new(gauge: Gauge<'a>, ratio: f64, pools: &Pools, sizes: &Sizes, key: Key) -> Self {
+        let levers = gauge.pool().map_or_else(Vec::new, |pool| pools.levers(pool));
+        let lowest = levers.iter().any(|&pool| pools.service(pool).failover.is_some()).then_some(f64::MAX);
         let PoolSize { instances, max } =
             levers.first().map_or(PoolSize { instances: 0, max: None }, |&pool| sizes[pool]);
         let largest = max.unwrap_or(instances);
         let size = if key == Key::Max { largest } else { instances };
         let most = (AMPLE * f64::from(largest) * ratio.min(1e3)) as u32;
-        let mut search = Self { gauge, levers, size, too_few: 0, upper: None, next: Some(0), most };
+        let mut search = Self { gauge, levers, size, too_few: 0, upper: None, next: Some(0), most, lowest };
         search.record(ratio);
         search
     }
@@ -261,7 +275,13 @@ impl<'a> Search<'a> {
         }
         self.too_few = self.added();
         let in_proportion = (f64::from(self.size + self.too_few) * ratio.min(1e3) - 1e-6).ceil() as u32;
-        let guess = in_proportion.saturating_sub(self.size).max(2 * self.too_few).max(1);
+        let mut guess = in_proportion.saturating_sub(self.size).max(2 * self.too_few).max(1);
+        if let Some(lowest) = &mut self.lowest {
+            guess = self.too_few + 1;
+            if ratio < 0.999 * *lowest {
+                (*lowest, self.most) = (ratio, self.too_few + PATIENCE);
+            }
+        }
         self.next = match &self.upper {
             Some((upper, _)) => Some(self.too_few.midpoint(*upper)).filter(|next| *next > self.too_few),
             None => Some(guess).filter(|next| *next <= self.most),

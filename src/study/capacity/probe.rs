@@ -46,7 +46,7 @@ impl Reading {
     }
 
     fn of(verdict: &Verdict) -> Self {
-        Self { value: verdict.value, limit: verdict.limit, when: verdict.when.clone() }
+        Self { value: verdict.value, limit: verdict.limit, when: verdict.when.clone().filter(|_| verdict.value > 0.0) }
     }
 }
 
@@ -60,6 +60,8 @@ enum Mode {
     Slots,
 }
 
+/// The sizes, the bits of the demand, and the mode.
+type Run = (Sizes, [u64; 2], Mode);
 type Readings<'a> = BTreeMap<Gauge<'a>, Reading>;
 
 pub(super) struct Probe<'a> {
@@ -76,7 +78,7 @@ pub(super) struct Probe<'a> {
     asked: Asked,
     /// A forecast for the progress report, and the number so far.
     runs: (u64, Cell<u64>),
-    known: RefCell<BTreeMap<(Sizes, [u64; 2], Mode), Readings<'a>>>,
+    known: RefCell<BTreeMap<Run, Readings<'a>>>,
     latest: RefCell<Option<(Sizes, Design)>>,
 }
 

@@ -74,7 +74,8 @@ impl Chart<'_> {
             crossings().try_for_each(|(at, curve, month)| plot.dot(point(curve, month), color(at)))?;
             for (at, curve, month) in crossings() {
                 let text = if month > 0.0 { format!("month {}", months(month)) } else { "now".into() };
-                plot.label(&text, point(curve, month), letters(at))?;
+                let label = if at == 0 { Plot::main_label } else { Plot::label };
+                label(&mut plot, &text, point(curve, month), letters(at))?;
             }
             let ends = curves.iter().map(|curve| plot.pixel(curve.headroom.curve[curve.headroom.curve.len() - 1]).1);
             for (at, height) in spread(ends.collect(), frame) {
@@ -96,7 +97,7 @@ impl Chart<'_> {
 fn curves<'a>(lines: impl Iterator<Item = &'a Line<'a>>) -> Vec<Curve<'a>> {
     let mut all: Vec<Curve> = Vec::new();
     for (line, headroom) in lines.filter_map(|line| Some((line, line.pool.headroom.as_ref()?))) {
-        let (today, each) = (line.pool.today, if line.places > 1 { " each" } else { "" });
+        let (today, each) = (line.pool.today, line.each());
         let advice = match line.pool.plan.last() {
             _ if headroom.shortfall.is_some() => ": servers do not fix it".into(),
             Some(&last) if last != today => format!(": {}{each}", change(today, last)),
