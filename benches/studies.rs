@@ -4,6 +4,7 @@
 //!     cargo bench --bench studies -- 5000       a company of this many servers; see `support::company`
 //!     cargo bench --bench studies -- flagship   `lync-paired-datacenters` with its variants
 //!     cargo bench --bench studies -- stress     double failures of the flagship and of a company of 500 servers
+//!     cargo bench --bench studies -- capacity   the flagship with 20% growth for three years
 //!     cargo bench --bench studies -- optimize   what a search saves over a sweep
 //!     cargo bench --bench studies -- shards     what shards cost over one process
 //!
@@ -28,10 +29,13 @@ fn main() -> Result<(), Error> {
         match (argument.as_str(), argument.parse()) {
             ("flagship", _) => whole_study("lync-paired-datacenters", &std::fs::read(FLAGSHIP).expect("a scenario"))?,
             ("stress", _) => stress()?,
+            ("capacity", _) => capacity()?,
             ("optimize", _) => optimize()?,
             ("shards", _) => shards()?,
             (_, Ok(servers)) => whole_study(&format!("company of {servers} servers"), company(servers).as_bytes())?,
-            _ => panic!("unknown argument `{argument}`: use flagship, stress, optimize, shards or a number of servers"),
+            _ => panic!(
+                "unknown argument `{argument}`: use flagship, stress, capacity, optimize, shards or a number of servers"
+            ),
         }
     }
     println!("peak memory: {} MB", peak_megabytes());
@@ -62,6 +66,13 @@ fn stress() -> Result<(), Error> {
         let pairs = format!("{} pairs tried, {} independent", stress.tried, stress.independent);
         println!("{}: {seconds:.1} s, {pairs}, {} trials", model.name(), stress.trials);
     }
+    Ok(())
+}
+
+fn capacity() -> Result<(), Error> {
+    let model = Model::load(FLAGSHIP)?;
+    let (report, seconds) = timed(cpu_seconds, || Study::new(&model).threads(1).capacity(0.2, 3))?;
+    println!("{}: {seconds:.1} s, {} objectives", model.name(), report.objectives.len());
     Ok(())
 }
 

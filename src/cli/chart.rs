@@ -76,6 +76,9 @@ impl Chart {
             Some(Kind::Sweep) => grid(Analysis::Sweep)?,
             Some(Kind::Cost) if !self.selection.settings.is_empty() => grid(Analysis::Optimize)?,
             Some(Kind::Backtest) => return Err(Failure::usage("this chart needs a log: draw it with `hadr fit`")),
+            Some(Kind::Capacity) => {
+                return Err(Failure::usage("this chart needs a growth rate: draw it with `hadr capacity`"));
+            }
             Some(Kind::Stress) => (one()?, Analysis::Stress),
             Some(Kind::Tornado) => (one()?, Analysis::Sensitivity),
             Some(Kind::Cost | Kind::Designs | Kind::Availability) | None => {

@@ -32,6 +32,8 @@ pub enum Kind {
     /// First against second failure, for the pairs that `hadr stress` lists
     #[value(alias = "matrix")]
     Stress,
+    /// The utilization of each pool as demand grows, from a result of `hadr capacity`
+    Capacity,
     /// The years of an incident log against their prediction intervals, from a result of `hadr fit`
     Backtest,
 }
@@ -42,6 +44,7 @@ impl Kind {
         match (&report.optimization, &report.comparison) {
             _ if report.calibration.is_some() => Self::Backtest,
             _ if report.stress.is_some() => Self::Stress,
+            _ if report.capacity.is_some() => Self::Capacity,
             (Some(_), _) => Self::Cost,
             (None, Some(_)) => Self::Designs,
             (None, None) => Self::Availability,
@@ -60,6 +63,7 @@ impl Kind {
             Self::Sweep => chart.sweep(),
             Self::Cost => chart.cost(),
             Self::Stress => chart.stress(),
+            Self::Capacity => chart.capacity(),
             Self::Backtest => chart.backtest(),
             Self::Tornado => chart.tornado(),
         };

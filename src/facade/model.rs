@@ -162,11 +162,35 @@ impl Model {
         self.build(settings, Selection { variant, own: self.own_count(settings.len()), checked: 0 })
     }
 
+    /// Like `derive`. An earlier setting of the same path is dropped, so that no warning calls it replaced.
+    pub(super) fn derive_with_warnings(
+        &self,
+        variant: &str,
+        added: &[Setting],
+    ) -> Result<(Design, Problems), Problems> {
+        let (mut model, is_kept) = (self.clone(), |old: &Setting| added.iter().all(|new| new.path != old.path));
+        let Source { settings, own_settings, .. } = &mut model.source;
+        *own_settings = settings.iter().rev().take(*own_settings).filter(|old| is_kept(old)).count();
+        settings.retain(is_kept);
+        model.build_with_warnings(added, Selection { variant, own: model.own_count(added.len()), checked: 0 })
+    }
+
+    /// What has been changed since its file was read.
+    pub(super) fn settings(&self) -> &[Setting] {
+        &self.source.settings
+    }
+
     fn build(&self, added: &[Setting], selection: Selection<'_>) -> Result<Design, Problems> {
+        self.build_with_warnings(added, selection).map(|(design, _)| design)
+    }
+
+    fn build_with_warnings(&self, added: &[Setting], selection: Selection<'_>) -> Result<(Design, Problems), Problems> {
         let Source { name, text, settings, .. } = &self.source;
         let settings = [settings, added].concat();
+        let Document { mut designs, warnings } =
+            Current::new(name, text.as_bytes(), &settings)?.read(Some(selection))?;
         // A document has at least one design.
-        Ok(Current::new(name, text.as_bytes(), &settings)?.read(Some(selection))?.designs.swap_remove(0))
+        Ok((designs.swap_remove(0), warnings))
     }
 
     /// Like `derive`, without the settings that the variant overrides or has no use for. Returns the others too, so

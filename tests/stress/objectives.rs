@@ -127,3 +127,12 @@ fn impossible_options_are_errors() {
         assert_says(&try_read(&text, &[]).err().expect(options).render(false), &[message]);
     }
 }
+
+#[test]
+fn capacity_sizes_for_a_site_and_a_server() {
+    let model = model(&two_sites("objectives: {own: {utilization: {at_most: 100%, after: site, then: instance}}}"));
+    let report = Study::new(&model).trials(1).capacity(0.5, 1).unwrap();
+    // 4,500 users need three servers after both failures.
+    assert!(report.capacity.unwrap().pools.iter().all(|pool| pool.plan.iter().map(|size| size.instances).eq([3, 4])));
+    assert_eq!(report.objectives[0].verdict, Held::Met);
+}
