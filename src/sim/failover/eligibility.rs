@@ -127,6 +127,7 @@ impl PartitionView<'_> {
             }
             Replica::CatchingUp(progress) => Some(Backlog::unknown(progress.since)),
             Replica::Stale(backlog) | Replica::Behind(backlog) => Some(backlog),
+            Replica::Current(known) if known != last => Some(Backlog::unknown(self.state.data.recorded_until)),
             Replica::Current(_) | Replica::Absent | Replica::Empty => None,
         };
         require(!self.state.isolated.contains(node), Blocker::Isolated)?;

@@ -99,8 +99,15 @@ impl Cluster {
             let view = self.view(id);
             let primary = if view.up().contains(node) { view.primary_of(node) } else { None };
             let replica = match (view.member(node).replica, primary) {
+                // To have followed a deposed primary says nothing about the writes of its successor.
+                (Replica::Current(known), None) if known != view.last_primary() => {
+                    Replica::Stale(Backlog::unknown(now))
+                }
                 (Replica::Current(_), None) => Replica::Stale(Backlog::since(now)),
                 (Replica::CatchingUp(CatchUp { is_reseed: true, .. }), None) => Replica::Empty,
+                (Replica::CatchingUp(progress), None) if progress.primary != view.last_primary() => {
+                    Replica::Behind(Backlog::unknown(now))
+                }
                 (Replica::CatchingUp(progress), None) => {
                     Replica::Behind(Backlog { seconds: progress.remaining(now), since: now })
                 }
