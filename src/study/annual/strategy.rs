@@ -23,6 +23,9 @@ const MAX_BLOCK_WORK: f64 = 4_000_000.0;
 const BLOCKS_PER_DOUBLING: u32 = 64;
 /// The cost of a trial is measured over about this many failures.
 const CALIBRATION_FAILURES: f64 = 2_000.0;
+/// If the survey and the first trial both find more unavailability, nothing rare matters. Forcing would only add
+/// variance, as when each episode of a pool that never recovers lasts to the end of its trial.
+const OFTEN_DOWN: f64 = 0.05;
 /// A set that is expected to occur less often in a run counts as untried.
 const TRIED: f64 = 3.0;
 
@@ -47,7 +50,8 @@ impl Strategy {
         let sampler = Sampler { seed: mix(!sampler.seed), ..sampler };
         let length = sampler.window.to.min(CALIBRATION_FAILURES / sampler.classes.rate().max(f64::MIN_POSITIVE));
         let calibration = Sampler { window: Window { from: 0.0, to: length }, ..sampler };
-        let work_rate = calibration.trial(&Plan::default(), 0, |_| {}).work / length;
+        let sample = calibration.trial(&Plan::default(), 0, |_| {});
+        let work_rate = sample.work / length;
         let trial_work = work_rate * sampler.window.to;
         let survey = Survey::new(sampler, SURVEY_WORK);
         let plain = Self {
@@ -56,7 +60,10 @@ impl Strategy {
             plan: Plan::default().with_splits(BTreeMap::new(), sampler.context.system),
             ..Self::unplanned(sampler)
         };
-        if sampling == Sampling::Plain || sampler.context.is_stopped() {
+        let guessed = plain.survey.totals.iter().zip(&sample.tallies).filter(|(guess, _)| **guess > 0.0);
+        let least = guessed.map(|(guess, tally)| guess.min(tally.downtime / length)).reduce(f64::min);
+        let is_mostly_down = sampling == Sampling::Auto && least.is_some_and(|least| least > OFTEN_DOWN);
+        if sampling == Sampling::Plain || is_mostly_down || sampler.context.is_stopped() {
             return plain;
         }
         let pilot::Choice { plan, overhead, plain_is_faster } = pilot::choose(sampler, &plain.survey, trial_work);
