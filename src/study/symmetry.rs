@@ -81,15 +81,20 @@ impl Symmetry {
         let spec = &trial.system.services[service as usize];
         let mut classes: BTreeMap<Vec<Shape>, Vec<Instance>> = BTreeMap::new();
         for instance in spec.instances.clone().chain(spec.copies.clone()).filter(|&own| trial.health.up(own)) {
-            let stack = std::iter::once(instance).chain(trial.health.hosts_of(instance));
-            classes.entry(stack.map(|own| self.shape(own, changed, trial)).collect()).or_default().push(instance);
+            classes.entry(self.stack(instance, changed, trial)).or_default().push(instance);
         }
         let mut classes: Vec<_> = classes.into_values().collect();
         classes.shared_sort();
         classes
     }
 
-    pub fn shape(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Shape {
+    /// The shapes of an instance and of the hosts below it.
+    pub fn stack(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Shape> {
+        let stack = std::iter::once(instance).chain(trial.health.hosts_of(instance));
+        stack.map(|own| self.shape(own, changed, trial)).collect()
+    }
+
+    fn shape(&self, instance: Instance, changed: &BTreeSet<Instance>, trial: &Trial) -> Shape {
         let mut guests: Vec<Shape> =
             trial.health.guests_of(instance).iter().map(|&guest| self.shape(guest, changed, trial)).collect();
         guests.shared_sort();

@@ -112,6 +112,8 @@ fn frequencies_include_hidden_time_common_causes_and_cold_standbys() {
     assert_near(per_year("failures: {crash: {tested: 8 h}}"), 2.0 * 2.0 * overlap, 0.01);
     assert_near(per_year("failures: {crash: {beta: 10%}}"), 0.1 + 2.0 * 0.81 * overlap, 0.001);
     assert_near(per_year("failures: {crash: {}, disk: {mttr: 12 h}}"), 2.0 * 2.0 * 4.0 * overlap, 0.01);
+    let replaced = search(&pool("instances: 2, replaced_after: 10 min", ""));
+    assert_near(replaced.pairs[0].effects[0].per_year, 2.0 * 600.0 / YEAR, 0.1);
     // Only the primary can fail first, and then the standby that has taken over.
     assert_near(per_year("failover: {standby: cold, quorum: 1}"), overlap, 0.05);
 }
@@ -167,6 +169,7 @@ fn tolerance_needs_capacity_and_quorum_and_ignores_restarts() {
         (own.failures, own.limit)
     };
     assert_eq!(tolerance("instances: 1, replaced_after: 1 min"), (0, Some(Shortfall::Down)));
+    assert_eq!(tolerance("instances: 1, capacity_each: 9000 users, autoscale: {max: 8}"), (0, Some(Shortfall::Down)));
     assert_eq!(tolerance("instances: 2"), (1, Some(Shortfall::Down)));
     assert_eq!(tolerance("instances: 3"), (2, None));
     assert_eq!(tolerance("instances: 4, min_available: 3"), (1, Some(Shortfall::Down)));
@@ -197,4 +200,12 @@ fn the_result_is_the_same_at_any_thread_count_and_reads_back() {
     let [one, three] = [1, 3].map(|threads| Study::new(&model).threads(threads).stress().unwrap());
     assert!(view::json(&one) == view::json(&three));
     assert!(hadr::read_report("saved.json", view::json(&one).as_bytes()).unwrap().stress == one.stress);
+}
+
+#[test]
+fn a_design_without_instances_has_no_pairs() {
+    for text in ["{hadr: 1, services: {}}", "{hadr: 1, places: [a, b]}"] {
+        let stress = search(text);
+        assert!(stress.pairs.is_empty() && stress.tolerance.is_empty());
+    }
 }

@@ -136,3 +136,84 @@ fn capacity_sizes_for_a_site_and_a_server() {
     assert!(report.capacity.unwrap().pools.iter().all(|pool| pool.plan.iter().map(|size| size.instances).eq([3, 4])));
     assert_eq!(report.objectives[0].verdict, Held::Met);
 }
+
+#[test]
+fn two_failovers_in_a_row_are_one_interruption() {
+    let text = super::scenario(
+        "services:
+  web: {instances: 3, failures: {}, needs: [a, b]}
+  a: {instances: 5, failover: {promotion: 8 min}}
+  b: {like: a}
+users: {staff: {count: 1, enter: web}}
+objectives: {own: {rto: {at_most: 12 min, failures: 2, of: staff}}}",
+    );
+    let study = |text: &str| Study::new(&model(text)).trials(0).without_annual_estimate().run().unwrap();
+    let single = study(&text.replace("failures: 2", "failures: 1")).objectives[0].value;
+    assert_near(study(&text).objectives[0].value, 2.0 * single, 0.01);
+}
+
+#[test]
+fn maintenance_tells_guests_on_different_hosts_apart() {
+    // While web/2 is patched, the other two are on node/1.
+    let text = super::scenario(
+        "services: {node: {instances: 2}, web: {instances: 3, runs_on: node}}
+users: {staff: {count: 1, enter: web}}
+maintenance: {os: {of: web, every: 30 days, duration: 30 min, drain: 1 min}}
+objectives: {own: {rto: {at_most: 5 min, during: maintenance}}}",
+    );
+    assert_near(verdict(&text).value, 30.0 * 60.0, 0.05);
+}
+
+#[test]
+fn a_pair_is_tried_at_the_peak_of_each_pool() {
+    let text = super::scenario(
+        "places: [east, west]
+services:
+  day: {instances: 8, in: [east, west], capacity_each: 1000 users}
+  night: {instances: 4, in: [east, west], capacity_each: 1000 users}
+users:
+  d: {count: 2800, enter: day, demand: {base: 20%, periods: [{hours: Mon-Fri 09:00-12:00, level: 100%}]}}
+  n: {count: 1300, enter: night, demand: {base: 20%, periods: [{hours: Sat 09:00-12:00, level: 100%}]}}
+objectives: {own: {utilization: {at_most: 100%, after: site, then: instance}}}",
+    );
+    let all = verdict(&text);
+    assert_near(all.value, 1.3, 1e-9);
+    let replayed = Study::new(&model(&text)).trials(0).without_annual_estimate().only(&all.when.unwrap()).run();
+    assert_near(replayed.unwrap().objectives[0].value, 1.3, 1e-9);
+}
+
+#[test]
+fn a_second_failure_during_a_failback_counts() {
+    // The only operator is busy with the failback of `a` for 2 h.
+    let text = super::scenario(
+        "services:
+  a: {instances: 3, failover: {decided_by: move}}
+  b: {instances: 3, failover: {decided_by: dba}}
+users: {ua: {count: 1, enter: a}, ub: {count: 1, enter: b}}
+people: {dba: {count: 1, notice: 0 s, decide: 0 s}}
+runbooks:
+  move: {when: {lost: a}, by: dba, steps: [{fail_over: a, duration: 1 min}]}
+  back: {when: {back: a, for: 1 h}, by: dba, steps: [{fail_back: a, duration: 2 h}]}
+objectives: {own: {rto: {at_most: 30 min, of: ub, after: primary, then: primary}}}",
+    );
+    assert_near(verdict(&text).value, 2.0 * HOUR, 0.02);
+}
+
+#[test]
+fn capacity_states_no_margin_from_a_part_of_the_pairs() {
+    let rest = "objectives: {own: {utilization: {at_most: 100%, failures: 2}}}\nstudy: {max_pair_trials: 1}";
+    let report = Study::new(&model(&pool("instances: 4, capacity_each: 2000 users", rest))).capacity(0.2, 3).unwrap();
+    assert!(report.exceeded_limits[0].contains("cut short") && report.capacity.unwrap().pools.is_empty());
+}
+
+#[test]
+fn a_pair_does_not_take_the_name_of_an_incident() {
+    let text = pool(
+        "instances: 4, capacity_each: 1200 users",
+        "objectives: {own: {utilization: {at_most: 100%, failures: 2}}}",
+    );
+    let name = verdict(&text).when.unwrap();
+    let text = format!("{text}incidents: {{\"{name}\": {{crash: web/1}}}}");
+    let verdict = verdict(&text);
+    assert_eq!((verdict.when, verdict.value), (Some(format!("sequence {name}")), 1.25));
+}

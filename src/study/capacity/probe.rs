@@ -10,6 +10,7 @@ use crate::results::{Goal, Held, Loss, Report, TrialRecord, Verdict};
 use crate::scenario::model::{AnyName, Objective, Overload};
 use crate::scenario::{self, Design};
 use crate::sim::system::System;
+use crate::study::pairs::CUT_SHORT;
 use crate::study::{Asked, Phase, Progress, Runner};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -201,6 +202,9 @@ impl<'a> Probe<'a> {
             self.unsettled.borrow_mut().extend(report.unsettled.iter().cloned());
             self.exceeded_limits.borrow_mut().extend(report.exceeded_limits.iter().cloned());
         }
+        // Margins from a part of the double failures would be too large.
+        let is_cut_short = report.objectives.iter().any(|own| own.note.as_deref() == Some(CUT_SHORT));
+        self.exceeded_limits.borrow_mut().extend((is_cut_short && !report.interrupted).then(|| CUT_SHORT.into()));
         if report.interrupted || !self.exceeded_limits.borrow().is_empty() { Err(Stopped) } else { Ok(report) }
     }
 }

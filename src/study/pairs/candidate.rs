@@ -1,7 +1,7 @@
 //! The components that can fail in a given state, and the cases that fail them.
 
-use crate::results::Kind;
 use crate::results::stress::{Step, timing};
+use crate::results::{Kind, Loss};
 use crate::scenario::Scenario;
 use crate::sim::system::{Component, Instance, Part, Service, System};
 use crate::sim::{ScriptAction, Trial};
@@ -90,11 +90,13 @@ impl<'a> Candidates<'a> {
         }
     }
 
-    /// By how many seconds the average failure outlasts the simulated one: that has one mode, and is never hidden.
-    pub fn unsimulated_time(&self, component: Component) -> f64 {
+    /// By how many seconds the average failure outlasts the `simulated` one, which has one mode and is never hidden.
+    pub fn unsimulated_time(&self, component: Component, simulated: f64) -> f64 {
+        // Any wait for a crew is part of both.
+        let queued = self.system.waits_for_repair(component).map(|part| self.system.mode_of(part).repair.mean());
         let modes = || self.outages(component).filter(|&part| self.rate(part) > 0.0);
         let total: f64 = modes().map(|part| self.rate(part)).sum();
-        let excess = |part| self.system.mode_of(part).lasts() - self.duration(component).unwrap_or(0.0);
+        let excess = |part| self.system.mode_of(part).lasts() - queued.unwrap_or(simulated);
         modes().map(|part| self.rate(part) / total * excess(part)).filter(|excess| excess.is_finite()).sum()
     }
 
@@ -160,4 +162,17 @@ pub(super) fn begin_with(case: &Case) -> Case {
     let (name, is_maintenance) = (loss.label(), loss.is_maintenance());
     loss.sequence = vec![Step { class: name.clone(), name, kind: Kind::Incident, classes: Vec::new(), is_maintenance }];
     Case { loss, script, at: case.at }
+}
+
+/// The same first failure at another time of the week, which its name states.
+pub(super) fn shift(case: &Case, at: f64) -> Case {
+    let script = case.script.iter().map(|&(time, action)| (time - case.at + at, action)).collect();
+    Case { loss: Loss { name: format!("{} at {}", case.loss.name, clock(at)), ..case.loss.clone() }, script, at }
+}
+
+/// `Sat 09:00`, for seconds since Monday 00:00.
+pub(super) fn clock(at: f64) -> String {
+    let minutes = (at / 60.0) as usize;
+    let day = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"][minutes / 1_440 % 7];
+    format!("{day} {:02}:{:02}", minutes / 60 % 24, minutes % 60)
 }

@@ -1,6 +1,7 @@
 //! Double failures: the search for them, and those that join the cases of the failure study.
 
 mod candidate;
+mod first;
 mod harm;
 mod replay;
 mod search;
@@ -10,7 +11,7 @@ mod windows;
 use super::cases::Case;
 use super::failures::FailureStudy;
 use crate::ordering::SharedSort;
-use crate::results::stress::Stress;
+use crate::results::stress::{Step, Stress};
 use crate::results::{Goal, Held, Verdict};
 use candidate::Candidates;
 use search::{Pair, Search, Worst};
@@ -21,6 +22,8 @@ const PER_OBJECTIVE: usize = 3;
 const PER_STRESS: usize = 5;
 /// The most pairs and delays that get random trials for one objective.
 const SAMPLED: usize = 500;
+/// The note of a verdict.
+pub(super) const CUT_SHORT: &str = "the search for double failures was cut short: raise `study.max_pair_trials`";
 
 /// What a study does beyond its objectives.
 #[derive(Clone, Default, serde::Serialize)]
@@ -43,6 +46,8 @@ pub(super) struct Pairs {
     /// The names of the cases that the report needs only if one is the worst case of an objective.
     pub optional: BTreeSet<String>,
     pub stress: Option<Stress>,
+    /// Whether the study has random trials.
+    is_sampled: bool,
     /// By the number of each objective that covers pairs.
     coverage: BTreeMap<usize, Coverage>,
 }
@@ -57,14 +62,20 @@ enum Coverage {
 }
 
 impl Pairs {
-    pub fn search(study: &FailureStudy, is_stress: bool) -> Self {
-        let (context, mut pairs) = (study.context, Self::default());
+    pub fn search(study: &FailureStudy, is_stress: bool, is_sampled: bool) -> Self {
+        let (context, mut pairs) = (study.context, Self { is_sampled, ..Self::default() });
         if !is_stress && !context.goals.iter().any(Goal::covers_pairs) {
             return pairs;
         }
         let candidates = &Candidates::new(study.scenario, context.system);
         let search = Search::run(study, candidates, is_stress);
-        let case = |pair: &Pair, delay| candidates.extend(&search.firsts[pair.first].case, pair.second, delay);
+        let case = |pair: &Pair, delay| {
+            let mut case = candidates.extend(&search.firsts[pair.first].case, pair.second, delay);
+            while study.cases.iter().any(|own| own.loss.name == case.loss.name) {
+                case.loss.name.insert_str(0, replay::PREFIX);
+            }
+            case
+        };
         for (number, goal) in context.goals.iter().enumerate().filter(|(_, goal)| goal.covers_pairs()) {
             let coverage = pairs.add_for(number, goal, &search, &case);
             pairs.coverage.insert(number, if search.is_complete() { coverage } else { Coverage::CutShort });
@@ -89,7 +100,7 @@ impl Pairs {
             covered.extend(pair.values.range((number, 0)..(number + 1, 0)).map(|(_, worst)| (pair, *worst)));
         }
         covered.shared_sort_by(|a, b| (b.1.value as f32).total_cmp(&(a.1.value as f32)));
-        let Some(is_missed) = covered.first().map(|(_, worst)| worst.value > goal.limit()) else {
+        let Some(is_decided) = covered.first().map(|(_, worst)| worst.value > goal.limit() || !self.is_sampled) else {
             return Coverage::NoPairs;
         };
         let mut pools: BTreeMap<_, (&Pair, Worst)> = BTreeMap::new();
@@ -104,19 +115,13 @@ impl Pairs {
         let (mut seen, mut coverage) = (BTreeSet::new(), Coverage::Complete);
         for (_, (pair, worst)) in covered.iter().enumerate().filter(|(rank, (_, worst))| *rank == 0 || worst.is_raised)
         {
-            if seen.len() == if is_missed { PER_OBJECTIVE } else { SAMPLED } {
-                coverage = Coverage::TooManyToSample;
+            if seen.len() == if is_decided { PER_OBJECTIVE } else { SAMPLED } {
+                coverage = if is_decided { coverage } else { Coverage::TooManyToSample };
                 break;
             }
             let case = case(pair, worst.delay);
-            let steps: Vec<_> = case
-                .loss
-                .sequence
-                .iter()
-                .map(|step| step.category())
-                .map(|(kind, name)| (kind, name.to_owned()))
-                .collect();
-            if seen.insert((steps, if is_missed { 0 } else { (worst.value as f32).to_bits() })) {
+            let steps = case.loss.sequence.iter().map(Step::category).map(|(kind, name)| (kind, name.to_owned()));
+            if seen.insert((steps.collect::<Vec<_>>(), (!is_decided).then_some((worst.value as f32).to_bits()))) {
                 self.add(case, seen.len() <= PER_OBJECTIVE);
             }
         }
@@ -124,7 +129,8 @@ impl Pairs {
         coverage
     }
 
-    fn add(&mut self, case: Case, is_reported: bool) {
+    /// A case whose name is known already stays as it is.
+    pub fn add(&mut self, case: Case, is_reported: bool) {
         let is_new = self.cases.iter().all(|own| own.loss.name != case.loss.name);
         if is_reported {
             self.optional.remove(&case.loss.name);
@@ -138,12 +144,13 @@ impl Pairs {
     pub fn qualify(&self, number: usize, goal: &Goal, verdict: &mut Verdict) {
         let note = match self.coverage.get(&number) {
             Some(Coverage::NoPairs) => return *verdict = goal.untested(),
-            Some(Coverage::CutShort) => "the search for double failures was cut short: see `hadr stress`".into(),
+            Some(Coverage::CutShort) => CUT_SHORT.into(),
             Some(Coverage::TooManyToSample) => format!("only the worst {SAMPLED} double failures had random trials"),
             Some(Coverage::Complete) | None => return,
         };
+        verdict.note = Some(note);
         if verdict.verdict != Held::Missed {
-            (verdict.verdict, verdict.note) = (Held::Undecided, Some(note));
+            verdict.verdict = Held::Undecided;
         }
     }
 }

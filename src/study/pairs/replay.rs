@@ -1,6 +1,6 @@
 //! Turns a name such as `site lisbon, then primary db after 20 min` into a case.
 
-use super::candidate::{Candidate, Candidates, begin_with};
+use super::candidate::{Candidate, Candidates, begin_with, clock, shift};
 use super::harm::{Harm, Severity};
 use super::windows::Windows;
 use crate::ordering::CollectTree;
@@ -16,6 +16,8 @@ use crate::study::maintenance;
 use crate::study::peaks::{self, Peaks};
 use std::collections::BTreeSet;
 
+/// Tells a sequence from an incident of the same name.
+pub(super) const PREFIX: &str = "sequence ";
 const MAX_STEPS: usize = 8;
 const PHASES: [(&str, Phase); 7] = [
     (" at once", Phase::Simultaneous),
@@ -57,7 +59,7 @@ pub(super) fn case(name: &str, study: &FailureStudy, candidates: &Candidates) ->
     let typed = name.split_whitespace().collect::<Vec<_>>().join(" ");
     let is_known =
         |case: &Case| case.loss.name == name || case.loss.label().to_lowercase().contains(&typed.to_lowercase());
-    let text = typed.replace(",then ", " then ").replace(", then ", " then ");
+    let text = typed.trim_start_matches(PREFIX).replace(",then ", " then ").replace(", then ", " then ");
     let parts: Vec<String> = match text.split_once(" and ") {
         _ if text.contains(" then ") => text.split(" then ").map(Into::into).collect(),
         Some((first, rest)) => {
@@ -93,11 +95,29 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
-    /// One case for each class that the first part of a name can mean.
+    /// One case for each class and each peak of demand that the first part of a name can mean.
     fn firsts(&self, part: &str) -> Result<Vec<Case>, String> {
-        let (system, peaks) = (self.system, Peaks::new(self.system));
+        let peaks = Peaks::new(self.system);
+        let times = peaks.times();
+        if let Some((name, at)) =
+            times.iter().find_map(|&at| Some((part.strip_suffix(&format!(" at {}", clock(at)))?, at)))
+        {
+            return Ok(self.at_own_peak(name, &peaks)?.iter().map(|case| shift(case, at)).collect());
+        }
+        let mut cases = self.at_own_peak(part, &peaks)?;
+        // An incident states its own times.
+        let movable = cases.iter().filter(|case| {
+            !self.study.cases.iter().any(|own| own.loss.is_scripted() && own.loss.name == case.loss.name)
+        });
+        let shifted = movable.flat_map(|case| times.iter().filter(|at| **at != case.at).map(|&at| shift(case, at)));
+        cases.extend(shifted.collect::<Vec<_>>());
+        Ok(cases)
+    }
+
+    fn at_own_peak(&self, part: &str, peaks: &Peaks) -> Result<Vec<Case>, String> {
+        let system = self.system;
         let rounds: Vec<Case> = (0..system.maintenance.len() as u32)
-            .filter_map(|number| maintenance::round(number, &peaks, system))
+            .filter_map(|number| maintenance::round(number, peaks, system))
             .collect();
         let others = || rounds.iter().chain(self.study.cases).filter(|case| !case.loss.names_component());
         let is_named = |case: &&Case| {

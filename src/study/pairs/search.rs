@@ -1,45 +1,23 @@
 //! Tries every second failure in every window of every first one, with mean times.
 
-use super::candidate::{Candidate, Candidates, begin_with};
+use super::candidate::{Candidate, Candidates};
+use super::first::{Alone, First};
 use super::harm::{self, Harm, Severity};
-use super::windows::{Window, Windows};
+use super::windows::Window;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::YEAR;
 use crate::results::stress::{DoubleFailure, Effect, Phase, Stress, rank};
 use crate::results::{Goal, TrialRecord};
 use crate::sim::Trial;
 use crate::sim::system::{Component, Service, System};
-use crate::study::cases::Case;
 use crate::study::context::Context;
 use crate::study::failures::FailureStudy;
 use crate::study::independence::{Footprint, Influence};
-use crate::study::maintenance;
-use crate::study::peaks::{self, Peaks};
 use crate::study::progress::{self, Progress};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The default of `study.max_pair_trials`.
 const MAX_TRIALS: u32 = 100_000;
-
-/// A failure or a round of maintenance that others can follow.
-pub(super) struct First {
-    pub case: Case,
-    /// None for maintenance.
-    candidate: Option<Candidate>,
-    /// Per second.
-    rate: f64,
-    footprint: Footprint,
-    alone: Alone,
-    windows: Windows,
-}
-
-/// The figures of a failure on its own.
-#[derive(Clone, Default)]
-struct Alone {
-    harm: Harm,
-    /// By objective.
-    values: Vec<f64>,
-}
 
 /// The trials of one ordered pair.
 pub(super) struct Pair {
@@ -83,7 +61,7 @@ struct Searcher<'a> {
 impl Search {
     pub fn run(study: &FailureStudy, candidates: &Candidates, is_exhaustive: bool) -> Self {
         let (context, searcher) = (study.context, Searcher { study, candidates, is_exhaustive });
-        let (mut firsts, classes) = searcher.firsts();
+        let (mut firsts, classes) = First::all(study, candidates);
         let (mut summary, mut pairs) = (Stress::default(), Vec::new());
         let influence = Influence::new(context.system);
         let footprint =
@@ -92,7 +70,8 @@ impl Search {
             classes.iter().filter(|(component, _)| **component == representative(**component, context.system));
         let footprints: BTreeMap<Component, Footprint> = services.map(footprint).collect_tree();
         for first in &mut firsts {
-            summary.independent += searcher.prune(first, &footprints);
+            let independent = searcher.prune(first, &footprints);
+            summary.independent += if first.is_shifted { 0 } else { independent };
         }
         let (chosen, expected) = within_limit(&firsts, study.scenario.study.max_pair_trials.unwrap_or(MAX_TRIALS));
         let mut unfinished: BTreeSet<usize> = (0..firsts.len()).filter(|&own| firsts[own].trials() > 0).collect_tree();
@@ -103,7 +82,7 @@ impl Search {
         let take = |(index, found): (usize, Option<Vec<Pair>>)| {
             let Some(mut found) = found else { return };
             summary.trials += firsts[index].trials();
-            summary.tried += found.len() as u64;
+            summary.tried += if firsts[index].is_shifted { 0 } else { found.len() as u64 };
             found.retain(|pair| !pair.effects.is_empty() || !pair.values.is_empty());
             pairs.append(&mut found);
             if firsts[index].windows.is_complete {
@@ -133,14 +112,11 @@ impl Search {
         let mut all: Vec<_> =
             self.pairs.iter().enumerate().filter(|(_, own)| !own.effects.is_empty()).map(describe).collect();
         all.shared_sort_by_key(|(own, _)| rank(&own.effects));
+        // Of the same pair at several peaks of demand, the worst counts.
+        let mut seen = BTreeSet::new();
+        all.retain(|(own, _)| seen.insert(own.name()));
         let (pairs, positions) = all.into_iter().unzip();
         (Stress { pairs, ..self.summary.clone() }, positions)
-    }
-}
-
-impl First {
-    fn trials(&self) -> u64 {
-        self.windows.all.iter().map(|window| (window.delays.len() * window.candidates.len()) as u64).sum()
     }
 }
 
@@ -169,64 +145,8 @@ fn representative(component: Component, system: &System) -> Component {
 }
 
 impl Searcher<'_> {
-    /// Also returns the position of each component's class among them.
-    fn firsts(&self) -> (Vec<First>, BTreeMap<Component, usize>) {
-        let (context, system, unchanged) = (self.study.context, self.study.context.system, BTreeSet::new());
-        let (peaks, influence, (healthy, _)) =
-            (Peaks::new(system), Influence::new(system), peaks::simulate(system, &[], 0.0));
-        let (candidates, mut classes) = (self.candidates.all(&unchanged, &healthy), BTreeMap::new());
-        classes.extend((0..).zip(&candidates).map(|(index, own)| (own.component, index)));
-        for service in 0..system.services.len() as Service {
-            for class in self.candidates.symmetry.classes(service, &unchanged, &healthy) {
-                let index = classes.get(&Component::Instance(class[0])).copied();
-                classes.extend(class.into_iter().filter_map(|own| Some((Component::Instance(own), index?))));
-            }
-        }
-        let failures = candidates.into_iter().map(|own| {
-            (
-                self.candidates.begin(own, peaks.time_for(own.component, system)),
-                Some(own),
-                own.rate,
-                vec![own.component],
-            )
-        });
-        let rounds = (0..).zip(&system.maintenance).filter_map(|(number, spec)| {
-            let instances = spec.instances.iter().copied().map(Component::Work).collect();
-            Some((begin_with(&maintenance::round(number, &peaks, system)?), None, spec.every.recip(), instances))
-        });
-        let normal = Harm::of(&peaks::normal_operation(system), system);
-        let work =
-            |context: &Context,
-             trial: &mut Trial,
-             (case, candidate, rate, components): (Case, Option<Candidate>, f64, Vec<Component>)| {
-                let study = FailureStudy { context, ..*self.study };
-                let mut windows = Windows::after(&case, self.candidates, study.scenario, context, trial);
-                let waiting = windows.all.iter_mut().find(|window| window.phase == Phase::FailedOver);
-                if let Some((window, own)) = waiting.zip(candidate) {
-                    window.length = (window.length + self.candidates.unsimulated_time(own.component)).max(0.0);
-                }
-                let mut alone = self.alone(&study.mean_times(trial, &case, None));
-                alone.harm = alone.harm.max(&normal);
-                First { case, candidate, rate, footprint: influence.footprint(components, system), alone, windows }
-            };
-        let mut firsts = Vec::new();
-        context.share(
-            failures.chain(rounds).collect::<Vec<_>>().into_iter(),
-            || Trial::new(system),
-            work,
-            |first| firsts.push(first),
-        );
-        (firsts, classes)
-    }
-
     fn goals(&self) -> impl Iterator<Item = (usize, &Goal<'_>)> {
         self.study.context.goals.iter().enumerate().filter(|(_, goal)| goal.covers_pairs())
-    }
-
-    fn alone(&self, record: &TrialRecord) -> Alone {
-        let (system, goals) = (self.study.context.system, self.study.context.goals);
-        let value = |goal: &Goal| if goal.covers_pairs() { goal.measure(record, system) } else { 0.0 };
-        Alone { harm: Harm::of(record, system), values: goals.iter().map(value).collect() }
     }
 
     /// Removes the second failures that need no trial. Returns how many of them are independent of the first.

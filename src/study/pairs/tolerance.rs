@@ -8,6 +8,7 @@ use crate::scenario::Scenario;
 use crate::scenario::model::Overload;
 use crate::scenario::value::WEEK;
 use crate::sim::engine::Chance;
+use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Component, Instance, Level, Service, System};
 use crate::sim::{Observer, ScriptAction, Trial, TrialOptions};
 use crate::study::context::Context;
@@ -18,6 +19,9 @@ use std::collections::BTreeSet;
 const OBSERVED: [f64; 2] = [2.0 * WEEK, 3.0 * WEEK];
 
 pub(super) fn all(scenario: &Scenario, context: &Context) -> Vec<Tolerance> {
+    if context.system.instances.is_empty() {
+        return Vec::new();
+    }
     // A restart or a replacement ends a failure, and does not tolerate it.
     let mut scenario = scenario.clone();
     scenario.services.values_mut().for_each(|service| (service.restart, service.replaced_after) = (None, None));
@@ -68,6 +72,12 @@ impl Holder<'_> {
 
     fn shortfall(&self, service: Service, failures: &[(f64, Instance)], trial: &mut Trial) -> Option<Shortfall> {
         let (system, normal) = (trial.system, self.normal?);
+        let spec = &system.services[service as usize];
+        // Autoscaling would replace them.
+        let launched = system.graph.autoscaler(PoolId(service)).map(|own| own.min as usize);
+        if launched.is_some_and(|count| count < failures.len() + spec.min_available as usize) {
+            return Some(Shortfall::Down);
+        }
         let record = self.run(failures, OBSERVED[1], trial);
         let [from, to] = OBSERVED.map(|time| self.at + time);
         let affected = |group: &UserGroupRecord| {
@@ -87,8 +97,7 @@ impl Holder<'_> {
         let users =
             || (0..system.kinds.len()).find(is_worse).map(|own| Shortfall::Users(system.kinds[own].name.clone()));
         // A crash under load is the cause of the outage that follows it.
-        let is_out =
-            is_down && (overload.is_none() || system.services[service as usize].instances.len() <= failures.len());
+        let is_out = is_down && (overload.is_none() || spec.instances.len() <= failures.len());
         is_out.then_some(Shortfall::Down).or(overload).or_else(users)
     }
 

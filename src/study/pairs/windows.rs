@@ -10,6 +10,7 @@ use crate::study::cases::Case;
 use crate::study::context::Context;
 use crate::study::symmetry::Shape;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// A failure with more windows in one phase, as in a crash loop, is not searched completely.
 const PER_PHASE: usize = 48;
@@ -18,13 +19,16 @@ const LONG: f64 = 600.0;
 
 pub(super) struct Window {
     pub phase: Phase,
-    /// When to try the next failure, in seconds after the last.
+    /// In seconds after the last failure, like `delays`.
+    pub span: Range<f64>,
+    /// When to try the next failure.
     pub delays: Vec<f64>,
     /// In seconds, with that of the windows for which it stands.
     pub length: f64,
     pub candidates: Vec<Candidate>,
 }
 
+#[derive(Default)]
 pub(super) struct Windows {
     /// The first is the instant of the last failure.
     pub all: Vec<Window>,
@@ -65,6 +69,20 @@ impl Windows {
         }
         tracer.windows
     }
+
+    /// Also tries the last second of each window, and that before each of these times. An objective needs the exact
+    /// extremes: a failure just before users recover joins two interruptions into one.
+    pub fn add_ends(&mut self, times: impl Iterator<Item = f64>) {
+        let times: Vec<f64> = times.collect();
+        for window in self.all.iter_mut().filter(|window| !window.span.is_empty()) {
+            let Range { start, end } = window.span;
+            for time in times.iter().copied().filter(|time| start < *time && *time <= end).chain([end]) {
+                let margin = ((time - start) / 2.0).min(1.0);
+                let delay = roundest(time - margin, time - margin / 4.0);
+                window.delays.extend((!window.delays.contains(&delay)).then_some(delay));
+            }
+        }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -77,7 +95,7 @@ struct State {
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Subject {
     /// The instances that changed last.
-    instances: Vec<Shape>,
+    instances: Vec<Vec<Shape>>,
     /// How many windows have passed since then.
     windows: u32,
 }
@@ -130,7 +148,7 @@ impl Tracer<'_> {
         let (from, to, margin) = (start - self.start, end - self.start, (length / 2.0).min(60.0));
         let late = (length > LONG).then(|| roundest(to - 2.0 * margin, to - margin / 2.0));
         let delays = std::iter::once(roundest(from, from + margin)).chain(late).collect();
-        all.push(Window { phase, delays, length, candidates });
+        all.push(Window { phase, span: from..to, delays, length, candidates });
     }
 }
 
@@ -160,7 +178,7 @@ impl Observer for Tracer<'_> {
         }
         self.subject.windows += 1;
         if self.is_maintenance && !health.changed().is_empty() {
-            let describe = |&own: &Instance| self.candidates.symmetry.shape(own, &BTreeSet::new(), trial);
+            let describe = |&own: &Instance| self.candidates.symmetry.stack(own, &BTreeSet::new(), trial);
             self.subject = Subject { instances: health.changed().iter().map(describe).collect(), windows: 0 };
         }
         let candidates = self.candidates.all(&self.changed, trial);
@@ -169,6 +187,7 @@ impl Observer for Tracer<'_> {
                 let candidates = candidates.clone();
                 self.windows.all.push(Window {
                     phase: Phase::Simultaneous,
+                    span: 0.0..0.0,
                     delays: vec![0.0],
                     length: 0.0,
                     candidates,
