@@ -61,7 +61,7 @@ impl Chart<'_> {
 }
 
 /// The failures in the greatest risks: maintenance, places and links, then the services by name.
-fn axis<'a>(stress: &'a Stress, step: fn(&DoubleFailure) -> &Step) -> Vec<&'a str> {
+fn axis(stress: &Stress, step: fn(&DoubleFailure) -> &Step) -> Vec<&str> {
     let mut steps: Vec<&Step> = Vec::new();
     for own in stress.pairs.iter().map(step) {
         if steps.len() < MOST && steps.iter().all(|known| known.class != own.class) {
