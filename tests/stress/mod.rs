@@ -209,3 +209,12 @@ fn a_design_without_instances_has_no_pairs() {
         assert!(stress.pairs.is_empty() && stress.tolerance.is_empty());
     }
 }
+
+#[test]
+fn an_outage_of_all_active_users_is_total_at_any_demand() {
+    let text = pool("instances: 2", "").replace("web}}", "web, demand: {base: 10%, periods: [{hours: 09:00-10:00}]}}}");
+    let stress = search(&text);
+    let outage = effect(&stress, "web/1, then web/2", Metric::TimeToRecover);
+    assert_near(outage.value, 4.0 * HOUR, 0.005);
+    assert_near(outage.share, 1.0, 1e-3);
+}

@@ -188,6 +188,7 @@ impl Incident {
             rto,
             recovery_times: Default::default(),
             unrepaired: Vec::new(),
+            demand: Default::default(),
         });
         report.rows.extend(rows);
         report.courses.push(Course { when, users, down });

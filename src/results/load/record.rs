@@ -29,6 +29,9 @@ pub struct Redistribution {
     /// The components that are still down when the trial ends.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unrepaired: Vec<String>,
+    /// By unit: (time, active demand of all user groups from then on). Only units with a demand profile are listed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub demand: BTreeMap<String, Vec<(f64, f64)>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

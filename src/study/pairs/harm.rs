@@ -5,6 +5,7 @@ use crate::results::amount::YEAR;
 use crate::results::overload::FULL;
 use crate::results::stress::{Effect, rank};
 use crate::results::{Metric, TrialRecord};
+use crate::sim::system::graph::{Profile, UserGroupId};
 use crate::sim::system::{Kind, Service, System};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -34,7 +35,7 @@ struct Amount {
     longest: f64,
     /// The mean over the users of the group.
     per_user: f64,
-    /// The mean share of users who are affected.
+    /// The mean share of the active users who are affected.
     share: f64,
 }
 
@@ -54,6 +55,26 @@ impl Amount {
     }
 }
 
+/// The demand of a user group in a trial, relative to its peak.
+struct Demand<'a> {
+    profile: Option<&'a Profile>,
+    /// It is constant from then on.
+    until: f64,
+}
+
+impl Demand<'_> {
+    fn last_level(&self) -> f64 {
+        self.profile.filter(|_| self.until.is_finite()).map_or(1.0, |profile| profile.level(self.until))
+    }
+
+    /// Its integral between two times.
+    fn seconds(&self, from: f64, to: f64) -> f64 {
+        let Some(profile) = self.profile else { return to - from };
+        let turn = self.until.clamp(from, to);
+        profile.integral(from, turn, None) * profile.mean() + (to - turn) * self.last_level()
+    }
+}
+
 /// Subjects without harm are left out.
 #[derive(Clone, Default)]
 pub(super) struct Harm(BTreeMap<Subject, Amount>);
@@ -63,15 +84,20 @@ impl Harm {
         let mut all = BTreeMap::new();
         let mut add = |subject, amount: Amount| all.extend((amount.total > 0.0).then_some((subject, amount)));
         for (users, group) in (0..).zip(&record.kinds).filter(|(_, group)| !group.is_unaffected()) {
-            let spec = &system.kinds[users as usize];
+            let (spec, profile) = (&system.kinds[users as usize], &system.graph.groups[UserGroupId(users)].profile);
+            let demand = Demand { profile: profile.as_ref(), until: record.demand_until };
             for (subject, full) in [(Subject::Down(users), false), (Subject::Degraded(users), true)] {
-                let times = Amount::of_intervals(&group.interruptions(0.0, full));
+                let intervals = group.interruptions(0.0, full);
+                let times = Amount::of_intervals(&intervals);
                 let segments = || group.affected(full).filter(|[(_, first), (_, last)]| first + last > 0.0);
                 let areas = segments().map(|[(from, first), (to, last)]| (first + last) / 2.0 * (to - from));
                 let per_user = areas.sum::<f64>() / spec.count;
-                let lasting = || segments().last().map_or(0.0, |[_, (_, last)]| last / spec.count);
-                let share = if times.total.is_finite() { per_user / times.total } else { lasting() };
-                add(subject, Amount { per_user, share, ..times });
+                let share = if times.total.is_finite() {
+                    per_user / intervals.iter().map(|&(from, to)| demand.seconds(from, to)).sum::<f64>()
+                } else {
+                    segments().last().map_or(0.0, |[_, (_, last)]| last / spec.count / demand.last_level())
+                };
+                add(subject, Amount { per_user, share: share.min(1.0), ..times });
             }
             for (outages, &feature) in group.features.iter().zip(&spec.features) {
                 add(Subject::Feature(users, feature), Amount::of_intervals(&outages.times));
@@ -179,8 +205,8 @@ impl Harm {
     }
 }
 
-/// Merges the effects of a pair's trials, each with the number and the length of its window. A much smaller effect of the same kind
-/// stays apart, so that a rare disaster does not get the frequency of a common nuisance.
+/// Merges the effects of a pair's trials, each with the number and the length of its window. A much smaller effect of
+/// the same kind stays apart, so that a rare disaster does not get the frequency of a common nuisance.
 pub(super) fn merge(mut trials: Vec<(Effect, usize, f64)>) -> Vec<Effect> {
     trials.shared_sort_by_key(|(effect, _, length)| Reverse(Severity::new(effect.harm, *length)));
     let mut merged: Vec<Effect> = Vec::new();

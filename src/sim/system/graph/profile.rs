@@ -46,6 +46,11 @@ impl Profile {
         self.segment(time).level
     }
 
+    /// Relative to the peak.
+    pub fn mean(&self) -> f64 {
+        self.mean
+    }
+
     pub fn relative_to_mean(&self, time: f64) -> f64 {
         self.level(time) / self.mean
     }
