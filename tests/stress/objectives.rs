@@ -217,3 +217,32 @@ fn a_pair_does_not_take_the_name_of_an_incident() {
     let verdict = verdict(&text);
     assert_eq!((verdict.when, verdict.value), (Some(format!("sequence {name}")), 1.25));
 }
+
+#[test]
+fn pairs_are_tried_off_duty_and_a_pass_that_needs_duty_hours_is_a_finding() {
+    let run = |hours: &str, objective: &str| {
+        let text = super::scenario(&format!(
+            "services:
+  db: {{instances: 2, failover: {{witness: managed, promotion: 0 s}}, copies: {{far: {{promoted_by: dba}}}}}}
+  log: {{instances: 2, failover: {{decided_by: dba, promotion: 0 s}}}}
+users: {{staff: {{count: 100, enter: db}}, audit: {{count: 1, enter: log}}}}
+people: {{dba: {{notice: 5 min, decide: 10 min, act: 0 s{hours}}}}}
+objectives: {{own: {{rto: {{at_most: 1 h, {objective}}}}}}}"
+        ));
+        Study::new(&model(&text)).trials(0).without_annual_estimate().run().unwrap()
+    };
+    let (office, pair) = (", hours: Mon-Fri 08:00-18:00, call_in: 2 h", "of: staff, after: primary, then: primary");
+    let (always, off_duty) = (run("", pair).objectives.remove(0), run(office, pair).objectives.remove(0));
+    assert_eq!(off_duty.verdict, Held::Missed);
+    assert_near(off_duty.value - always.value, 2.0 * HOUR, 0.01);
+    assert_says(&off_duty.when.unwrap(), &["at Fri 18:00"]);
+
+    let findings = |hours| run(hours, "of: audit").findings.into_iter().map(|own| own.text).collect::<String>();
+    assert_says(
+        &findings(office),
+        &["`own` passes on Mon 10:00, but not on Fri 18:00, when dba is off duty", "takes 2.3 h"],
+    );
+    for hours in ["", ", hours: 24x7", ", hours: 08:00-18:00, call_in: 10 min"] {
+        assert!(!findings(hours).contains("off duty"), "{hours}");
+    }
+}

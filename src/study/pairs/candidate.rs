@@ -1,7 +1,7 @@
 //! The components that can fail in a given state, and the cases that fail them.
 
+use crate::results::Kind;
 use crate::results::stress::{Step, timing};
-use crate::results::{Kind, Loss};
 use crate::scenario::Scenario;
 use crate::sim::system::{Component, Instance, Part, Service, System};
 use crate::sim::{ScriptAction, Trial};
@@ -162,17 +162,4 @@ pub(super) fn begin_with(case: &Case) -> Case {
     let (name, is_maintenance) = (loss.label(), loss.is_maintenance());
     loss.sequence = vec![Step { class: name.clone(), name, kind: Kind::Incident, classes: Vec::new(), is_maintenance }];
     Case { loss, script, at: case.at }
-}
-
-/// The same first failure at another time of the week, which its name states.
-pub(super) fn shift(case: &Case, at: f64) -> Case {
-    let script = case.script.iter().map(|&(time, action)| (time - case.at + at, action)).collect();
-    Case { loss: Loss { name: format!("{} at {}", case.loss.name, clock(at)), ..case.loss.clone() }, script, at }
-}
-
-/// `Sat 09:00`, for seconds since Monday 00:00.
-pub(super) fn clock(at: f64) -> String {
-    let minutes = (at / 60.0) as usize;
-    let day = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"][minutes / 1_440 % 7];
-    format!("{day} {:02}:{:02}", minutes / 60 % 24, minutes % 60)
 }

@@ -1,6 +1,6 @@
 //! The failures and rounds of maintenance that a second failure can follow, each with its trial alone.
 
-use super::candidate::{Candidate, Candidates, begin_with, shift};
+use super::candidate::{Candidate, Candidates, begin_with};
 use super::harm::Harm;
 use super::windows::Windows;
 use crate::results::stress::Phase;
@@ -21,7 +21,7 @@ pub(super) struct First {
     pub candidate: Option<Candidate>,
     /// Per second.
     pub rate: f64,
-    /// Whether it repeats another one at the peak demand of another service, which the second failure may hit.
+    /// Whether it repeats another one at another time of the week: the peak of another service, or another shift.
     pub is_shifted: bool,
     pub footprint: Footprint,
     pub alone: Alone,
@@ -63,9 +63,9 @@ impl First {
             ))
         });
         let mut planned: Vec<Self> = failures.chain(rounds).collect();
-        let times = peaks.times();
+        let times = peaks.with_shifts(system);
         let shifted = planned.iter().flat_map(|own| {
-            let again = |&at| Self::new(shift(&own.case, at), own.candidate, own.rate, own.footprint.clone());
+            let again = |&at| Self::new(own.case.shifted(at), own.candidate, own.rate, own.footprint.clone());
             times.iter().filter(|at| **at != own.case.at).map(move |at| Self { is_shifted: true, ..again(at) })
         });
         planned.extend(shifted.collect::<Vec<_>>());

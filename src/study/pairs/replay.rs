@@ -1,6 +1,6 @@
 //! Turns a name such as `site lisbon, then primary db after 20 min` into a case.
 
-use super::candidate::{Candidate, Candidates, begin_with, clock, shift};
+use super::candidate::{Candidate, Candidates, begin_with};
 use super::harm::{Harm, Severity};
 use super::windows::Windows;
 use crate::ordering::CollectTree;
@@ -13,7 +13,7 @@ use crate::sim::system::{Component, Instance, System};
 use crate::study::cases::{Case, is_link};
 use crate::study::failures::FailureStudy;
 use crate::study::maintenance;
-use crate::study::peaks::{self, Peaks};
+use crate::study::peaks::{self, Peaks, clock};
 use std::collections::BTreeSet;
 
 /// Tells a sequence from an incident of the same name.
@@ -95,21 +95,21 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
-    /// One case for each class and each peak of demand that the first part of a name can mean.
+    /// One case for each class and each time of the week that the first part of a name can mean.
     fn firsts(&self, part: &str) -> Result<Vec<Case>, String> {
         let peaks = Peaks::new(self.system);
-        let times = peaks.times();
+        let times = peaks.with_shifts(self.system);
         if let Some((name, at)) =
             times.iter().find_map(|&at| Some((part.strip_suffix(&format!(" at {}", clock(at)))?, at)))
         {
-            return Ok(self.at_own_peak(name, &peaks)?.iter().map(|case| shift(case, at)).collect());
+            return Ok(self.at_own_peak(name, &peaks)?.iter().map(|case| case.shifted(at)).collect());
         }
         let mut cases = self.at_own_peak(part, &peaks)?;
         // An incident states its own times.
         let movable = cases.iter().filter(|case| {
             !self.study.cases.iter().any(|own| own.loss.is_scripted() && own.loss.name == case.loss.name)
         });
-        let shifted = movable.flat_map(|case| times.iter().filter(|at| **at != case.at).map(|&at| shift(case, at)));
+        let shifted = movable.flat_map(|case| times.iter().filter(|at| **at != case.at).map(|&at| case.shifted(at)));
         cases.extend(shifted.collect::<Vec<_>>());
         Ok(cases)
     }
@@ -148,6 +148,12 @@ impl Replay<'_> {
     fn next(&self, earlier: &Case, part: &str) -> Result<(Rank, Case), String> {
         let (study, system) = (self.study, self.system);
         let (name, timing) = timing(part)?;
+        if name.split(' ').next() == Some("maintenance") && system.named(name).is_empty() {
+            return Err(format!(
+                "maintenance can only be the first part: write {}",
+                quote(&format!("{name}, then ..."))
+            ));
+        }
         let (target, trial) = (self.target(name, Vec::new())?, &mut Trial::new(system));
         let moments: Vec<(f64, f64)> = match timing {
             Timing::After(delay) => vec![(delay, 0.0)],
@@ -179,7 +185,8 @@ impl Replay<'_> {
                     .iter()
                     .map(|own| own.harm)
                     .fold(0.0, f64::max);
-                let is_up = instance(second.component).is_none_or(|own| state.health.up(own));
+                let is_up = instance(second.component)
+                    .map_or_else(|| !state.health.is_lost(second.component), |own| state.health.up(own));
                 let rank = (is_up, Severity::new(harm, length));
                 if worst.as_ref().is_none_or(|(known, _)| rank > *known) {
                     worst = Some((rank, case));
@@ -223,7 +230,7 @@ impl Replay<'_> {
             let (healthy, _) = peaks::simulate(system, &[], 0.0);
             let steps =
                 self.candidates.all(&BTreeSet::new(), &healthy).into_iter().map(|own| self.candidates.step(own).name);
-            let names: Vec<String> = steps.chain(others).collect();
+            let names: BTreeSet<String> = steps.chain(others).collect_tree();
             format!("nothing is named {}: {}", quote(part), instead(part, names.iter().map(String::as_str)))
         })
     }
