@@ -1,5 +1,5 @@
 use super::end::Failure;
-use super::input::read;
+use super::input::{read, warn};
 use super::job::Job;
 use super::options::{Execution, Selection};
 use super::target::Target;
@@ -34,7 +34,15 @@ pub struct Capacity {
 impl Capacity {
     pub fn job(&self) -> Result<Job<'_>, Failure> {
         let Self { file, growth, years, selection, target, execution } = self;
-        let (sinks, model) = (target.open(&[file], None)?, selection.load_one(file, &read(file)?)?);
+        let (sinks, bytes) = (target.open(&[file], None)?, read(file)?);
+        let model = selection.parse_one(file, &bytes)?;
+        // The warnings are those of the scenario with this growth rate.
+        let setting = growth.and_then(|growth| format!("study.growth={:.4}%", 100.0 * growth.0).parse().ok());
+        let growing = setting.and_then(|setting| {
+            let settings = [&selection.settings[..], &[setting]].concat();
+            Selection { variant: selection.variant.clone(), settings }.parse_one(file, &bytes).ok()
+        });
+        warn(growing.as_ref().unwrap_or(&model).warnings());
         let analysis = Analysis::Capacity { growth: growth.map(|growth| growth.0), years: *years };
         Ok(Job { sinks, model, analysis, trial: None, target, execution })
     }

@@ -44,7 +44,11 @@ pub struct FailureSummary<'a> {
 impl<'a> FailureSummary<'a> {
     /// Whether the failure affects users, loses data or overloads a pool.
     pub fn has_impact(&self) -> bool {
-        !self.affected.is_empty() || self.data_loss > NEGLIGIBLE_SECONDS || self.is_overloaded()
+        !self.affected.is_empty() || self.loses_data() || self.is_overloaded()
+    }
+
+    pub(super) fn loses_data(&self) -> bool {
+        self.data_loss > NEGLIGIBLE_SECONDS
     }
 
     pub fn is_overloaded(&self) -> bool {

@@ -119,6 +119,8 @@ fn of_search(report: &Report, search: &Optimization) -> Vec<String> {
             }
             None => lines.push(format!("No {cheaper} design was among the candidates.")),
         }
+    } else if report.interrupted {
+        lines.push("The search was interrupted before it found a design that meets all objectives.".into());
     } else {
         lines.push(none_passes(search.cheaper().map(|own| &own.scorecard)));
         lines.extend(tally(search));

@@ -19,7 +19,7 @@ pub fn stress(report: &Report, full: bool, color: bool) -> String {
     let mut text = title(report, color) + "\n" + &stress_verdict(report, color);
     let Some(stress) = &report.stress else { return text };
     let (rows, width) = if full { (usize::MAX, usize::MAX) } else { (ROWS, WIDTH) };
-    let pairs = if full { details(report, stress) } else { pairs(report, stress, ROWS) };
+    let pairs = if full { details(report, stress) } else { pairs(report, stress, ROWS, Layout::Terminal) };
     text.extend(
         pairs.into_iter().chain(tolerance(stress, rows)).map(|table| format!("\n{}", table.print(width, color))),
     );
@@ -84,11 +84,20 @@ pub(super) fn notes(stress: &Stress) -> Vec<String> {
     let merged = stress.merged().iter().any(|own| own.pairs.len() > 1);
     let merged =
         merged.then_some("(+n): further pairs with the same effect, counted in \"once in\"; --full lists them.");
-    merged.into_iter().chain([method]).map(Into::into).collect()
+    let levels = (!stress.tolerance.is_empty()).then_some("N+k includes copies, and a manual failover of any length.");
+    merged.into_iter().chain(levels).chain([method]).map(Into::into).collect()
 }
 
-/// One row for each set of equivalent pairs, and one for its further effects. Long names get a row of their own.
-pub(super) fn pairs(report: &Report, stress: &Stress, rows: usize) -> Option<Table> {
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Layout {
+    /// Long names and further effects get rows of their own.
+    Terminal,
+    /// Cells wrap.
+    Document,
+}
+
+/// One row for each set of equivalent pairs.
+pub(super) fn pairs(report: &Report, stress: &Stress, rows: usize, layout: Layout) -> Option<Table> {
     let (mut table, merged) = (Table::text(&["DOUBLE FAILURES", "effect", "once in"]).keeping(2), stress.merged());
     let lines: Vec<_> = merged.iter().take(rows).map(|own| (own, sentences(report, &own.pairs[0].effects))).collect();
     let rest =
@@ -100,17 +109,20 @@ pub(super) fn pairs(report: &Report, stress: &Stress, rows: usize) -> Option<Tab
         phases.shared_sort();
         phases.dedup();
         let mut name = format!("  {}{}{others}", own.pairs[0].label(), restriction(&phases));
-        if length(&name) > room && rows <= ROWS {
-            table.row(vec![std::mem::take(&mut name).into()]);
-        }
-        table.row(vec![name.into(), (&effects[0].0).into(), once_in(own.per_year).into()]);
         let further = |(text, effect): &(String, &Effect)| {
             let when = restriction(&effect.phases);
             if when.is_empty() { text.clone() } else { format!("{text} ({})", when.trim_start()) }
         };
-        let further: Vec<String> = effects[1..].iter().map(further).collect();
-        if !further.is_empty() {
-            table.row(vec![Cell::new(cut(&format!("      also {}", further.join("; ")), WIDTH), Ink::Faint)]);
+        let further = effects[1..].iter().map(further).collect::<Vec<_>>().join("; ");
+        let (mut main, mut also) = (effects[0].0.clone(), (!further.is_empty()).then(|| format!("also {further}")));
+        match layout {
+            Layout::Document => main.extend(also.take().map(|text| format!("; {text}"))),
+            Layout::Terminal if length(&name) > room => _ = table.row(vec![std::mem::take(&mut name).into()]),
+            Layout::Terminal => {}
+        }
+        table.row(vec![name.into(), main.into(), once_in(own.per_year).into()]);
+        if let Some(text) = also {
+            table.row(vec![Cell::new(cut(&format!("      {text}"), WIDTH), Ink::Faint)]);
         }
     }
     table.more(merged.len().saturating_sub(rows), "see --full");

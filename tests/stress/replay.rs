@@ -88,3 +88,18 @@ fn a_wrong_name_says_how_to_correct_it() {
         assert_says(&replay(&two_sites(""), name).expect_err(name).to_string(), &[message]);
     }
 }
+
+#[test]
+fn the_plan_of_a_pair_has_no_verdict_of_normal_operation() {
+    let name = "site east, then web@west/1";
+    let study = model(&two_sites("objectives: {room: {utilization: 80%}}"));
+    let report = Study::new(&study).trials(0).without_annual_estimate().only(name).run().unwrap();
+    let plan = hadr::view::plan(&report, Some(name), &[]).unwrap();
+    assert!(plan.contains("peaks at 150%") && !plan.contains("PASS"), "{plan}");
+}
+
+#[test]
+fn maintenance_after_a_failure_is_an_error_that_gives_the_order() {
+    let text = pool("instances: 3", "maintenance: {os: {of: web, every: 30 days, duration: 1 h}}");
+    assert_says(&replay(&text, "web/1, then maintenance os").unwrap_err().to_string(), &["only be the first part"]);
+}

@@ -43,7 +43,7 @@ pub(super) fn double_failures(report: &Report) -> Markup {
     html! {
         @if let Some(own) = &report.stress {
             @for (ink, text) in stress::conclusion(report) { p.(ink.class()) { (text) } }
-            (pair("Double failures", Chart::new(report, Format::Svg).stress(), each(stress::pairs(report, own, TABLE_ROWS))))
+            (each(stress::pairs(report, own, TABLE_ROWS, stress::Layout::Document)))
             @for text in stress::notes(own) { p.faint { (text) } }
             (each(stress::tolerance(own, TABLE_ROWS)))
         }
