@@ -4,7 +4,7 @@
 
 use super::allocation::{Allocation, Moments, Source, Stratum, allocate};
 use super::branching::Origin;
-use super::classes::{FailureSet, MAX_COUNT};
+use super::classes::{ClassId, FailureSet, MAX_COUNT};
 use super::lasting;
 use super::plan::{Plan, Proposal};
 use super::sampler::{MIN_TRIALS, MIN_WORK, Sample, Sampler, copy_work};
@@ -14,8 +14,9 @@ use super::weights::COOLDOWN;
 use crate::ordering::CollectTree;
 use crate::results::annual::{Estimates, Window};
 use crate::sim::engine::Draw;
+use crate::sim::system::Component;
 use crate::study::context::Context;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The least work in the first round, the fewest rounds, and the trials in each, which may be shortened.
 const FIRST_ROUND: f64 = 10_000.0;
@@ -92,13 +93,14 @@ pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choi
         own_squares: zeros.clone(),
         plain_squares: zeros,
     };
-    let classes = sampler.classes;
+    let (classes, site_pairs) = (sampler.classes, site_pairs(sampler));
     classes.ids().for_each(|class| pilot.admit(&FailureSet::from_iter([class]), NEGLIGIBLE));
     for (set, guesses) in &survey.harmful {
         let share = guesses.iter().map(|(measure, guess)| guess / survey.totals[measure.0]).fold(0.0, f64::max);
         let share = (share * classes.probability_bound(set) / classes.probability(set)).min(1.0);
         if share > NEGLIGIBLE / 10.0 {
             pilot.admit_with_subsets(set, share);
+            pilot.admit_with_other_sites(set, &site_pairs, share);
         }
     }
     let mut forecast = pilot.forecast(Some(BRANCHES.1));
@@ -131,6 +133,14 @@ impl Pilot<'_> {
             let usually_down = (class.rate * class.duration).round() as usize;
             self.admit(&set.clone().with(id, count - 1), share / 50.0);
             self.admit(&set.clone().with(id, count.saturating_sub(usually_down)), share);
+        }
+    }
+
+    /// Which site a cluster cannot lose depends on where earlier failures have left its primary and its votes. The
+    /// survey knows only the initial state.
+    fn admit_with_other_sites(&mut self, set: &FailureSet, site_pairs: &BTreeSet<[ClassId; 2]>, share: f64) {
+        for &[own, other] in site_pairs.iter().filter(|[own, other]| set.count(*own) > set.count(*other)) {
+            self.admit(&set.clone().with(own, 0).with(other, 1), share / 2.0);
         }
     }
 
@@ -291,6 +301,18 @@ impl Pilot<'_> {
         self.per_trial(&self.plain_squares, &totals).iter().all(|variance| variance * work < cost)
             && self.downtime.iter().all(|downtime| unseen <= 0.02 * downtime / self.simulated)
     }
+}
+
+/// The ordered pairs of sites that have members of one cluster.
+fn site_pairs(sampler: Sampler) -> BTreeSet<[ClassId; 2]> {
+    let (system, mut pairs) = (sampler.context.system, BTreeSet::new());
+    for group in system.groups.iter().filter(|group| group.votes.is_none()) {
+        let homes =
+            group.nodes[..group.members as usize].iter().filter_map(|node| system.sites.get(node.home as usize));
+        let sites = sampler.classes.set_of(&homes.map(|&place| Component::Place(place)).collect::<Vec<_>>());
+        pairs.extend(sites.iter().flat_map(|(a, _)| sites.iter().map(move |(b, _)| [a, b])).filter(|[a, b]| a != b));
+    }
+    pairs
 }
 
 fn trial(sampler: Sampler, plan: &Plan, number: u32) -> (Sample, Yields) {
