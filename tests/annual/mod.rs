@@ -340,3 +340,16 @@ fn a_pool_that_is_too_small_is_its_own_cause() {
     let (cause, share) = cut_sets(&report, "all", None)[0];
     assert!(cause == "no failed component" && (share - 0.2).abs() < 0.01, "{cause}: {share}");
 }
+
+#[test]
+fn a_link_is_the_cause_when_it_makes_a_primary_step_down() {
+    let text = "hadr: 1
+places: [a, b]
+assume: {site: {mtbf: 1000000 years}}
+links: {wan: {between: [a, b], mtbf: 1 year, mttr: 6 h}}
+services: {db: {instances: {a: 1, b: 2}, failures: {}, failover: {like: exchange-dag, witness: null, failback: immediate}}}
+users: {all: {count: 100, enter: db}}";
+    let report = run(text, 1, &[]);
+    let causes = cut_sets(&report, "all", None);
+    assert!(causes[0].0 == "link wan" && causes.iter().all(|own| own.0 != "no failed component"), "{causes:?}");
+}
