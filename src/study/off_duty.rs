@@ -1,13 +1,14 @@
 //! Finds the RTOs that pass only because their failures are tried during an operator's duty hours.
 
 use super::failures::FailureStudy;
-use super::peaks::clock;
+use super::peaks::{clock, off_duty_times};
+use crate::ordering::CollectTree;
 use crate::results::amount::time;
 use crate::results::{Finding, Held, Metric, Outcome, Verdict};
-use crate::sim::Trial;
+use crate::sim::{ScriptAction, Trial};
 use std::collections::BTreeSet;
 
-/// Repeats each single failure that needs an operator at the time when that operator responds latest. Gives one finding
+/// Repeats each single failure that needs an operator or a crew at their worst times off duty, with mean times. Gives one finding
 /// for each objective that would then be missed. `outcomes` are those of `study.cases`.
 pub(super) fn findings(study: &FailureStudy, outcomes: &[Outcome], verdicts: &[Verdict]) -> Vec<Finding> {
     let (system, mut all) = (study.context.system, Vec::new());
@@ -15,10 +16,15 @@ pub(super) fn findings(study: &FailureStudy, outcomes: &[Outcome], verdicts: &[V
     open.retain(|(_, verdict)| verdict.metric == Metric::TimeToRecover && verdict.verdict == Held::Met);
     let singles = outcomes.iter().zip(study.cases).filter(|(own, _)| own.loss.is_standard() && !own.loss.is_scripted());
     for (Outcome { loss, history, .. }, case) in singles {
-        let mut operators = BTreeSet::new();
-        let people = history.works.iter().map(|work| system.runbooks[work.runbook as usize].by);
-        for person in people.filter(|&person| operators.insert(person)).map(|own| &system.people[own as usize]) {
-            let Some([_, latest]) = person.extreme_times() else { continue };
+        let operators = history.works.iter().map(|work| system.runbooks[work.runbook as usize].by);
+        let failed = case.script.iter().filter_map(|(_, action)| match action {
+            ScriptAction::Lose(component, _) => system.mode_of(system.waits_for_repair(*component)?).crew,
+            _ => None,
+        });
+        let crews = failed.flat_map(|crew| system.crews[crew as usize].by.iter().copied());
+        let people: BTreeSet<_> = operators.chain(crews).collect_tree();
+        let times = |person| off_duty_times(person, system).into_iter().map(move |time| (person, time));
+        for (person, latest) in people.into_iter().flat_map(|own| times(&system.people[own as usize])) {
             let is_covered = open.iter().any(|(goal, _)| goal.concerns(loss, history));
             if !is_covered || person.response_time(latest) <= person.response_time(case.at) {
                 continue;

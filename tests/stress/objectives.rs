@@ -1,6 +1,6 @@
 use super::{HOUR, assert_near, mirror, pool, two_sites};
 use crate::support::{assert_says, model, try_read};
-use hadr::results::{Held, Verdict};
+use hadr::results::{Held, Metric, Row, Verdict};
 use hadr::{Parameter, Study};
 
 const PATCHING: &str = "maintenance: {patching: {of: web, every: 30 days, duration: 1 h, drain: 5 min}}";
@@ -245,4 +245,38 @@ objectives: {{own: {{rto: {{at_most: 1 h, {objective}}}}}}}"
     for hours in ["", ", hours: 24x7", ", hours: 08:00-18:00, call_in: 10 min"] {
         assert!(!findings(hours).contains("off duty"), "{hours}");
     }
+}
+
+/// A manual failover of 15 min, or of 135 min outside office hours.
+fn office(users: &str, objective: &str) -> String {
+    super::scenario(&format!(
+        "services: {{db: {{instances: 2, failover: {{decided_by: dba, promotion: 0 s}}}}}}
+users: {{staff: {{count: 100, enter: db{users}}}}}
+people: {{dba: {{notice: 5 min, decide: 10 min, act: 0 s, hours: Mon-Fri 08:00-18:00, call_in: 2 h}}}}
+objectives: {{own: {{rto: {{at_most: 1 h, {objective}}}}}}}"
+    ))
+}
+
+#[test]
+fn the_off_duty_finding_covers_weekend_demand_and_crews_and_can_be_replayed() {
+    let saturdays = office(", demand: {base: 0%, periods: [{hours: Mon-Sat 08:00-18:00}]}", "of: staff");
+    let crew = office("", "of: staff")
+        .replace("instances: 2, failover: {decided_by: dba, promotion: 0 s}", "mttr: 10 min, repair: dba");
+    for (text, name) in [(saturdays, "primary db/1 at Sat 08:00"), (crew, "instance db/1 at Fri 18:00")] {
+        let report = Study::new(&model(&text)).trials(0).without_annual_estimate().replay(name).run().unwrap();
+        let findings: String = report.findings.iter().map(|own| own.text.clone()).collect();
+        assert_says(&findings, &[&format!("not on {}, when dba is off duty", &name[name.len() - 9..])]);
+        let is_recovery = |row: &&Row| row.when == name && row.metric == Metric::TimeToRecover;
+        assert!(report.rows.iter().find(is_recovery).expect(name).value > 2.0 * HOUR);
+    }
+}
+
+#[test]
+fn a_pair_counts_once_whatever_the_times_of_the_week() {
+    let pairs = super::search(&office("", "of: staff")).pairs;
+    let of_primary = pairs.iter().filter(|pair| pair.name().starts_with("primary db/1"));
+    let outages = of_primary.flat_map(|pair| &pair.effects).filter(|own| own.metric == Metric::TimeToRecover);
+    // The second failure overlaps the first for its 4 h, and its catch-up for a part of that.
+    let hours = outages.map(|own| own.per_year).sum::<f64>() * super::YEAR / HOUR;
+    assert!((3.9..4.5).contains(&hours), "{hours}");
 }

@@ -65,6 +65,7 @@ pub(super) fn case(name: &str, study: &FailureStudy, candidates: &Candidates) ->
         Some((first, rest)) => {
             std::iter::once(first.into()).chain(rest.split(" and ").map(|own| format!("{own} at once"))).collect()
         }
+        None if has_time(&text, study.context.system) => vec![text.clone()],
         None => return Ok(None),
     };
     if study.cases.iter().any(is_known) {
@@ -88,6 +89,17 @@ pub(super) fn case(name: &str, study: &FailureStudy, candidates: &Candidates) ->
     Ok(Some(case))
 }
 
+/// Whether a name ends with a time of the week at which failures are tried.
+fn has_time(name: &str, system: &System) -> bool {
+    name.contains(" at ") && times(system).into_iter().any(|at| name.ends_with(&format!(" at {}", clock(at))))
+}
+
+/// The times of the week that a name can state.
+fn times(system: &System) -> Vec<f64> {
+    let off_duty = system.people.iter().flat_map(|person| peaks::off_duty_times(person, system));
+    Peaks::new(system).with_shifts(system).into_iter().chain(off_duty).collect()
+}
+
 struct Replay<'a> {
     study: &'a FailureStudy<'a>,
     candidates: &'a Candidates<'a>,
@@ -98,13 +110,12 @@ impl Replay<'_> {
     /// One case for each class and each time of the week that the first part of a name can mean.
     fn firsts(&self, part: &str) -> Result<Vec<Case>, String> {
         let peaks = Peaks::new(self.system);
-        let times = peaks.with_shifts(self.system);
         if let Some((name, at)) =
-            times.iter().find_map(|&at| Some((part.strip_suffix(&format!(" at {}", clock(at)))?, at)))
+            times(self.system).into_iter().find_map(|at| Some((part.strip_suffix(&format!(" at {}", clock(at)))?, at)))
         {
             return Ok(self.at_own_peak(name, &peaks)?.iter().map(|case| case.shifted(at)).collect());
         }
-        let mut cases = self.at_own_peak(part, &peaks)?;
+        let (mut cases, times) = (self.at_own_peak(part, &peaks)?, peaks.with_shifts(self.system));
         // An incident states its own times.
         let movable = cases.iter().filter(|case| {
             !self.study.cases.iter().any(|own| own.loss.is_scripted() && own.loss.name == case.loss.name)

@@ -33,6 +33,9 @@ pub(super) struct Pair {
     pub pools: BTreeMap<Service, Worst>,
 }
 
+/// Per year. It lets the harm decide between effects that have no rate.
+const NO_RATE: f64 = 1e-20;
+
 /// The trial of a pair in which a figure is highest.
 #[derive(Clone, Copy)]
 pub(super) struct Worst {
@@ -112,9 +115,17 @@ impl Search {
         let mut all: Vec<_> =
             self.pairs.iter().enumerate().filter(|(_, own)| !own.effects.is_empty()).map(describe).collect();
         all.shared_sort_by_key(|(own, _)| rank(&own.effects));
-        // Of the same pair at several peaks of demand, the worst counts.
-        let mut seen = BTreeSet::new();
-        all.retain(|(own, _)| seen.insert(own.name()));
+        // Of the same two components at several times of the week, the time with the most risk counts.
+        let key = |own: &DoubleFailure, index: usize| (own.first.name.clone(), self.pairs[index].second.component);
+        let mut risks: BTreeMap<_, BTreeMap<usize, f64>> = BTreeMap::new();
+        for (own, index) in &all {
+            let risk = risks.entry(key(own, *index)).or_default().entry(self.pairs[*index].first).or_default();
+            *risk += own.effects.iter().map(|effect| effect.harm * effect.per_year.max(NO_RATE)).sum::<f64>();
+        }
+        all.retain(|(own, index)| {
+            let worst = risks[&key(own, *index)].iter().rev().max_by(|a, b| (*a.1 as f32).total_cmp(&(*b.1 as f32)));
+            worst.is_some_and(|(first, _)| *first == self.pairs[*index].first)
+        });
         let (pairs, positions) = all.into_iter().unzip();
         (Stress { pairs, ..self.summary.clone() }, positions)
     }

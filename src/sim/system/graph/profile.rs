@@ -55,6 +55,11 @@ impl Profile {
         self.level(time) / self.mean
     }
 
+    /// When each step begins.
+    pub fn steps(&self) -> impl Iterator<Item = f64> {
+        self.segments.iter().map(|segment| segment.start)
+    }
+
     /// The end of the step that contains `time`.
     pub fn next_step(&self, time: f64) -> f64 {
         time - time % WEEK + self.segment(time).end
