@@ -117,7 +117,7 @@ pub(super) fn pairs(report: &Report, stress: &Stress, rows: usize, layout: Layou
         let (mut main, mut also) = (effects[0].0.clone(), (!further.is_empty()).then(|| format!("also {further}")));
         match layout {
             Layout::Document => main.extend(also.take().map(|text| format!("; {text}"))),
-            Layout::Terminal if length(&name) > room => _ = table.row(vec![std::mem::take(&mut name).into()]),
+            Layout::Terminal if length(&name) > room => table.row(vec![std::mem::take(&mut name).into()]),
             Layout::Terminal => {}
         }
         table.row(vec![name.into(), main.into(), once_in(own.per_year).into()]);
