@@ -14,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The released title of the baseline in saved results.
 const BASELINE: &str = "as it is";
+const UNSAVED: &str = "a capacity study cannot be saved or sharded, because each design follows from the one before: \
+                       leave out `--work-dir`, `--shard` and `hadr batch`";
 
 /// What a study finds out. Each kind has a method on [`Study`](crate::Study).
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -95,7 +97,7 @@ impl Designs {
             Analysis::Compare(others) => designs.add_files(std::iter::once(model).chain(others).collect()),
             Analysis::Sweep(parameters) => designs.add_sweep(model, parameters)?,
             Analysis::Stress => designs.entries.push(Entry::new(BASELINE, model.design())),
-            Analysis::Capacity { .. } => return Err(Error::Parameters(super::capacity::UNSAVED.into())),
+            Analysis::Capacity { .. } => return Err(Error::Parameters(UNSAVED.into())),
             Analysis::Sensitivity => designs.add_sensitivity(model),
             Analysis::Optimize(parameters) => {
                 designs.add_candidates(model, parameters)?;

@@ -16,9 +16,6 @@ const MAX_FACTOR: f64 = 1_000.0;
 /// Random trials of each failure of the proposed design; verdicts draw more.
 const TRIALS: u32 = 50;
 
-pub(super) const UNSAVED: &str = "a capacity study cannot be saved or sharded, because each design follows from \
-                                  the one before: leave out `--work-dir`, `--shard` and `hadr batch`";
-
 pub(super) fn run(
     model: &Model,
     growth: Option<f64>,

@@ -1,13 +1,15 @@
 //! Follows a trial, and the copies that branch off from it: its episodes, and its splits at attempts.
 
 use super::attempts::Split;
+use super::classes::Classes;
 use super::plan::Proposal;
-use super::sampler::{Sampler, copy_work};
 use super::schedule::{Schedule, Start};
 use super::weights::Weighted;
 use crate::results::annual::Tally;
 use crate::sim::engine::{Draw, TICK};
+use crate::sim::system::System;
 use crate::sim::{Action, Trial, TrialOptions};
+use crate::study::context::Context;
 use rand::RngExt;
 use std::cell::RefCell;
 
@@ -17,6 +19,13 @@ pub(super) const WHEN: &str = "an average year";
 /// That copy is renewed after so many times its own work.
 const COPY_INTERVAL: f64 = 16.0;
 const MAX_CANDIDATES: f64 = 32.0;
+
+/// The cost of copying a trial, in the unit of `Weighted::work`.
+pub(super) fn copy_work(system: &System) -> f64 {
+    5.0 + (system.graph.flows.len() + system.services.len()) as f64 / 16.0
+        + system.parts.len() as f64 / 64.0
+        + system.groups.len() as f64
+}
 
 /// A trial or one of its copies.
 pub(super) struct Path<'a> {
@@ -64,7 +73,10 @@ pub(super) struct Branch<'a> {
 }
 
 pub(super) struct Branching<'a, 'b> {
-    pub sampler: &'a Sampler<'a>,
+    pub context: &'a Context<'a>,
+    pub classes: &'a Classes,
+    /// The end of the trial, in seconds.
+    pub end: f64,
     pub options: TrialOptions<'a>,
     pub spares: &'b Spares<'a>,
     pub on_branch: &'b mut dyn FnMut(Branch),
@@ -74,7 +86,7 @@ impl<'a> Branching<'a, '_> {
     /// Runs a path to its end, and returns whether it got there. `recreate` gives a copy of its present state; without
     /// it, one is made at once if it may be needed.
     pub fn follow(&mut self, path: &mut Path<'a>, recreate: Option<&dyn Fn() -> Path<'a>>) -> bool {
-        let (context, end, spares) = (self.sampler.context, self.sampler.window.to, self.spares);
+        let (context, end, spares) = (self.context, self.end, self.spares);
         let interval =
             if path.observer.may_split() { COPY_INTERVAL * copy_work(context.system) } else { f64::INFINITY };
         let mut copy = (recreate.is_none() && interval.is_finite()).then(|| spares.fork(path));
@@ -126,9 +138,9 @@ impl<'a> Branching<'a, '_> {
     fn episode(&mut self, parent: &Path<'a>, start: Start<'a>, tallies: &mut Vec<Tally>) {
         let (Start { proposal, seed, .. }, mut random) = (start, Draw(start.seed));
         // The candidates should cost less than the copy.
-        let candidates = copy_work(self.sampler.context.system).min(MAX_CANDIDATES) as usize;
-        let failures = start.draw(self.sampler.classes, candidates, &mut random);
-        if !failures.iter().all(|failure| failure.at < self.sampler.window.to) {
+        let candidates = copy_work(self.context.system).min(MAX_CANDIDATES) as usize;
+        let failures = start.draw(self.classes, candidates, &mut random);
+        if !failures.iter().all(|failure| failure.at < self.end) {
             return (self.on_branch)(Branch { origin: Origin::Episode(proposal), work: 1.0, downtime: &[] });
         }
         let (stream, spares) = (random.random(), self.spares);
@@ -146,7 +158,7 @@ impl<'a> Branching<'a, '_> {
         let mut path = create();
         path.observer.ledger.put_tallies(std::mem::take(tallies));
         let is_complete = self.follow(&mut path, Some(create));
-        path.observer.close(if is_complete { self.sampler.window.to } else { path.trial.at.now });
+        path.observer.close(if is_complete { self.end } else { path.trial.at.now });
         *tallies = path.observer.ledger.take_tallies();
         downtime.iter_mut().zip(tallies).for_each(|(change, tally)| *change += tally.downtime);
         (self.on_branch)(Branch {

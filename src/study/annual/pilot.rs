@@ -3,11 +3,11 @@
 //! The pilot goes on in ever larger rounds until it has used a share of the work that the estimate is going to take.
 
 use super::allocation::{Allocation, Moments, Source, Stratum, allocate};
-use super::branching::Origin;
+use super::branching::{Origin, copy_work};
 use super::classes::{ClassId, FailureSet, MAX_COUNT};
 use super::lasting;
 use super::plan::{Plan, Proposal};
-use super::sampler::{MIN_TRIALS, MIN_WORK, Sample, Sampler, copy_work};
+use super::sampler::{MIN_TRIALS, MIN_WORK, Sample, Sampler};
 use super::shape::Shape;
 use super::survey::{NEGLIGIBLE, Survey};
 use super::weights::COOLDOWN;

@@ -4,6 +4,7 @@
 
 mod plan;
 mod probe;
+mod reading;
 mod root;
 mod sizes;
 mod slots;

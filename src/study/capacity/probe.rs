@@ -2,6 +2,7 @@
 //!
 //! Each limit of each pool becomes an objective of its own, so the ordinary verdicts decide which failures count.
 
+use super::reading::Reading;
 use super::root::Shape;
 use super::sizes::{Pool, Pools, Sizes};
 use super::{Step, Stopped, slots};
@@ -30,24 +31,6 @@ pub(super) enum Gauge<'a> {
 impl Gauge<'_> {
     pub fn pool(self) -> Option<Pool> {
         if let Self::Load(pool) | Self::Slots(pool) = self { Some(pool) } else { None }
-    }
-}
-
-/// The value of a gauge in its worst covered failure.
-#[derive(Clone, Default)]
-pub(super) struct Reading {
-    pub value: f64,
-    pub limit: f64,
-    pub when: Option<String>,
-}
-
-impl Reading {
-    pub fn ratio(&self) -> f64 {
-        if self.value > 0.0 { self.value / self.limit } else { 0.0 }
-    }
-
-    fn of(verdict: &Verdict) -> Self {
-        Self { value: verdict.value, limit: verdict.limit, when: verdict.when.clone().filter(|_| verdict.value > 0.0) }
     }
 }
 

@@ -3,7 +3,7 @@
 //! A guest may also stay down because of its placement rules or its scheduler. So a failure lacks slots only if more
 //! guests run in the same failure when every host has free ones.
 
-use super::probe::Reading;
+use super::reading::Reading;
 use super::sizes::{Pool, Pools};
 use crate::results::{ALWAYS, Loss, Report};
 use crate::scenario::hosts::Hosting;

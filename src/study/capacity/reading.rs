@@ -1,0 +1,21 @@
+//! What a probe of the capacity study measures.
+
+use crate::results::Verdict;
+
+/// The value of a gauge in its worst covered failure.
+#[derive(Clone, Default)]
+pub(super) struct Reading {
+    pub value: f64,
+    pub limit: f64,
+    pub when: Option<String>,
+}
+
+impl Reading {
+    pub fn ratio(&self) -> f64 {
+        if self.value > 0.0 { self.value / self.limit } else { 0.0 }
+    }
+
+    pub fn of(verdict: &Verdict) -> Self {
+        Self { value: verdict.value, limit: verdict.limit, when: verdict.when.clone().filter(|_| verdict.value > 0.0) }
+    }
+}
