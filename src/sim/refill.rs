@@ -1,6 +1,6 @@
 //! Copies of a trial's state that reuse their memory.
 
-/// Implements `Clone` with a `clone_from` that works field by field. The derived one allocates everything anew.
+/// Implements `Clone` with a `clone_from` that works field by field. The derived one allocates every field again.
 macro_rules! clone_in_place {
     ($name:ident { $($field:ident),* $(,)? }) => {
         impl Clone for $name {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Element {
-    /// Whether it works, and for whom.
+    /// Its availability to each caller.
     Service(Service),
     /// Only its utilization.
     Load(Service),

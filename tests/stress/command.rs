@@ -70,3 +70,18 @@ fn an_interrupted_search_is_marked_and_passes_nothing() {
     assert!(report.interrupted && report.objectives[0].verdict != hadr::results::Held::Met);
     assert_says(&view::stress(&report, false, false), &["Interrupted", "tried so far"]);
 }
+
+#[test]
+fn markdown_keeps_further_effects_in_the_row_of_their_pair() {
+    let report = super::report(&super::scenario(
+        "services:
+  db: {instances: 2, failover: {witness: managed, replication: synchronous}, copies: {far: {lag: 30 s}}}
+users: {staff: {count: 100, enter: db}}",
+    ));
+    let text = view::markdown(&report);
+    let further: Vec<&str> = text.lines().filter(|line| line.contains("also ")).collect();
+    assert!(
+        !further.is_empty() && further.iter().all(|line| line.starts_with("| ") && line.contains(", then ")),
+        "{text}"
+    );
+}

@@ -353,3 +353,13 @@ fn a_saved_result_renders_in_every_format() {
     #[cfg(feature = "charts")]
     assert_says(&view::page(&saved), &["without a capacity: &lt;db&gt;", "-P services.web.instances=5", "month 7.0"]);
 }
+
+#[test]
+fn the_growth_option_counts_as_growth_for_the_warnings() {
+    let directory = temp_dir();
+    let text = "{hadr: 1, services: {web: {instances: 3, capacity_each: 100 users}},
+        users: {all: {count: 10, enter: web}}, study: {after: 1 year}}";
+    std::fs::write(directory.path().join("s.yaml"), text).unwrap();
+    let warns = |command: &str| hadr_in(directory.path(), command).stderr.contains("no user group grows");
+    assert!(warns("capacity s.yaml") && !warns("capacity s.yaml --growth 20%"));
+}

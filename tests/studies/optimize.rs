@@ -191,3 +191,11 @@ fn unusable_parameters_are_errors() {
     assert!(matches!(optimize(SHOP, &["a=1..999", "b=1..999"]), Err(Error::Parameters(_))));
     assert!(matches!(optimize(&SHOP.replace("objectives:", "#"), &[]), Err(Error::NoObjectives)));
 }
+
+#[test]
+fn an_interrupted_search_does_not_claim_that_no_design_passes() {
+    let (model, stop) = (model(SHOP), std::sync::atomic::AtomicBool::new(true));
+    let report = Study::new(&model).cancel_on(&stop).optimize(&parse(&["services.web.instances=2..5"])).unwrap();
+    let text = view::recommendation(&report).join("\n");
+    assert!(text.contains("interrupted") && !text.contains("No design"), "{text}");
+}

@@ -4,11 +4,12 @@ use super::classes::{Classes, FailureSet};
 use super::plan::{Plan, Proposal};
 use super::sampler::Sampler;
 use super::shape::Shape;
+use super::survey::Survey;
 use crate::results::Goal;
 use crate::results::amount::YEAR;
-use crate::results::annual::{Measures, Window};
+use crate::results::annual::{MeasureId, Measures, Window};
 use crate::sim::Action;
-use crate::sim::system::System;
+use crate::sim::system::{Component, System};
 use crate::study::context::Context;
 use std::sync::atomic::AtomicBool;
 
@@ -123,5 +124,21 @@ fn merged_blocks_equal_one_block() {
         });
         assert_eq!(merged.len(), 4 + 64);
         assert!(whole.iter().zip(&merged).all(|(a, b)| (a / b - 1.0).abs() < 1e-9), "{whole:?}\n{merged:?}");
+    });
+}
+
+#[test]
+fn a_cut_set_with_one_site_of_a_cluster_is_forced_with_the_other() {
+    let text = "{hadr: 1, places: [a, b, c], users: {all: {count: 1, enter: db}},
+        services: {db: {instances: {a: 2, b: 1}, failover: etcd}}}";
+    with_system(text, &[], 1, |sampler, _| {
+        let with_link = |site: usize| {
+            sampler.classes.set_of(&[Component::Place(sampler.context.system.sites[site]), Component::Link(0)])
+        };
+        let mut survey = Survey::skipped(sampler.measures.len());
+        survey.totals[0] = 1e-6;
+        survey.harmful.insert(with_link(0), [(MeasureId(0), 1e-6)].into());
+        let plan = super::pilot::choose(sampler, &survey, 1_000.0).plan;
+        assert_eq!([0, 1, 2].map(|site| plan.rate_of(&with_link(site)) > 0.0), [true, true, false]);
     });
 }
