@@ -1,6 +1,7 @@
 //! Double failures: the search, objectives that cover them, and their replay by name.
 
 mod command;
+mod extent;
 mod objectives;
 mod replay;
 

@@ -6,7 +6,7 @@ use crate::results::stress::{Effect, rank};
 use std::cmp::Reverse;
 
 /// An effect joins a worse one of its kind if it has at least this share of that one's harm.
-const SIMILAR: f64 = 0.25;
+pub(super) const SIMILAR: f64 = 0.25;
 const SIMILAR_OVERLOAD: f64 = 0.9;
 
 /// An effect in one trial of a pair.
@@ -20,15 +20,11 @@ pub(super) struct TrialEffect {
 }
 
 /// A much smaller effect of the same kind stays apart, so that a rare disaster does not get the frequency of a common
-/// nuisance.
+/// nuisance. The frequencies are added, so `trials` are those of `extent::measure`.
 pub(super) fn merge(mut trials: Vec<TrialEffect>) -> Vec<Effect> {
     trials.shared_sort_by_key(|trial| Reverse(Severity::new(trial.effect.harm, trial.window_length)));
     let mut merged: Vec<Effect> = Vec::new();
-    for (index, TrialEffect { effect, window, .. }) in trials.iter().enumerate() {
-        // The worst trial of a window stands for all of it.
-        if trials[..index].iter().any(|worse| worse.window == *window && worse.effect.is_same_kind(effect)) {
-            continue;
-        }
+    for TrialEffect { effect, .. } in &trials {
         let similar = if effect.metric == Metric::Utilization { SIMILAR_OVERLOAD } else { SIMILAR };
         match merged.iter_mut().find(|known| known.is_same_kind(effect) && effect.harm >= similar * known.harm) {
             Some(known) => {

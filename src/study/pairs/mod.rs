@@ -2,6 +2,7 @@
 
 mod candidate;
 mod effects;
+mod extent;
 mod first;
 mod harm;
 mod pair;

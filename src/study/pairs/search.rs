@@ -53,7 +53,7 @@ impl Search {
         let mut is_finished = vec![false; firsts.all.len()];
         let mut pairs = Vec::new();
         let work = |context: &Context, trial: &mut Trial, index: usize| {
-            (index, trials::run(index, &firsts, &FailureStudy { context, ..*study }, candidates, trial))
+            (index, trials::run(index, &firsts, &FailureStudy { context, ..*study }, candidates, is_exhaustive, trial))
         };
         let take = |(index, found): (usize, Option<Vec<Pair>>)| {
             let Some(found) = found else { return };

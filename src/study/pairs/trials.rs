@@ -2,6 +2,7 @@
 
 use super::candidate::{Candidate, Candidates, representative};
 use super::effects::TrialEffect;
+use super::extent::{self, Probe};
 use super::first::{Alone, First, Firsts};
 use super::harm::Harm;
 use super::pair::{Pair, Worst};
@@ -9,6 +10,7 @@ use super::windows::Window;
 use crate::record::TrialRecord;
 use crate::results::amount::YEAR;
 use crate::results::stress::{Effect, Phase};
+use crate::scenario::value::WEEK;
 use crate::sim::Trial;
 use crate::study::cases::Case;
 use crate::study::failures::FailureStudy;
@@ -17,12 +19,14 @@ use std::collections::BTreeMap;
 /// A smaller rise of an objective's value is rounding error.
 const TOLERANCE: f64 = 1e-6;
 
-/// All pairs that begin with the failure at `index` of `firsts`; none if the study has stopped.
+/// All pairs that begin with the failure at `index` of `firsts`; none if the study has stopped. Their effects have
+/// their frequencies only if it `needs_frequencies`.
 pub(super) fn run(
     index: usize,
     firsts: &Firsts,
     study: &FailureStudy,
     candidates: &Candidates,
+    needs_frequencies: bool,
     trial: &mut Trial,
 ) -> Option<Vec<Pair>> {
     let first = &firsts.all[index];
@@ -44,7 +48,12 @@ pub(super) fn run(
             }
         }
     }
-    Some(pairs)
+    for pair in pairs.iter_mut().filter(|pair| needs_frequencies && !pair.effects.is_empty()) {
+        let alone = second_alone(pair.second, firsts, study);
+        let mut run = |probe| runner.probe(probe, pair.second, &alone, trial);
+        pair.effects = extent::measure(&pair.effects, &first.windows.all, &mut run);
+    }
+    (!study.context.is_stopped()).then_some(pairs)
 }
 
 /// The figures of a second failure on its own. A new primary is also compared with the failure of the initial one.
@@ -94,6 +103,32 @@ impl PairRunner<'_> {
             }
             self.measure_objectives(pair, &tried, window);
         }
+    }
+
+    /// The effects of a further trial, with the frequency of its whole window.
+    fn probe(&self, probe: Probe, second: Candidate, second_alone: &Alone, trial: &mut Trial) -> Vec<Effect> {
+        let system = self.study.context.system;
+        let window = &self.first.windows.all[probe.window];
+        let Some(&second) = window.candidates.iter().find(|own| own.key() == second.key()) else { return Vec::new() };
+
+        // A frequency counts every hour of the week as the worst one. So a delay is harmless only if it also is with
+        // the second failure at its worst time, and the first one moved instead.
+        let has_week = !system.graph.profiled.is_empty() || system.people.iter().any(|person| person.hours.is_some());
+        let moved_to = (self.first.case.at + probe.worst_delay - probe.delay).rem_euclid(WEEK);
+        let moved = (has_week && probe.delay != probe.worst_delay).then(|| self.first.case.shifted(moved_to));
+
+        let mut effects = Vec::new();
+        for first in std::iter::once(&self.first.case).chain(&moved) {
+            let case = self.candidates.extend(first, second, probe.delay);
+            let earlier = (first.at == self.first.case.at).then_some(self.first_record);
+            let record = self.study.mean_times(trial, &case, earlier);
+            let harm = Harm::of(&record, system);
+            effects.extend(
+                self.effects(&PairTrial { second, second_alone, delay: probe.delay, case, record, harm }, trial),
+            );
+        }
+        let per_year = self.frequency(window, second);
+        effects.into_iter().map(|effect| Effect { phases: vec![window.phase], per_year, ..effect }).collect()
     }
 
     /// How often per year the second failure falls into this window of the first.

@@ -251,7 +251,7 @@ impl Observer for Tracer<'_> {
 }
 
 /// The roundest time above `from` and up to `to`, so that a short name states it exactly.
-fn roundest(from: f64, to: f64) -> f64 {
+pub(super) fn roundest(from: f64, to: f64) -> f64 {
     let above =
         |(multiple, divisor): (f64, f64)| (((from + 1e-6) * divisor / multiple).floor() + 1.0) * multiple / divisor;
     let steps = [(3_600.0, 1.0), (600.0, 1.0), (60.0, 1.0), (10.0, 1.0), (1.0, 1.0), (1.0, 10.0), (1.0, 1e3)];

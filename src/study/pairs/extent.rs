@@ -1,0 +1,257 @@
+//! In which part of a window a second failure has an effect.
+//!
+//! The system stays in one state during a window, but its timers run. An outage that outlasts a `tolerate` if it begins
+//! early does not if it begins late. So both ends of a window are tried, and the boundary is found by bisection.
+
+use super::effects::{SIMILAR, TrialEffect};
+use super::windows::{Window, roundest};
+use crate::ordering::SharedSort;
+use crate::results::stress::Effect;
+use std::cmp::Reverse;
+
+/// A boundary is located to this share of the time in which the effect occurs, or to `MIN_STEP` seconds.
+const RESOLUTION: f64 = 0.005;
+const MIN_STEP: f64 = 0.01;
+/// Values within this factor are one level of an effect.
+const SAME_LEVEL: f64 = 1.01;
+/// An effect that fades with the overlap of the failures has no level that lasts. So many brief ones show that.
+const BRIEF_LEVELS: u32 = 2;
+
+/// A further trial of a pair. Delays are in seconds after the first failure.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Probe {
+    pub window: usize,
+    pub delay: f64,
+    /// The delay at which the effect in question is known to be worst.
+    pub worst_delay: f64,
+}
+
+/// Returns one effect for each window, kind and level, with the frequency of the part of the window in which it occurs.
+/// The effects that are `found`, and those that `run` returns, have the frequency of their whole window.
+pub(super) fn measure(
+    found: &[TrialEffect],
+    windows: &[Window],
+    run: &mut dyn FnMut(Probe) -> Vec<Effect>,
+) -> Vec<TrialEffect> {
+    let mut prober = Prober { run, known: Vec::new() };
+    let mut parts = Parts::default();
+    let worst = worst_by_window(found);
+    for trial in &worst {
+        parts.add_window(trial.window, trial.effect.clone(), windows, &mut prober);
+    }
+
+    // An effect can reach into the adjacent window without reaching one of its trials.
+    for TrialEffect { effect, window: source, .. } in worst {
+        for number in [source.checked_sub(1), Some(source + 1)].into_iter().flatten() {
+            let Some(window) = windows.get(number).filter(|_| !parts.has(number, effect)) else { continue };
+            let counted = parts.seconds_like(effect);
+            if window.span.is_empty() || window.length <= RESOLUTION * counted {
+                continue;
+            }
+            let step = (RESOLUTION * counted).max(MIN_STEP).min(window.span.end - window.span.start);
+            let delay = if number > *source { after(window.span.start, step) } else { before(window.span.end, step) };
+            if let Some(adjacent) = prober.effect(Probe { window: number, delay, worst_delay: delay }, effect) {
+                parts.add_window(number, adjacent, windows, &mut prober);
+            }
+        }
+    }
+    parts.all.into_iter().map(|part| part.trial).collect()
+}
+
+/// The worst trial of each kind in each window. The longest windows come first, because they decide how precisely the
+/// others need to be known.
+fn worst_by_window(found: &[TrialEffect]) -> Vec<&TrialEffect> {
+    let mut sorted: Vec<&TrialEffect> = found.iter().collect();
+    sorted.shared_sort_by_key(|trial| Reverse((trial.window_length.to_bits(), (trial.effect.harm as f32).to_bits())));
+    let mut worst: Vec<&TrialEffect> = Vec::new();
+    for trial in sorted {
+        if !worst.iter().any(|known| known.window == trial.window && known.effect.is_same_kind(&trial.effect)) {
+            worst.push(trial);
+        }
+    }
+    worst
+}
+
+/// Runs each probe once, for all kinds of effect.
+struct Prober<'a> {
+    run: &'a mut dyn FnMut(Probe) -> Vec<Effect>,
+    known: Vec<(Probe, Vec<Effect>)>,
+}
+
+impl Prober<'_> {
+    /// The largest effect of the same kind as `like`.
+    fn effect(&mut self, probe: Probe, like: &Effect) -> Option<Effect> {
+        let position = self.known.iter().position(|(known, _)| *known == probe).unwrap_or(self.known.len());
+        if position == self.known.len() {
+            self.known.push((probe, (self.run)(probe)));
+        }
+        let (_, effects) = &self.known[position];
+        effects.iter().filter(|effect| effect.is_same_kind(like)).max_by(|a, b| a.value.total_cmp(&b.value)).cloned()
+    }
+}
+
+struct Part {
+    trial: TrialEffect,
+    seconds: f64,
+}
+
+#[derive(Default)]
+struct Parts {
+    all: Vec<Part>,
+}
+
+impl Parts {
+    fn has(&self, window: usize, like: &Effect) -> bool {
+        self.all.iter().any(|part| part.trial.window == window && part.trial.effect.is_same_kind(like))
+    }
+
+    /// The time so far in which this effect occurs, or one that it would be merged with.
+    fn seconds_like(&self, effect: &Effect) -> f64 {
+        let is_like = |other: &Effect| other.is_same_kind(effect) && other.harm >= SIMILAR * effect.harm;
+        self.all.iter().filter(|part| is_like(&part.trial.effect)).map(|part| part.seconds).sum()
+    }
+
+    fn add_window(&mut self, number: usize, worst: Effect, windows: &[Window], prober: &mut Prober) {
+        let window = &windows[number];
+        let shares = if window.span.is_empty() || window.length == 0.0 {
+            vec![(worst, 1.0)]
+        } else {
+            let elsewhere = self.seconds_like(&worst) / window.length;
+            let samples = vec![Sample { delay: worst.delay, effect: Some(worst.clone()) }];
+            Division { number, window, worst, elsewhere, samples }.levels(prober)
+        };
+        for (effect, share) in shares {
+            let effect = Effect { per_year: share * effect.per_year, ..effect };
+            let trial = TrialEffect { effect, window: number, window_length: window.length };
+            self.all.push(Part { trial, seconds: share * window.length });
+        }
+    }
+}
+
+struct Sample {
+    delay: f64,
+    effect: Option<Effect>,
+}
+
+impl Sample {
+    fn value(&self) -> f64 {
+        self.effect.as_ref().map_or(0.0, |effect| effect.value)
+    }
+}
+
+/// Divides one window by the value of one kind of effect.
+struct Division<'a> {
+    number: usize,
+    window: &'a Window,
+    worst: Effect,
+    /// The time in which a like effect occurs in other windows, relative to the length of this one.
+    elsewhere: f64,
+    /// Sorted by delay. Each stands for the delays that are nearest to it.
+    samples: Vec<Sample>,
+}
+
+impl Division<'_> {
+    /// The effects in the window, each with its share of it. The parts in which the effect is absent, or stays at a much
+    /// lower level, are taken off from the lowest level up. The worst effect stands for the rest.
+    fn levels(mut self, prober: &mut Prober) -> Vec<(Effect, f64)> {
+        self.try_ends(prober);
+        let mut levels = Vec::new();
+        let mut remaining = 1.0;
+        let mut ceiling = f64::NEG_INFINITY;
+        let mut brief_levels = 0;
+        while brief_levels < BRIEF_LEVELS {
+            let above = self.samples.iter().filter(|sample| sample.value() > ceiling);
+            let mildest = above.min_by(|a, b| a.value().total_cmp(&b.value()));
+            let Some(mildest) = mildest.filter(|sample| sample.value() < SIMILAR * self.worst.value) else { break };
+            let effect = mildest.effect.clone();
+            ceiling = SAME_LEVEL * mildest.value();
+
+            self.locate(ceiling, prober);
+            let higher = self.share_above(ceiling);
+            if (remaining - higher) * self.span() <= 2.0 * self.step(ceiling) {
+                brief_levels += 1;
+            } else {
+                levels.extend(effect.map(|effect| (effect, remaining - higher)));
+                remaining = higher;
+            }
+        }
+        assert!(remaining > 0.0, "the worst trial is above every level");
+        levels.push((self.worst, remaining));
+        levels
+    }
+
+    fn try_ends(&mut self, prober: &mut Prober) {
+        let span = &self.window.span;
+        let step = self.step(0.0);
+        if self.worst.delay - span.start > step {
+            self.sample(after(span.start, step), prober);
+        }
+        if span.end - self.worst.delay > step {
+            self.sample(before(span.end, step), prober);
+        }
+    }
+
+    /// Narrows each gap in which the value crosses `ceiling`. The first trial is next to the lower side, which settles
+    /// the usual case of an effect that fades.
+    fn locate(&mut self, ceiling: f64, prober: &mut Prober) {
+        let mut is_first = true;
+        loop {
+            let step = self.step(ceiling);
+            let mut gaps = self.samples.iter().zip(&self.samples[1..]);
+            let crossing =
+                gaps.find(|(a, b)| (a.value() > ceiling) != (b.value() > ceiling) && b.delay - a.delay > step);
+            let Some((earlier, later)) = crossing else { return };
+
+            let gap = later.delay - earlier.delay;
+            let delay = if !is_first {
+                roundest(earlier.delay + 0.4 * gap, earlier.delay + 0.6 * gap)
+            } else if earlier.value() > ceiling {
+                before(later.delay, step)
+            } else {
+                after(earlier.delay, step)
+            };
+            is_first = false;
+            self.sample(delay, prober);
+        }
+    }
+
+    fn sample(&mut self, delay: f64, prober: &mut Prober) {
+        let effect = prober.effect(Probe { window: self.number, delay, worst_delay: self.worst.delay }, &self.worst);
+        let position = self.samples.partition_point(|sample| sample.delay < delay);
+        self.samples.insert(position, Sample { delay, effect });
+    }
+
+    /// The share of the window in which the value exceeds `ceiling`.
+    fn share_above(&self, ceiling: f64) -> f64 {
+        let mut seconds = 0.0;
+        let mut from = self.window.span.start;
+        for (position, sample) in self.samples.iter().enumerate() {
+            let next = self.samples.get(position + 1);
+            let to = next.map_or(self.window.span.end, |next| sample.delay.midpoint(next.delay));
+            if sample.value() > ceiling {
+                seconds += to - from;
+            }
+            from = to;
+        }
+        seconds / self.span()
+    }
+
+    /// To how many seconds a boundary at this value has to be known.
+    fn step(&self, ceiling: f64) -> f64 {
+        (RESOLUTION * (self.elsewhere + self.share_above(ceiling)) * self.span()).max(MIN_STEP)
+    }
+
+    fn span(&self) -> f64 {
+        self.window.span.end - self.window.span.start
+    }
+}
+
+/// A round delay within half a step after a time.
+fn after(time: f64, step: f64) -> f64 {
+    roundest(time + step / 4.0, time + step / 2.0)
+}
+
+/// A round delay within half a step before a time.
+fn before(time: f64, step: f64) -> f64 {
+    roundest(time - step / 2.0, time - step / 4.0)
+}
