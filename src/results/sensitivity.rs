@@ -53,6 +53,12 @@ impl<'a> Sensitivity<'a> {
         Some(Self { inputs, series, matters: comparison.matters })
     }
 
+    /// Whether there are figures for an input when it is halved, and when it is doubled.
+    pub fn tried(&self, input: &Input) -> [bool; 2] {
+        let has_figures = |design: usize| self.series.iter().any(|series| series.points[design].is_some());
+        input.designs.map(|design| design.is_some_and(has_figures))
+    }
+
     /// The inputs with a significant effect on a figure, the strongest first.
     pub fn swings<'s>(&'s self, series: &'s Series) -> Vec<Swing<'s>> {
         let end = |design: usize| {

@@ -24,8 +24,8 @@ impl Setting {
         let value = match key {
             "sla" | "success" => probability(&self.value, |up| 1.0 - factor * (1.0 - up)),
             "beta" | "fails" | "fails_to_start" => probability(&self.value, |share| factor * share),
-            "capacity_each" => amount(&self.value, factor),
-            "count" if is_demand => amount(&self.value, factor),
+            "capacity_each" => amount(&self.value, |capacity| Some(capacity * factor)),
+            "count" if is_demand => amount(&self.value, |count| rounded(count, factor)),
             "count" if self.path.starts_with("people.") || self.path.starts_with("spares.") => {
                 whole(&self.value, factor)
             }
@@ -61,17 +61,22 @@ fn probability(text: &str, scale: impl Fn(f64) -> f64) -> Option<String> {
     (0.0 < share && share < 1.0 && (0.0..=1.0).contains(&scale(share))).then(|| Share(scale(share)).to_string())
 }
 
-fn amount(text: &str, factor: f64) -> Option<String> {
+fn amount(text: &str, scale: impl Fn(f64) -> Option<f64>) -> Option<String> {
     let bare = || text.parse().ok().map(|value| Amount { value, unit: String::new() });
     let Amount { value, unit } = bare().or_else(|| text.trim_matches(['"', '\'']).parse().ok())?;
     // Slots of a host are whole, and decide the placement.
-    (value > 0.0 && !unit.starts_with("instance")).then(|| format!("{} {unit}", value * factor).trim_end().into())
+    let scaled = scale(value).filter(|_| value > 0.0 && !unit.starts_with("instance"))?;
+    Some(format!("{scaled} {unit}").trim_end().into())
 }
 
-/// Rounded up; none if that undoes the change.
 fn whole(text: &str, factor: f64) -> Option<String> {
     let count = f64::from(text.parse::<u32>().ok().filter(|count| *count > 0)?);
-    Some((count * factor).ceil()).filter(|scaled| factor == 1.0 || *scaled != count).map(|scaled| scaled.to_string())
+    rounded(count, factor).map(|scaled| scaled.to_string())
+}
+
+/// The product, rounded up to a whole number; none if that undoes the change.
+fn rounded(count: f64, factor: f64) -> Option<f64> {
+    Some((count * factor).ceil()).filter(|scaled| factor == 1.0 || *scaled != count)
 }
 
 /// A positive duration or a rate, multiplied by `factor`; `None` for any other text.

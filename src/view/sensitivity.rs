@@ -34,10 +34,18 @@ pub(super) fn blocks(report: &Report, study: &Sensitivity, detail: Detail) -> Ve
         let note = "An `sla` or `success` is varied by its complement: halved, 99.9% becomes 99.95%.";
         blocks.push(Block::Paragraph(Ink::Plain, note.into()));
     }
-    let weak: Vec<&str> = study.inputs.iter().map(|input| input.path).filter(|path| !strong.contains(path)).collect();
-    if !weak.is_empty() {
-        let effect = format!("Less than {} and 10%, or within noise, if halved or doubled", time(study.matters));
-        blocks.push(Block::Paragraph(Ink::Plain, format!("{effect}: {}", weak.join(", "))));
+    let small = format!("Less than {} and 10%, or within noise", time(study.matters));
+    let conclusions = [
+        ([true, true], format!("{small}, if halved or doubled")),
+        ([true, false], format!("{small}, if halved; not tried doubled")),
+        ([false, true], format!("{small}, if doubled; not tried halved")),
+    ];
+    for (tried, conclusion) in conclusions {
+        let weak = study.inputs.iter().filter(|input| !strong.contains(input.path) && study.tried(input) == tried);
+        let weak: Vec<&str> = weak.map(|input| input.path).collect();
+        if !weak.is_empty() {
+            blocks.push(Block::Paragraph(Ink::Plain, format!("{conclusion}: {}", weak.join(", "))));
+        }
     }
     blocks
 }
