@@ -16,6 +16,7 @@ mod fit;
 mod generated;
 mod import;
 mod input;
+mod keys;
 mod language;
 mod layers;
 mod limits;

@@ -180,7 +180,10 @@ impl Designs {
             let title = setting.to_string();
             let settings = vec![setting];
             match model.derive(&model.design().name, &settings) {
-                Ok(design) => self.entries.push(Entry { title, design, settings }),
+                Ok(mut design) => {
+                    design.keep_defaults_of(model.design());
+                    self.entries.push(Entry { title, design, settings });
+                }
                 Err(problems) => self.invalid.push((title, first_error(&problems))),
             }
         }

@@ -83,3 +83,9 @@ fn below(shape: &'static Shape, key: &str) -> Option<&'static Shape> {
         _ => None,
     }
 }
+
+/// Removes the `@place` parts of a path: `services.web@lisbon.start` becomes `services.web.start`.
+pub fn without_places(path: &str) -> String {
+    let parts = path.split('@').enumerate();
+    parts.map(|(at, part)| if at == 0 { part } else { part.find('.').map_or("", |dot| &part[dot..]) }).collect()
+}

@@ -29,6 +29,11 @@ impl Scenario {
         self.objectives.values().any(|objective| objective.after() == Some(Kind::Disaster))
     }
 
+    /// Whether any trial corrupts or destroys data, so that there is something to restore.
+    pub(super) fn needs_restores(&self) -> bool {
+        self.has_destruction() || self.incidents.values().flatten().any(|event| !event.corrupt.is_empty())
+    }
+
     /// Whether any trial destroys data.
     pub(crate) fn has_destruction(&self) -> bool {
         let stated =

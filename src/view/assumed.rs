@@ -4,9 +4,14 @@ use super::table::{Cell, Ink, Table};
 use super::title::title;
 use crate::results::{Assumption, Report};
 
+pub(super) const NONE: &str = "The scenario uses no defaults.";
+
 /// Lists all defaults and assumptions by scenario path, starting with those that affect the results.
 pub fn assumed(report: &Report, color: bool) -> String {
     let mut text = title(report, color);
+    if report.assumed.is_empty() {
+        text += &format!("\n{NONE}\n");
+    }
     for table in tables(report).into_iter().flatten() {
         text += &format!("\n{}", table.print(usize::MAX, color));
     }

@@ -8,8 +8,11 @@ const FILES: [&str; 3] = ["files/cluster.yaml", "files/plan.json", "files/state.
 
 #[test]
 fn scenarios_are_valid_and_say_where_each_line_came_from() {
-    for imported in FILES.map(imported) {
-        assert_eq!(model(&imported).warnings().render(false), "");
+    // The state has a load balancer with a single target.
+    let idle_check = "`health_check` has no effect: callers have no other instance of `east` to turn to";
+    for (imported, expected) in FILES.map(imported).into_iter().zip([&[][..], &[], &[idle_check]]) {
+        let warnings: Vec<String> = model(&imported).warnings().iter().map(|own| own.message.clone()).collect();
+        assert_eq!(warnings, expected);
         let settings = imported.scenario.lines().filter(|line| line.starts_with("  ") && !line.starts_with("      "));
         settings.for_each(|line| assert!(line.contains(" # ") || line.contains("guessed:"), "{line}"));
     }

@@ -122,6 +122,8 @@ fn typed_values_get_the_fix_that_was_meant() {
         let others = ["services: {web: {}}", "users: {staff: {count: 1, enter: web}}"];
         let others = others.into_iter().filter(|other| other[..5] != section[..5]).collect::<Vec<_>>().join("\n");
         let text = format!("hadr: 1\n{others}\n{}\n", section.replace("services: {", "services: {db: {}, "));
+        // The hours of a person without work would get a warning of their own.
+        let text = if path.starts_with("people.dba") { text + "assume: {repair: dba}\n" } else { text };
         let found = problems(&text);
         let first = found.iter().min_by_key(|problem| problem.severity == Severity::Warning);
         if first.and_then(|problem| suggestions(&problem.help).first().copied()) != Some(meant) {

@@ -118,7 +118,7 @@ fn the_restore_time_of_a_backup_moves_to_the_service() {
     let text =
         "services: {db: {backups: {b: {every: 1 day, restore_time: 6 h}}}}\nusers: {staff: {count: 1, enter: db}}";
     let text = text.replace(", restore_time: 6 h}}", &format!("}}}}, {}", quoted(text)[0]));
-    let service = &design(&text, &[]).scenario.services["db"];
+    let service = &design(&format!("{text}\nincidents: {{attack: {{corrupt: db}}}}"), &[]).scenario.services["db"];
     assert_eq!(service.restore.as_ref().map(|restore| &restore.duration), Some(&Law::Fixed(Span(21_600.0))));
     assert_eq!(service.backups["b"].duration, Span(0.0));
 }

@@ -63,7 +63,7 @@ fn amounts_and_prices() {
 
 #[test]
 fn commas_in_numbers_survive_flow_style() {
-    let text = "services: {web: {capacities: [4,000 users, 1,000,000 users], start: 1,5 min}}
+    let text = "services: {web: {capacities: [4,000 users, 1,000,000 users], start: 1,5 min, failover: {voters: managed, read_from: all}}}
 users: {staff: {count: 1,000,000,enter: web, writes: 12,5 %}}";
     let scenario = design(text, &[]).scenario;
     let capacities: Vec<f64> = scenario.services["web"].capacities.iter().map(|capacity| capacity.value).collect();
@@ -140,7 +140,7 @@ fn guessed_values_are_assumptions() {
 fn usual_values_are_not_questioned() {
     let scenario = |keys: &str| design(&format!("{STAFF}services: [web]\n{keys}"), &[]).scenario;
     for hours in ["22:00-06:00", "18:00-08:00", "06:00-06:00", "10pm-6:00", "9:00-5pm", "00:00-00:00", "9:00-17:00"] {
-        scenario(&format!("people: {{dba: {{hours: {hours}}}}}"));
+        scenario(&format!("people: {{dba: {{hours: {hours}}}}}\nassume: {{repair: dba}}"));
     }
     for price in ["$1,250/h", "£1,250/h", "€1,200/month", "5,000 EUR/h", "1,200 USD/month", "9 chf/h"] {
         scenario(&format!("places: {{a: {{cost: {price}}}}}"));

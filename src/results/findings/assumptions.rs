@@ -3,11 +3,12 @@
 use super::Candidate;
 use crate::event::{Subject, SubjectKind};
 use crate::ordering::CollectTree;
-use crate::results::cut_set::CauseKind;
+use crate::results::cut_set::{Cause, CauseKind};
 use crate::results::weakness::{TimedPhase, WeaknessKind};
 use crate::results::{Assumption, Held, Metric, Report, Row, Scope, Verdict, overload};
+use crate::scenario::model::{Map, Rates};
 use crate::scenario::value::Span;
-use crate::scenario::{Design, without_place};
+use crate::scenario::{Design, Rate, Scenario, without_place};
 use std::collections::BTreeSet;
 
 /// The annual rows with a `because` whose failure rates are marked.
@@ -128,20 +129,35 @@ fn controls(path: &str, phase: TimedPhase) -> bool {
     }
 }
 
-/// Marks the assumed failure rates of the places and links that lead the top causes of annual downtime.
-pub(super) fn mark_causes(report: &mut Report) {
-    let causes = report.rows.iter().filter(|row| row.scope() == Scope::Year && row.because.is_some());
-    let mut sections = Vec::new();
-    for cut_set in causes.take(TOP_CAUSES).filter_map(|row| report.cut_set(row)) {
-        match cut_set.0.first().map(|cause| cause.kind) {
-            Some(CauseKind::Site) => sections.push("site"),
-            Some(CauseKind::Zone) => sections.push("zone"),
-            Some(CauseKind::Link) => sections.push("link"),
-            _ => {}
+/// Marks the assumed failure rates that the components in the top causes of annual downtime take from `assume`.
+pub(super) fn mark_causes(report: &mut Report, design: &Design) {
+    let rows = report.rows.iter().filter(|row| row.scope() == Scope::Year && row.because.is_some());
+    let mut paths = BTreeSet::new();
+    for cut_set in rows.take(TOP_CAUSES).filter_map(|row| report.cut_set(row)) {
+        for (section, failures) in cut_set.0.iter().filter_map(|cause| failure_modes(cause, &design.scenario)) {
+            let inherited = Rate::ALL.into_iter().filter(|rate| rate.is_inherited_by(failures));
+            paths.extend(inherited.map(|rate| format!("assume.{section}.{}", rate.key())));
         }
     }
     for assumption in report.assumed.iter_mut().filter(|assumption| assumption.assumed) {
-        assumption.decides |= entry(&assumption.path, "assume").is_some_and(|section| sections.contains(&section));
+        assumption.decides |= paths.contains(&assumption.path);
+    }
+}
+
+/// The section of `assume` that completes the failure modes of a cause, and those that it states.
+fn failure_modes<'s>(cause: &Cause, scenario: &'s Scenario) -> Option<(&'static str, Option<&'s Map<Rates>>)> {
+    let subject = &cause.subject;
+    match cause.kind {
+        CauseKind::Instance => {
+            let service = scenario.services.get(subject).filter(|service| service.fails_like_a_server())?;
+            Some(("server", service.failures.as_ref()))
+        }
+        CauseKind::Site => Some(("site", scenario.places.get(subject)?.failures.as_ref())),
+        CauseKind::OnlySite => Some(("site", scenario.places.values().next()?.failures.as_ref())),
+        CauseKind::Zone => Some(("zone", None)),
+        // An implied link is not in the scenario.
+        CauseKind::Link => Some(("link", scenario.links.get(subject).and_then(|link| link.failures.as_ref()))),
+        CauseKind::Maintenance | CauseKind::Release | CauseKind::Outage => None,
     }
 }
 

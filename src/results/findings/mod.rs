@@ -33,7 +33,7 @@ pub fn find(report: &mut Report, design: &Design) {
     all.extend(undrained_maintenance(report, design));
     all.extend(latent_failures(report));
     all.extend(assumptions::decisive(report, design));
-    assumptions::mark_causes(report);
+    assumptions::mark_causes(report, design);
     assumptions::mark_overloads(report);
 
     all.shared_sort_by(|a, b| b.severity.total_cmp(&a.severity));

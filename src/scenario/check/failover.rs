@@ -6,7 +6,7 @@ use crate::phrase::{plural, quote};
 use crate::scenario::cluster::{self, ClusterShape};
 use crate::scenario::data;
 use crate::scenario::find::{find, site};
-use crate::scenario::model::{Detect, Enough, Failback, Failover, OrNever, Replication, Service, Writers, by_size};
+use crate::scenario::model::{Detect, Enough, Failover, OrNever, Replication, Service, Writers, by_size};
 use crate::scenario::value::{Law, Span};
 use crate::scenario::without_place;
 use std::collections::BTreeSet;
@@ -45,7 +45,7 @@ fn group(checker: &mut Checker<'_>, name: &str, service: &Service, failover: &Fa
     if !failover.is_manual() {
         votes(checker, &path, service, failover, shape.members);
     }
-    unused_settings(checker, &path, failover);
+    promotion(checker, &path, failover);
     sizes(checker, &path, &base, failover, shape.members);
     bandwidth(checker, &path, name, &base, failover);
     split_brain(checker, &path, failover, sites(checker, name).len() > 1);
@@ -89,20 +89,11 @@ fn replication(checker: &mut Checker<'_>, path: &str, base: &str, failover: &Fai
     }
 }
 
-fn unused_settings(checker: &mut Checker<'_>, path: &str, failover: &Failover) {
-    let rules = [
-        ("forced_by", failover.decided_by.is_some(), "`decided_by` names who orders a failover"),
-        ("max_failovers", failover.is_manual(), "every failover is manual"),
-        ("prefer_local", matches!(failover.detect, Detect::Election(_)), "an election chooses the primary"),
-        ("failback_check", failover.failback == Failback::Never, "there is no automatic `failback`"),
-        ("witness_role", failover.witness.is_none(), "there is no `witness`"),
-        ("shared_storage", failover.replication.is_none(), "a group without `replication` has no data"),
-    ];
-    for (key, _, reason) in rules.into_iter().filter(|(_, is_unused, _)| *is_unused) {
-        let path = format!("{path}.{key}");
-        if checker.notes.positions.contains_key(&path) {
-            checker.warn(&path, format!("{} has no effect: {reason}", quote(key)), "remove it");
-        }
+/// Without `else`, a promotion that fails would be faster than one that succeeds.
+fn promotion(checker: &mut Checker<'_>, path: &str, failover: &Failover) {
+    if failover.promotion.success.0 < 1.0 && failover.promotion.otherwise.is_none() {
+        let help = "add the time for the manual recovery, such as `else: 1 h`";
+        checker.warn(&format!("{path}.promotion.success"), "a promotion that fails takes no time", help);
     }
 }
 

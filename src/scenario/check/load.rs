@@ -3,7 +3,7 @@
 use super::Checker;
 use crate::phrase::{plural, quote};
 use crate::scenario::find::{carriers, find, said};
-use crate::scenario::model::{Autoscale, Demand, Instances, Map, ReadFrom, Service, SpillOver, Writers};
+use crate::scenario::model::{Autoscale, Demand, Instances, Map, ReadFrom, Service, SpillOver, StandbyServes, Writers};
 use crate::scenario::value::Share;
 
 pub fn check(checker: &mut Checker<'_>) {
@@ -26,6 +26,7 @@ pub fn check(checker: &mut Checker<'_>) {
         without_effect(checker, &path, name, service);
         capacities(checker, &path, service);
         read_from(checker, &format!("{path}.failover.read_from"), service);
+        standby_reads(checker, &format!("{path}.failover.standby_serves"), service);
         if let Some(rule) = service.spill_over {
             spill_over(checker, &format!("{path}.spill_over"), rule, service);
         }
@@ -150,12 +151,21 @@ fn read_from(checker: &mut Checker<'_>, path: &str, service: &Service) {
         checker.error(path, "`read_from` requires a single primary", help);
     } else if service.health_check.is_none() {
         checker.error(path, "nothing detects a failed read replica", "remove `health_check: none`");
-    } else if checker
-        .scenario
-        .users
-        .iter()
-        .all(|(name, users)| users.writes.0 == 1.0 && !checker.is_broken(&format!("users.{name}.writes")))
-    {
+    } else {
+        warn_without_readers(checker, path);
+    }
+}
+
+fn standby_reads(checker: &mut Checker<'_>, path: &str, service: &Service) {
+    let serves_reads = service.failover.as_ref().is_some_and(|own| own.standby_serves == StandbyServes::Reads);
+    if serves_reads && checker.notes.positions.contains_key(path) {
+        warn_without_readers(checker, path);
+    }
+}
+
+fn warn_without_readers(checker: &mut Checker<'_>, path: &str) {
+    let mut groups = checker.scenario.users.iter();
+    if groups.all(|(name, users)| users.writes.0 == 1.0 && !checker.is_broken(&format!("users.{name}.writes"))) {
         checker.warn(path, "no user group reads", "state the share of writes on the users: `writes: 10%`");
     }
 }

@@ -23,18 +23,6 @@ pub fn check(checker: &mut Checker<'_>) {
             }
             _ => {}
         }
-        let via = format!("users.{name}.via");
-        let on_path = users.needs.iter().filter(|(_, need)| need.only != Some(Only::SignIn));
-        let mut entries = on_path.map(|(name, _)| name.as_str()).chain([&*users.enter]);
-        let has_choice =
-            !users.fallback.is_empty() || !users.split.is_empty() || entries.any(|entry| entry.ends_with("@any"));
-        if !has_choice && checker.notes.positions.contains_key(&via) {
-            checker.warn(
-                &via,
-                format!("user group {} has no other entry point to fail over to", quote(name)),
-                "add `fallback` or `split`; users `in` a place also go down with it",
-            );
-        }
         if matches!(&users.via, Via::Dns(dns) if dns.decided_by.is_some()) {
             let help = "with `decided_by`, a person detects the failure: remove one of them";
             checker.without_effect(&format!("users.{name}.via.dns"), "health_check", help);

@@ -10,7 +10,7 @@ use crate::view::recommendation::{recommendation, tradeoff};
 use crate::view::table::Ink;
 use crate::view::title::{inventory, reliability_warnings};
 use crate::view::topology::single_point_names;
-use crate::view::{capacity, impact, objectives, sampling, terms};
+use crate::view::{assumed, capacity, impact, objectives, sampling, terms};
 
 // These limits keep the summary on one printed page. Later sections are complete.
 const RISKS: usize = 6;
@@ -128,7 +128,12 @@ fn assumptions(report: &Report) -> Vec<Block> {
         let origin = if own.assumed { "assumed" } else { "default" };
         settings.push(Setting { name: terms::parameter(&own.path), value: own.value.replace(['{', '}'], ""), origin });
     }
-    let count =
-        format!("The scenario uses {}: see “Sources and assumptions”.", plural(report.assumed.len(), "default"));
-    vec![Block::Heading("Key assumptions".into()), Block::Settings(settings), Block::Paragraph(Ink::Faint, count)]
+    let count = match report.assumed.len() {
+        0 => assumed::NONE.into(),
+        count => format!("The scenario uses {}: see “Sources and assumptions”.", plural(count, "default")),
+    };
+    let mut blocks = vec![Block::Heading("Key assumptions".into())];
+    blocks.extend((!settings.is_empty()).then_some(Block::Settings(settings)));
+    blocks.push(Block::Paragraph(Ink::Faint, count));
+    blocks
 }

@@ -1,0 +1,131 @@
+//! The keys of `assume` that apply to nothing, or that everything replaces.
+
+use super::{REMOVE, Unused};
+use crate::scenario::model::{Map, Rates, Scenario, Service, Via};
+
+/// A time that a failure mode takes from `assume` unless it states its own.
+#[derive(Clone, Copy)]
+pub(crate) enum Rate {
+    Mtbf,
+    Mttr,
+}
+
+impl Rate {
+    pub const ALL: [Self; 2] = [Self::Mtbf, Self::Mttr];
+
+    pub fn key(self) -> &'static str {
+        match self {
+            Self::Mtbf => "mtbf",
+            Self::Mttr => "mttr",
+        }
+    }
+
+    /// Whether a component with these `failures` takes it from `assume`.
+    pub fn is_inherited_by(self, failures: Option<&Map<Rates>>) -> bool {
+        let lacks = |mode: &Rates| match self {
+            Self::Mtbf => mode.mtbf.is_none(),
+            Self::Mttr => mode.mttr.is_none(),
+        };
+        failures.is_none_or(|modes| modes.values().any(lacks))
+    }
+}
+
+impl Service {
+    /// Whether its instances have failure modes that `assume.server` completes.
+    pub(crate) fn fails_like_a_server(&self) -> bool {
+        let has_instances = self.members.is_empty() || !self.copies.is_empty();
+        has_instances && self.sla.is_none() && (self.runs_on.is_none() || self.failures.is_some())
+    }
+}
+
+pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
+    let services = || scenario.services.values();
+    let servers = services().filter(|service| service.fails_like_a_server());
+    let mut servers: Vec<_> = servers.map(|service| service.failures.as_ref()).collect();
+    // Such a service is like one whose only failure mode states everything but its repair time.
+    let all_but_repair_time = Map::from([(String::new(), Rates { mttr: None, ..scenario.assume.server.clone() })]);
+    if services().any(|service| borrows_repair_time(service, scenario)) {
+        servers.push(Some(&all_but_repair_time));
+    }
+    rates(unused, "server", &servers);
+
+    let sites: Vec<_> = scenario.places.values().map(|site| site.failures.as_ref()).collect();
+    rates(unused, "site", &sites);
+
+    let zones = scenario.places.values().filter(|site| site.zones.is_some());
+    rates(unused, "zone", &zones.map(|_| None).collect::<Vec<_>>());
+
+    let mut links: Vec<_> = scenario.links.values().map(|link| link.failures.as_ref()).collect();
+    if has_implied_links(scenario) {
+        links.push(None);
+    }
+    rates(unused, "link", &links);
+
+    let takes_duration = services().any(|service| service.sla.is_some() && service.outage_duration().is_none());
+    // A member that is restarted as a new cluster, after its data was lost, also takes this time.
+    let needs_restores = scenario.needs_restores();
+    let promotes = |service: &Service| !service.copies.is_empty() || needs_restores;
+    let promotes_copies = services().any(|service| service.failover.is_some() && promotes(service));
+    let clients_fail_over = services().any(|service| service.health_check.is_none())
+        || scenario.users.values().any(|users| matches!(users.via, Via::Client));
+    unused.apply(
+        "assume",
+        &[
+            (!takes_duration, &["sla"], "no service has an `sla` without its own `mttr`", REMOVE),
+            (
+                !promotes_copies,
+                &["promotion"],
+                "it applies to `copies`, and there are none",
+                "for the members of a service, set its `failover.promotion`",
+            ),
+            (
+                !clients_fail_over,
+                &["client"],
+                "no client fails over by itself",
+                "remove it, or write `health_check: none` on a service or `via: client` on a user group",
+            ),
+        ],
+    );
+    let reason = "only the duration of an outage comes from `assume.sla`";
+    unused.add("assume.sla", &["mtbf", "tested", "repair"], reason, REMOVE);
+}
+
+/// The defaults of one kind of component. `components` has the `failures` that each one states.
+fn rates(unused: &mut Unused, kind: &str, components: &[Option<&Map<Rates>>]) {
+    if components.is_empty() {
+        return unused.add("assume", &[kind], &format!("no {kind} fails on its own in this design"), REMOVE);
+    }
+    let owner = format!("assume.{kind}");
+    for rate in Rate::ALL {
+        if !components.iter().any(|failures| rate.is_inherited_by(*failures)) {
+            let reason = format!("every {kind} has its own, or never fails");
+            unused.add(&owner, &[rate.key()], &reason, "remove it here, or where it is replaced");
+        }
+    }
+    if components.iter().all(Option::is_some) {
+        let reason = format!("it applies only to a {kind} without its own `mtbf`, `mttr` or `failures`");
+        let help = "move it to their failure modes, under `failures`";
+        unused.add(&owner, &["beta", "fails", "tested", "destroys"], &reason, help);
+        // That of a server also applies to stated failure modes.
+        if kind != "server" {
+            unused.add(&owner, &["repair"], &reason, help);
+        }
+    }
+}
+
+/// Whether an instance that never fails by itself can be down for as long as a server: a spare that has failed to
+/// start, or a guest that an incident crashes.
+fn borrows_repair_time(service: &Service, scenario: &Scenario) -> bool {
+    let mut events = scenario.incidents.values().flatten();
+    let mut is_scripted = || events.any(|event| event.lasts.is_none() && event.crash.len() + event.kill.len() > 0);
+    let has_own = service.failures.iter().flat_map(|modes| modes.values()).any(|mode| mode.fails.is_none());
+    !has_own
+        && service.restart.is_none()
+        && (service.fails_to_start.0 > 0.0 || service.runs_on.is_some() && is_scripted())
+}
+
+/// A site that no link names has one to every other site.
+fn has_implied_links(scenario: &Scenario) -> bool {
+    let is_linked = |site: &String| scenario.links.values().flat_map(|link| &link.between).any(|end| end.0 == *site);
+    scenario.places.len() > 1 && !scenario.places.keys().all(is_linked)
+}

@@ -1,0 +1,157 @@
+//! The settings of failover groups that their other settings leave unused, and those of links that only groups use.
+
+use super::{REMOVE, Unused};
+use crate::scenario::cluster::ClusterShape;
+use crate::scenario::model::{
+    Automatic, Detect, Enough, Failback, Failover, Membership, Replication, Scenario, Service, StandbyServes,
+};
+
+pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
+    let mut is_throttled = false;
+    // Like a `kill`, a shutdown for maintenance leaves a server that refuses connections.
+    let kills = scenario.incidents.values().flatten().any(|event| !event.kill.is_empty());
+    let stops_processes = kills || !scenario.maintenance.is_empty();
+    for (name, service) in &scenario.services {
+        let Some(failover) = &service.failover else { continue };
+        let owner = format!("services.{name}.failover");
+        let shape = ClusterShape::of(scenario, service, failover);
+        decision(unused, &owner, failover);
+        locality(unused, &owner, service, failover, shape, scenario);
+        data(unused, &owner, service, failover, shape);
+        detection(unused, &format!("{owner}.detect"), &failover.detect);
+        if !stops_processes && failover.restart_first.0 > 0.0 {
+            let help = "remove it, or add an incident with `kill`";
+            unused.add(&owner, &["restart_first"], "only whole servers fail, never just a process", help);
+        }
+        is_throttled |= failover.write_rate.is_some();
+    }
+    for name in scenario.links.keys() {
+        unused.apply(
+            &format!("links.{name}"),
+            &[
+                (
+                    !is_throttled,
+                    &["bandwidth"],
+                    "it limits how fast replicas catch up, and no service states its `write_rate`",
+                    "remove it, or add `write_rate` to the `failover` of a replicated service",
+                ),
+                (scenario.places.len() < 3, &["transit"], "there is no third site", REMOVE),
+            ],
+        );
+    }
+}
+
+fn decision(unused: &mut Unused, owner: &str, failover: &Failover) {
+    const MANUAL: &str = "every failover is manual";
+    let has_external_votes = failover.witness.is_some() || failover.voters.is_some();
+    unused.apply(
+        owner,
+        &[
+            (failover.decided_by.is_some(), &["forced_by"], "`decided_by` names who orders a failover", REMOVE),
+            (failover.is_manual(), &["max_failovers", "max_lag", "agree"], MANUAL, REMOVE),
+            (failover.is_manual() && !has_external_votes, &["step_down"], MANUAL, REMOVE),
+            (failover.failback == Failback::Never, &["failback_check"], "there is no automatic `failback`", REMOVE),
+            (failover.witness.is_none(), &["witness_role"], "there is no `witness`", REMOVE),
+            (failover.voters.is_some(), &["voting_members"], "the `voters` vote instead of the members", REMOVE),
+            (
+                failover.standby_serves != StandbyServes::Limited,
+                &["returns_after"],
+                "a standby gives no degraded service",
+                "remove it, or write `standby_serves: limited`",
+            ),
+        ],
+    );
+    if failover.is_manual() && !has_external_votes && !acts_on_detection(failover) {
+        // It still decides how much of the wait is called detection.
+        let message = "`detect` does not change the recovery time: every failover is manual".into();
+        unused.add_misleading(owner, "detect", message, "remove it, and add the time to the `notice` of the person");
+    }
+    if failover.promotion.success.0 == 1.0 {
+        let help = "add the chance that it succeeds, such as `success: 98%`";
+        unused.add(&format!("{owner}.promotion"), &["else"], "a promotion never fails", help);
+    }
+}
+
+/// Whether the members do anything but fail over once they have detected a failure.
+fn acts_on_detection(failover: &Failover) -> bool {
+    failover.standby_serves == StandbyServes::Limited
+        || matches!(failover.replication, Some(Replication::Synchronous(_)))
+        || failover.fencing.is_some()
+        || failover.dynamic_quorum
+        || failover.membership != Membership::Fixed
+}
+
+fn locality(
+    unused: &mut Unused,
+    owner: &str,
+    service: &Service,
+    failover: &Failover,
+    shape: ClusterShape,
+    scenario: &Scenario,
+) {
+    const ONE_SITE: &str = "all members are in one site";
+    let has_one_site = scenario.places.len() == 1;
+    let is_local = has_one_site || shape.sites == 1 && service.copies.is_empty() && service.members.is_empty();
+    unused.apply(
+        owner,
+        &[
+            (
+                matches!(failover.detect, Detect::Election(_)),
+                &["prefer_local"],
+                "an election chooses the primary",
+                REMOVE,
+            ),
+            (
+                failover.automatic == Automatic::WithinSite,
+                &["prefer_local"],
+                "`automatic: within_site` includes it",
+                REMOVE,
+            ),
+            (is_local, &["prefer_local"], ONE_SITE, REMOVE),
+            (has_one_site, &["relay"], ONE_SITE, REMOVE),
+        ],
+    );
+    if is_local {
+        unused.add(&format!("{owner}.promotion"), &["cross_site"], ONE_SITE, REMOVE);
+    }
+}
+
+fn data(unused: &mut Unused, owner: &str, service: &Service, failover: &Failover, shape: ClusterShape) {
+    const NO_DATA: &str = "a group without `replication` has no data";
+    const REPLICATE: &str = "remove it, or add `replication`";
+    let replication = failover.replication.as_ref();
+    let waits_for_majority =
+        matches!(replication, Some(Replication::Synchronous(how)) if how.wait_for == Enough::Majority);
+    unused.apply(
+        owner,
+        &[
+            (replication.is_none(), &["shared_storage", "resync_per_hour"], NO_DATA, REPLICATE),
+            (replication.is_none() && service.copies.is_empty(), &["diverged"], NO_DATA, REPLICATE),
+            (
+                !matches!(replication, Some(Replication::Asynchronous(_))),
+                &["max_lag"],
+                "it applies only to `replication: asynchronous`",
+                REMOVE,
+            ),
+            (!waits_for_majority, &["write_majority"], "it applies only to `wait_for: majority`", REMOVE),
+        ],
+    );
+    if failover.partitions.copies.is_none_or(|copies| copies as usize >= shape.members) && service.members.is_empty() {
+        let help = "remove it, or write fewer `copies` than there are members";
+        unused.add(&format!("{owner}.partitions"), &["replaced_after"], "every member has a copy already", help);
+    }
+}
+
+fn detection(unused: &mut Unused, owner: &str, detect: &Detect) {
+    match detect {
+        Detect::Heartbeat(heartbeat) if heartbeat.reset => {
+            let reason = "a connection reset is detected at once";
+            unused.add(&format!("{owner}.heartbeat"), &["timeout_from_reset"], reason, "add `reset: false`");
+        }
+        Detect::HealthCheck(_) => {
+            let reason = "it applies only to the `health_check` of a service";
+            unused.add(&format!("{owner}.health_check"), &["fail_open", "on_host"], reason, REMOVE);
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,79 @@
+//! The keys whose values a design does not use, such as the `notice` of a person who only repairs.
+//!
+//! Such a value gets a warning if the file states it, and is no assumption if it is a default.
+//! A rule holds for every study and every sequence of failures. Where that is not certain, the value counts as used.
+
+mod defaults;
+mod failover;
+mod people;
+mod services;
+mod users;
+mod warnings;
+
+use super::model::Scenario;
+use crate::phrase::quote;
+pub(crate) use defaults::Rate;
+use std::collections::BTreeMap;
+pub(super) use warnings::Warnings;
+
+const REMOVE: &str = "remove it";
+
+/// The unused keys of a valid design, by path. A key stands for all keys below it, and need not have a value.
+#[derive(Default)]
+pub(super) struct Unused(BTreeMap<String, Cause>);
+
+#[derive(Clone)]
+struct Cause {
+    key: String,
+    message: String,
+    help: &'static str,
+    /// False for a key that is read, but does not do what it seems to.
+    is_unread: bool,
+}
+
+impl Unused {
+    pub fn of(scenario: &Scenario) -> Self {
+        let mut unused = Self::default();
+        defaults::find(scenario, &mut unused);
+        people::find(scenario, &mut unused);
+        services::find(scenario, &mut unused);
+        failover::find(scenario, &mut unused);
+        users::find(scenario, &mut unused);
+        unused
+    }
+
+    /// Whether nothing reads the value at a path.
+    pub fn contains(&self, path: &str) -> bool {
+        self.along(path).any(|(_, cause)| cause.is_unread)
+    }
+
+    /// The keys that are `path` or contain it, the outermost first.
+    fn along(&self, path: &str) -> impl Iterator<Item = (&String, &Cause)> {
+        let ends = path.match_indices('.').map(|(end, _)| end).chain([path.len()]);
+        ends.filter_map(|end| self.0.get_key_value(&path[..end]))
+    }
+
+    /// Adds keys of the object at `owner`. A key keeps the first reason that is given for it.
+    fn add(&mut self, owner: &str, keys: &[&str], reason: &str, help: &'static str) {
+        for &key in keys {
+            let message = || format!("{} has no effect: {reason}", quote(key));
+            let cause = || Cause { key: key.into(), message: message(), help, is_unread: true };
+            self.0.entry(format!("{owner}.{key}")).or_insert_with(cause);
+        }
+    }
+
+    /// Adds a key that lacks its main effect. It gets a warning, but as a default it is still listed.
+    fn add_misleading(&mut self, owner: &str, key: &str, message: String, help: &'static str) {
+        self.0.entry(format!("{owner}.{key}")).or_insert(Cause { key: key.into(), message, help, is_unread: false });
+    }
+
+    /// Applies a table of rules to the object at `owner`.
+    fn apply(&mut self, owner: &str, rules: &[Rule<'_>]) {
+        for (_, keys, reason, help) in rules.iter().filter(|(holds, ..)| *holds) {
+            self.add(owner, keys, reason, help);
+        }
+    }
+}
+
+/// Whether it holds, the keys that are then unused, the reason, and how to fix it.
+type Rule<'a> = (bool, &'a [&'a str], &'a str, &'static str);

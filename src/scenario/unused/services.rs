@@ -1,0 +1,282 @@
+//! The keys of services, and of their health checks and maintenance, that their role in the design leaves unused.
+//!
+//! All places of an `in_each` are taken together here: a service counts as called if it is called in any of them.
+
+use super::{REMOVE, Unused};
+use crate::phrase::quote;
+use crate::scenario::find::callers;
+use crate::scenario::model::{HealthCheck, Map, Need, Overload, Rates, ReadFrom, Scenario, Service, Standby, Writers};
+use crate::scenario::value::Law;
+use crate::scenario::without_place;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Services by the names that the file declares.
+type Names<'s> = BTreeSet<&'s str>;
+
+/// What the rest of a design does with its services.
+struct Roles<'s> {
+    /// Named as an entry point, a dependency or a member.
+    called: Names<'s>,
+    /// Those that the requests of users can reach.
+    loaded: Names<'s>,
+    hosts: Names<'s>,
+    /// Host pools with a guest that states no `start`.
+    starting_guests: Names<'s>,
+    members: Names<'s>,
+    /// Those whose process an incident kills.
+    killed: Names<'s>,
+    /// Those that can have a failure that users report: their own, or that of a member.
+    reported: Names<'s>,
+}
+
+pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
+    let roles = Roles::of(scenario);
+    let needs_restores = scenario.needs_restores();
+    let mut inherits_check = false;
+    for (name, service) in &scenario.services {
+        let owner = format!("services.{name}");
+        let name = without_place(name);
+        traffic(unused, &owner, name, service, &roles, scenario);
+        recovery(unused, &owner, name, service, &roles, scenario);
+        if !needs_restores {
+            restores(unused, &owner, service);
+        }
+        if ignores_check(service) && !roles.members.contains(name) {
+            let reason = format!("callers of {} follow its failover, without a check", quote(name));
+            unused.add(&owner, &["health_check"], &reason, "remove it; `failover.detect` sets the detection time");
+        }
+        if is_only_target(service, scenario) && !roles.members.contains(name) {
+            let reason = format!("callers have no other instance of {} to turn to", quote(name));
+            unused.add(&owner, &["health_check"], &reason, "remove it, or add instances");
+        }
+        let uses_check = !unused.contains(&format!("{owner}.health_check"));
+        inherits_check |= uses_check && !service.health_check_is_stated && service.members.is_empty();
+        if let Some(check) = &service.health_check {
+            let owner = format!("{owner}.health_check");
+            fixed_detection(unused, &owner, check);
+            if service.runs_on.is_none() {
+                unused.add(&owner, &["on_host"], &format!("{} has no hosts", quote(name)), REMOVE);
+            }
+        }
+    }
+    if !inherits_check {
+        unused.add("assume", &["health_check"], "every service that needs one has its own", REMOVE);
+    }
+    if let Some(check) = &scenario.assume.health_check {
+        fixed_detection(unused, "assume.health_check", check);
+    }
+    for (name, maintenance) in &scenario.maintenance {
+        let maintained = callers(scenario, &maintenance.of).into_iter().map(|name| &scenario.services[name]);
+        let instances: usize = maintained.map(|service| size(service, scenario)).sum();
+        if instances == 1 && maintenance.max_unavailable > 1 {
+            unused.add(&format!("maintenance.{name}"), &["max_unavailable"], "there is only one instance", REMOVE);
+        }
+    }
+}
+
+/// Whether a service is a failover group whose callers neither find its primary nor its replicas by a health check,
+/// and cannot choose the same service in another place.
+fn ignores_check(service: &Service) -> bool {
+    let Some(failover) = &service.failover else { return false };
+    let finds_primary = service.health_check_is_stated && failover.writers == Writers::One;
+    !finds_primary && failover.read_from == ReadFrom::Primary && service.in_each.is_empty()
+}
+
+/// Whether a service has one instance, which gets all requests whatever its health check says.
+fn is_only_target(service: &Service, scenario: &Scenario) -> bool {
+    let fails_open = service.health_check.as_ref().is_some_and(|check| check.fail_open != Some(false));
+    let is_single = service.members.is_empty() && service.in_each.is_empty() && size(service, scenario) == 1;
+    fails_open && is_single && service.failover.is_none()
+}
+
+/// The keys that only a restore reads.
+fn restores(unused: &mut Unused, owner: &str, service: &Service) {
+    let reason = "nothing corrupts or destroys data, so there is no restore";
+    let help = "add an incident with `corrupt` or `destroy`, or an objective with `after: disaster`";
+    unused.add(&format!("{owner}.restore"), &["noticed_after", "decided_by", "duration"], reason, help);
+    for copy in service.copies.keys() {
+        unused.add(&format!("{owner}.copies.{copy}"), &["delay", "restore"], reason, help);
+    }
+}
+
+/// The keys of a health check that its `noticed_after` replaces.
+pub(super) fn fixed_detection(unused: &mut Unused, owner: &str, check: &HealthCheck) {
+    if check.noticed_after.is_some() {
+        let keys = ["interval", "interval_from", "timeout", "unhealthy_threshold", "healthy_threshold", "on_host"];
+        unused.add(owner, &keys, "`noticed_after` states the detection time", "remove one of them");
+    }
+}
+
+fn traffic(unused: &mut Unused, owner: &str, name: &str, service: &Service, roles: &Roles<'_>, scenario: &Scenario) {
+    let is_idle = !roles.loaded.contains(name);
+    let counts_requests = !roles.hosts.contains(name) && service.autoscale.is_none();
+    let has_one_server = service.members.is_empty() && size(service, scenario) == 1;
+    let has_one_primary = service.failover.as_ref().is_some_and(|failover| {
+        let has_one_partition = failover.partitions.count.iter().all(|count| *count == 1);
+        has_one_partition && failover.writers == Writers::One && failover.read_from == ReadFrom::Primary
+    });
+    let quoted = quote(name);
+    let idle = format!("no requests reach {quoted}");
+    let call_it = "remove it, or add the service to the `needs` of its callers";
+    unused.apply(
+        owner,
+        &[
+            (is_idle && counts_requests, &["capacity_each", "capacities", "overload"], &idle, call_it),
+            (is_idle, &["sign_in_rate_each", "retries", "sticky", "spill_over"], &idle, call_it),
+            (!roles.called.contains(name), &["health_check"], &format!("nothing calls {quoted}"), call_it),
+            (
+                !service.members.is_empty() && service.failover.is_none(),
+                &["health_check"],
+                "the members have their own",
+                REMOVE,
+            ),
+            (
+                service.retries > 0 && (has_one_server || has_one_primary),
+                &["retries"],
+                &format!("a retry goes to another instance, and only one of {quoted} serves requests"),
+                REMOVE,
+            ),
+            (service.sticky && has_one_server, &["sticky"], &format!("{quoted} has only one instance"), REMOVE),
+        ],
+    );
+}
+
+fn recovery(unused: &mut Unused, owner: &str, name: &str, service: &Service, roles: &Roles<'_>, scenario: &Scenario) {
+    let is_cold = service.failover.as_ref().is_some_and(|failover| failover.standby == Standby::Cold);
+    let starts_cold = is_cold || roles.members.contains(name);
+    let can_be_stopped = service.overload == Overload::Crash || starts_cold && service.fails_to_start.0 > 0.0;
+    let process_can_die = service.runs_on.is_some() || can_be_stopped || roles.killed.contains(name);
+    let quoted = quote(name);
+    unused.apply(
+        owner,
+        &[
+            (
+                !starts_cold && service.fails_to_start.0 > 0.0,
+                &["fails_to_start"],
+                &format!("{quoted} is neither a spare nor a cold standby"),
+                "remove it, or write `standby: cold` in its `failover`, or list it in the `members` of a service",
+            ),
+            (
+                !roles.reported.contains(name),
+                &["reported_after"],
+                &format!("{quoted} has no hidden or gray failure"),
+                "remove it, or add a failure mode with `tested` or `fails`",
+            ),
+        ],
+    );
+    if !process_can_die {
+        // It still decides which phase the `start` of an instance belongs to.
+        let message = format!("`restart` never happens: only whole servers of {quoted} fail, never just the process");
+        let help = "add a failure mode with this time as its `mttr`, or an incident with `kill`";
+        unused.add_misleading(owner, "restart", message, help);
+    }
+    if !roles.starting_guests.contains(name) {
+        unused.add(&format!("{owner}.reschedule"), &["start"], "every guest states its own", REMOVE);
+    }
+    for (mode, rates) in service.failures.iter().flatten().filter(|_| size(service, scenario) == 1) {
+        // With aging, two failure processes differ from one of their combined rate.
+        let mtbf = rates.mtbf.as_ref().or(scenario.assume.server.mtbf.as_ref());
+        if matches!(mtbf, Some(Law::Fixed(_) | Law::Exponential(_))) && rates.beta.is_some_and(|beta| beta.0 > 0.0) {
+            let reason = format!("it couples the instances of one service, and {quoted} has only one");
+            let help = "remove it, or spread one service over the places with `in`";
+            unused.add(&format!("{owner}.failures.{mode}"), &["beta"], &reason, help);
+        }
+    }
+}
+
+/// The most instances that a service can have, with its copies.
+fn size(service: &Service, scenario: &Scenario) -> usize {
+    service.count(scenario).max(service.stated()) + service.copies.len()
+}
+
+impl<'s> Roles<'s> {
+    fn of(scenario: &'s Scenario) -> Self {
+        let services = || scenario.services.values();
+        let guests = |filter: fn(&&Service) -> bool| {
+            services().filter(filter).flat_map(Service::host_pools).map(|pool| declared(pool)).collect::<Names<'s>>()
+        };
+        let members: Names<'s> = services().flat_map(|own| &own.members).map(|member| declared(member)).collect();
+        let entries = entries(scenario);
+
+        let user_needs = scenario.users.values().map(|users| &users.needs);
+        let needs = services().map(|service| &service.needs).chain(user_needs);
+        let mut called: Names<'s> = needs.flat_map(Map::keys).map(|need| declared(need)).collect();
+        called.extend(members.iter().chain(&entries));
+
+        let events = scenario.incidents.values().flatten();
+        Self {
+            called,
+            loaded: loaded(scenario, entries),
+            hosts: guests(|_| true),
+            starting_guests: guests(|guest| guest.start.is_none()),
+            members,
+            killed: events.flat_map(|event| &event.kill).map(|instance| declared(instance)).collect(),
+            reported: reported(scenario),
+        }
+    }
+}
+
+/// `web` for `web@any` or `web/2`.
+fn declared(reference: &str) -> &str {
+    reference.split(['@', '/']).next().unwrap_or_default()
+}
+
+/// The dependencies that receive requests.
+fn requested(needs: &Map<Need>) -> impl Iterator<Item = &str> {
+    needs.iter().filter(|(_, need)| need.only.is_none()).map(|(name, _)| declared(name))
+}
+
+/// The services to which users send requests directly, and those to which an operator can redirect any.
+fn entries(scenario: &Scenario) -> Vec<&str> {
+    let mut entries = Vec::new();
+    for users in scenario.users.values() {
+        entries.extend(users.fallback.iter().chain([&users.enter]).map(|entry| declared(entry)));
+        entries.extend(users.split.keys().map(|entry| declared(entry)));
+        entries.extend(requested(&users.needs));
+    }
+    entries.extend(scenario.features.values().flat_map(|feature| requested(&feature.needs)));
+    let steps = scenario.runbooks.values().flat_map(|runbook| &runbook.steps).map(|step| &step.orders);
+    let events = scenario.incidents.values().flatten().map(|event| &event.orders);
+    entries.extend(steps.chain(events).filter_map(|orders| orders.repoint.as_ref()?.to.as_deref()).map(declared));
+    entries
+}
+
+/// The services that requests reach from `entries`.
+fn loaded<'s>(scenario: &'s Scenario, entries: Vec<&'s str>) -> Names<'s> {
+    let mut by_name: BTreeMap<&str, Vec<&Service>> = BTreeMap::new();
+    for (name, service) in &scenario.services {
+        by_name.entry(without_place(name)).or_default().push(service);
+    }
+    let mut loaded: Names<'s> = entries.iter().copied().collect();
+    let mut visited = Names::new();
+    let mut pending = entries;
+    while let Some(name) = pending.pop() {
+        if !visited.insert(name) {
+            continue;
+        }
+        for service in by_name.get(name).into_iter().flatten() {
+            for next in requested(&service.needs).chain(service.members.iter().map(|member| declared(member))) {
+                loaded.insert(next);
+                pending.push(next);
+            }
+            // A guest inherits the dependencies of its hosts, which get no requests themselves.
+            pending.extend(service.host_pools().map(|pool| declared(pool)));
+        }
+    }
+    loaded
+}
+
+fn reported(scenario: &Scenario) -> Names<'_> {
+    let is_hidden = |mode: &Rates| mode.tested.is_some() || mode.fails.is_some();
+    let has_hidden_mode = |service: &Service| match &service.failures {
+        Some(modes) => modes.values().any(is_hidden),
+        None => is_hidden(&scenario.assume.server),
+    };
+    let services = || scenario.services.iter().map(|(name, service)| (without_place(name), service));
+    let mut own: Names<'_> = services().filter(|(_, service)| has_hidden_mode(service)).map(|(name, _)| name).collect();
+    own.extend(scenario.bad_releases.values().flat_map(|release| &release.of).map(|name| declared(name)));
+    let groups = services().filter(|(_, service)| service.members.iter().any(|member| own.contains(declared(member))));
+    let groups: Vec<&str> = groups.map(|(name, _)| name).collect();
+    own.extend(groups);
+    own
+}

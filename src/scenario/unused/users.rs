@@ -1,0 +1,123 @@
+//! The keys of user groups, features and objectives that make a distinction which the design does not have.
+
+use super::{REMOVE, Unused, people, services};
+use crate::phrase::quote;
+use crate::scenario::model::{
+    Failover, Objective, Only, Planned, ReadFrom, Scenario, ServedAt, Since, StandbyServes, Users, Via,
+};
+
+const NEVER_DEGRADED: &str = "service is never degraded";
+const DEGRADE: &str = "remove it, or say what degrades the service, as with `then: limited` on a dependency";
+
+pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
+    let serves_reads = |failover: &Failover| {
+        failover.read_from != ReadFrom::Primary || failover.standby_serves == StandbyServes::Reads
+    };
+    let separates_reads = groups(scenario).any(serves_reads);
+    for (name, users) in &scenario.users {
+        let owner = format!("users.{name}");
+        unused.apply(
+            &owner,
+            &[
+                (
+                    !has_choice(users),
+                    &["via"],
+                    &format!("user group {} has no other entry point to fail over to", quote(name)),
+                    "add `fallback` or `split`; users `in` a place also go down with it",
+                ),
+                (
+                    !separates_reads && users.writes.0 < 1.0,
+                    &["writes"],
+                    "no service treats reads and writes differently",
+                    "remove it, or add `read_from` or `standby_serves: reads` to a `failover`",
+                ),
+            ],
+        );
+        entry_check(unused, &format!("{owner}.via"), &users.via);
+    }
+    let can_degrade = can_degrade(scenario);
+    for (name, feature) in &scenario.features {
+        let uses = |users: &Users| users.features.as_ref().is_none_or(|own| own.iter().any(|one| one.0 == *name));
+        unused.apply(
+            &format!("features.{name}"),
+            &[
+                (
+                    !scenario.users.values().any(uses),
+                    &["needs", "works_in_limited_mode"],
+                    &format!("no user group has the feature {}", quote(name)),
+                    "add it to the `features` of a user group",
+                ),
+                (!can_degrade && feature.works_in_limited_mode, &["works_in_limited_mode"], NEVER_DEGRADED, DEGRADE),
+            ],
+        );
+    }
+    objectives(scenario, unused, can_degrade);
+}
+
+fn groups(scenario: &Scenario) -> impl Iterator<Item = &Failover> {
+    scenario.services.values().filter_map(|service| service.failover.as_ref())
+}
+
+/// Whether a user group can be sent to another entry point.
+fn has_choice(users: &Users) -> bool {
+    let on_path = users.needs.iter().filter(|(_, need)| need.only != Some(Only::SignIn));
+    let mut entries = on_path.map(|(name, _)| name.as_str()).chain([&*users.enter]);
+    !users.fallback.is_empty() || !users.split.is_empty() || entries.any(|entry| entry.ends_with("@any"))
+}
+
+fn entry_check(unused: &mut Unused, via: &str, method: &Via) {
+    let (owner, check) = match method {
+        Via::Dns(dns) if dns.decided_by.is_some() => {
+            return unused.add(&format!("{via}.dns"), &["health_check"], "a person detects the failure", REMOVE);
+        }
+        Via::Dns(dns) => (format!("{via}.dns.health_check"), &dns.health_check),
+        Via::LoadBalancer(balancer) => (format!("{via}.load_balancer.health_check"), &balancer.health_check),
+        Via::Client => return,
+    };
+    unused.add(&owner, &["fail_open", "on_host"], "it applies only to the `health_check` of a service", REMOVE);
+    services::fixed_detection(unused, &owner, check);
+}
+
+fn can_degrade(scenario: &Scenario) -> bool {
+    let mut needs = scenario.services.values().flat_map(|service| service.needs.values());
+    let mut steps = scenario.runbooks.values().flat_map(|runbook| &runbook.steps);
+    needs.any(|need| need.then.is_some())
+        || steps.any(|step| step.users_meanwhile.is_some())
+        || groups(scenario).any(|failover| failover.standby_serves == StandbyServes::Limited)
+}
+
+fn objectives(scenario: &Scenario, unused: &mut Unused, can_degrade: bool) {
+    let has_operators = !people::operators(scenario).is_empty();
+    for (name, objective) in &scenario.objectives {
+        let (owner, level) = match objective {
+            Objective::Rto(rto) => {
+                let owner = format!("objectives.{name}.rto");
+                if rto.since == Since::Decision && !has_operators {
+                    unused.add(&owner, &["since"], "no operator decides anything", REMOVE);
+                }
+                (owner, rto.level)
+            }
+            Objective::Availability(availability) => {
+                let owner = format!("objectives.{name}.availability");
+                if availability.planned == Planned::Excluded && scenario.maintenance.is_empty() {
+                    unused.add(&owner, &["planned"], "there is no `maintenance`", "remove it, or add the maintenance");
+                }
+                (owner, availability.level)
+            }
+            Objective::Rpo(_) | Objective::Utilization(_) => continue,
+        };
+        let is_feature = |of: &str| scenario.features.contains_key(of) && !scenario.users.contains_key(of);
+        unused.apply(
+            &owner,
+            &[
+                (
+                    objective.of().is_some_and(is_feature),
+                    &["level"],
+                    "a feature either works or does not",
+                    "remove it; `works_in_limited_mode` says whether the feature works in degraded service",
+                ),
+                (!can_degrade && level == ServedAt::Full, &["level"], NEVER_DEGRADED, DEGRADE),
+            ],
+        );
+    }
+}

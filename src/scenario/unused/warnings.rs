@@ -1,0 +1,83 @@
+//! Warns of the stated values that no design of a file uses.
+//!
+//! Variants, `like`, `in_each` and anchors copy values. A value counts if any of its copies does.
+
+use super::{Cause, Unused};
+use crate::scenario::model::Scenario;
+use crate::scenario::path::without_places;
+use crate::scenario::problem::{Place, Problems};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+/// Identifies a stated value in all of its copies. A setting takes the position of the object that it changes, so the
+/// position alone is not enough.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Statement {
+    place: Place,
+    key: String,
+}
+
+/// A stated key that one design does not use.
+struct Candidate {
+    variant: String,
+    path: String,
+    place: Place,
+    cause: Cause,
+    /// The key itself, and those below it.
+    statements: Vec<Statement>,
+}
+
+#[derive(Default)]
+pub struct Warnings {
+    candidates: Vec<Candidate>,
+    used: HashSet<Statement>,
+}
+
+impl Warnings {
+    /// Adds a design. `positions` has the paths of its stated values.
+    pub fn add(&mut self, variant: &str, scenario: &Scenario, unused: &Unused, positions: &HashMap<String, Place>) {
+        let mut candidates = BTreeMap::new();
+        for (path, &place) in positions.iter().filter(|(path, _)| !is_alias(path, scenario)) {
+            let key = path.rsplit('.').next().unwrap_or_default();
+            let statement = Statement { place, key: key.into() };
+            let Some((owner, cause)) = unused.along(path).next() else {
+                self.used.insert(statement);
+                continue;
+            };
+            let Some(&place) = positions.get(owner) else { continue };
+            let candidate = candidates.entry(owner).or_insert_with(|| Candidate {
+                variant: variant.into(),
+                path: without_places(owner),
+                place,
+                cause: cause.clone(),
+                statements: Vec::new(),
+            });
+            candidate.statements.push(statement);
+        }
+        self.candidates.extend(candidates.into_values());
+    }
+
+    /// Keeps only the keys that contain one of these paths, or are below one.
+    pub fn restrict_to(&mut self, paths: &[String]) {
+        let contains = |outer: &str, inner: &str| format!("{inner}.").starts_with(&format!("{outer}."));
+        self.candidates.retain(|own| paths.iter().any(|path| contains(path, &own.path) || contains(&own.path, path)));
+    }
+
+    pub fn report(self, problems: &mut Problems) {
+        let mut reported = HashSet::new();
+        for Candidate { variant, place, cause, statements, .. } in self.candidates {
+            let counts = statements.iter().any(|statement| self.used.contains(statement));
+            if !counts && reported.insert((place, cause.key.clone())) {
+                problems.variant = variant;
+                problems.warn(place, cause.message, cause.help);
+            }
+        }
+        problems.variant.clear();
+    }
+}
+
+/// Whether a path leaves out the place of a service with `in_each`. It then repeats the position of one that has it.
+fn is_alias(path: &str, scenario: &Scenario) -> bool {
+    let Some(rest) = path.strip_prefix("services.") else { return false };
+    let mut ends = rest.match_indices('.').map(|(end, _)| end).chain([rest.len()]);
+    !ends.any(|end| scenario.services.contains_key(&rest[..end]))
+}
