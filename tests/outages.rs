@@ -90,12 +90,45 @@ fn a_managed_service_states_its_outage_duration() {
     assert_eq!(report.losses[0].lasts, 1800.0);
 }
 
+/// Of outages with the mean 2 h, the share exp(-t / 2 h) comes after their first t.
 #[test]
-fn a_dependency_that_hides_outages_gives_a_warning() {
-    for (need, warnings) in [("{}", 0), ("{then: limited}", 1), ("{tolerate: 1 min}", 1)] {
-        let text = scenario(&format!("web: {{in: a, needs: {{db: {need}}}}}, db: {{in: a, {OUTAGES}}}"));
-        let found = read(&text, &[]).warnings.render(false);
-        assert_eq!(found.matches("the `outages` of `db` do not affect `web`").count(), warnings, "{found}");
+fn outages_pass_through_a_dependency_after_its_tolerance() {
+    let db = format!("db: {{in: a, failures: {{}}, {OUTAGES}}}");
+    let caller = |name: &str, need: &str| format!("{name}: {{in: a, failures: {{}}, needs: {{{need}}}}}");
+    let web = caller("web", "db: {tolerate: 1 h}");
+    let chain = format!("{}, {}", caller("web", "api: {tolerate: 1 h}"), caller("api", "db: {tolerate: 1 h}"));
+    let indirect = format!("{}, {}", caller("web", "api: {tolerate: 1 h}"), caller("api", "db: {}"));
+    for (callers, hours) in [(web, 1.0_f64), (chain, 2.0), (indirect, 1.0)] {
+        let text = scenario(&format!("{callers}, {db}"));
+        assert_eq!(read(&text, &[]).warnings.render(false), "");
+        let report = year(&text);
+        assert_estimates(annual(&report, Metric::Unavailability), 0.01 * (-hours / 2.0).exp());
+        assert_eq!(causes(&report), ["db outage: history"]);
+    }
+}
+
+#[test]
+fn outages_behind_then_degrade_the_requests_that_they_fail() {
+    for (need, share) in [("then: limited", 1.0), ("then: limited, tolerate: 1 h", (-0.5_f64).exp())] {
+        let db = "db: {in: a, failures: {}, outages: {history: {mtbf: 198 h, mttr: 2 h, fails: 40%}}}";
+        let report = year(&scenario(&format!("web: {{in: a, failures: {{}}, needs: {{db: {{{need}}}}}}}, {db}")));
+        assert_eq!(annual(&report, Metric::Unavailability).value, 0.0);
+        let is_degraded = |row: &&Row| row.metric == Metric::Unavailability && row.feature.is_some();
+        assert_estimates(report.rows.iter().find(is_degraded).expect("degraded service"), 0.004 * share);
+    }
+}
+
+/// A gray failure is reported when the tolerance ends, and is then repaired in 2 h. The pool always refuses 30%.
+#[test]
+fn other_failing_requests_pass_through_a_dependency_too() {
+    for (db, exact) in [
+        ("failures: {slow: {mtbf: 197 h, mttr: 2 h, fails: 50%}}", 0.005),
+        ("failures: {}, capacity_each: 70 users, overload: refuse", 0.3),
+    ] {
+        let web = "web: {in: a, failures: {}, needs: {db: {tolerate: 1 h}}}";
+        let report = year(&scenario(&format!("{web}, db: {{in: a, {db}}}")));
+        let value = annual(&report, Metric::Unavailability).value;
+        assert!((value / exact - 1.0).abs() < 0.1, "{db}: {value}");
     }
 }
 

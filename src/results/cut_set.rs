@@ -30,6 +30,8 @@ pub(crate) enum CauseKind {
     Release,
     /// A service-wide outage.
     Outage,
+    /// No copy of a service's data is left, so it stays down for the rest of the trial.
+    DataLoss,
 }
 
 /// What precedes the name of a service in maintenance: in a saved row, and in views.
@@ -45,7 +47,12 @@ impl CutSet {
     /// The name of the simulated failure that is this cut set, if it is one component other than an instance.
     pub fn failure(&self) -> Option<String> {
         match &self.0[..] {
-            [Cause { kind: CauseKind::Instance | CauseKind::Maintenance | CauseKind::OnlySite, .. }] => None,
+            [
+                Cause {
+                    kind: CauseKind::Instance | CauseKind::Maintenance | CauseKind::OnlySite | CauseKind::DataLoss,
+                    ..
+                },
+            ] => None,
             [Cause { count: 1, .. }] => Some(self.to_string()),
             _ => None,
         }
@@ -76,6 +83,7 @@ impl Cause {
             CauseKind::Zone => format!("zone {subject}"),
             CauseKind::Link => format!("link {subject}"),
             CauseKind::Release => format!("release {subject}"),
+            CauseKind::DataLoss => format!("loss of all data of {subject}"),
         };
         match self.count {
             1 => name,

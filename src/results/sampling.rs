@@ -39,6 +39,9 @@ pub struct Caveat {
     pub feature: Option<String>,
     /// A share, as each kind defines it; none if it is unknown.
     pub value: Option<f64>,
+    /// The service whose total loss of data makes the figure depend on the horizon, if that is the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) lost_data: Option<String>,
 }
 
 /// Why an annual estimate is less reliable than it looks.

@@ -53,9 +53,15 @@ fn sentence(caveats: &[(&SamplingSummary, &Caveat)]) -> String {
         CaveatKind::UntriedCombinations => {
             format!("Untried failure combinations could add {} per year ({subject}).", time(value * YEAR))
         }
-        CaveatKind::DependsOnHorizon => format!(
-            "Downtime depends on study.year.horizon ({subject}): it changes over the years, as when a failover has no failback or components age."
-        ),
+        CaveatKind::DependsOnHorizon => match &caveat.lost_data {
+            Some(service) => format!(
+                "All data of {} can be lost, and that outage never ends, so downtime grows with study.year.horizon ({subject}).",
+                cut(&one_line(service), NAME)
+            ),
+            None => format!(
+                "Downtime depends on study.year.horizon ({subject}): it changes over the years, as when a failover has no failback or components age."
+            ),
+        },
         CaveatKind::NoOutages => format!("No outage was seen, so the figure is an upper bound ({subject})."),
     }
 }

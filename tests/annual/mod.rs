@@ -1,7 +1,9 @@
 //! The annual estimate and the statistical verdicts, against closed forms.
 
+mod delayed;
 mod generated;
 mod placement;
+mod planned;
 mod solved;
 
 use crate::support::{NEVER, baseline};

@@ -4,8 +4,8 @@
 //! an outage, and too few while it outlasts a repair or during a failback.
 
 use super::cut_set::{Components, generalize};
-use crate::sim::Trial;
-use crate::sim::system::{Component, Kind, System};
+use crate::sim::system::{Component, Kind, Service, System};
+use crate::sim::{Lacks, Trial};
 use std::cmp::Ordering;
 
 /// How long after its repair a failure can still explain a failback, in seconds: a weekend.
@@ -16,11 +16,17 @@ pub(super) const AFTERMATH: f64 = 3.0 * 86_400.0;
 pub(super) struct Cause {
     pub failed: Components,
     pub cut_set: Components,
+    /// A service that has lost all its data. That outlasts every repair, and is a cause of its own.
+    pub lost_data: Option<Service>,
 }
 
 impl Cause {
     pub fn new(failed: &[Component], system: &System) -> Self {
-        Self { failed: Components::from_slice(failed), cut_set: generalize(failed, system) }
+        Self { failed: Components::from_slice(failed), cut_set: generalize(failed, system), lost_data: None }
+    }
+
+    pub fn data_loss(service: Service) -> Self {
+        Self { lost_data: Some(service), ..Self::default() }
     }
 
     /// Whether this remains the cause, given what is down now and how the affected share of users has changed.
@@ -33,6 +39,32 @@ impl Cause {
             (false, true) => trend != Ordering::Greater,
             (false, false) => false,
         }
+    }
+}
+
+/// A service whose data users are waiting for.
+#[derive(Clone, Copy)]
+pub(super) struct Damage {
+    pub service: Service,
+    /// Whether no copy is left to restore.
+    pub is_total: bool,
+}
+
+impl Damage {
+    /// The worst one that makes something unavailable to a user group.
+    pub fn behind(group: Kind, unavailable: Lacks, trial: &Trial) -> Option<Self> {
+        if !trial.serve.has_destruction() {
+            return None;
+        }
+        let system = trial.system;
+        let is_total = |service| trial.serve.has_lost_all_data(service, &trial.at, system, &trial.health);
+        let services = trial.traffic.damaged_services(group, unavailable, system, &trial.stages());
+        services.into_iter().map(|service| Self { service, is_total: is_total(service) }).max_by_key(|own| own.is_total)
+    }
+
+    /// Stands for the failure that destroyed the data, if that is not known.
+    pub fn stand_in(self, system: &System) -> Components {
+        system.services[self.service as usize].instances.clone().take(1).map(Component::Instance).collect()
     }
 }
 
@@ -85,8 +117,9 @@ impl RecentCauses {
         });
     }
 
-    pub fn latest(&self, group: Kind) -> &[Component] {
-        let own = self.0.iter().filter(|past| past.group == group);
+    /// The latest cause with maintenance among it, or the latest one without.
+    pub fn latest(&self, group: Kind, has_maintenance: bool) -> &[Component] {
+        let own = self.0.iter().filter(|past| past.group == group && is_planned(&past.failed) == has_maintenance);
         own.max_by(|a, b| a.at.total_cmp(&b.at)).map_or(&[], |past| &past.failed)
     }
 }

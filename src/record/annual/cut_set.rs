@@ -2,8 +2,9 @@
 
 use crate::ordering::SharedSort;
 use crate::results::cut_set::{Cause, CauseKind, CutSet};
-use crate::sim::system::{Component, Instance, ServiceSpec, System};
+use crate::sim::system::{Component, Instance, Service, ServiceSpec, System};
 use smallvec::SmallVec;
+use std::collections::BTreeMap;
 
 /// Failed components, sorted. In a cut set, a service's first instance stands for any of its instances.
 pub(crate) type Components = SmallVec<[Component; 4]>;
@@ -12,32 +13,59 @@ pub(crate) type Components = SmallVec<[Component; 4]>;
 /// The margin covers the sampling error of rare combinations.
 const BEYOND_COINCIDENCE: f64 = 5.0;
 
-/// Seconds of downtime by cut set, sorted by cut set.
+/// Seconds of downtime by cause.
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
-pub(crate) struct CutSets(Vec<(Components, f64)>);
+pub(crate) struct CutSets {
+    /// Sorted by cut set.
+    sets: Vec<(Components, f64)>,
+    /// After the loss of all data of a service.
+    data_losses: BTreeMap<Service, f64>,
+}
 
 impl CutSets {
+    /// Without the losses of data.
     pub fn iter(&self) -> impl Iterator<Item = &(Components, f64)> {
-        self.0.iter()
+        self.sets.iter()
+    }
+
+    pub fn data_losses(&self) -> impl Iterator<Item = (Service, f64)> {
+        self.data_losses.iter().map(|(&service, &downtime)| (service, downtime))
     }
 
     pub(super) fn add(&mut self, set: &[Component], downtime: f64) {
-        match self.0.binary_search_by(|(own, _)| own[..].cmp(set)) {
-            Ok(at) => self.0[at].1 += downtime,
-            Err(at) => self.0.insert(at, (Components::from_slice(set), downtime)),
+        match self.sets.binary_search_by(|(own, _)| own[..].cmp(set)) {
+            Ok(at) => self.sets[at].1 += downtime,
+            Err(at) => self.sets.insert(at, (Components::from_slice(set), downtime)),
         }
+    }
+
+    pub(super) fn add_data_loss(&mut self, service: Service, downtime: f64) {
+        *self.data_losses.entry(service).or_default() += downtime;
     }
 
     pub(super) fn merge(&mut self, other: &Self) {
         other.iter().for_each(|(set, downtime)| self.add(set, *downtime));
+        other.data_losses().for_each(|(service, downtime)| self.add_data_loss(service, downtime));
     }
 
-    /// The minimal cut sets, by descending downtime.
-    ///
+    /// The minimal cut sets and the losses of data, by descending downtime.
+    pub(super) fn ranked(&self, system: &System) -> Vec<(CutSet, f64)> {
+        let mut all: Vec<(CutSet, f64)> = Vec::new();
+        for (set, downtime) in self.minimal(system) {
+            all.push((named(&set, system), downtime));
+        }
+        for (service, downtime) in self.data_losses() {
+            let subject = system.services[service as usize].name.clone();
+            all.push((CutSet(vec![Cause { kind: CauseKind::DataLoss, subject, count: 1 }]), downtime));
+        }
+        all.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
+        all
+    }
+
     /// A set can be minimal although a subset causes downtime too: one server costs a failover, both cost a repair.
     /// So a set is absorbed only if its other components were down no more often than by coincidence.
-    pub(super) fn ranked(&self, system: &System) -> Vec<(Components, f64)> {
-        let mut by_order = self.0.clone();
+    fn minimal(&self, system: &System) -> Vec<(Components, f64)> {
+        let mut by_order = self.sets.clone();
         by_order.shared_sort_by_key(|(set, _)| set.len());
         let mut minimal: Vec<(Components, f64)> = Vec::new();
         for (set, downtime) in by_order {
@@ -50,7 +78,6 @@ impl CutSets {
                 _ => minimal.push((set, downtime)),
             }
         }
-        minimal.shared_sort_by(|a, b| b.1.total_cmp(&a.1));
         minimal
     }
 }
@@ -96,7 +123,7 @@ fn coincidence(set: &[Component], system: &System) -> f64 {
 }
 
 /// A cut set under the names of its components.
-pub(super) fn named(set: &[Component], system: &System) -> CutSet {
+fn named(set: &[Component], system: &System) -> CutSet {
     let cause = |same: &[Component]| {
         let (kind, subject) = kind_and_name(same[0], system);
         Cause { kind, subject, count: same.len() }

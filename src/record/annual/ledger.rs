@@ -1,7 +1,9 @@
 //! Observes a trial and books each user group's downtime with the current weight.
 
-use super::attribution::{AFTERMATH, Cause, RecentCauses, drains, is_planned};
-use super::measure::{Counted, Measures, PERIODS, Window};
+use super::attribution::{AFTERMATH, Cause, Damage, RecentCauses, drains, is_planned};
+use super::cut_set::Components;
+use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
+use super::planned::{Change, Planned, PlannedMoves};
 use super::tally::{Period, Tally};
 use crate::sim::system::graph::UserGroupId;
 use crate::sim::system::{Component, Kind};
@@ -28,7 +30,7 @@ struct Account {
     cause: Cause,
     /// Whether the cause is the only failure on the users' path. Then recovery alone cannot change it.
     is_sole_cause: bool,
-    is_planned: bool,
+    planned: Planned,
     /// The share that was unserved before any component failed, as in a pool that is too small.
     baseline: f64,
     /// Since when the outage has continued without a failed component.
@@ -72,6 +74,7 @@ pub(crate) struct Ledger<'c> {
     outages: Vec<Outage>,
     /// None if outages are not attributed to causes.
     recent: Option<RecentCauses>,
+    moves: PlannedMoves,
 }
 
 impl<'c> Ledger<'c> {
@@ -79,7 +82,7 @@ impl<'c> Ledger<'c> {
         let periods = vec![Default::default(); measures.len()];
         let tallies = vec![Tally::default(); measures.len()];
         let books = Books { measures, window, weight: 1.0, is_copy: false, periods, tallies };
-        Self { books, outages: Vec::new(), recent: Some(RecentCauses::default()) }
+        Self { books, outages: Vec::new(), recent: Some(RecentCauses::default()), moves: PlannedMoves::default() }
     }
 
     /// A faster ledger, which takes all downtime for unplanned.
@@ -103,7 +106,7 @@ impl<'c> Ledger<'c> {
             account.weighted = 0.0;
             account.unweighted = 0.0;
         }
-        Self { books, outages, recent: self.recent.clone() }
+        Self { books, outages, recent: self.recent.clone(), moves: self.moves.clone() }
     }
 
     /// Nothing can be booked until they are put back.
@@ -144,6 +147,14 @@ impl<'c> Ledger<'c> {
             own.zip(&outage.accounts).for_each(|(share, account)| *share = account.share);
         }
         shares
+    }
+
+    /// The share of a group's users affected now, for each of its totals.
+    pub fn total_shares(&self, group: Kind) -> impl Iterator<Item = (MeasureId, f64)> {
+        let measures = &self.books.measures;
+        let outage = self.outages.binary_search_by_key(&group, |outage| outage.group).ok().map(|at| &self.outages[at]);
+        let columns = measures.of(group).iter().take_while(|measure| measure.is_total()).map(|measure| measure.column);
+        columns.map(move |column| (measures.total(group, column), outage.map_or(0.0, |own| own.accounts[column].share)))
     }
 
     /// Ends all outages.
@@ -202,8 +213,7 @@ impl<'c> Ledger<'c> {
         self.attribute(at, &shares, trial);
         let accounts = &mut self.outages[at].accounts;
         for (own, measure) in self.books.measures.of(group).iter().enumerate() {
-            let counts = measure.planned.is_none_or(|planned| planned == accounts[measure.column].is_planned);
-            let share = if counts { shares[measure.column] } else { 0.0 };
+            let share = counted_share(measure, &shares, accounts);
             let account = &mut accounts[own];
             if account.share_after < account.share {
                 account.share_held = account.share_after;
@@ -217,60 +227,105 @@ impl<'c> Ledger<'c> {
     fn attribute(&mut self, at: usize, shares: &[f64], trial: &Trial) {
         let Some(recent) = &mut self.recent else { return };
         let outage = &mut self.outages[at];
+        let group = outage.group;
         let system = trial.system;
         let health = &trial.health;
+        let measures = self.books.measures.of(group);
         let is_quiet = health.changed().is_empty() && health.gray_changed().is_empty() && !health.reach_changed();
         // A failure that takes users down affects every column, so columns with the same share have the same causes.
         let mut down_for_all: Option<Vec<Component>> = None;
         for (column, &share) in shares.iter().enumerate().filter(|(_, share)| **share > 0.0) {
             let account = &mut outage.accounts[column];
-            if is_quiet && account.is_sole_cause && account.baseline == 0.0 && share <= account.share {
+            let is_settled = is_quiet && account.is_sole_cause && account.baseline == 0.0 && share <= account.share;
+            if is_settled && system.maintenance.is_empty() {
                 continue;
             }
-            let measures = self.books.measures.of(outage.group);
-            let causes_of =
-                |measure: &Counted| trial.traffic.causes(outage.group, measure.lacks(), system, &trial.stages());
+            let causes_of = |measure: &Counted| trial.traffic.causes(group, measure.lacks(), system, &trial.stages());
             let has_causes_of_outage = share == shares[Counted::ANY_SERVICE]
                 && (column == Counted::ANY_SERVICE || share < 1.0 || account.share == 0.0);
-            let down: &[Component] = if has_causes_of_outage {
-                down_for_all.get_or_insert_with(|| causes_of(&measures[Counted::ANY_SERVICE]))
+            let mut down = if has_causes_of_outage {
+                Components::from_slice(down_for_all.get_or_insert_with(|| causes_of(&measures[Counted::ANY_SERVICE])))
             } else {
-                &causes_of(&measures[column])
+                Components::from_vec(causes_of(&measures[column]))
             };
-            let drained = if down.is_empty() && share > account.share { drains(trial) } else { Vec::new() };
-            let down = if drained.is_empty() { down } else { &drained };
-            if !down.is_empty() {
-                account.is_planned = is_planned(down);
-            }
-            let is_new = account.share == 0.0;
-            // An outage that no repair ends keeps its cause, whatever else fails meanwhile.
-            account.repaired_at =
-                account.repaired_at.filter(|_| share == account.share).or(down.is_empty().then_some(trial.at.now));
-            if account.repaired_at.is_some_and(|at| trial.at.now > at + AFTERMATH) {
-                continue;
-            }
-            account.repaired_at.take_if(|_| !down.is_empty());
-            let is_baseline = down.is_empty() && share <= account.baseline + ROUNDING;
-            if is_baseline {
-                self.books.book(outage.group, column, outage.segment, account);
-                account.cause = Cause::default();
-            } else if is_new || !account.cause.persists(down, share.total_cmp(&account.share)) {
-                self.books.book(outage.group, column, outage.segment, account);
-                account.cause = Cause::new(if down.is_empty() { recent.latest(outage.group) } else { down }, system);
-                if account.cause.failed.is_empty() {
-                    account.baseline = share;
+            let damage = Damage::behind(group, measures[column].lacks(), trial);
+
+            if !system.maintenance.is_empty() {
+                let has_risen = share > account.share_after + ROUNDING || account.share == 0.0;
+                if down.is_empty() && has_risen && damage.is_none() {
+                    down.extend(drains(trial));
                 }
-                // Only roles and entries fail back.
-                let fails_back = || system.graph.entry_routes(UserGroupId(outage.group)).any(|routes| routes.len() > 1);
-                if !down.is_empty() && (!system.groups.is_empty() || fails_back()) {
-                    recent.remember(outage.group, down, trial.at.now);
+                let before = if account.share == 0.0 { 0.0 } else { account.share_after.max(f64::MIN_POSITIVE) };
+                let change = Change { group, down: &down, lacks_data: damage.is_some(), before, has_risen };
+                account.planned.update(&change, &self.moves, trial);
+                if !down.is_empty() {
+                    self.moves.note(&change, account.planned.is_involved() && is_planned(&down), trial);
+                }
+                if !account.planned.is_involved() {
+                    down.retain(|cause| !matches!(cause, Component::Work(_)));
                 }
             }
-            if is_new && down.is_empty() {
-                account.is_planned = is_planned(&account.cause.failed);
+
+            if let Some(cause) = account.next_cause(group, share, &down, damage, recent, trial) {
+                self.books.book(group, column, outage.segment, account);
+                account.cause = cause;
             }
-            account.is_sole_cause = down.len() <= 1 && account.cause.failed.len() == 1;
+            account.is_sole_cause = down.len() <= 1 && account.cause.failed.len() == 1 && damage.is_none();
         }
+    }
+}
+
+impl Account {
+    /// The cause from now on, if it changes. `share` is about to replace the account's own.
+    fn next_cause(
+        &mut self,
+        group: Kind,
+        share: f64,
+        down: &[Component],
+        damage: Option<Damage>,
+        recent: &mut RecentCauses,
+        trial: &Trial,
+    ) -> Option<Cause> {
+        let system = trial.system;
+        let now = trial.at.now;
+        if let Some(Damage { service, is_total: true }) = damage {
+            return Some(Cause::data_loss(service));
+        }
+
+        let is_new = self.share == 0.0;
+        let has_become_planned = self.planned.is_involved() && is_planned(down) && !is_planned(&self.cause.failed);
+        let has_become_unplanned = !self.planned.is_involved() && is_planned(&self.cause.failed);
+        let is_outdated = is_new || has_become_planned || has_become_unplanned || self.cause.lost_data.is_some();
+        // An outage that no repair ends keeps its cause, whatever else fails meanwhile.
+        self.repaired_at = self.repaired_at.filter(|_| share == self.share).or(down.is_empty().then_some(now));
+        let awaits_restore = damage.is_some() && share <= self.share;
+        if !is_outdated && (awaits_restore || self.repaired_at.is_some_and(|at| now > at + AFTERMATH)) {
+            return None;
+        }
+        self.repaired_at.take_if(|_| !down.is_empty());
+
+        if down.is_empty() && damage.is_none() && share <= self.baseline + ROUNDING {
+            return Some(Cause::default());
+        }
+        if !is_outdated && self.cause.persists(down, share.total_cmp(&self.share)) {
+            return None;
+        }
+        if down.is_empty() {
+            let cause = match damage {
+                Some(damage) => Cause::new(&damage.stand_in(system), system),
+                None => Cause::new(recent.latest(group, self.planned.is_involved()), system),
+            };
+            if cause.failed.is_empty() && !self.planned.is_involved() {
+                self.baseline = share;
+            }
+            return Some(cause);
+        }
+
+        // Only roles and entries fail back.
+        if !system.groups.is_empty() || system.graph.entry_routes(UserGroupId(group)).any(|routes| routes.len() > 1) {
+            recent.remember(group, down, now);
+        }
+        Some(Cause::new(down, system))
     }
 }
 
@@ -278,9 +333,10 @@ impl Observer for Ledger<'_> {
     fn before(&mut self, trial: &Trial) {
         for outage in self.outages.iter_mut().filter(|outage| trial.traffic.has_changed(outage.group)) {
             let shares = unserved(outage.group, trial);
-            let accounts = outage.accounts.iter_mut().zip(self.books.measures.of(outage.group));
-            for (account, measure) in accounts.filter(|(account, _)| account.share > 0.0) {
-                account.share_after = shares[measure.column];
+            for (own, measure) in self.books.measures.of(outage.group).iter().enumerate() {
+                if outage.accounts[own].share > 0.0 {
+                    outage.accounts[own].share_after = counted_share(measure, &shares, &outage.accounts);
+                }
             }
         }
     }
@@ -289,6 +345,16 @@ impl Observer for Ledger<'_> {
     fn after(&mut self, trial: &Trial) {
         self.recent.iter_mut().for_each(|recent| recent.note_repairs(trial));
         trial.traffic.changed().iter().for_each(|&group| self.update(group, trial));
+    }
+}
+
+/// The part of its column's share that a measure counts.
+fn counted_share(measure: &Counted, shares: &[f64], accounts: &[Account]) -> f64 {
+    let share = shares[measure.column];
+    match measure.planned {
+        None => share,
+        Some(true) => accounts[measure.column].planned.of(share),
+        Some(false) => share - accounts[measure.column].planned.of(share),
     }
 }
 
@@ -380,7 +446,10 @@ impl Books<'_> {
             account.weighted += weight * downtime;
             account.unweighted += downtime;
             if measure.is_total() {
-                tally.causes.add(&account.cause.cut_set, weight * downtime);
+                match account.cause.lost_data {
+                    Some(service) => tally.causes.add_data_loss(service, weight * downtime),
+                    None => tally.causes.add(&account.cause.cut_set, weight * downtime),
+                }
             }
         }
     }

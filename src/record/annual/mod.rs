@@ -7,6 +7,7 @@ mod cut_set;
 mod estimate;
 mod ledger;
 mod measure;
+mod planned;
 mod rows;
 mod survival;
 mod tally;

@@ -1,6 +1,5 @@
 //! Turns annual estimates into rows.
 
-use super::cut_set;
 use super::estimate::{Estimate, Estimates};
 use super::measure::Counted;
 use crate::ordering::SharedSort;
@@ -83,7 +82,7 @@ fn row(estimate: &Estimate, metric: Metric, value: f64, interval: Option<(f64, f
 fn causes(estimate: &Estimate, system: &System) -> impl Iterator<Item = (Row, CutSet)> {
     estimate.causes.ranked(system).into_iter().take(CUT_SETS).map(|(set, downtime)| {
         let unavailability = estimate.value() * downtime / estimate.downtime;
-        (row(estimate, Metric::Unavailability, unavailability, None, system), cut_set::named(&set, system))
+        (row(estimate, Metric::Unavailability, unavailability, None, system), set)
     })
 }
 

@@ -109,6 +109,11 @@ impl Years {
             for (set, seconds) in tallies[0].causes.iter().filter(|(set, _)| !set.is_empty()) {
                 *self.causes.entry((group, set.to_vec())).or_default() += seconds;
             }
+            // These causes are components, so an instance stands for the data of its service.
+            for (service, seconds) in tallies[0].causes.data_losses() {
+                let instance = system.services[service as usize].instances.clone().take(1);
+                *self.causes.entry((group, instance.map(Component::Instance).collect())).or_default() += seconds;
+            }
             for (known, tally) in known.iter_mut().zip(tallies) {
                 let counted =
                     known.of.lasts(window.from, window.to, system.graph.groups[UserGroupId(group)].profile.as_ref());

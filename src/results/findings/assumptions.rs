@@ -157,7 +157,7 @@ fn failure_modes<'s>(cause: &Cause, scenario: &'s Scenario) -> Option<(&'static 
         CauseKind::Zone => Some(("zone", None)),
         // An implied link is not in the scenario.
         CauseKind::Link => Some(("link", scenario.links.get(subject).and_then(|link| link.failures.as_ref()))),
-        CauseKind::Maintenance | CauseKind::Release | CauseKind::Outage => None,
+        CauseKind::Maintenance | CauseKind::Release | CauseKind::Outage | CauseKind::DataLoss => None,
     }
 }
 

@@ -3,9 +3,9 @@
 use super::Checker;
 use super::names::Use;
 use crate::phrase::{plural, quote};
-use crate::scenario::find::{callers, each};
+use crate::scenario::find::each;
 use crate::scenario::hint::code;
-use crate::scenario::model::{Need, Only, Overload, Service, ServiceName};
+use crate::scenario::model::{Only, Overload, Service};
 use crate::scenario::without_place;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -82,15 +82,6 @@ fn check_service(checker: &mut Checker<'_>, name: &str, service: &Service) {
     }
     if service.sla.is_some() && service.outage_duration().is_some_and(|mttr| *mttr == mttr * 0.0) {
         checker.error(&path("mttr"), "an outage cannot last 0 s", "write its mean duration, such as `mttr: 30 min`");
-    }
-    let is_soft = |need: &Need| need.only.is_none() && (need.then.is_some() || need.tolerate.0 > 0.0);
-    for (need, _) in service.needs.iter().filter(|(_, need)| is_soft(need)) {
-        let mut needed = callers(checker.scenario, &[ServiceName(need.clone())]).into_iter();
-        if needed.any(|own| !checker.scenario.services[own].outages.is_empty()) {
-            let message = format!("the `outages` of {} do not affect {base}", quote(need));
-            let help = "they pass only through dependencies without `tolerate` and `then`: state them on the caller";
-            checker.warn(&path(&format!("needs.{need}")), message, help);
-        }
     }
     checker.check_retries(&format!("services.{name}"), service.retries, "lower the number");
     without_effect(checker, &format!("services.{name}"), service);

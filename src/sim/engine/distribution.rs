@@ -1,4 +1,4 @@
-//! Hazard rates, moments and length-biased samples of the distributions in `Law`.
+//! Hazard rates, moments, tails and length-biased samples of the distributions in `Law`.
 
 use super::TICK;
 use super::chance::{Draw, Law};
@@ -6,7 +6,7 @@ use rand::{RngExt, TryRng};
 use rand_distr::{Distribution as _, Gamma, StandardNormal};
 use statrs::function::{
     erf::{erfc, erfc_inv},
-    gamma::gamma,
+    gamma::{gamma, gamma_ur},
 };
 use std::convert::Infallible;
 use std::f64::consts::{LN_2, PI, SQRT_2};
@@ -102,6 +102,49 @@ impl Distribution {
         }
     }
 
+    /// The probability of a value above `time`. It keeps its precision far into the tail.
+    pub fn survival(&self, time: f64) -> f64 {
+        match *self {
+            Self::Fixed(value) => f64::from(value > time),
+            _ if time <= 0.0 => 1.0,
+            Self::Exponential { mean } => (-time / mean).exp(),
+            Self::Uniform { min, .. } | Self::Triangular { min, .. } if time <= min => 1.0,
+            Self::Uniform { max, .. } | Self::Triangular { max, .. } if time >= max => 0.0,
+            Self::Uniform { min, max } => (max - time) / (max - min),
+            Self::Triangular { min, mode, max } if time < mode => {
+                1.0 - (time - min).powi(2) / (max - min) / (mode - min)
+            }
+            Self::Triangular { min, mode, max } => (max - time).powi(2) / (max - min) / (max - mode),
+            Self::Lognormal { median, sigma } => erfc((time / median).ln() / sigma / SQRT_2) / 2.0,
+            Self::Weibull { scale, shape } => (-(time / scale).powf(shape)).exp(),
+        }
+    }
+
+    /// The mean of `max(value - time, 0)`, which is the integral of `survival` from `time` on.
+    pub fn excess(&self, time: f64) -> f64 {
+        debug_assert!(time >= 0.0);
+        let survival = self.survival(time);
+        match *self {
+            _ if survival == 0.0 => 0.0,
+            Self::Fixed(value) => value - time,
+            Self::Exponential { mean } => mean * survival,
+            Self::Uniform { min, max } => survival * (time.max(min).midpoint(max) - time),
+            Self::Triangular { min, mode, max } if time < mode => {
+                (min + mode + max) / 3.0 - time + (1.0 - survival) * (time - min) / 3.0
+            }
+            Self::Triangular { max, .. } => survival * (max - time) / 3.0,
+            Self::Lognormal { median, sigma } => {
+                let length_biased = Self::Lognormal { median: median * (sigma * sigma).exp(), sigma };
+                (median * (sigma * sigma / 2.0).exp() * length_biased.survival(time) - time * survival).max(0.0)
+            }
+            Self::Weibull { scale, shape } => {
+                let cumulative_hazard = (time / scale).powf(shape);
+                let mean = scale * gamma(1.0 + shape.recip());
+                if survival < 1.0 { mean * gamma_ur(shape.recip(), cumulative_hazard) } else { mean - time }
+            }
+        }
+    }
+
     /// Samples from the density `f(t) t^power`, normalized. Power 0 is the distribution itself.
     pub fn length_biased(&self, power: u8, random: &mut Draw) -> f64 {
         let power = f64::from(power);
@@ -179,6 +222,21 @@ mod tests {
             }
             assert!((mean / law.mean() - 1.0).abs() < 1e-3, "{law:?}: {mean}");
             assert!((square / distribution.second_moment() - 1.0).abs() < 1e-3, "{law:?}: {square}");
+        }
+    }
+
+    #[test]
+    fn the_excess_is_the_integral_of_the_survival_function() {
+        for law in distributions() {
+            let distribution = Distribution::from(&law);
+            for p in [0.0, 0.01, 0.5, 0.999] {
+                let from = distribution.quantile(p);
+                assert!((distribution.survival(from) / (1.0 - p) - 1.0).abs() < 1e-6, "{law:?} at {p}");
+                let step = 0.002;
+                let times = (0..300_000).map(|n| from + (f64::from(n) + 0.5) * step);
+                let integral: f64 = times.map(|time| distribution.survival(time) * step).sum();
+                assert!((integral / distribution.excess(from) - 1.0).abs() < 2e-3, "{law:?} at {p}");
+            }
         }
     }
 

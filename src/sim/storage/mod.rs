@@ -214,6 +214,12 @@ impl Storage {
         self.data.get(&service).map_or(DataStage::Good, Data::stage)
     }
 
+    /// The services that need a restore, whether or not one is possible.
+    pub fn damaged_services(&self) -> impl Iterator<Item = Service> {
+        let is_damaged = |data: &Data| matches!(data.stage(), DataStage::Found { .. } | DataStage::Replaced { .. });
+        self.data.iter().filter(move |(_, data)| is_damaged(data)).map(|(&service, _)| service)
+    }
+
     fn data_mut(&mut self, store: Store) -> &mut Data {
         self.data.get_mut(&store.service).expect("`new` creates the data of every store")
     }

@@ -8,6 +8,7 @@ use crate::results::amount::YEAR;
 use crate::results::spread::student;
 use crate::results::{Caveat, CaveatKind, SamplingSummary};
 use crate::scenario::model::Sampling;
+use crate::sim::system::Service;
 use std::collections::BTreeSet;
 
 /// Student's interval is unreliable if one outage makes up more of an estimate.
@@ -43,7 +44,8 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
         precision = precision.max(estimate.precision());
         for doubt in assessor.doubts(estimate) {
             let (of, feature) = label(estimate, sampler.context.system);
-            caveats.push(Caveat { kind: doubt.kind, of, feature, value: finite(doubt.value) });
+            let lost_data = assessor.lost_data(estimate, &doubt);
+            caveats.push(Caveat { kind: doubt.kind, of, feature, value: finite(doubt.value), lost_data });
             growth = growth.max(finite(doubt.growth).unwrap_or(UNKNOWN_GROWTH));
         }
     }
@@ -124,14 +126,34 @@ impl Assessor<'_> {
         let level = TREND_LEVEL / self.estimates.all.len() as f64;
         let stretch = (USUAL_HORIZON / self.sampler.window.to).max(1.0);
         let guessed = self.strategy.survey.growth[total_of(estimate, self.sampler)] * stretch;
+        let after_data_loss = self.data_loss(estimate).map_or(0.0, |(_, share)| share);
         let value = if observed > TREND && estimate.trend.is_significant(level) {
             observed
+        } else if after_data_loss > TREND {
+            after_data_loss
         } else if estimate.downtime > 0.0 && guessed > TREND * estimate.value() {
             guessed / estimate.value()
         } else {
             return None;
         };
         Some(Doubt { kind: CaveatKind::DependsOnHorizon, value, growth: 0.0 })
+    }
+
+    /// The share of an estimate that follows a loss of all data, and the service with the largest part of it. Such an
+    /// outage lasts half the horizon on average, so twice the horizon adds this share.
+    fn data_loss(&self, estimate: &Estimate) -> Option<(Service, f64)> {
+        let total = &self.estimates.all[total_of(estimate, self.sampler)];
+        let (service, _) = total.causes.data_losses().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        let downtime: f64 = total.causes.data_losses().map(|(_, downtime)| downtime).sum();
+        let is_counted = estimate.measure.planned != Some(true) && estimate.downtime > 0.0;
+        is_counted.then(|| (service, (downtime / total.downtime * total.value() / estimate.value()).min(1.0)))
+    }
+
+    /// The service whose loss of all data explains most of a dependence on the horizon.
+    fn lost_data(&self, estimate: &Estimate, doubt: &Doubt) -> Option<String> {
+        let (service, share) = self.data_loss(estimate)?;
+        let explains = doubt.kind == CaveatKind::DependsOnHorizon && share > doubt.value / 2.0;
+        explains.then(|| self.sampler.context.system.services[service as usize].name.clone())
     }
 
     /// More trials help only where the survey knows of cut sets that they would sample.

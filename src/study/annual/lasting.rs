@@ -82,5 +82,5 @@ fn risk(prober: &mut Prober, sampler: Sampler) -> Vec<f64> {
 /// Episodes per simulated second for these sets.
 pub(super) fn rates(sets: &[FailureSet], sampler: Sampler) -> impl Iterator<Item = (Proposal, f64)> {
     let rate = (MAX_EPISODES / sets.len() as f64).min(PER_TRIAL) / sampler.window.to;
-    sets.iter().map(move |set| (Proposal { set: set.clone(), shape: Shape::Lasting }, rate))
+    sets.iter().map(move |set| (Proposal::new(set.clone(), Shape::Lasting), rate))
 }

@@ -3,17 +3,20 @@
 //! A trial is copied at random times, and in each copy, an *episode*, a set of failures is forced. Weights undo the
 //! forcing. `docs/methods/annual.md` describes the method.
 
+mod aged;
 mod allocation;
 mod assessment;
 mod attempts;
 mod branching;
 mod classes;
 mod cut_search;
+mod delayed;
 mod detection;
 mod lasting;
 mod pilot;
 mod plan;
 mod probe;
+mod rises;
 mod rounds;
 mod sampler;
 mod schedule;
@@ -71,7 +74,11 @@ pub(super) fn run(context: &Context, settings: &Year, baseline: Option<&Baseline
     let measures = Measures::new(&counted, system);
     let sampler = Sampler { context, classes: &classes, measures: &measures, window, seed: context.seed ^ STREAM };
     let baseline = baseline.filter(|Baseline { strategy, .. }| {
-        strategy.fingerprint == classes.fingerprint() && strategy.survey.totals.len() == measures.len()
+        // Episodes for delayed harm fit only the delays and the repair times that they were planned for.
+        let has_same_measures = strategy.survey.totals.len() == measures.len();
+        strategy.fingerprint == classes.fingerprint()
+            && has_same_measures
+            && !strategy.survey.has_delayed_harm(&classes)
     });
     let strategy = match baseline {
         Some(baseline) => baseline.strategy.clone(),

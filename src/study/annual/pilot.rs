@@ -4,12 +4,13 @@
 
 use super::allocation::{Allocation, Source, Stratum, allocate};
 use super::branching::{Origin, copy_work};
-use super::classes::{ClassId, Classes, FailureSet, MAX_COUNT};
+use super::classes::{ClassId, Classes, FailureSet, MAX_COUNT, NEGLIGIBLE};
+use super::delayed::Candidate;
 use super::lasting;
 use super::plan::{Plan, Proposal};
 use super::sampler::{MIN_TRIALS, MIN_WORK, Sample, Sampler};
 use super::shape::Shape;
-use super::survey::{NEGLIGIBLE, Survey};
+use super::survey::Survey;
 use super::weights::COOLDOWN;
 use crate::ordering::CollectTree;
 use crate::record::annual::{Estimates, Window};
@@ -118,6 +119,9 @@ pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choi
             pilot.admit_with_other_sites(set, &site_pairs, share);
         }
     }
+    for candidate in survey.delayed.iter().flat_map(|delayed| delayed.candidates(classes)) {
+        pilot.admit_delayed(candidate);
+    }
     let mut forecast = pilot.forecast(MAX_BRANCHES);
     let mut round_work = FIRST_ROUND.max(trial_work / 4.0);
     for round in 1.. {
@@ -168,7 +172,7 @@ impl Pilot<'_> {
         let shapes = shapes(set, classes);
         let parts: f64 = shapes.iter().map(|(_, part)| part).sum();
         for (shape, part) in shapes {
-            let proposal = Proposal { set: set.clone(), shape };
+            let proposal = Proposal::new(set.clone(), shape);
             let source = Source::Episodes(proposal.clone());
             let known = self.strata.remove(&source).unwrap_or_else(|| {
                 let guesses = self.survey.harmful.get(set).into_iter().flatten();
@@ -181,19 +185,25 @@ impl Pilot<'_> {
         }
     }
 
+    fn admit_delayed(&mut self, Candidate { proposal, share, guesses }: Candidate) {
+        let guesses = guesses.into_iter().map(|(measure, guess)| (measure.0, guess));
+        let stratum = Stratum { prior: share.sqrt(), ..Stratum::guessed(self.guess_work(&proposal), guesses) };
+        self.strata.insert(Source::Episodes(proposal), stratum);
+    }
+
     /// An episode costs a copy, its own failures, and everything that happens naturally while it lasts.
-    fn guess_work(&self, Proposal { set, shape }: &Proposal) -> f64 {
+    fn guess_work(&self, proposal: &Proposal) -> f64 {
         const DRAWS: u32 = 8;
         let classes = self.sampler.classes;
         let horizon = self.sampler.window.to;
         let mut random = Draw(0);
         let lengths = (0..DRAWS).map(|draw| {
-            let failures = shape.draw(set, 0.0, f64::from(draw) / f64::from(DRAWS), classes, &mut random);
+            let failures = proposal.draw(0.0, f64::from(draw) / f64::from(DRAWS), classes, &mut random);
             let length = failures.iter().map(|failure| failure.at + failure.repair).fold(0.0, f64::max);
             (1.25 * length + COOLDOWN).min(horizon / 2.0)
         });
         let natural = self.trial_work / horizon * lengths.sum::<f64>() / f64::from(DRAWS);
-        let own: f64 = set.members().filter_map(|class| self.survey.work.get(class.0)).sum();
+        let own: f64 = proposal.set.members().filter_map(|class| self.survey.work.get(class.0)).sum();
         copy_work(self.sampler.context.system) + own + natural
     }
 
@@ -302,6 +312,9 @@ impl Pilot<'_> {
         self.trials += estimates.trials;
         self.simulated += estimates.simulated;
 
+        if window.to < full.to {
+            yields.retain(|source, _| fits_into(source, window));
+        }
         self.learn(plan, yields, window.to * f64::from(estimates.trials));
         for (measure, estimate) in estimates.all.iter().enumerate() {
             // Trials also differ in lasting states. That shows only as variance which nothing else explains.
@@ -340,6 +353,14 @@ impl Pilot<'_> {
         let unseen = 3.0 * work / self.sampler.window.to / PLAIN_WORK * self.sampler.classes.longest_duration();
         self.per_trial(&self.plain_squares, &totals).iter().all(|variance| variance * work < cost)
             && self.downtime.iter().all(|downtime| unseen <= 0.02 * downtime / self.simulated)
+    }
+}
+
+/// Whether a shortened trial shows what a branch contributes. It cuts off harm that takes a tenth of it to begin.
+fn fits_into(source: &Source, window: Window) -> bool {
+    match source {
+        Source::Episodes(Proposal { ages: Some(ages), .. }) => ages.oldest() < window.to / 10.0,
+        Source::Episodes(_) | Source::Splits(_) => true,
     }
 }
 

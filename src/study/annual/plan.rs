@@ -2,9 +2,11 @@
 //!
 //! Every plan gives an unbiased estimate; it only determines the variance. The empty plan is plain Monte Carlo.
 
+use super::aged::Ages;
 use super::classes::{ClassId, Classes, FailureSet};
-use super::shape::Shape;
+use super::shape::{Failures, Observed, Shape};
 use crate::sim::Action;
+use crate::sim::engine::Draw;
 use crate::sim::system::System;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -14,9 +16,47 @@ use std::ops::Range;
 pub(super) struct Proposal {
     pub set: FailureSet,
     pub shape: Shape,
+    /// Only with `Shape::Overlap`: how long the failures must have lasted.
+    pub ages: Option<Ages>,
 }
 
 impl Proposal {
+    pub fn new(set: FailureSet, shape: Shape) -> Self {
+        Self { set, shape, ages: None }
+    }
+
+    pub fn aged(set: FailureSet, ages: Ages) -> Self {
+        Self { set, shape: Shape::Overlap, ages: Some(ages) }
+    }
+
+    /// See `Shape::draw`.
+    pub fn draw(&self, start: f64, choice: f64, classes: &Classes, random: &mut Draw) -> Failures {
+        match &self.ages {
+            None => self.shape.draw(&self.set, start, choice, classes, random),
+            Some(ages) => ages.draw(&self.set, start, choice, classes, random),
+        }
+    }
+
+    /// See `Shape::likelihood_ratio`.
+    pub fn likelihood_ratio(&self, last: &Observed, earlier: &[Observed]) -> f64 {
+        match &self.ages {
+            None => self.shape.likelihood_ratio(&self.set, last, earlier),
+            Some(ages) => ages.likelihood_ratio(&self.set, last, earlier),
+        }
+    }
+
+    /// Whether it can force a failure together with a later one at this time.
+    pub fn can_join(&self, observed: &Observed, time: f64) -> bool {
+        let shape = if self.ages.is_some() { Shape::WIDEST } else { self.shape };
+        // In a queue, only the head has to reach the last failure.
+        shape == Shape::Queue || observed.reaches(shape) > time
+    }
+
+    /// Separates its random numbers from those of the other proposals of its set.
+    pub fn key(&self) -> u64 {
+        self.ages.as_ref().map_or(self.shape as u64, Ages::key)
+    }
+
     /// Whether both weight the same stretch of a trial.
     pub fn shares_cluster(&self, other: &Self) -> bool {
         self.set == other.set && (self.shape == Shape::Lasting) == (other.shape == Shape::Lasting)

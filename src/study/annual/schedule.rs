@@ -38,11 +38,10 @@ impl Start<'_> {
     /// Draws up to `most` candidates, and takes the one with the episode's rank by how long all its failures overlap
     /// (ranked set sampling: McIntyre, 1952). That stratifies repair times of any distribution.
     pub fn draw(&self, classes: &Classes, most: usize, random: &mut Draw) -> Failures {
-        let Proposal { set, shape } = self.proposal;
         debug_assert!(self.count > 0, "it is one of its proposal's episodes");
         let candidates = (3 * self.count - 2).min(most);
         let candidate = |_| {
-            let failures = shape.draw(set, self.at, self.component, classes, random);
+            let failures = self.proposal.draw(self.at, self.component, classes, random);
             let end = failures.iter().map(|failure| failure.at + failure.repair).fold(f64::INFINITY, f64::min);
             (end - failures[failures.len() - 1].at, failures)
         };
@@ -108,7 +107,7 @@ impl<'a> Schedule<'a> {
                 }
                 let due = remainder + rate * length;
                 remainder = due.fract();
-                let random = Draw(mix(key ^ proposal.shape as u64));
+                let random = Draw(mix(key ^ proposal.key()));
                 spread(proposal, due as usize, from, length, random, &mut starts);
             }
         }

@@ -117,10 +117,7 @@ impl Shape {
                 failures[index].at = random.random::<f64>() * span;
             }
         }
-        failures.sort_by(|a, b| a.at.total_cmp(&b.at));
-        let first = failures[0].at;
-        failures.iter_mut().for_each(|failure| failure.at = on_grid(start + (failure.at - first)));
-        failures
+        start_at(failures, start)
     }
 
     /// The density of `draw` over the natural density, summed over all ways to complete `last` to the set with earlier
@@ -225,8 +222,21 @@ impl Likelihood<'_> {
     }
 }
 
+/// Sorts failures by time, and moves them so that the first one is at `start`.
+pub(super) fn start_at(mut failures: Failures, start: f64) -> Failures {
+    failures.sort_by(|a, b| a.at.total_cmp(&b.at));
+    let first = failures[0].at;
+    failures.iter_mut().for_each(|failure| failure.at = on_grid(start + (failure.at - first)));
+    failures
+}
+
 /// Picks distinct components uniformly, and a failure mode of each.
-fn pick<'a>(set: &FailureSet, choice: f64, classes: &'a Classes, random: &mut Draw) -> SmallVec<[&'a Process; 4]> {
+pub(super) fn pick<'a>(
+    set: &FailureSet,
+    choice: f64,
+    classes: &'a Classes,
+    random: &mut Draw,
+) -> SmallVec<[&'a Process; 4]> {
     let mut picked: SmallVec<[&Process; 4]> = SmallVec::new();
     for class in set.members() {
         let modes = loop {
@@ -249,7 +259,12 @@ fn pick<'a>(set: &FailureSet, choice: f64, classes: &'a Classes, random: &mut Dr
 
 /// The sum, over all ways to complete `taken` to the set with failures of distinct components, of the product of their
 /// weights. Per class this is an elementary symmetric polynomial, so the ways need not be listed.
-fn completions(set: &FailureSet, taken: &[&Observed], earlier: &[Observed], weight: impl Fn(&Observed) -> f64) -> f64 {
+pub(super) fn completions(
+    set: &FailureSet,
+    taken: &[&Observed],
+    earlier: &[Observed],
+    weight: impl Fn(&Observed) -> f64,
+) -> f64 {
     let of_class = |(class, count): (_, usize)| {
         let Some(missing) = count.checked_sub(taken.iter().filter(|observed| observed.process.class == class).count())
         else {

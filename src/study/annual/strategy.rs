@@ -106,6 +106,11 @@ impl Strategy {
                 guesses.iter().for_each(|(measure, guess)| unsampled[measure.0] += guess);
             }
         }
+        for delayed in &self.survey.delayed {
+            for (measure, guess) in delayed.unsampled(&self.plan, simulated, classes) {
+                unsampled[measure.0] += guess;
+            }
+        }
         unsampled
     }
 }

@@ -1,5 +1,6 @@
 //! The estimate is unbiased under any plan, and blocks merge.
 
+use super::aged::Ages;
 use super::classes::{Classes, FailureSet};
 use super::plan::{Plan, Proposal};
 use super::sampler::Sampler;
@@ -65,7 +66,7 @@ fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler
     let counted = Goal::counted(&[], &system);
     let set = FailureSet::default().with(classes.ids().next().unwrap(), order);
     let episodes = |shape| if shape == Shape::Lasting { 2.0 } else { 40.0 };
-    let rates = shapes.iter().map(|&shape| (Proposal { set: set.clone(), shape }, episodes(shape) / window.to));
+    let rates = shapes.iter().map(|&shape| (Proposal::new(set.clone(), shape), episodes(shape) / window.to));
     let plan = Plan::new(rates.collect(), &classes);
     test(
         Sampler { context: &context, classes: &classes, measures: &Measures::new(&counted, &system), window, seed: 1 },
@@ -87,6 +88,24 @@ fn every_shape_is_unbiased() {
             let mean = sampler.block(plan, 0..400).estimates.all[0].unavailability;
             assert!((mean.mean - exact).abs() < 2.0 * mean.half_width(), "{shapes:?}: {mean:?}, exact {exact}");
             assert!(mean.precision() < 0.1, "{shapes:?}: {mean:?}");
+        });
+    }
+}
+
+/// The same closed form. An age of 4 h exceeds every repair of the mode `wear`.
+#[test]
+fn episodes_with_ages_are_unbiased() {
+    let down = 1.0 - (20.0_f64 / 21.0).powi(2);
+    let exact = 4.0 * down.powi(3) * (1.0 - down) + down.powi(4);
+    for (order, hours) in [(1, 2.0), (2, 4.0), (3, 0.5)] {
+        with_plan(&[], order, |sampler, _| {
+            let class = sampler.classes.ids().next().unwrap();
+            let ages = Ages::default().with(class, hours * 3_600.0);
+            let proposal = Proposal::aged(FailureSet::default().with(class, order), ages);
+            let plan = Plan::new([(proposal, 40.0 / sampler.window.to)].into(), sampler.classes);
+            let mean = sampler.block(&plan, 0..400).estimates.all[0].unavailability;
+            assert!((mean.mean - exact).abs() < 2.0 * mean.half_width(), "{order}: {mean:?}, exact {exact}");
+            assert!(mean.precision() < 0.15, "{order}: {mean:?}");
         });
     }
 }

@@ -308,9 +308,7 @@ impl<'a> Weighted<'a> {
                 if observed.process.class != class {
                     break;
                 }
-                // In a queue, only the head has to reach the last failure.
-                let joins = |shape| shape == Shape::Queue || observed.reaches(shape) > last.failure.at;
-                if proposals.iter().any(|(proposal, _)| joins(proposal.shape)) {
+                if proposals.iter().any(|(proposal, _)| proposal.can_join(observed, last.failure.at)) {
                     found.push(*observed);
                 }
             }
@@ -320,8 +318,7 @@ impl<'a> Weighted<'a> {
     /// How many times more often than nature these proposals, each at its rate, produce the failures.
     fn exposure(&self, proposals: &[(Proposal, f64)], last: &Observed, earlier: &[Observed]) -> f64 {
         let set = &proposals[0].0.set;
-        let ratios =
-            proposals.iter().map(|(proposal, rate)| rate * proposal.shape.likelihood_ratio(set, last, earlier));
+        let ratios = proposals.iter().map(|(proposal, rate)| rate * proposal.likelihood_ratio(last, earlier));
         ratios.sum::<f64>() / self.classes.choices(set)
     }
 

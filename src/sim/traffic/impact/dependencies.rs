@@ -1,0 +1,89 @@
+//! What lies behind a dependency, and whether its `tolerate` or `then` keeps that from the users.
+
+use super::visited::Visited;
+use super::{Impact, Lacks};
+use crate::sim::storage::DataStage;
+use crate::sim::system::graph::{BranchId, FlowId, Ids, RouteId};
+use crate::sim::system::{Level, Service};
+use crate::sim::traffic::context::NEGLIGIBLE;
+use crate::sim::traffic::view::Obstacle;
+
+impl Impact<'_> {
+    /// Whether requests along these routes fail for a reason that outlasts the detection of a failure and the
+    /// reconnection after it.
+    pub fn keeps_failing(&self, routes: Ids<RouteId>) -> bool {
+        if !self.are_affected(routes) {
+            return false;
+        }
+        let flows = self.affected_flows(vec![routes], Level::Limited);
+        // An outage goes on while its caller is down and sends no requests.
+        let is_idle = |flow: FlowId| self.pools.flows[flow].demand <= NEGLIGIBLE;
+        if flows.iter().all(|&flow| is_idle(flow)) {
+            return flows.iter().any(|&flow| !self.gray_failures(flow).is_empty());
+        }
+        flows.iter().any(|&flow| self.has_lasting_errors(flow)) && self.served_along(routes).some < 1.0 - 1e-9
+    }
+
+    /// The services that keep users waiting for a restore, or would if there were a copy to restore.
+    pub fn damaged_services(&self, unavailable: Lacks) -> Vec<Service> {
+        let graph = self.cx.graph;
+        let (required, needs) = self.requirements(unavailable);
+        let entries = graph.entries[graph.groups[self.group].entries].iter();
+        let roots = entries.map(|entry| graph.edges[entry.edge].routes).chain(needs);
+        let services = self.affected_flows(roots.collect(), required).into_iter().map(|flow| graph.flows[flow].pool.0);
+        let is_damaged = |&service: &Service| {
+            matches!(self.cx.serve.data_stage(service), DataStage::Found { .. } | DataStage::Replaced { .. })
+        };
+        services.filter(is_damaged).collect()
+    }
+
+    /// The routes of the dependencies through which a failure can put a branch below the required level now.
+    pub(super) fn exposed_routes(&self, branch: BranchId, required: Level) -> impl Iterator<Item = Ids<RouteId>> {
+        let system = self.cx.system;
+        let graph = self.cx.graph;
+        let tolerances = self.tolerances;
+        let spec = &graph.branches[branch];
+        spec.edges.iter().enumerate().filter_map(move |(number, edge)| {
+            let need = spec.spot.and_then(|spot| system.spots[spot as usize].needs.get(number));
+            let only_degrades = required == Level::Limited && need.is_some_and(|need| need.limits);
+            let is_tolerated = tolerances.has_expired(edge) == Some(false);
+            (!only_degrades && !is_tolerated).then_some(graph.edges[edge].routes)
+        })
+    }
+
+    /// The impaired flows behind some routes, and those that lead to them. A caller that is down uses none of its
+    /// routes, and then all count.
+    fn affected_flows(&self, mut pending: Vec<Ids<RouteId>>, required: Level) -> Vec<FlowId> {
+        let graph = self.cx.graph;
+        let mut visited = Visited::default();
+        let mut flows = Vec::new();
+        while let Some(routes) = pending.pop() {
+            let is_unused = self.destinations(routes).next().is_none();
+            for route in routes.iter().filter(|&route| is_unused || self.routing.routes[route].share > 0.0) {
+                let flow = graph.routes[route].to;
+                let spec = &graph.flows[flow];
+                if self.impairments.affect(flow) && !visited.contains(spec.position) {
+                    visited.insert(spec.position);
+                    flows.push(flow);
+                    pending.extend(spec.branches.iter().flat_map(|branch| self.exposed_routes(branch, required)));
+                }
+            }
+        }
+        flows
+    }
+
+    fn has_lasting_errors(&self, id: FlowId) -> bool {
+        let spec = &self.cx.graph.flows[id];
+        let mut obstacles = self.pools.flows[id].down.iter().filter_map(|cohort| cohort.obstacle());
+        let is_partitioned = !self.cx.graph.views[spec.view].partitions.is_empty();
+        let lacks_partition = is_partitioned && obstacles.any(|obstacle| matches!(obstacle, Obstacle::NoPrimary(_)));
+        let is_gray = self.cx.service(spec.pool).fails_in_part && !self.visible_gray_failures(id).is_empty();
+        lacks_partition || is_gray || self.refuses(id)
+    }
+
+    /// Whether a working pool has no room for some users of a flow.
+    pub(super) fn refuses(&self, id: FlowId) -> bool {
+        let flow = &self.pools.flows[id];
+        flow.waiting > 0.0 && flow.sign_in_rate == 0.0 && self.view_of(id).serving > 0
+    }
+}

@@ -1,0 +1,128 @@
+//! The `tolerate` timers of dependencies, as the requests of each user group see them.
+//!
+//! `serve` has a timer for a dependency that is down. But one that is up can fail requests too: in a service-wide outage,
+//! a gray failure or an overload, or for a partition without a primary. Only traffic knows whether retries mask that.
+
+use super::Traffic;
+use super::context::Stages;
+use crate::sim::engine::on_grid;
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::graph::{BranchId, EdgeId, UserGroupId};
+use crate::sim::system::{NeedSpec, System};
+use smallvec::SmallVec;
+
+#[derive(Clone)]
+pub(super) struct Tolerances {
+    /// Whether any dependency has `tolerate` or `then`.
+    is_used: bool,
+    /// False in the first instant. What fails then has always failed, and is no longer tolerated.
+    has_started: bool,
+    timers: Vec<Timer>,
+}
+
+/// It runs for as long as a dependency is down or fails requests.
+#[derive(Clone, Copy)]
+struct Timer {
+    group: UserGroupId,
+    edge: EdgeId,
+    due: f64,
+    has_expired: bool,
+}
+
+/// Whether a dependency has `tolerate` or `then`.
+pub(super) fn is_soft(need: &NeedSpec) -> bool {
+    need.tolerate > 0.0 || need.limits
+}
+
+impl Tolerances {
+    pub fn new(system: &System) -> Self {
+        let is_used = system.spots.iter().flat_map(|spot| &spot.needs).any(is_soft);
+        Self { is_used, has_started: false, timers: Vec::new() }
+    }
+
+    pub fn reset(&mut self) {
+        self.has_started = false;
+        self.timers.clear();
+    }
+
+    /// None if no timer runs.
+    pub fn has_expired(&self, edge: EdgeId) -> Option<bool> {
+        self.timers.iter().find(|timer| timer.edge == edge).map(|timer| timer.has_expired)
+    }
+}
+
+impl Traffic {
+    /// Starts, stops and expires the timers, once traffic has settled.
+    #[inline]
+    pub(in crate::sim) fn update_tolerances(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+        if !self.tolerances.is_used {
+            return;
+        }
+        for index in 0..self.tolerances.timers.len() {
+            let timer = &mut self.tolerances.timers[index];
+            if !timer.has_expired && timer.due <= at.now {
+                timer.has_expired = true;
+                let group = timer.group;
+                self.group_changed(group);
+            }
+        }
+        for index in 0..self.changed_groups.len() {
+            self.review_group(UserGroupId(self.changed_groups[index]), at, system, stages);
+        }
+        self.tolerances.has_started = true;
+    }
+
+    /// Dependencies come before their callers, because what they tolerate does not reach those.
+    #[inline(never)]
+    fn review_group(&mut self, group: UserGroupId, at: &mut Moment, system: &System, stages: &Stages) {
+        let graph = &system.graph;
+        let mut failing = SmallVec::new();
+        if self.impairments.count(group) > 0 {
+            for &flow in graph.groups[group].flows.iter().rev() {
+                if self.impairments.affect_dependencies_of(flow) {
+                    for branch in graph.flows[flow].branches.iter() {
+                        self.review_branch(branch, &mut failing, at, system, stages);
+                    }
+                }
+            }
+        }
+        self.tolerances.timers.retain(|timer| timer.group != group || failing.contains(&timer.edge));
+    }
+
+    /// Adds the edges whose timers run to `failing`.
+    fn review_branch(
+        &mut self,
+        branch: BranchId,
+        failing: &mut SmallVec<[EdgeId; 4]>,
+        at: &mut Moment,
+        system: &System,
+        stages: &Stages,
+    ) {
+        let graph = &system.graph;
+        let spec = &graph.branches[branch];
+        let Some(spot) = spec.spot else { return };
+        let group = graph.flows[spec.flow].group;
+        for (number, (need, edge)) in system.spots[spot as usize].needs.iter().zip(spec.edges.iter()).enumerate() {
+            if !is_soft(need) {
+                continue;
+            }
+            let down_since = stages.serve.lacks(spot, number);
+            if down_since.is_none() && !self.impact(group.0, system, stages).keeps_failing(graph.edges[edge].routes) {
+                self.tolerances.timers.retain(|timer| timer.edge != edge);
+                continue;
+            }
+
+            failing.push(edge);
+            if self.tolerances.has_expired(edge).is_none() {
+                let has_always_failed = down_since.is_none() && !self.tolerances.has_started;
+                let due = on_grid(down_since.unwrap_or(at.now) + need.tolerate);
+                let has_expired = has_always_failed || need.tolerate == 0.0 || due <= at.now;
+                // `serve` has scheduled the event for a dependency that is down.
+                if !has_expired && down_since.is_none() {
+                    at.schedule_at(due, Event::ToleranceExpired(spot));
+                }
+                self.tolerances.timers.push(Timer { group, edge, due, has_expired });
+            }
+        }
+    }
+}

@@ -1,0 +1,341 @@
+//! Harm that begins so long after its failures that few of them last until then, as behind `tolerate`.
+//!
+//! Probes show when it begins, whatever delays it, and the tails of the repair times say how often that happens. No pilot
+//! has to see it first. What no episode forces, such as a late spare part, is bounded instead.
+
+use super::aged::{Ages, WHOLE_WAIT};
+use super::classes::{ClassId, Classes, FailureSet, NEGLIGIBLE, Process};
+use super::plan::{Plan, Proposal};
+use super::probe::Prober;
+use super::rises::Rise;
+use super::sampler::Sampler;
+use crate::record::annual::MeasureId;
+use crate::sim::Source;
+use crate::sim::engine::Distribution;
+use crate::sim::system::{Component, Found, Part, System};
+use std::collections::BTreeMap;
+
+/// The other shapes sample harm that covers a larger share of the overlap of its failures.
+const RARE: f64 = 0.05;
+/// `Process::wait` is about three times the usual wait.
+const USUAL_WAIT: u32 = WHOLE_WAIT / 3;
+/// The wait is not known, so there are episodes for several. Their probabilities differ by this factor, or by more if
+/// they would be too many.
+const WAIT_FACTOR: f64 = 10.0;
+const MAX_WAITS: f64 = 12.0;
+/// Harm that is expected to occur less often in a run counts as untried.
+const TRIED: f64 = 10.0;
+
+#[derive(Clone, serde::Serialize, serde::Deserialize)]
+pub(super) struct Delayed {
+    pub set: FailureSet,
+    /// Without any wait.
+    ages: Ages,
+    /// By measure: the mean share of the users who are affected once the failures have these ages.
+    affected: BTreeMap<MeasureId, f64>,
+    /// A bound on reaching the ages through durations that are never forced.
+    unforced: Odds,
+    /// By measure: the guessed unavailability from all harm that is not delayed.
+    pub prompt: BTreeMap<MeasureId, f64>,
+}
+
+/// How likely failures are to have some age.
+#[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
+struct Odds {
+    /// The share of the time; for a class, the mean number of such components.
+    probability: f64,
+    /// How often that begins, per second.
+    rate: f64,
+}
+
+/// One kind of episode for delayed harm.
+pub(super) struct Candidate {
+    pub proposal: Proposal,
+    /// The largest share of a measure that it could have.
+    pub share: f64,
+    /// The unavailability that it surely has.
+    pub guesses: BTreeMap<MeasureId, f64>,
+}
+
+/// The delayed harm of a set.
+pub(super) fn find(set: &FailureSet, prober: &mut Prober, sampler: Sampler) -> Vec<Delayed> {
+    let mut found: Vec<Delayed> = Vec::new();
+    let impact = prober.hold(set);
+    for (&measure, rises) in impact.rises.iter().flatten() {
+        for stage in rare_stages(set, rises, sampler) {
+            let ages = ages(set, measure, stage[0].delay, prober);
+            let odds = forced(set, &ages.with_wait(WHOLE_WAIT), sampler.classes);
+            // An outage that ends by itself takes only part of the time for which the failures go on.
+            let part = |rise: &Rise| rise.size * (rise.length * odds.rate / odds.probability).min(1.0);
+            let affected = stage.iter().map(part).sum::<f64>().min(1.0);
+
+            let position = found.iter().position(|known| known.ages == ages).unwrap_or(found.len());
+            if position == found.len() {
+                let unforced = unforced(set, &ages, measure, prober, sampler);
+                found.push(Delayed {
+                    set: set.clone(),
+                    ages,
+                    affected: BTreeMap::new(),
+                    unforced,
+                    prompt: BTreeMap::new(),
+                });
+            }
+            let known = found[position].affected.entry(measure).or_default();
+            *known = known.max(affected);
+        }
+    }
+    found
+}
+
+/// Divides rises into stages, each far rarer than the one before. The first one, which is not rare, is left out.
+fn rare_stages<'a>(set: &FailureSet, rises: &'a [Rise], sampler: Sampler) -> Vec<&'a [Rise]> {
+    // The share of the set's overlap that comes after a delay.
+    let share_after = |delay: f64| -> f64 {
+        let of_class = |class: ClassId| {
+            let down = |age: f64| -> f64 {
+                let modes = sampler.classes[class].components[0].iter();
+                modes.map(|process| process.rate * part_lengths(process, sampler.context.system).excess(age)).sum()
+            };
+            down(delay) / down(0.0)
+        };
+        set.members().map(of_class).product()
+    };
+    let mut starts = Vec::new();
+    let mut latest = 1.0;
+    for (position, rise) in rises.iter().enumerate().filter(|(_, rise)| rise.delay > 0.0) {
+        let share = share_after(rise.delay);
+        if share < RARE * latest {
+            starts.push(position);
+            latest = share;
+        }
+    }
+    let ends = starts.iter().copied().skip(1).chain([rises.len()]);
+    starts.iter().zip(ends).map(|(&start, end)| &rises[start..end]).collect()
+}
+
+/// How long each class of a set must be down for harm that begins `delay` seconds after all fail together. A server whose
+/// alternative has run out of its battery needs no age itself, which shows when it fails last.
+fn ages(set: &FailureSet, measure: MeasureId, delay: f64, prober: &mut Prober) -> Ages {
+    let mut ages = Ages::default();
+    for (class, count) in set.iter() {
+        let mut age = None;
+        if count < set.order() {
+            let impact = prober.hold_last(set, class, delay);
+            let rises = impact.rises.iter().filter_map(|rises| rises.get(&measure)).flatten();
+            age = rises.map(|rise| rise.delay).reduce(f64::max);
+        }
+        ages = ages.with(class, age.map_or(delay, |age| age.min(delay)));
+    }
+    ages
+}
+
+impl Delayed {
+    pub fn measures(&self) -> impl Iterator<Item = MeasureId> {
+        self.affected.keys().copied()
+    }
+
+    /// Whether both are the same failures with the same ages.
+    pub fn repeats(&self, other: &Self) -> bool {
+        self.set == other.set && self.ages == other.ages
+    }
+
+    /// The same harm, with one guest down because its host is.
+    pub fn with_host(&self, guest: ClassId, host: ClassId) -> Self {
+        let set = self.set.clone().with(guest, self.set.count(guest) - 1).with(host, self.set.count(host) + 1);
+        let mut ages = Ages::default();
+        for (class, _) in set.iter() {
+            ages = ages.with(class, self.ages.of(if class == host { guest } else { class }));
+        }
+        Self { set, ages, unforced: Odds::default(), ..self.clone() }
+    }
+
+    /// The episodes that sample it, from the longest wait down. There are none if it is negligible.
+    pub fn candidates(&self, classes: &Classes) -> Vec<Candidate> {
+        let probability = |wait: u32| forced(&self.set, &self.ages.with_wait(wait), classes).probability;
+        let share = |probability: f64| {
+            let of_measure = |(measure, affected): (&MeasureId, &f64)| {
+                affected * probability / (self.prompt[measure] + affected * probability).max(f64::MIN_POSITIVE)
+            };
+            self.affected.iter().map(of_measure).fold(0.0, f64::max)
+        };
+        let waits = (0..=WHOLE_WAIT).rev().map(|wait| (wait, probability(wait)));
+        let waits: Vec<(u32, f64)> = waits.take_while(|&(_, probability)| share(probability) > NEGLIGIBLE).collect();
+        let (Some((_, highest)), Some((_, lowest))) = (waits.first(), waits.last()) else { return Vec::new() };
+        let factor = (highest / lowest).powf(MAX_WAITS.recip()).max(WAIT_FACTOR);
+
+        let mut candidates = Vec::new();
+        let mut previous = f64::INFINITY;
+        for &(wait, probability) in &waits {
+            if probability * factor <= previous {
+                let proposal = Proposal::aged(self.set.clone(), self.ages.with_wait(wait));
+                candidates.push(Candidate { proposal, share: share(probability), guesses: BTreeMap::new() });
+                previous = probability;
+            }
+        }
+        let without_wait = probability(0);
+        let last = candidates.last_mut().expect("the longest wait is a candidate");
+        last.guesses.extend(self.affected.iter().map(|(&measure, affected)| (measure, affected * without_wait)));
+        candidates
+    }
+
+    /// By measure: the unavailability that so many simulated seconds probably miss.
+    pub fn unsampled(&self, plan: &Plan, simulated: f64, classes: &Classes) -> impl Iterator<Item = (MeasureId, f64)> {
+        let mut missed = 0.0_f64;
+        for wait in [0, USUAL_WAIT] {
+            let odds = forced(&self.set, &self.ages.with_wait(wait), classes);
+            if (odds.rate + self.episode_rate(wait, plan)) * simulated < TRIED {
+                missed = missed.max(odds.probability);
+            }
+        }
+
+        // In the episodes of the set, the other durations are as often long as they are by nature.
+        let natural = classes.probability(&self.set) / classes.overlap(&self.set);
+        if self.unforced.rate * (1.0 + plan.rate_of(&self.set) / natural) * simulated < TRIED {
+            missed += self.unforced.probability;
+        }
+        self.affected.iter().map(move |(&measure, affected)| (measure, affected * missed))
+    }
+
+    /// Per second: the episodes with the shortest wait that is at least this one.
+    fn episode_rate(&self, wait: u32, plan: &Plan) -> f64 {
+        let covers = |ages: &Ages| ages.wait >= wait && ages.with_wait(0) == self.ages;
+        let mut own = plan.rates().iter().filter(|(proposal, _)| proposal.set == self.set);
+        own.find(|(proposal, _)| proposal.ages.as_ref().is_some_and(covers)).map_or(0.0, |(_, rate)| *rate)
+    }
+}
+
+/// The odds that the repairs of a set are long enough for these ages.
+fn forced(set: &FailureSet, ages: &Ages, classes: &Classes) -> Odds {
+    Odds::of_set(set, classes, |class| forced_in_class(class, ages, classes))
+}
+
+fn forced_in_class(class: ClassId, ages: &Ages, classes: &Classes) -> Odds {
+    let mut odds = Odds::default();
+    for process in &classes[class].components[0] {
+        // The parts that a common cause strikes draw their own repairs.
+        if matches!(process.source, Source::Part(_)) || ages.of(class) == 0.0 {
+            odds.add(process.rate * classes[class].size() as f64, process.lengths(), ages.min_repair(process));
+        }
+    }
+    odds
+}
+
+/// The odds that a set has these ages, at least one of them through a duration that no episode forces.
+fn unforced(set: &FailureSet, ages: &Ages, measure: MeasureId, prober: &mut Prober, sampler: Sampler) -> Odds {
+    let classes = sampler.classes;
+    let system = sampler.context.system;
+    let mut by_class = BTreeMap::new();
+    for (class, _) in set.iter() {
+        let age = ages.of(class);
+        let mut odds = forced_in_class(class, ages, classes);
+        for process in classes[class].components[0].iter().filter(|_| age > 0.0) {
+            let rate = process.rate * classes[class].size() as f64;
+            match process.source {
+                Source::Part(part) => {
+                    let remainder = (age - process.mean).max(0.0);
+                    for (chance, wait) in random_waits(part, remainder, system) {
+                        odds.add(rate * chance, wait, remainder);
+                    }
+                }
+                Source::CommonCause(cause) => {
+                    let parts = &system.commons[cause as usize].parts;
+                    let others = set.clone().with(class, 0);
+                    let (ways, needed) = fewest_harmful(parts, &others, measure, age, prober, classes);
+                    let lengths = part_lengths(process, system);
+                    odds.add(rate * ways * lengths.survival(age).powi(needed as i32 - 1), lengths, age);
+                }
+            }
+        }
+        by_class.insert(class, odds);
+    }
+    let all = Odds::of_set(set, classes, |class| by_class[&class]);
+    let forced = forced(set, ages, classes);
+    Odds { probability: (all.probability - forced.probability).max(0.0), rate: (all.rate - forced.rate).max(0.0) }
+}
+
+/// The distribution of the repair of each part that a process fails.
+fn part_lengths(process: &Process, system: &System) -> Distribution {
+    match process.source {
+        Source::Part(_) => process.lengths(),
+        Source::CommonCause(cause) => (&system.mode_of(system.commons[cause as usize].parts[0]).repair).into(),
+    }
+}
+
+/// The random times that keep a failed part down besides its repair, each with a bound on the chance that it applies and
+/// has to last `length` seconds.
+fn random_waits(part: Part, length: f64, system: &System) -> Vec<(f64, Distribution)> {
+    let mode = system.mode_of(part);
+    let mut waits: Vec<(f64, Distribution)> = Vec::new();
+    if let Component::Instance(instance) = system.parts[part as usize].what {
+        waits.push((1.0, Distribution::from(system.start_of(instance))));
+    }
+    if let Some(Found::After(delay)) = &mode.found {
+        waits.push((1.0, delay.into()));
+    }
+    if let Some(crew) = mode.crew.map(|crew| &system.crews[crew as usize]) {
+        let mut orders_per_second = 0.0;
+        for other in (0..system.parts.len() as Part).filter(|&other| other != part) {
+            let other = system.mode_of(other);
+            let Some(other_crew) = other.crew.map(|crew| &system.crews[crew as usize]) else { continue };
+            let rate = other.fails.mean().recip();
+            if other_crew.spares == crew.spares {
+                orders_per_second += rate;
+            }
+            // The crew can be busy with a long repair of something else.
+            let repair = Distribution::from(&other.repair);
+            if other_crew.by.iter().any(|person| crew.by.contains(person)) && repair.survival(length) > 0.0 {
+                waits.push(((rate * repair.excess(length) / repair.survival(length)).min(1.0), repair));
+            }
+        }
+        if let Some(spares) = crew.spares {
+            let (stock, delivery) = &system.spares[spares as usize];
+            let on_order = (orders_per_second + mode.fails.mean().recip()) * delivery.mean();
+            waits.push((on_order.min(1.0).powf(f64::from(*stock)), delivery.into()));
+        }
+    }
+    waits.retain(|(_, wait)| !matches!(wait, Distribution::Fixed(_)));
+    waits
+}
+
+/// In how many ways, and how many, of the parts that a common cause strikes must stay down with `others` to do the harm.
+fn fewest_harmful(
+    parts: &[Part],
+    others: &FailureSet,
+    measure: MeasureId,
+    age: f64,
+    prober: &mut Prober,
+    classes: &Classes,
+) -> (f64, usize) {
+    let Some(process) = classes.process(Source::Part(parts[0])) else { return (parts.len() as f64, 1) };
+    let mut is_harmful = |count: &usize| {
+        let impact = prober.hold(&others.clone().with(process.class, *count));
+        let mut rises = impact.rises.iter().filter_map(|rises| rises.get(&measure)).flatten();
+        rises.any(|rise| rise.delay > age / 2.0)
+    };
+    let size = classes[process.class].size();
+    let needed = (1..size).find(&mut is_harmful).unwrap_or(size);
+    (classes.choices(&FailureSet::default().with(process.class, needed)), needed)
+}
+
+impl Odds {
+    /// Adds failures at this rate per second, which count once their duration exceeds `age`.
+    fn add(&mut self, rate: f64, duration: Distribution, age: f64) {
+        self.probability += rate * duration.excess(age);
+        self.rate += rate * duration.survival(age);
+    }
+
+    /// For components that are independent and rarely down.
+    fn of_set(set: &FailureSet, classes: &Classes, of_class: impl Fn(ClassId) -> Self) -> Self {
+        let mut all = Self { probability: classes.choices(set), rate: 0.0 };
+        for class in set.members() {
+            let size = classes[class].size() as f64;
+            let odds = of_class(class);
+            let probability = (odds.probability / size).min(1.0);
+            all = Self {
+                probability: all.probability * probability,
+                rate: all.rate * probability + all.probability * odds.rate / size,
+            };
+        }
+        all
+    }
+}

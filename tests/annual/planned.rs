@@ -1,0 +1,115 @@
+//! Downtime is planned only if maintenance has caused it, and a loss of all data is a cause of its own.
+
+use super::cut_sets;
+use super::solved::{model, run, totals};
+use hadr::results::{Held, Metric, PLANNED, Report};
+use hadr::view;
+
+const WEEK: f64 = 168.0;
+
+fn planned(report: &Report) -> f64 {
+    let mut rows = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);
+    rows.find(|row| row.because.as_deref() == Some(PLANNED)).map_or(0.0, |row| row.value)
+}
+
+fn causes(report: &Report) -> Vec<&str> {
+    cut_sets(report, "u", None).into_iter().map(|(name, _)| name).filter(|name| *name != PLANNED).collect()
+}
+
+/// Failures are frequent, so that they often meet the maintenance.
+fn frequent(services: &str, rest: &str) -> Report {
+    let text = format!(
+        "hadr: 1
+assume: {{client: {{retry: 0 s, timeout: 0 s}}, health_check: {{noticed_after: 0 s}}}}
+places: {{here: {{failures: {{}}}}}}
+users: {{u: {{count: 100, enter: web}}}}
+services: {{{services}}}
+{rest}
+study: {{year: {{trials: 12, horizon: 5 years, sampling: plain}}}}"
+    );
+    run(&text, 1, &[])
+}
+
+#[track_caller]
+fn assert_near(value: f64, exact: f64, share: f64) {
+    assert!((value - exact).abs() <= share * exact, "{value} is not {exact}");
+}
+
+#[test]
+fn maintenance_neither_takes_over_nor_prolongs_a_restore() {
+    let report = run(&model("patched-restore"), 1, &[]);
+    assert_near(planned(&report), 0.9879e-3, 0.03);
+    assert_near(report.objectives[0].value, 4.167e-3, 0.05);
+    assert_eq!(report.objectives[0].verdict, Held::Missed);
+    assert_eq!(causes(&report), ["db", "planned work on db"]);
+}
+
+#[test]
+fn the_loss_of_all_data_is_named_as_the_cause_and_in_the_warning() {
+    let report = run(&model("total-loss"), 1, &[]);
+    assert_near(report.objectives[0].value, 4.983e-3, 0.1);
+    assert_eq!(causes(&report), ["loss of all data of db", "planned work on db"]);
+    let screen = view::answer(&report, false);
+    assert!(screen.contains("All data of db can be lost") && !screen.contains("failback"), "{screen}");
+}
+
+/// The data is gone after a day, of five years.
+#[test]
+fn later_failures_and_maintenance_do_not_take_over_a_loss_of_all_data() {
+    let services = "web: {needs: db, instances: 2, min_available: 2, mtbf: 2000 h, mttr: 10 h},
+        db: {stateful: true, failures: {disk: {mtbf: 1 day, mttr: 1 h, destroys: true}}}";
+    let report = frequent(services, "maintenance: {patching: {of: [web, db], every: 1 week, duration: 4 h}}");
+    let (cause, share) = cut_sets(&report, "u", None).into_iter().find(|(name, _)| *name != PLANNED).unwrap();
+    assert!(cause == "loss of all data of db" && share > 0.995, "{cause}: {share}");
+    assert!(planned(&report) < 1e-3, "{}", planned(&report));
+}
+
+/// `db` is down 10% of the time. Maintenance of `web` costs 4 h a week in the other 90%, and nothing with a second server.
+#[test]
+fn maintenance_of_a_caller_does_not_take_over_the_outage_of_its_dependency() {
+    for (instances, exact) in [(1, 0.9 * 4.0 / WEEK), (2, 0.0)] {
+        let services =
+            format!("web: {{needs: db, instances: {instances}, failures: {{}}}}, db: {{mtbf: 18 h, mttr: 2 h}}");
+        let report =
+            frequent(&services, "maintenance: {patching: {of: web, every: 1 week, duration: 4 h, drain: 1 min}}");
+        assert_near(planned(&report), exact, 0.02);
+    }
+}
+
+/// The pool refuses 20% of the users anyway. Maintenance adds 20% for 4 × 6 h a week.
+#[test]
+fn only_the_rise_of_a_partial_outage_is_planned() {
+    let services = "web: {instances: 4, capacity_each: 20 users, overload: refuse, failures: {}}";
+    let report = frequent(services, "maintenance: {patching: {of: web, every: 1 week, duration: 6 h}}");
+    assert_near(planned(&report), 0.2 * 24.0 / WEEK, 0.01);
+}
+
+/// `c` is in maintenance half of the time, and a failover of an hour never needs it.
+#[test]
+fn maintenance_of_another_member_does_not_take_over_a_manual_failover() {
+    let services = "web: {members: [a, b, c], failover: {decided_by: ops, failback: immediate, promotion: 0 s}},
+        a: {mtbf: 100 h, mttr: 5 h}, b: {failures: {}}, c: {failures: {}}";
+    let rest =
+        "people: {ops: {notice: 0 s, decide: 1 h}}\nmaintenance: {patching: {of: c, every: 1 day, duration: 12 h}}";
+    let report = frequent(services, rest);
+    assert_eq!((planned(&report), causes(&report)), (0.0, vec!["a"]));
+}
+
+/// Each failure of `db` costs a failover and a failback. `web` is patched in between, for 1 min a day.
+#[test]
+fn maintenance_does_not_take_over_a_later_failback() {
+    let services = "web: {needs: db, failures: {}}, a: {mtbf: 10 days, mttr: 2 days}, b: {failures: {}},
+        db: {members: [a, b], failover: {voters: managed, failback: immediate, promotion: 1 h}}";
+    let report = frequent(services, "maintenance: {patching: {of: web, every: 1 day, duration: 1 min}}");
+    assert_near(planned(&report), 1.0 / 1_440.0, 0.02);
+}
+
+/// The primary switches over for its maintenance, and back after it.
+#[test]
+fn the_failback_after_maintenance_is_planned() {
+    let services =
+        "web: {instances: 2, failures: {}, failover: {voters: managed, failback: immediate, promotion: 1 min}}";
+    let report = frequent(services, "maintenance: {patching: {of: web, every: 1 week, duration: 1 h, drain: 10 min}}");
+    assert_near(planned(&report), totals(&report, Metric::Unavailability)[0].value, 1e-9);
+    assert_near(planned(&report), 2.0 / 60.0 / WEEK, 0.1);
+}
