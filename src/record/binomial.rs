@@ -73,6 +73,15 @@ impl BinomialTest {
         self.confidence >= 1.0
     }
 
+    pub fn confidence(&self) -> f64 {
+        self.confidence
+    }
+
+    /// The allowed share of violations.
+    pub fn allowed(&self) -> f64 {
+        1.0 - if self.confidence < 1.0 { self.confidence } else { NEARLY_ALL }
+    }
+
     pub fn rare_share(&self) -> f64 {
         self.rare_share
     }
@@ -97,11 +106,6 @@ impl BinomialTest {
     /// The estimated probability of a violation.
     pub fn violation_share(&self) -> f64 {
         self.common.share() + self.rare_share * (self.rare.share() - self.common.share())
-    }
-
-    /// The allowed share of violations.
-    fn allowed(&self) -> f64 {
-        1.0 - if self.confidence < 1.0 { self.confidence } else { NEARLY_ALL }
     }
 
     /// The allowed share in the common stratum, if that in the rare one is at its (lower, upper) bound.

@@ -156,6 +156,10 @@ impl Key {
         Self::new(Of::Objective(number), Metric::TimeToRecover)
     }
 
+    pub(crate) fn is_objective(&self) -> bool {
+        matches!(self.of, Of::Objective(_))
+    }
+
     /// The row for this key. `when` is the name of the failure, or `ALWAYS`.
     pub fn row(&self, when: &str, value: f64, drawn: Option<Drawn>, system: &System) -> Row {
         self.row_after(when, false, value, drawn, system)

@@ -4,6 +4,7 @@
 
 pub(crate) mod annual;
 pub(crate) mod binomial;
+mod curve;
 mod disaster;
 mod figures;
 mod goal;

@@ -1,6 +1,8 @@
 //! Observes one trial of a failure, and records its impact: affected users over time, peak loads and data loss.
 
-use super::load::Transients;
+use super::curve::Curve;
+use super::load::{JudgedLoads, Transients};
+use crate::sim::system::graph::UserGroupSpec;
 use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Service, System};
 use crate::sim::{LoggedEvent, Observer, Trial, WaitReason, Work};
 use smallvec::SmallVec;
@@ -11,20 +13,40 @@ const NEGLIGIBLE_SHARE: f64 = 1e-6;
 /// How many actions without effect can become findings. The timeline shows further ones too.
 const NO_EFFECTS: usize = 16;
 
-/// [users down, users degraded] among `count` users, given the shares with at least degraded and with full service.
-fn down_and_degraded(count: f64, some: f64, full: f64) -> [f64; 2] {
-    [1.0 - some, some - full].map(|share| if share > NEGLIGIBLE_SHARE { share * count } else { 0.0 })
+/// The state of a user group at one time.
+#[derive(Clone, Copy, Debug)]
+struct Impact {
+    /// Of its users: [down, degraded].
+    shares: [f64; 2],
+    /// Its size at the current demand.
+    active: f64,
+}
+
+impl Impact {
+    /// `some` and `full` are the shares with at least degraded and with full service.
+    fn new(active: f64, some: f64, full: f64) -> Self {
+        let shares = [1.0 - some, some - full].map(|share| if share > NEGLIGIBLE_SHARE { share } else { 0.0 });
+        Self { shares, active }
+    }
+
+    /// [users down, users degraded].
+    fn users(self) -> [f64; 2] {
+        self.among(self.active)
+    }
+
+    fn among(self, users: f64) -> [f64; 2] {
+        self.shares.map(|share| share * users)
+    }
 }
 
 /// The impact on one user group in one trial.
 #[derive(Clone, Debug, Default)]
 pub struct UserGroupRecord {
-    /// [time, users down, users degraded]. Straight lines connect the points; two points with the same time are a step.
-    /// The last point is the current state.
-    points: SmallVec<[[f64; 3]; 2]>,
-    /// [users down, users degraded] just before the current instant. It differs from the last point while users sign
-    /// in.
-    before: Option<[f64; 2]>,
+    users: Curve,
+    /// If its demand varies: its size at the peak, and the curve that the same shares of that many would have.
+    at_peak: Option<(f64, Curve)>,
+    /// The state just before the current instant. It differs from the last point while users sign in.
+    before: Option<Impact>,
     /// User-seconds of downtime, by wait reason.
     pub waits: BTreeMap<WaitReason, f64>,
     /// The number of users who are currently down, by wait reason.
@@ -71,6 +93,8 @@ pub struct TrialRecord {
     pub peaks: Vec<f64>,
     /// The higher loads that `peaks` leaves out.
     pub(crate) transients: Transients,
+    /// What utilization objectives need beyond `peaks`.
+    pub(crate) judged_loads: JudgedLoads,
     /// By service, in seconds: (writes missing on the new primary, writes lost permanently, time in split brain).
     pub data: Vec<(f64, f64, f64)>,
     /// The executed runbooks.
@@ -88,6 +112,8 @@ pub struct TrialRecord {
     /// The first distinct events of `log` that report an action without effect.
     pub(crate) no_effects: Vec<LoggedEvent>,
     pub end: f64,
+    /// When the first failure occurs; none if that is not known.
+    pub(crate) start: Option<f64>,
     /// When the last failure of a sequence occurs; none in any other case.
     pub(crate) last_failure: Option<f64>,
     /// From this time on, demand keeps its level.
@@ -107,14 +133,15 @@ pub struct TrialRecord {
 
 impl TrialRecord {
     pub fn new(system: &System, watched: &[Service]) -> Self {
-        let group = |spec: &KindIs| UserGroupRecord {
-            points: smallvec::smallvec![[0.0; 3]],
+        let group = |(spec, demand): (&KindIs, &UserGroupSpec)| UserGroupRecord {
+            at_peak: demand.profile.as_ref().map(|_| (demand.peak, Curve::default())),
             features: vec![FeatureRecord::default(); spec.features.len()],
             ..UserGroupRecord::default()
         };
         let watched = watched.iter().map(|&service| (service, Vec::new())).collect();
         let peaks = vec![0.0; system.services.len()];
-        Self { kinds: system.kinds.iter().map(group).collect(), peaks, watched, ..Self::default() }
+        let kinds = system.kinds.iter().zip(system.graph.groups.iter()).map(group).collect();
+        Self { kinds, peaks, watched, ..Self::default() }
     }
 
     /// Takes the loads at the start from another trial of the same failure, so that only changes are computed.
@@ -125,9 +152,15 @@ impl TrialRecord {
         self.transients.start_at(&other.normal);
     }
 
+    /// Only what the random trials of the same failure start from, and its peak loads.
+    pub(crate) fn summary(&self) -> Self {
+        let Self { events, attempt_risk, start, .. } = *self;
+        Self { normal: self.normal.clone(), peaks: self.peaks.clone(), events, attempt_risk, start, ..Self::default() }
+    }
+
     /// Roughly the memory that grows with the length of the trial.
     pub(crate) fn bytes(&self) -> usize {
-        self.kinds.iter().map(|group| size_of_val(&group.points[..])).sum()
+        self.kinds.iter().map(|group| size_of_val(group.users.points())).sum()
     }
 
     /// A score for ranking failures: user-seconds of downtime, plus 1 % of the degraded user-seconds and of the seconds
@@ -136,7 +169,7 @@ impl TrialRecord {
         const MINOR: f64 = 0.01;
         let mut score = 0.0;
         for group in &self.kinds {
-            for [(from, first), (to, last)] in group.segments(|down, degraded| down + MINOR * degraded) {
+            for [(from, first), (to, last)] in group.users.segments(|down, degraded| down + MINOR * degraded) {
                 // A segment without users can be infinitely long.
                 if first + last > 0.0 {
                     score += (first + last) / 2.0 * (to - from);
@@ -182,12 +215,13 @@ impl TrialRecord {
         self.events = trial.events.total;
         self.attempt_risk = trial.at.attempts.risk();
         self.demand_until = trial.traffic.demand_until();
+        self.judged_loads.advance(f64::INFINITY, trial, &self.transients, &self.peaks);
         // An outage that is open at the end of the trial never ends.
         self.watched.iter_mut().for_each(|(_, levels)| levels.push((f64::INFINITY, Level::Full)));
         for user_group in 0..self.kinds.len() as Kind {
             let group = &self.kinds[user_group as usize];
-            let is_affected =
-                group.last_point()[1..] != [0.0; 2] || group.features.iter().any(|feature| feature.is_unavailable);
+            let is_affected = group.shares().last_point()[1..] != [0.0; 2]
+                || group.features.iter().any(|feature| feature.is_unavailable);
             self.advance(user_group, if is_affected { f64::INFINITY } else { self.end }, None);
         }
         let data = |service| trial.serve.data(service, &trial.at, system, &trial.health);
@@ -214,13 +248,13 @@ impl TrialRecord {
         }
     }
 
-    /// Accumulates a user group's totals from its last point to `time`. `next` is [users down, users degraded] from
-    /// then on.
-    fn advance(&mut self, user_group: Kind, time: f64, next: Option<[f64; 2]>) {
+    /// Accumulates a user group's totals from its last point to `time`. `next` is its state from then on.
+    fn advance(&mut self, user_group: Kind, time: f64, next: Option<Impact>) {
         let group = &mut self.kinds[user_group as usize];
-        let [since, down, degraded] = group.last_point();
+        let [since, down, degraded] = group.users.last_point();
         let elapsed = time - since;
-        let end = group.before.take().unwrap_or([down, degraded]);
+        let before = group.before.take();
+        let end = before.map_or([down, degraded], Impact::users);
         let reasons_before = group.reasons_before.take();
         if elapsed > 0.0 {
             group.degraded = group.degraded.max(group.degraded_now).max(end[1]);
@@ -240,8 +274,9 @@ impl TrialRecord {
                 }
             }
         }
-        for [down, degraded] in [end, next.unwrap_or(end)] {
-            group.add_point([time, down, degraded]);
+        group.users.extend(time, Some(end), next.map(Impact::users));
+        if let Some((peak, curve)) = &mut group.at_peak {
+            curve.extend(time, before.map(|impact| impact.among(*peak)), next.map(|impact| impact.among(*peak)));
         }
     }
 }
@@ -280,7 +315,7 @@ impl Observer for TrialRecord {
             let served = trial.traffic.served(user_group, trial.system, &stages);
             let count = trial.traffic.active_users(user_group, trial.system);
             let group = &mut self.kinds[user_group as usize];
-            group.before = Some(down_and_degraded(count, served.some, served.full));
+            group.before = Some(Impact::new(count, served.some, served.full));
             group.reasons_before = follows_ramp.then(|| reasons_after_ramp(user_group, trial));
         }
     }
@@ -294,6 +329,7 @@ impl Observer for TrialRecord {
         }
         let stages = trial.stages();
         if !std::mem::take(&mut self.skips_start) && !self.is_brief {
+            self.judged_loads.advance(trial.at.now, trial, &self.transients, &self.peaks);
             self.transients.observe(trial, &mut self.peaks);
         }
         if self.normal.is_empty() {
@@ -312,7 +348,7 @@ impl Observer for TrialRecord {
             let (shares, reasons) = both.flatten().unzip();
             let (served, features) = shares.unwrap_or_else(|| trial.traffic.features(user_group, system, &stages));
             let count = trial.traffic.active_users(user_group, system);
-            self.advance(user_group, trial.at.now, Some(down_and_degraded(count, served.some, served.full)));
+            self.advance(user_group, trial.at.now, Some(Impact::new(count, served.some, served.full)));
             let group = &mut self.kinds[user_group as usize];
             match (was_down, group.is_down()) {
                 (false, true) => self.down.push(user_group),
@@ -325,7 +361,7 @@ impl Observer for TrialRecord {
                 Vec::new()
             };
             let min_share = features.iter().copied().fold(served.full, f64::min);
-            group.degraded_now = down_and_degraded(count, served.some, min_share)[1];
+            group.degraded_now = Impact::new(count, served.some, min_share).users()[1];
             for (feature, share) in group.features.iter_mut().zip(features) {
                 feature.is_unavailable = share <= 1.0 - NEGLIGIBLE_SHARE;
                 feature.is_unavailable_while_served = share <= served.some - NEGLIGIBLE_SHARE;
@@ -335,52 +371,37 @@ impl Observer for TrialRecord {
 }
 
 impl UserGroupRecord {
-    fn last_point(&self) -> [f64; 3] {
-        self.points[self.points.len() - 1]
+    /// The curve that does not follow demand, so that an outage goes on while nobody is active.
+    fn shares(&self) -> &Curve {
+        self.at_peak.as_ref().map_or(&self.users, |(_, curve)| curve)
     }
 
     /// Whether all users have had full service and every feature throughout.
     pub(crate) fn is_unaffected(&self) -> bool {
-        self.points.iter().all(|point| point[1..] == [0.0; 2])
+        self.shares().points().iter().all(|point| point[1..] == [0.0; 2])
             && self.features.iter().all(|feature| feature.times.is_empty())
     }
 
     /// Whether any user is currently down.
     fn is_down(&self) -> bool {
-        self.last_point()[1] > 0.0
-    }
-
-    /// Appends a point. It replaces the last one if that would lie within a flat stretch or a step.
-    fn add_point(&mut self, point: [f64; 3]) {
-        match &mut self.points[..] {
-            [.., last] if *last == point => {}
-            [.., a, b] if a[1..] == point[1..] && b[1..] == point[1..] || a[0] == point[0] && b[0] == point[0] => {
-                *b = point
-            }
-            _ => self.points.push(point),
-        }
-    }
-
-    /// The (time, value) at both ends of each segment of positive length. The value is `combine(down, degraded)`.
-    fn segments(&self, combine: impl Fn(f64, f64) -> f64) -> impl Iterator<Item = [(f64, f64); 2]> {
-        let segments = self.points.windows(2).filter(|ends| ends[0][0] < ends[1][0]);
-        segments.map(move |ends| [ends[0], ends[1]].map(|[time, down, degraded]| (time, combine(down, degraded))))
+        self.shares().last_point()[1] > 0.0
     }
 
     /// The users who are down, as segments with the (time, users) at both ends. With `full`, degraded users count too.
     pub fn affected(&self, full: bool) -> impl Iterator<Item = [(f64, f64); 2]> {
-        self.segments(move |down, degraded| if full { down + degraded } else { down })
+        self.users.affected(full)
     }
 
     /// The points from `since` on, as [seconds after `since`, users down, users degraded]. Times are capped at `until`.
     pub fn curve(&self, since: f64, until: f64) -> Vec<[f64; 3]> {
-        let points = self.points.iter().filter(|point| point[0] >= since);
+        let points = self.users.points().iter().filter(|point| point[0] >= since);
         points.map(|[time, down, degraded]| [time.min(until) - since, *down, *degraded]).collect()
     }
 
     /// The total time in which any user had degraded service, in seconds.
     pub fn time_degraded(&self) -> f64 {
-        let degraded = self.segments(|_, degraded| degraded).filter(|[(_, first), (_, last)]| first + last > 0.0);
+        let degraded =
+            self.shares().segments(|_, degraded| degraded).filter(|[(_, first), (_, last)]| first + last > 0.0);
         degraded.fold(0.0, |sum, [(from, _), (to, _)]| sum + to - from)
     }
 
@@ -390,22 +411,9 @@ impl UserGroupRecord {
         within.fold(0.0, |max, (_, users)| max.max(users))
     }
 
-    /// (start, end) of each stretch in which more than `limit` users were down. With `full`, degraded users count too.
+    /// (start, end) of each stretch in which more than `limit` users were down, or would have been at peak demand. With
+    /// `full`, degraded users count too.
     pub fn interruptions(&self, limit: f64, full: bool) -> Vec<(f64, f64)> {
-        let mut all: Vec<(f64, f64)> = Vec::new();
-        for [(start, first), (end, last)] in self.affected(full) {
-            if first <= limit && last <= limit {
-                continue;
-            }
-            // Interpolate the time at which the segment crosses the limit.
-            let cross = start + (end - start) * ((first - limit) / (first - last)).clamp(0.0, 1.0);
-            let from = if first > limit { start } else { cross };
-            let to = if last > limit { end } else { cross };
-            match all.last_mut() {
-                Some(open) if open.1 == from => open.1 = to,
-                _ => all.push((from, to)),
-            }
-        }
-        all
+        self.shares().above(limit, full)
     }
 }

@@ -8,8 +8,8 @@ use crate::phrase::some_of;
 use crate::scenario::value::{Share, Span};
 use serde::{Deserialize, Serialize};
 
-/// The features that a note names.
-const NAMED_FEATURES: usize = 3;
+/// The features or incidents that a note names.
+const NAMED: usize = 3;
 
 /// What the values of a verdict do not say. Times are in seconds.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -30,6 +30,12 @@ pub(crate) enum Note {
         trials: u32,
         share: Option<f64>,
         required: f64,
+    },
+    /// The objective holds if every repair takes its mean time.
+    RepairTimesVary,
+    /// The incidents that an objective would cover, did they start in its `hours`.
+    OutsideHours {
+        incidents: Vec<String>,
     },
     UncertainInputs,
     PairSearchCutShort,
@@ -108,6 +114,12 @@ impl Note {
                 let met = share.map_or(count((*met).into()), |share| format!("{:.2}%", 100.0 * share));
                 format!("met in {met} of {} trials, {} required", count((*trials).into()), Share(*required))
             }
+            Self::RepairTimesVary => {
+                "missed only because repair times vary; for a fixed time, write `mttr: {uniform: [4 h, 4 h]}`".into()
+            }
+            Self::OutsideHours { incidents } => {
+                format!("outside its hours, and not covered: {}", some_of(incidents.iter().cloned(), NAMED))
+            }
             Self::UncertainInputs => "the verdict depends on uncertain inputs".into(),
             Self::PairSearchCutShort => PAIR_SEARCH_CUT_SHORT.into(),
             Self::PairsPartlySampled { sampled } => {
@@ -139,7 +151,7 @@ impl Note {
 fn worst_features(features: &[(String, f64)], limit: f64) -> String {
     let describe =
         |(feature, value): &(String, f64)| format!("{feature} {}", beside(Metric::Unavailability, "1", *value, limit));
-    some_of(features.iter().map(describe), NAMED_FEATURES)
+    some_of(features.iter().map(describe), NAMED)
 }
 
 impl Destruction {

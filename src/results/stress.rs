@@ -224,6 +224,11 @@ impl Step {
         kind.is_none_or(|kind| self.kind == kind || self.classes.contains(&kind))
     }
 
+    /// Whether it is one of the scenario's `incidents`.
+    pub(crate) fn is_incident(&self) -> bool {
+        self.kind == Kind::Incident && !self.is_maintenance
+    }
+
     /// Equal for the same failure in different places.
     pub(crate) fn category(&self) -> (Kind, &str) {
         match self.kind {

@@ -15,10 +15,14 @@ pub(crate) enum Target {
     Time {
         at_most: f64,
         confidence: f64,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        in_service_hours: bool,
     },
     Utilization {
         at_most: f64,
         confidence: f64,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        in_service_hours: bool,
     },
     Availability {
         at_least: f64,
@@ -42,11 +46,16 @@ impl fmt::Display for Target {
         let in_trials = |confidence: f64| {
             if confidence == USUAL_CONFIDENCE { String::new() } else { format!(" in {} of trials", Share(confidence)) }
         };
+        let (Self::Time { in_service_hours, .. }
+        | Self::Utilization { in_service_hours, .. }
+        | Self::Availability { in_service_hours, .. }) = *self;
+        let hours = if in_service_hours { " in service hours" } else { "" };
         match *self {
-            Self::Time { at_most, confidence } => write!(to, "{}{}", Span(at_most), in_trials(confidence)),
-            Self::Utilization { at_most, confidence } => write!(to, "{}{}", Share(at_most), in_trials(confidence)),
-            Self::Availability { at_least, in_service_hours, excludes_maintenance } => {
-                let hours = if in_service_hours { " in service hours" } else { "" };
+            Self::Time { at_most, confidence, .. } => write!(to, "{}{hours}{}", Span(at_most), in_trials(confidence)),
+            Self::Utilization { at_most, confidence, .. } => {
+                write!(to, "{}{hours}{}", Share(at_most), in_trials(confidence))
+            }
+            Self::Availability { at_least, excludes_maintenance, .. } => {
                 let maintenance = if excludes_maintenance { " excluding maintenance" } else { "" };
                 write!(to, "{}{hours}{maintenance}", Share(at_least))
             }

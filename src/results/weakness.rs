@@ -82,15 +82,6 @@ pub(crate) enum WeaknessKind {
         when: String,
         others: Vec<String>,
     },
-    /// An RTO is met at one time of the week, and missed at another.
-    OffDuty {
-        when: String,
-        met_at: String,
-        missed_at: String,
-        person: String,
-        #[serde(deserialize_with = "endless")]
-        recovery: f64,
-    },
     /// A utilization that no objective counts. Without `when`, it is in normal operation.
     TransientPeak {
         when: Option<String>,
@@ -195,11 +186,6 @@ impl Weakness {
                     failure(when)
                 )
             }
-            OffDuty { when, met_at, missed_at, person, recovery } => format!(
-                "`{it}` passes on {met_at}, but not on {missed_at}, when {person} is off duty: {} then takes {}",
-                failure(when),
-                if recovery.is_finite() { time(*recovery) } else { "forever".into() }
-            ),
             TransientPeak { when, peak, limit, duration, trial } => {
                 let failure = when.as_deref().map(failure);
                 format!(

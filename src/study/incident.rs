@@ -1,13 +1,23 @@
 //! Translates the events of a scripted incident into the actions of a trial.
 
-use super::script::{assumed_repair, destruction, end};
+use super::case::Case;
+use super::script::{Action, destruction, usual_rebuilding, usual_repair};
 use crate::scenario::model::{Event, Scenario};
 use crate::sim::system::runbook::commands;
 use crate::sim::system::{Component, Place, System};
 use crate::sim::{ScriptAction, Timing};
 
-/// The actions of an incident, each with its time in seconds. They are in the order of the events, not of time.
-pub(super) fn script(events: &[Event], scenario: &Scenario, system: &System) -> Vec<(f64, ScriptAction)> {
+/// One case for each scripted incident of the scenario.
+pub(super) fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
+    let mut cases = Vec::new();
+    for (name, events) in &scenario.incidents {
+        cases.push(Case::scripted(name.clone(), actions(events, scenario, system), system));
+    }
+    cases
+}
+
+/// The actions of an incident, in the order of its events.
+fn actions(events: &[Event], scenario: &Scenario, system: &System) -> Vec<Action> {
     let mut builder = ScriptBuilder { scenario, system, script: Vec::new() };
     for event in events {
         builder.fail_instances(event);
@@ -23,7 +33,7 @@ pub(super) fn script(events: &[Event], scenario: &Scenario, system: &System) -> 
 struct ScriptBuilder<'a> {
     scenario: &'a Scenario,
     system: &'a System,
-    script: Vec<(f64, ScriptAction)>,
+    script: Vec<Action>,
 }
 
 impl ScriptBuilder<'_> {
@@ -31,9 +41,7 @@ impl ScriptBuilder<'_> {
         let system = self.system;
         for (names, refuses_connections) in [(&event.crash, false), (&event.kill, true)] {
             for instance in names.iter().flat_map(|name| system.named(name)) {
-                let service = &system.services[system.service_of(instance) as usize];
-                let repair = service.repair.or_else(|| assumed_repair(instance, self.scenario, system));
-                self.fail(event, Component::Instance(instance), refuses_connections, repair);
+                self.fail(event, Component::Instance(instance), refuses_connections);
             }
         }
     }
@@ -41,7 +49,7 @@ impl ScriptBuilder<'_> {
     fn fail_places(&mut self, event: &Event) {
         for name in &event.outage {
             if let Some(place) = find_place(name, self.system) {
-                self.fail(event, Component::Place(place), false, self.system.places[place as usize].repair);
+                self.fail(event, Component::Place(place), false);
             }
         }
     }
@@ -49,32 +57,30 @@ impl ScriptBuilder<'_> {
     fn cut_links(&mut self, event: &Event) {
         for (number, link) in (0..).zip(&self.system.links) {
             if event.cut.iter().any(|written| is_link(written, &link.name, self.scenario)) {
-                self.fail(event, Component::Link(number), false, link.repair);
+                self.fail(event, Component::Link(number), false);
             }
         }
     }
 
-    /// The failure lasts as long as the event says, or else `default_repair` seconds, or else for good.
-    fn fail(&mut self, event: &Event, component: Component, refuses_connections: bool, default_repair: Option<f64>) {
+    /// The failure lasts as long as the event says, or else until its usual repair, or else for good.
+    fn fail(&mut self, event: &Event, component: Component, refuses_connections: bool) {
         let at = event.at.0;
-        self.script.push((at, ScriptAction::Lose(component, refuses_connections)));
-        if let Some(duration) = event.lasts {
-            self.script.push((at + duration.0, ScriptAction::Mend(component)));
-        } else if let Some(duration) = default_repair {
-            self.script.push(end(component, at, duration, self.system));
-        }
+        self.script.push(Action::new(at, ScriptAction::Lose(component, refuses_connections)));
+        self.script
+            .extend(stated_end(event, component).or_else(|| usual_repair(component, at, self.scenario, self.system)));
     }
 
     fn destroy(&mut self, event: &Event) {
         let system = self.system;
-        let duration = event.lasts.map(|lasts| lasts.0);
+        let at = event.at.0;
         for name in &event.destroy {
             let components = match find_place(name, system) {
                 Some(place) => vec![Component::Place(place)],
                 None => system.named(name).into_iter().map(Component::Instance).collect(),
             };
             for component in components {
-                self.script.extend(destruction(component, event.at.0, duration, Timing::Exact, system));
+                let rebuilt = stated_end(event, component).or_else(|| usual_rebuilding(component, at, system));
+                self.script.extend(destruction(component, at, Timing::Exact, rebuilt));
             }
         }
     }
@@ -82,16 +88,20 @@ impl ScriptBuilder<'_> {
     fn corrupt(&mut self, event: &Event) {
         for (service, spec) in (0..).zip(&self.system.services) {
             if event.corrupt.iter().any(|name| spec.name == **name || spec.base == **name) {
-                self.script.push((event.at.0, ScriptAction::Corrupt(service)));
+                self.script.push(Action::new(event.at.0, ScriptAction::Corrupt(service)));
             }
         }
     }
 
     fn give_orders(&mut self, event: &Event) {
         for command in commands(&event.orders, self.scenario, self.system) {
-            self.script.push((event.at.0, ScriptAction::Order(command)));
+            self.script.push(Action::new(event.at.0, ScriptAction::Order(command)));
         }
     }
+}
+
+fn stated_end(event: &Event, component: Component) -> Option<Action> {
+    event.lasts.map(|duration| Action::new(event.at.0 + duration.0, ScriptAction::Mend(component)))
 }
 
 fn find_place(name: &str, system: &System) -> Option<Place> {

@@ -28,6 +28,10 @@ enum Element {
 pub(super) struct Footprint(BTreeSet<Element>);
 
 impl Footprint {
+    pub fn involves_operators(&self) -> bool {
+        self.0.contains(&Element::Staff) || self.0.contains(&Element::Everything)
+    }
+
     pub fn is_independent_of(&self, other: &Self) -> bool {
         [self, other].iter().all(|own| !own.0.contains(&Element::Everything)) && self.0.is_disjoint(&other.0)
     }

@@ -1,7 +1,8 @@
 //! One round of each periodic maintenance, as a case of the failure study.
 
-use super::cases::{Case, LONG_FOLLOW_UP};
+use super::case::{Case, LONG_FOLLOW_UP};
 use super::peaks::{Peaks, simulate};
+use super::script::Action;
 use crate::results::{Kind, Loss};
 use crate::sim::ScriptAction;
 use crate::sim::system::{Command, System};
@@ -29,8 +30,8 @@ pub(super) fn cases(system: &System) -> Vec<Case> {
 pub(super) fn round(number: u32, peaks: &Peaks, system: &System) -> Option<Case> {
     let spec = &system.maintenance[number as usize];
     let at = peaks.of_service(system.service_of(*spec.instances.first()?));
-    let script = vec![(at, ScriptAction::Order(Command::Maintain(number)))];
+    let order = Action::new(at, ScriptAction::Order(Command::Maintain(number)));
     let lasts = spec.instances.len().div_ceil(spec.max_unavailable) as f64 * (spec.drain + spec.duration.mean());
     let loss = Loss::new(format!("maintenance {}", spec.name), Kind::Incident, Vec::new(), spec.name.clone(), 0, lasts);
-    Some(Case { loss, script, at })
+    Some(Case::new(loss, vec![order]))
 }

@@ -35,7 +35,7 @@ fn assumed_duration(incident: &Loss, scenario: &Scenario, system: &System) -> Op
     let endless = scenario.incidents[&incident.of].iter().filter(|event| event.lasts.is_none());
     let names = endless.flat_map(|event| event.crash.iter().chain(&event.kill));
     names.flat_map(|name| system.named(name)).find_map(|guest| {
-        let duration = assumed_repair(guest, scenario, system)?;
+        let duration = assumed_repair(guest, scenario, system)?.mean();
         let kind = WeaknessKind::AssumedRepair { when: incident.name.clone(), duration };
         Some(kind.of(system.instance_subject(guest), SERVER_MTTR.into()))
     })

@@ -1,42 +1,108 @@
 //! The outcome of each failure and incident: one trial with a timeline, and then its random trials.
 
-use super::cases::Case;
+use super::case::Case;
 use super::context::Context;
+use super::coverage::{self, Unlisted, Variation};
 use super::failures::{Detail, FailureStudy};
 use super::options::Asked;
 use super::{random_trials, timeline};
 use crate::ordering::CollectTree;
 use crate::record::load::{Recorder, mark_transients, summarize};
-use crate::record::{Figures, Key, Outcome, acts, figures};
+use crate::record::{Figures, Key, Outcome, TrialRecord, acts, figures};
 use crate::results::Redistribution;
-use crate::sim::Trial;
 use crate::sim::engine::Chance;
+use crate::sim::system::Command;
+use crate::sim::{ScriptAction, Trial};
+use std::collections::BTreeSet;
 
-/// One outcome and one load redistribution for each case, or fewer after an interruption.
-pub(super) fn run(study: &FailureStudy, asked: &Asked) -> (Vec<Outcome>, Vec<Redistribution>) {
+/// The cases that the report shows. There are fewer after an interruption.
+#[derive(Default)]
+pub(super) struct Results {
+    /// With `Asked::trial`, they have the repair times of that trial.
+    pub cases: Vec<Case>,
+    /// In the order of the cases, like `loads`.
+    pub outcomes: Vec<Outcome>,
+    pub loads: Vec<Redistribution>,
+    /// The objectives that are missed only because repair times vary.
+    pub missed_by_spread: BTreeSet<Key>,
+}
+
+/// Simulates `study.cases` and their variations. `normal` is the trial without failures.
+pub(super) fn run(study: &FailureStudy, unlisted: &[Unlisted], normal: &TrialRecord, asked: &Asked) -> Results {
     let context = study.context;
-    let chance = asked.trial.map_or(Chance::Expected, |trial| Chance::trial(context.seed, trial));
-    let mut outcomes = Vec::new();
-    let mut loads = Vec::new();
-    let work = |context: &Context, trial: &mut Trial, case: &Case| {
-        trial_with_timeline(&FailureStudy { context, ..*study }, case, chance, trial)
-    };
-    let store = |result: Option<(Outcome, Redistribution)>| {
-        if let Some((outcome, load)) = result {
-            outcomes.push(outcome);
-            loads.push(load);
-        }
-    };
-    context.share(study.cases.iter(), || Trial::new(context.system), work, store);
-
-    if asked.trial.is_none() && asked.trials != Some(0) {
-        random_trials::run(study, &mut outcomes, asked);
+    let is_sampled = asked.trial.is_none() && asked.trials != Some(0);
+    let mut results = Results::with_timelines(study, asked);
+    if context.is_stopped() {
+        return results;
     }
-    for ((load, outcome), case) in loads.iter_mut().zip(&outcomes).zip(study.cases) {
+
+    let mut variations = if asked.only.is_none() { coverage::variations(study, unlisted) } else { Vec::new() };
+    if is_sampled {
+        coverage::add_mean_repairs(&mut variations, &results.outcomes, study);
+    }
+    let listed = study.cases.len();
+    let mut cases = study.cases.to_vec();
+    let mut origins = Vec::new();
+    let mut leading = BTreeSet::new();
+    for Variation { origin, case, outcome, is_leading } in variations {
+        leading.extend(is_leading.then_some(cases.len()));
+        origins.push(origin);
+        cases.push(case);
+        results.outcomes.push(outcome);
+    }
+
+    let all = &FailureStudy { cases: &cases, ..*study };
+    if is_sampled {
+        results.missed_by_spread = random_trials::run(all, &mut results.outcomes, &leading, asked);
+    }
+    let worst = coverage::worst(all, &results.outcomes, &origins, normal);
+    let unlisted = (listed..).zip(results.outcomes.split_off(listed)).filter(|(index, _)| worst.contains(index));
+    let (worst_cases, tested): (Vec<Case>, Vec<Outcome>) =
+        unlisted.map(|(index, own)| (cases[index].clone(), own)).unzip();
+    results.add_variations(&FailureStudy { cases: &worst_cases, ..*study }, tested, is_sampled, asked);
+
+    for ((load, outcome), case) in results.loads.iter_mut().zip(&results.outcomes).zip(&results.cases) {
         assert_eq!(outcome.loss.name, case.loss.name, "outcomes are in the order of the cases");
         mark_rtos(load, outcome, case, context);
     }
-    (outcomes, loads)
+    results
+}
+
+impl Results {
+    /// The first trial of each of `study.cases`.
+    fn with_timelines(study: &FailureStudy, asked: &Asked) -> Self {
+        let context = study.context;
+        let chance = asked.trial.map_or(Chance::Expected, |trial| Chance::trial(context.seed, trial));
+        let mut results = Self::default();
+        let work = |context: &Context, trial: &mut Trial, case: &Case| {
+            let case = case.in_trial(chance, context.system);
+            let result = trial_with_timeline(&FailureStudy { context, ..*study }, &case, chance, trial);
+            result.map(|(outcome, load)| (case, outcome, load))
+        };
+        let store = |result: Option<(Case, Outcome, Redistribution)>| {
+            if let Some((case, outcome, load)) = result {
+                results.cases.push(case);
+                results.outcomes.push(outcome);
+                results.loads.push(load);
+            }
+        };
+        context.share(study.cases.iter(), || Trial::new(context.system), work, store);
+        results
+    }
+
+    /// Gives `study.cases` all figures, and adds them with the tests that they have in `tested`.
+    fn add_variations(&mut self, study: &FailureStudy, tested: Vec<Outcome>, is_sampled: bool, asked: &Asked) {
+        let mut added = Self::with_timelines(study, asked);
+        if is_sampled {
+            random_trials::add_quantiles(study, &mut added.outcomes, asked);
+        }
+        for (outcome, tested) in added.outcomes.iter_mut().zip(tested) {
+            outcome.drawn.tests = tested.drawn.tests;
+        }
+        self.cases.append(&mut added.cases);
+        self.outcomes.append(&mut added.outcomes);
+        self.loads.append(&mut added.loads);
+    }
 }
 
 /// None if the trial exceeds a limit.
@@ -58,11 +124,17 @@ fn trial_with_timeline(
     mark_transients(&mut load, &record.transients, &record.peaks, system);
     load.unrepaired = timeline::unrepaired(case, trial);
 
+    // Users may report a hidden failure long before a test would find it.
+    let mut loss = case.loss.clone();
+    if loss.names_component() && matches!(case.script[..], [(_, ScriptAction::Order(Command::Fail(_)))]) {
+        loss.lasts = if load.unrepaired.is_empty() { down[0].1 } else { f64::INFINITY };
+    }
+
     let mut values = figures(&record, system);
     values.extend(acts(&record, case.at));
     values.extend(study.objective_values(case, &record));
     let expected = values.into_iter().collect_tree();
-    Some((Outcome { loss: case.loss.clone(), expected, drawn: Figures::default(), history: record }, load))
+    Some((Outcome { loss, expected, drawn: Figures::default(), history: record }, load))
 }
 
 /// Adds the RTOs that cover a case, and the recovery time that each measures.

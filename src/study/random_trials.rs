@@ -1,6 +1,6 @@
 //! The random trials of failures and incidents, in rounds until each verdict is decided.
 
-use super::cases::Case;
+use super::case::Case;
 use super::context::Context;
 use super::failures::{Detail, FailureStudy};
 use super::options::Asked;
@@ -32,9 +32,15 @@ const SAVED_BLOCK: u32 = 1_000;
 /// Trials of each incident that are kept for other designs. The limit bounds memory.
 const REUSED_TRIALS: u32 = 1000;
 
-/// Adds the random trials to the outcomes, which are in the order of the study's cases.
-pub(super) fn run(study: &FailureStudy, outcomes: &mut [Outcome], asked: &Asked) {
-    assert!(outcomes.len() <= study.cases.len());
+/// Adds the random trials to the outcomes, which are in the order of the study's cases. The `leading` ones get some even
+/// if another case misses their objective. Returns the objectives that are missed only because repair times vary.
+pub(super) fn run(
+    study: &FailureStudy,
+    outcomes: &mut [Outcome],
+    leading: &BTreeSet<usize>,
+    asked: &Asked,
+) -> BTreeSet<Key> {
+    assert_eq!(outcomes.len(), study.cases.len());
     let context = study.context;
     for (outcome, case) in outcomes.iter_mut().zip(study.cases) {
         set_up_tests(study, case, outcome);
@@ -43,20 +49,40 @@ pub(super) fn run(study: &FailureStudy, outcomes: &mut [Outcome], asked: &Asked)
 
     let reported = reported_trials(study, outcomes, asked);
     let mut rounds = Vec::new();
-    for (outcome, &trials) in outcomes.iter().zip(&reported) {
+    for (index, outcome) in outcomes.iter().enumerate() {
+        let is_leading = leading.contains(&index) && !outcome.drawn.tests.is_empty();
+        let trials = if is_leading { minor_trials(study, outcome, asked) } else { reported[index] };
         rounds.push(Round::first(context.seed, trials, outcome.drawn.tests.values()));
     }
 
-    while run_round(study, &rounds, &reported, outcomes) {
-        let missed = missed_objectives(outcomes);
-        for (round, outcome) in rounds.iter_mut().zip(outcomes.iter()) {
-            let open = outcome.drawn.tests.iter().filter(|(key, _)| !missed.contains(key));
+    while run_round(study, &rounds, &reported, outcomes, true) {
+        let missed = Missed::new(study, outcomes);
+        for ((round, outcome), case) in rounds.iter_mut().zip(outcomes.iter()).zip(study.cases) {
+            let decided = if case.has_random_repairs(context.system) { &missed.all } else { &missed.with_mean_repairs };
+            let open = outcome.drawn.tests.iter().filter(|(key, _)| !decided.contains(key));
             round.advance(open.map(|(_, test)| test));
         }
-        if context.is_stopped() || rounds.iter().all(Round::is_empty) {
-            return;
+        if context.is_stopped() {
+            break;
+        }
+        if rounds.iter().all(Round::is_empty) {
+            return missed.only_by_spread(study, outcomes);
         }
     }
+    BTreeSet::new()
+}
+
+/// Adds the quantiles of their figures to outcomes whose verdicts are known.
+pub(super) fn add_quantiles(study: &FailureStudy, outcomes: &mut [Outcome], asked: &Asked) {
+    let mut reported = Vec::new();
+    for outcome in &mut *outcomes {
+        outcome.drawn.set_normal_loads(&outcome.history, study.context.system);
+        let is_wanted = outcome.history.severity() > 0.0 && !outcome.loss.is_sequence();
+        reported.push(if is_wanted { minor_trials(study, outcome, asked) } else { 0 });
+    }
+    let rounds: Vec<Round> =
+        reported.iter().map(|&trials| Round::first(study.context.seed, trials, [].iter())).collect();
+    run_round(study, &rounds, &reported, outcomes, false);
 }
 
 /// Gives an outcome a test for each objective that covers it, and that its trial with mean times has left open.
@@ -89,38 +115,63 @@ fn set_up_tests(study: &FailureStudy, case: &Case, outcome: &mut Outcome) {
     }
 }
 
-/// One failure that misses an objective decides it.
-fn missed_objectives(outcomes: &[Outcome]) -> BTreeSet<Key> {
-    let mut missed = BTreeSet::new();
-    for outcome in outcomes {
-        for (&key, test) in &outcome.drawn.tests {
-            if test.holds() == Some(false) {
-                missed.insert(key);
+/// The objectives that some failure misses, which decides them.
+#[derive(Default)]
+struct Missed {
+    all: BTreeSet<Key>,
+    /// Those that are known to be missed even if no repair time varies.
+    with_mean_repairs: BTreeSet<Key>,
+}
+
+impl Missed {
+    fn new(study: &FailureStudy, outcomes: &[Outcome]) -> Self {
+        let mut missed = Self::default();
+        for (number, goal) in (0..).zip(study.context.goals) {
+            let key = Key::objective(number);
+            for (outcome, case) in outcomes.iter().zip(study.cases) {
+                let is_refuted = outcome.drawn.tests.get(&key).is_some_and(|test| test.holds() == Some(false));
+                if !is_refuted && !goal.is_missed_with_mean_times(key, outcome) {
+                    continue;
+                }
+                missed.all.insert(key);
+                if outcome.expected[&key] > goal.limit() || !case.has_random_repairs(study.context.system) {
+                    missed.with_mean_repairs.insert(key);
+                }
             }
         }
+        missed
     }
-    missed
+
+    /// Those that hold in every case whose repair times do not vary.
+    fn only_by_spread(&self, study: &FailureStudy, outcomes: &[Outcome]) -> BTreeSet<Key> {
+        let mut keys = &self.all - &self.with_mean_repairs;
+        for (outcome, case) in outcomes.iter().zip(study.cases) {
+            if !case.has_random_repairs(study.context.system) {
+                keys.retain(|key| outcome.drawn.tests.get(key).is_none_or(|test| test.holds() == Some(true)));
+            }
+        }
+        keys
+    }
 }
 
 /// How many trials of each case enter its quantiles. Verdicts may take more.
 fn reported_trials(study: &FailureStudy, outcomes: &[Outcome], asked: &Asked) -> Vec<u32> {
     let has_incidents = outcomes.iter().any(|outcome| outcome.loss.is_scripted());
     let featured = if has_incidents { None } else { worst_single_failure(outcomes) };
-    let event_limit = EventLimit::cascade(study.context.system) as f64;
 
     let mut reported = Vec::new();
     for (index, outcome) in outcomes.iter().enumerate() {
         let failure = &outcome.loss;
+        // A variation has no curves, and so no severity.
         let is_harmless = outcome.history.severity() == 0.0;
         let is_from_search = failure.is_sequence() && asked.only.is_none();
         let is_unwanted = asked.verdicts_only && outcome.drawn.tests.is_empty();
-        let cost = outcome.history.events as f64 / event_limit;
         let trials = if is_harmless || is_from_search || is_unwanted {
             0
         } else if failure.is_scripted() || failure.is_sequence() || featured == Some(index) {
-            asked.trials.unwrap_or(affordable(study.scenario.study.incidents.trials, cost))
+            asked.trials.unwrap_or(affordable(study.scenario.study.incidents.trials, study, outcome))
         } else {
-            asked.trials.unwrap_or(affordable(MINOR_TRIALS, cost)).min(MINOR_TRIALS)
+            minor_trials(study, outcome, asked)
         };
         reported.push(trials);
     }
@@ -139,8 +190,13 @@ fn worst_single_failure(outcomes: &[Outcome]) -> Option<usize> {
     worst.map(|(index, _)| index)
 }
 
-/// `cost` is the share of the limit on events that one trial takes.
-fn affordable(trials: u32, cost: f64) -> u32 {
+fn minor_trials(study: &FailureStudy, outcome: &Outcome, asked: &Asked) -> u32 {
+    asked.trials.unwrap_or(affordable(MINOR_TRIALS, study, outcome)).min(MINOR_TRIALS)
+}
+
+fn affordable(trials: u32, study: &FailureStudy, outcome: &Outcome) -> u32 {
+    // The share of the limit on events that one trial takes.
+    let cost = outcome.history.events as f64 / EventLimit::cascade(study.context.system) as f64;
     if cost > SLOW { trials.min((ALL / cost).ceil() as u32) } else { trials }
 }
 
@@ -171,7 +227,13 @@ struct TrialResult {
 }
 
 /// Runs the round of each case, and returns whether no trial was left to another process.
-fn run_round(study: &FailureStudy, rounds: &[Round], reported: &[u32], outcomes: &mut [Outcome]) -> bool {
+fn run_round(
+    study: &FailureStudy,
+    rounds: &[Round],
+    reported: &[u32],
+    outcomes: &mut [Outcome],
+    has_progress: bool,
+) -> bool {
     assert_eq!(rounds.len(), outcomes.len());
     let context = study.context;
     let mut is_whole = !context.is_stripe();
@@ -197,7 +259,9 @@ fn run_round(study: &FailureStudy, rounds: &[Round], reported: &[u32], outcomes:
             block.add(result, samples[block.case], context.seed);
             done += 1;
         }
-        context.report(Progress::new(Phase::Failures, done, expected));
+        if has_progress {
+            context.report(Progress::new(Phase::Failures, done, expected));
+        }
     };
     context.share(blocks, || Trial::new(context.system), work, take);
     is_whole

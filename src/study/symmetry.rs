@@ -1,4 +1,4 @@
-//! Which instances fail alike, so that the searches for cut sets and for double failures try only one of each kind.
+//! Which instances fail alike, so that single failures and the searches for cut sets and double failures try one of each.
 
 use crate::ordering::SharedSort;
 use crate::sim::Trial;
@@ -41,6 +41,27 @@ impl Role {
             open.extend(trial.health.guests_of(guest));
         }
         Self { site: trial.health.site_of(instance, system), is_primary, size, guests }
+    }
+}
+
+/// What tells a reader that two instances of a service are different things, wherever they are.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Outline {
+    size: u64,
+    is_primary: bool,
+    is_copy: bool,
+    guests: Vec<(Service, Outline)>,
+}
+
+impl Outline {
+    pub fn of(instance: Instance, trial: &Trial) -> Self {
+        let system = trial.system;
+        let Role { size, is_primary, .. } = Role::of(instance, trial);
+        let is_copy = system.services[system.service_of(instance) as usize].copies.contains(&instance);
+        let guests = trial.health.guests_of(instance).iter();
+        let mut guests: Vec<_> = guests.map(|&guest| (system.service_of(guest), Self::of(guest, trial))).collect();
+        guests.shared_sort();
+        Self { size, is_primary, is_copy, guests }
     }
 }
 
@@ -90,9 +111,24 @@ impl Symmetry {
     /// The instances of a service that are up, in classes whose failures are equivalent. Those that have `changed` may
     /// still be starting or awaiting their health check, and so differ from the others.
     pub fn classes(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Vec<Instance>> {
+        self.classes_of(service, changed, trial, |instance| trial.health.up(instance))
+    }
+
+    /// The `classes` of a healthy system, with the spares that are not running.
+    pub fn provisioned_classes(&self, service: Service, healthy: &Trial) -> Vec<Vec<Instance>> {
+        self.classes_of(service, &BTreeSet::new(), healthy, |instance| healthy.health.is_provisioned(instance))
+    }
+
+    fn classes_of(
+        &self,
+        service: Service,
+        changed: &BTreeSet<Instance>,
+        trial: &Trial,
+        is_included: impl Fn(Instance) -> bool,
+    ) -> Vec<Vec<Instance>> {
         let spec = &trial.system.services[service as usize];
         let mut classes: BTreeMap<Vec<Shape>, Vec<Instance>> = BTreeMap::new();
-        for instance in spec.instances.clone().chain(spec.copies.clone()).filter(|&own| trial.health.up(own)) {
+        for instance in spec.instances.clone().chain(spec.copies.clone()).filter(|&own| is_included(own)) {
             classes.entry(self.stack(instance, changed, trial)).or_default().push(instance);
         }
         let mut classes: Vec<_> = classes.into_values().collect();

@@ -6,7 +6,7 @@ use crate::record::{Figures, Key, Outcome, TrialRecord};
 use crate::results::note::Note;
 use crate::results::target::Target;
 use crate::results::{ALWAYS, FailureVerdict, FigureId, Held, Measure, Metric, Report, Statistic, Verdict};
-use crate::scenario::model::{Availability, Objective, Planned};
+use crate::scenario::model::{Availability, Objective, Planned, Rpo, Rto};
 use crate::sim::system::{Service, System};
 use std::cmp::Reverse;
 
@@ -15,18 +15,6 @@ struct Covered<'a> {
     verdict: FailureVerdict,
     outcome: &'a Outcome,
     test: Option<&'a BinomialTest>,
-}
-
-impl Covered<'_> {
-    /// Its verdict if another failure is the worst. Where that has cut its trials short, mean times decide.
-    fn as_runner_up(&self, limit: f64) -> FailureVerdict {
-        let mut verdict = self.verdict.clone();
-        if self.test.is_some_and(BinomialTest::has_ended_early_without_violation) {
-            verdict.value = verdict.mean_times;
-            verdict.verdict = held(verdict.mean_times <= limit);
-        }
-        verdict
-    }
 }
 
 impl Goal<'_> {
@@ -41,7 +29,7 @@ impl Goal<'_> {
         };
         let mut covered = Vec::new();
         for outcome in outcomes {
-            if let Some(verdict) = self.judge_failure(outcome, key, confidence) {
+            if let Some(verdict) = self.judge_failure(outcome, key) {
                 covered.push(Covered { verdict, outcome, test: outcome.drawn.tests.get(&key) });
             }
         }
@@ -65,8 +53,8 @@ impl Goal<'_> {
             let interrupts = failure.verdict.value + failure.verdict.mean_times > 0.0;
             if failure.verdict.when == worst.when {
                 verdict.failures.push(failure.verdict.clone());
-            } else if verdict.metric == Metric::TimeToRecover && interrupts {
-                verdict.failures.push(failure.as_runner_up(verdict.limit));
+            } else if self.lists_failures() && interrupts {
+                verdict.failures.extend(self.judge_runner_up(failure.outcome, key));
             }
         }
 
@@ -87,13 +75,17 @@ impl Goal<'_> {
     }
 
     pub(crate) fn target(&self) -> Target {
+        let in_service_hours = self.hours.is_some();
         match self.objective {
-            Objective::Rto(rto) => Target::Time { at_most: rto.at_most.0, confidence: rto.confidence.0 },
-            Objective::Rpo(rpo) => Target::Time { at_most: rpo.at_most.0, confidence: rpo.confidence.0 },
-            Objective::Utilization(own) => Target::Utilization { at_most: own.at_most.0, confidence: own.confidence.0 },
-            Objective::Availability(Availability { at_least, hours, planned, .. }) => Target::Availability {
+            Objective::Rto(Rto { at_most, confidence, .. }) | Objective::Rpo(Rpo { at_most, confidence, .. }) => {
+                Target::Time { at_most: at_most.0, confidence: confidence.0, in_service_hours }
+            }
+            Objective::Utilization(own) => {
+                Target::Utilization { at_most: own.at_most.0, confidence: own.confidence.0, in_service_hours }
+            }
+            Objective::Availability(Availability { at_least, planned, .. }) => Target::Availability {
                 at_least: at_least.0,
-                in_service_hours: hours.is_some(),
+                in_service_hours,
                 excludes_maintenance: *planned == Planned::Excluded,
             },
         }
@@ -155,9 +147,31 @@ impl Goal<'_> {
         });
     }
 
+    /// The incidents that only its `hours` keep it from covering.
+    pub(crate) fn incidents_outside_hours(&self, outcomes: &[Outcome]) -> Option<Note> {
+        let mut incidents = Vec::new();
+        for Outcome { loss, history, .. } in outcomes.iter().filter(|outcome| outcome.loss.is_scripted()) {
+            if self.covers_at_some_time(loss, history) && !self.concerns(loss, history) {
+                incidents.push(loss.of.clone());
+            }
+        }
+        (!incidents.is_empty()).then_some(Note::OutsideHours { incidents })
+    }
+
+    /// `judge_failure` if another failure is the worst. Where that has cut its trials short, mean times decide.
+    pub(crate) fn judge_runner_up(&self, outcome: &Outcome, key: Key) -> Option<FailureVerdict> {
+        let mut verdict = self.judge_failure(outcome, key)?;
+        if outcome.drawn.tests.get(&key).is_some_and(BinomialTest::has_ended_early_without_violation) {
+            verdict.value = verdict.mean_times;
+            verdict.verdict = held(verdict.mean_times <= self.limit());
+        }
+        Some(verdict)
+    }
+
     /// None if the objective does not cover the failure.
-    fn judge_failure(&self, outcome: &Outcome, key: Key, confidence: f64) -> Option<FailureVerdict> {
+    pub(crate) fn judge_failure(&self, outcome: &Outcome, key: Key) -> Option<FailureVerdict> {
         let mean_times = *outcome.expected.get(&key)?;
+        let confidence = self.test()?.confidence();
         let test = outcome.drawn.tests.get(&key);
         let drawn = test.filter(|test| test.trials() > 0).map(BinomialTest::quantile);
         let drawn = drawn.or_else(|| outcome.drawn.quantile(&key, confidence));

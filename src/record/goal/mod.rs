@@ -10,7 +10,7 @@ use super::{Key, Outcome, TrialRecord};
 use crate::results::stress::Step;
 use crate::results::{Condition, Kind, Loss, Measure, Metric, Statistic};
 use crate::scenario::model::{Coverage, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
-use crate::scenario::value::WEEK;
+use crate::scenario::value::{Hours, WEEK};
 use crate::sim::system::{Service, System};
 
 /// An objective whose subject is resolved to indices of a `System`.
@@ -19,6 +19,7 @@ pub struct Goal<'s> {
     pub name: &'s str,
     objective: &'s Objective,
     of: Subject,
+    hours: Option<Hours>,
 }
 
 enum Subject {
@@ -34,6 +35,7 @@ impl<'s> Goal<'s> {
         let goal = |(name, objective): (&'s String, &'s Objective)| Self {
             name,
             objective,
+            hours: scenario.hours_of(name),
             of: objective.of().map_or(Subject::All, |of| {
                 if matches!(objective, Objective::Utilization(_)) { services(of, system) } else { subject(of, system) }
             }),
@@ -59,16 +61,38 @@ impl<'s> Goal<'s> {
     /// Whether the objective covers this failure.
     #[doc(alias = "covers")]
     pub fn concerns(&self, failure: &Loss, record: &TrialRecord) -> bool {
+        self.covers_at_some_time(failure, record) && record.start.is_none_or(|start| self.covers_start(start))
+    }
+
+    /// The `hours` of a utilization select load, and not failures.
+    fn covers_start(&self, start: f64) -> bool {
+        self.limits_load() || self.hours().is_none_or(|hours| hours.contains(start))
+    }
+
+    /// The `hours` of an objective that is judged for each failure.
+    pub(crate) fn hours(&self) -> Option<Hours> {
+        self.hours.filter(|_| !matches!(self.objective, Objective::Availability(_)))
+    }
+
+    /// Whether it is judged for each failure, and may cover this one at some time of the week.
+    pub(crate) fn may_cover(&self, failure: &Loss) -> bool {
+        let awaits_failback = self.objective.after() == Some(Kind::Failback) && failure.is_standard();
+        self.test().is_some() && (awaits_failback || self.covers_at_some_time(failure, &TrialRecord::default()))
+    }
+
+    /// `concerns`, whatever its `hours`.
+    fn covers_at_some_time(&self, failure: &Loss, record: &TrialRecord) -> bool {
         if failure.is_maintenance() {
             return false;
         }
         let after = self.objective.after();
         let is = |kind: Option<Kind>| kind.is_none_or(|kind| failure.kind == kind || failure.classes.contains(&kind));
+        let is_combined = failure.kind != Kind::Incident && !failure.is_hypothetical();
         match (self.objective.coverage(), &failure.sequence[..]) {
             (Coverage::Single, []) => {}
             // A failure is a part of each of its pairs, and stands for those in which nothing interacts.
-            (Coverage::Double { then }, []) => return failure.names_component() && (is(after) || is(then)),
-            (Coverage::DuringMaintenance, []) => return failure.names_component() && is(after),
+            (Coverage::Double { then }, []) => return is_combined && (is(after) || is(then)),
+            (Coverage::DuringMaintenance, []) => return is_combined && is(after),
             (_, [first, second]) => return self.covers_pair(first, second),
             _ => return false,
         }
@@ -151,10 +175,9 @@ impl<'s> Goal<'s> {
                 (rto.since == Since::Decision).then_some(Condition::SinceDecision),
                 (rto.until.0 < 1.0).then_some(Condition::Until(rto.until.0)),
             ],
-            Objective::Availability(own) => [
-                own.hours.map(|hours| Condition::ServiceHours(hours.between(0.0, WEEK) / WEEK)),
-                (own.planned == Planned::Excluded).then_some(Condition::ExcludingMaintenance),
-            ],
+            Objective::Availability(own) => {
+                [(own.planned == Planned::Excluded).then_some(Condition::ExcludingMaintenance), None]
+            }
             Objective::Rpo(_) | Objective::Utilization(_) => [None; 2],
         };
         let after = self.objective.after().map(Condition::After);
@@ -163,6 +186,7 @@ impl<'s> Goal<'s> {
             Coverage::Double { then } => Some(Condition::SecondFailure(then)),
             Coverage::DuringMaintenance => Some(Condition::DuringMaintenance),
         };
+        let hours = self.hours.map(|hours| Condition::ServiceHours(hours.between(0.0, WEEK) / WEEK));
         let name = self.objective.of().map(String::from);
         let is_feature = matches!(self.of, Subject::Feature(_));
         Measure {
@@ -172,7 +196,7 @@ impl<'s> Goal<'s> {
             level: if is_feature { ServedAt::Limited } else { level },
             feature: name.clone().filter(|_| is_feature),
             only: name.filter(|_| !is_feature),
-            conditions: after.into_iter().chain(coincides).chain(conditions.into_iter().flatten()).collect(),
+            conditions: [after, coincides, hours].into_iter().chain(conditions).flatten().collect(),
         }
     }
 
@@ -184,7 +208,8 @@ impl<'s> Goal<'s> {
             if !capacity.is_finite() {
                 continue;
             }
-            let utilization = rounded(record.peaks[pool as usize] / capacity);
+            let load = record.judged_loads.of(pool as usize, record.peaks[pool as usize], self.hours);
+            let utilization = rounded(load / capacity);
             // The last of equal pools is kept.
             if busiest.is_none_or(|(_, highest)| utilization.total_cmp(&highest).is_ge()) {
                 busiest = Some((pool, utilization));
@@ -213,6 +238,11 @@ impl<'s> Goal<'s> {
     /// Whether the objective ends when some share of the users is back, which depends on the single steps of a ramp.
     pub(crate) fn ends_within_ramp(&self) -> bool {
         matches!(self.objective, Objective::Rto(rto) if 1e-3 < rto.until.0 && rto.until.0 < 1.0)
+    }
+
+    /// Whether its verdict lists every failure that interrupts service, and not only the worst.
+    pub(crate) fn lists_failures(&self) -> bool {
+        matches!(self.objective, Objective::Rto(_))
     }
 
     pub(crate) fn limits_load(&self) -> bool {

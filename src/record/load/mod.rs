@@ -1,5 +1,6 @@
 //! Load redistribution: where the load went during one failure or incident, in its trial with mean times.
 
+mod judged;
 mod moves;
 mod periods;
 mod recorder;
@@ -7,6 +8,7 @@ mod servers;
 mod summary;
 mod transient;
 
+pub(crate) use judged::JudgedLoads;
 pub(crate) use recorder::Recorder;
 pub(crate) use summary::{mark_transients, summarize};
 pub(crate) use transient::{Transient, Transients};

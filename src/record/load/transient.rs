@@ -41,6 +41,11 @@ impl Transients {
         self.loads = loads.into();
     }
 
+    /// By service: the load since the last instant, transient or not.
+    pub fn loads(&self) -> &[f64] {
+        &self.loads
+    }
+
     /// Follows the users who have signed in since the last instant.
     pub fn follow_sign_in(&mut self, trial: &Trial, peaks: &[f64]) {
         if !trial.may_have_awaited_admission() {

@@ -6,6 +6,7 @@
 //! forms, defaults, messages, variants and JSON Schema like any others. `scenario/deserialize.rs` has an example.
 
 use crate::scenario::order::NameOrder;
+use crate::scenario::value::Hours;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -13,8 +14,51 @@ use std::collections::BTreeMap;
 /// The keys of a scenario that have no field in a released type.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ScenarioExtension {
+    pub objectives: super::Map<ObjectiveExtension>,
+}
+
+impl ScenarioExtension {
+    /// Leaves out the entries that state no newer key.
+    pub(in crate::scenario) fn without_defaults(mut self) -> Self {
+        self.objectives.retain(|_, objective| !objective.is_default());
+        self
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct ObjectiveExtension {
+    pub rto: Option<RtoExtension>,
+    pub rpo: Option<RpoExtension>,
+    /// A new kind of objective.
     #[cfg(test)]
-    pub objectives: super::Map<example::ObjectiveExtension>,
+    pub example: Option<example::Example>,
+}
+
+impl ObjectiveExtension {
+    fn is_default(&self) -> bool {
+        #[cfg(test)]
+        if self.example.is_some() {
+            return false;
+        }
+        self.rto.iter().all(|rto| *rto == RtoExtension::default())
+            && self.rpo.iter().all(|rpo| *rpo == RpoExtension::default())
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct RtoExtension {
+    /// Only for failures that start in these hours; by default, at any time.
+    pub hours: Option<Hours>,
+    /// A new key of an RTO.
+    #[cfg(test)]
+    #[schemars(range(min = 1))]
+    pub attempts: Option<u32>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct RpoExtension {
+    /// Only for failures that start in these hours; by default, at any time.
+    pub hours: Option<Hours>,
 }
 
 /// What a scenario keeps of its file beside its public fields: the order in which names are declared, and the values of
@@ -68,25 +112,11 @@ impl Serialize for FileOrder {
     }
 }
 
-/// Keys that exist only in unit tests: one for a released struct, and one new kind of objective.
+/// A kind of objective that exists only in unit tests.
 #[cfg(test)]
 pub(crate) mod example {
     use super::*;
     use crate::scenario::model::FeatureName;
-
-    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-    pub(crate) struct ObjectiveExtension {
-        pub rto: Option<RtoExtension>,
-        /// A new kind of objective.
-        pub example: Option<Example>,
-    }
-
-    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-    pub(crate) struct RtoExtension {
-        /// A new key of an RTO.
-        #[schemars(range(min = 1))]
-        pub attempts: Option<u32>,
-    }
 
     #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
     pub(crate) struct Example {

@@ -20,7 +20,7 @@ mod service;
 mod study;
 mod users;
 
-use crate::scenario::value::Law;
+use crate::scenario::value::{Hours, Law};
 pub use detection::*;
 use extension::{FileOrder, ScenarioExtension};
 pub use failover::*;
@@ -114,9 +114,29 @@ pub struct Assume {
 
 impl Scenario {
     /// The keys that the released types have no field for.
-    #[cfg_attr(not(test), expect(dead_code, reason = "every key of this release has a field"))]
     pub(crate) fn extension(&self) -> &ScenarioExtension {
         self.order.extension()
+    }
+
+    /// Whether some service refuses users, or crashes, above its capacity.
+    pub(crate) fn has_overload_limits(&self) -> bool {
+        self.services.values().any(|service| service.overload != Overload::Serve)
+    }
+
+    /// Lifts those limits.
+    pub(crate) fn serve_all_users(&mut self) {
+        self.services.values_mut().for_each(|service| service.overload = Overload::Serve);
+    }
+
+    /// The `hours` of the objective with this name.
+    pub(crate) fn hours_of(&self, objective: &str) -> Option<Hours> {
+        let extension = self.extension().objectives.get(objective);
+        match self.objectives.get(objective)? {
+            Objective::Rto(_) => extension?.rto.as_ref()?.hours,
+            Objective::Rpo(_) => extension?.rpo.as_ref()?.hours,
+            Objective::Availability(availability) => availability.hours,
+            Objective::Utilization(utilization) => utilization.hours,
+        }
     }
 
     /// Puts the members that `split` implies into file order.

@@ -93,6 +93,9 @@ pub struct Utilization {
     pub during: Option<During>,
     /// Of this service or its members; by default, of all services with a capacity.
     pub of: Option<AnyName>,
+    /// Only load in these hours counts; by default, load at any time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hours: Option<Hours>,
     /// The share of each failure's trials in which it must hold.
     pub confidence: Share,
 }

@@ -19,6 +19,21 @@ const CLOCK: &str = r"\d+((:\d\d){1,2}|(:\d\d){0,2}\s*[aApP][mM])";
 pub struct Moment(pub f64);
 
 impl Moment {
+    /// `Sat 09:00`, with seconds if it has any.
+    pub(crate) fn time_of_week(self) -> String {
+        let seconds = self.0 as u64;
+        let minutes = seconds / 60;
+        let day = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"][(minutes / 1_440 % 7) as usize];
+        let rest = if seconds.is_multiple_of(60) { String::new() } else { format!(":{:02}", seconds % 60) };
+        format!("{day} {:02}:{:02}{rest}", minutes / 60 % 24, minutes % 60)
+    }
+
+    /// A day and a time of day, and nothing else.
+    pub(crate) fn of_week(text: &str) -> Option<Self> {
+        let (day, time) = split_word(text);
+        Some(Self(f64::from(weekday(day)?) * DAY + clock(time)?))
+    }
+
     pub(super) fn read(text: &str) -> Option<Self> {
         if let Some(Span(after)) = Span::read(text) {
             return Some(Self(after));
@@ -97,6 +112,10 @@ impl Hours {
         let is_on = |ahead: &i32| ((day % 7.0) as i32 + ahead - self.first).rem_euclid(7) <= self.more;
         let begins = (-1..=7).filter(is_on).map(|ahead| (day + f64::from(ahead)) * DAY + self.begin);
         begins.filter(|begin| begin + self.lasts > now).map(|begin| (begin - now).max(0.0)).fold(7.0 * DAY, f64::min)
+    }
+
+    pub(crate) fn contains(&self, time: f64) -> bool {
+        self.wait(time) == 0.0
     }
 
     /// The seconds between two times that fall within these hours.

@@ -18,6 +18,8 @@ pub(crate) struct Placement {
     /// By failure mode, where recovery races with repair: the slower of the two. The faster one is the repair time of
     /// the mode, so that importance sampling biases the time that usually ends the failure.
     pub cutoffs: BTreeMap<u32, Law>,
+    /// By failure mode that a recovery shortens: its repair time as it is stated.
+    pub stated_repairs: BTreeMap<u32, Law>,
 }
 
 /// Where the instances of a service may move.

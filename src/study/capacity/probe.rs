@@ -9,9 +9,10 @@ use super::{Step, Stopped, slots};
 use crate::ordering::CollectTree;
 use crate::record::{Goal, TrialRecord};
 use crate::results::exceeded::{Exceeded, ExceededKind};
+use crate::results::label::split_variation;
 use crate::results::note::Note;
 use crate::results::{Held, Loss, Report, Verdict};
-use crate::scenario::model::{AnyName, Objective, Overload};
+use crate::scenario::model::{AnyName, Objective};
 use crate::scenario::{self, Design};
 use crate::sim::system::System;
 use crate::study::{Asked, Phase, Progress, Runner};
@@ -83,7 +84,7 @@ impl<'a> Probe<'a> {
             unsettled: RefCell::default(),
             exceeded_limits: RefCell::default(),
             limits: limits(&pools),
-            has_refusals: scenario.services.values().any(|service| service.overload != Overload::Serve),
+            has_refusals: scenario.has_overload_limits(),
             runner,
             asked: Asked { trials: Some(0), verdicts_only: true, ..asked.clone() },
             runs: (expected_runs, Cell::new(0)),
@@ -140,9 +141,7 @@ impl<'a> Probe<'a> {
         debug_assert!(checked == *sizes);
         design.scenario.scale_demand(demand);
         if mode != Mode::Actual {
-            for service in design.scenario.services.values_mut() {
-                service.overload = Overload::Serve;
-            }
+            design.scenario.serve_all_users();
         }
 
         let report = self.run(&design, mode)?;
@@ -204,7 +203,9 @@ impl<'a> Probe<'a> {
             return Reading { value: f64::INFINITY, ..mean_times };
         }
         let allowed = self.allowances.get(&*verdict.name).and_then(|(when, seconds)| {
-            let failure = verdict.failures.iter().find(|failure| failure.when == *when)?;
+            // Without random trials, the report may have the same failure at another time of the week.
+            let same = verdict.failures.iter().filter(|own| split_variation(&own.when).0 == split_variation(when).0);
+            let failure = same.max_by(|a, b| a.mean_times.total_cmp(&b.mean_times))?;
             Some(Reading { value: failure.mean_times + seconds, limit: verdict.limit, when: Some(when.clone()) })
         });
         allowed.filter(|allowed| allowed.value > mean_times.value).unwrap_or(mean_times)

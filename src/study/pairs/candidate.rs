@@ -1,19 +1,22 @@
-//! The components that can fail in a given state, and the cases that fail them.
+//! The failures that can occur in a given state, and the cases that combine them.
 
 use crate::results::Kind;
 use crate::results::stress::{Step, timing};
 use crate::scenario::Scenario;
+use crate::sim::Trial;
 use crate::sim::system::{Component, Instance, Part, Service, System};
-use crate::sim::{ScriptAction, Trial};
-use crate::study::cases::{Case, classes, kind};
-use crate::study::script::{assumed_repair, end};
+use crate::study::case::Case;
+use crate::study::kinds::kind;
+use crate::study::modes::{Effect, Failure};
+use crate::study::script::{Action, assumed_repair, usual_repair};
+use crate::study::singles::{instance, other_components};
 use crate::study::symmetry::{Role, Symmetry};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-/// One component that stands for a class of equivalent ones.
+/// One failure that stands for that of each component in a class of equivalent ones.
 #[derive(Clone, Copy)]
 pub(super) struct Candidate {
-    pub component: Component,
+    pub failure: Failure,
     pub is_primary: bool,
     pub count: u32,
     /// Failures per second in the whole class.
@@ -22,8 +25,8 @@ pub(super) struct Candidate {
 
 impl Candidate {
     /// Identifies it across the windows of a first failure, in which its count and its rate can differ.
-    pub fn key(&self) -> (Component, bool) {
-        (self.component, self.is_primary)
+    pub fn key(&self) -> (Failure, bool) {
+        (self.failure, self.is_primary)
     }
 }
 
@@ -32,138 +35,115 @@ pub(super) struct Candidates<'a> {
     scenario: &'a Scenario,
     system: &'a System,
     pub symmetry: Symmetry,
-    /// The failure modes of each place and link.
-    modes: BTreeMap<Component, Vec<Part>>,
+    /// The failures of places, links and releases. Like the single failures, they leave out the only site.
+    others: Vec<Failure>,
 }
 
 impl<'a> Candidates<'a> {
     pub fn new(scenario: &'a Scenario, system: &'a System) -> Self {
-        let mut modes: BTreeMap<_, Vec<Part>> = BTreeMap::new();
-        for (part, spec) in (0..).zip(&system.parts).filter(|(_, spec)| !matches!(spec.what, Component::Instance(_))) {
-            modes.entry(spec.what).or_default().push(part);
-        }
-        Self { scenario, system, symmetry: Symmetry::new(system), modes }
+        let others = other_components(system).filter(|&own| system.sites.len() > 1 || kind(own, system) != Kind::Site);
+        let others = others.flat_map(|component| Failure::all(component, system)).collect();
+        Self { scenario, system, symmetry: Symmetry::new(system), others }
     }
 
-    /// The places, links and classes of instances that are up and can fail. Like the single failures, they leave out
-    /// the only site.
+    /// Each failure mode of the places, links, releases and classes of instances that are up.
     pub fn all(&self, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Candidate> {
         let system = self.system;
+        let others = self.others.iter().filter(|failure| !trial.health.is_lost(failure.component));
+        let mut all: Vec<Candidate> = others.map(|&failure| self.one(failure, trial)).collect();
+        for (service, spec) in (0..).zip(&system.services) {
+            if !spec.parts.is_empty() {
+                all.extend(self.of_service(service, changed, trial));
+            }
+        }
+        all.retain(|own| own.failure.part.is_some_and(|part| !trial.health.is_mode_failed(part)));
+        all
+    }
+
+    /// Instances without a failure mode have the usual outage, since a name may ask for it.
+    pub fn of_service(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Candidate> {
         let mut all = Vec::new();
-        for (id, place) in (0..).zip(&system.places) {
-            let component = Component::Place(id);
-            let can_fail = place.repair.is_some() && (place.is_zone || system.sites.len() > 1);
-            if can_fail && !trial.health.is_lost(component) {
-                all.push(self.one(component, trial));
-            }
-        }
-        for (id, link) in (0..).zip(&system.links) {
-            let component = Component::Link(id);
-            if link.repair.is_some() && !trial.health.is_lost(component) {
-                all.push(self.one(component, trial));
-            }
-        }
-        for (id, service) in (0..).zip(&system.services) {
-            if service.repair.is_some() {
-                all.extend(self.of_service(id, changed, trial));
+        for class in self.symmetry.classes(service, changed, trial) {
+            for failure in self.failures_of(Component::Instance(class[0])) {
+                let first = self.one(failure, trial);
+                all.push(Candidate { count: class.len() as u32, rate: first.rate * class.len() as f64, ..first });
             }
         }
         all
     }
 
-    pub fn of_service(&self, service: Service, changed: &BTreeSet<Instance>, trial: &Trial) -> Vec<Candidate> {
-        let candidate = |class: Vec<Instance>| {
-            let first = self.one(Component::Instance(class[0]), trial);
-            Candidate { count: class.len() as u32, rate: first.rate * class.len() as f64, ..first }
-        };
-        self.symmetry.classes(service, changed, trial).into_iter().map(candidate).collect()
-    }
-
-    pub fn one(&self, component: Component, trial: &Trial) -> Candidate {
-        let is_primary = matches!(component, Component::Instance(own) if Role::of(own, trial).is_primary);
-        let rates = self.outages(component).map(|part| trial.health.aging_rate(part) * self.rate(part));
-        Candidate { component, is_primary, count: 1, rate: rates.fold(0.0, |sum, rate| sum + rate) }
-    }
-
-    /// The failure modes that take a component down.
-    fn outages(&self, component: Component) -> impl Iterator<Item = Part> {
-        let own = if let Component::Instance(instance) = component { self.system.parts_of(instance) } else { 0..0 };
-        let all = own.chain(self.modes.get(&component).into_iter().flatten().copied());
-        all.filter(|&part| self.system.mode_of(part).gray.is_none())
-    }
-
-    fn rate(&self, part: Part) -> f64 {
-        self.system.mode_of(part).fails.mean().recip()
-    }
-
-    /// How long its simulated failure lasts, in seconds; none if it has no repair time.
-    pub fn duration(&self, component: Component) -> Option<f64> {
-        let system = self.system;
-        match component {
-            Component::Instance(own) => system.services[system.service_of(own) as usize]
-                .repair
-                .or_else(|| assumed_repair(own, self.scenario, system)),
-            Component::Place(place) => system.places[place as usize].repair,
-            Component::Link(link) => system.links[link as usize].repair,
-            Component::Work(_) | Component::Release(_) => None,
+    /// The usual outage, whether or not the component has a mode for it, and its other failures.
+    pub fn failures_of(&self, component: Component) -> Vec<Failure> {
+        let mut failures = Failure::all(component, self.system);
+        if !failures.iter().any(|failure| failure.is_usual_outage()) && !matches!(component, Component::Release(_)) {
+            failures.insert(0, Failure::usual(component, self.system));
         }
+        failures
     }
 
-    /// By how many seconds the average failure outlasts the `simulated` one, which has one mode and is never hidden.
-    pub fn unsimulated_time(&self, component: Component, simulated: f64) -> f64 {
-        let system = self.system;
-        // Any wait for a crew is part of both, and is left out of both.
-        let simulated = match system.waits_for_repair(component) {
-            Some(part) => system.mode_of(part).repair.mean(),
-            None => simulated,
-        };
-        let modes: Vec<Part> = self.outages(component).filter(|&part| self.rate(part) > 0.0).collect();
-        let total_rate: f64 = modes.iter().map(|&part| self.rate(part)).sum();
+    pub fn one(&self, failure: Failure, trial: &Trial) -> Candidate {
+        let is_primary = instance(failure.component).is_some_and(|own| Role::of(own, trial).is_primary);
+        let rate = |part| trial.health.aging_rate(part) / self.system.mode_of(part).fails.mean();
+        Candidate { failure, is_primary, count: 1, rate: self.stated_mode(failure).map_or(0.0, rate) }
+    }
 
-        let mut mean_excess = 0.0;
-        for part in modes {
-            let excess = self.rate(part) / total_rate * (system.mode_of(part).lasts() - simulated);
-            if excess.is_finite() {
-                mean_excess += excess;
-            }
+    fn stated_mode(&self, failure: Failure) -> Option<Part> {
+        failure.part.filter(|_| failure.is_stated(self.system))
+    }
+
+    /// How long a failure lasts on average, in seconds; none if it has no repair time.
+    pub fn duration(&self, failure: Failure) -> Option<f64> {
+        if failure.part.is_some() {
+            return Some(failure.duration(self.system));
         }
-        mean_excess
+        Some(assumed_repair(instance(failure.component)?, self.scenario, self.system)?.mean())
     }
 
     /// The share of a service's common-cause failures per second that falls to this ordered pair of its classes.
     pub fn common_rate(&self, first: Candidate, second: Candidate) -> f64 {
         let system = self.system;
-        let hits = |parts: &[Part], own: Candidate| self.outages(own.component).any(|part| parts.contains(&part));
+        let hits =
+            |parts: &[Part], own: Candidate| self.stated_mode(own.failure).is_some_and(|part| parts.contains(&part));
         let commons = system.commons.iter().filter(|own| hits(&own.parts, first) && hits(&own.parts, second));
         let pairs = f64::from(first.count) * f64::from(second.count);
         commons.map(|own| pairs / (own.parts.len() * (own.parts.len() - 1)) as f64 / own.fails.mean()).sum()
     }
 
-    fn script(&self, component: Component, at: f64) -> Vec<(f64, ScriptAction)> {
-        let repair = self.duration(component).map(|duration| end(component, at, duration, self.system));
-        std::iter::once((at, ScriptAction::Lose(component, false))).chain(repair).collect()
+    fn actions(&self, failure: Failure, at: f64) -> Vec<Action> {
+        let mut actions = failure.actions(at, self.system);
+        if failure.part.is_none() {
+            actions.extend(usual_repair(failure.component, at, self.scenario, self.system));
+        }
+        actions
     }
 
-    pub fn step(&self, Candidate { component, is_primary, .. }: Candidate) -> Step {
+    pub fn step(&self, Candidate { failure, is_primary, .. }: Candidate) -> Step {
         let system = self.system;
-        let kind = if is_primary { Kind::Leader } else { kind(component, system) };
+        let component = failure.component;
+        let kind = match failure.effect {
+            Effect::Destruction => Kind::Disaster,
+            Effect::Outage if is_primary => Kind::Leader,
+            Effect::Outage | Effect::Gray => kind(component, system),
+        };
         let name = system.name_of(component);
-        let (prefix, class) = match component {
+        let (role, class) = match component {
             Component::Instance(own) => {
                 let service = system.service_of(own);
-                let is_distinct = self.symmetry.is_distinct(own) && !is_primary || system.hosts.contains_key(&service);
+                let is_distinct =
+                    self.symmetry.is_distinct(own) && kind != Kind::Leader || system.hosts.contains_key(&service);
                 let spec = &system.services[service as usize];
                 let class = if is_distinct && spec.copies.end - spec.instances.start > 1 { &name } else { &spec.name };
                 (if is_primary { "primary ".into() } else { String::new() }, class)
             }
+            Component::Release(_) => (String::new(), &name),
             _ => (format!("{kind} "), &name),
         };
-        let classes = classes(&[(0.0, ScriptAction::Lose(component, false))], system);
+        let mode = failure.mode(system);
         Step {
-            name: format!("{prefix}{name}"),
-            class: format!("{prefix}{class}"),
+            name: mode.describe(&role, &name),
+            class: mode.describe(&role, class),
             kind,
-            classes,
+            classes: failure.classes(is_primary && kind != Kind::Leader, system),
             is_maintenance: false,
         }
     }
@@ -171,7 +151,7 @@ impl<'a> Candidates<'a> {
     /// A sequence that so far has one failure.
     pub fn begin(&self, candidate: Candidate, at: f64) -> Case {
         let step = self.step(candidate);
-        let mut case = Case::scripted(step.name.clone(), self.script(candidate.component, at), self.system);
+        let mut case = Case::scripted(step.name.clone(), self.actions(candidate.failure, at), self.system);
         case.loss.sequence.push(step);
         case
     }
@@ -179,22 +159,29 @@ impl<'a> Candidates<'a> {
     /// A sequence with one more failure, so many seconds after its last.
     pub fn extend(&self, earlier: &Case, candidate: Candidate, delay: f64) -> Case {
         let step = self.step(candidate);
-        let name = format!("{}, then {} {}", earlier.loss.name, step.name, timing(delay));
-        let script = [&earlier.script[..], &self.script(candidate.component, earlier.last_failure() + delay)].concat();
-        let mut case = Case::scripted(name, script, self.system);
+        let words = format!(", then {} {}", step.name, timing(delay));
+        let actions = self.actions(candidate.failure, earlier.last_failure() + delay);
+        let mut case = earlier.followed_by(&words, actions, self.system);
         case.loss.sequence = [&earlier.loss.sequence[..], &[step]].concat();
         case
+    }
+
+    /// The same failure of the first instance of its service.
+    pub fn of_first_instance(&self, failure: Failure) -> Failure {
+        let all = self.failures_of(representative(failure.component, self.system));
+        let same = all.into_iter().find(|own| own.mode(self.system) == failure.mode(self.system));
+        same.expect("all instances of a service have the same modes")
     }
 }
 
 /// A sequence that begins with a round of maintenance, an incident or another case of the failure study.
 pub(super) fn begin_with(case: &Case) -> Case {
-    let mut loss = case.loss.clone();
-    let script = case.script.clone();
-    let name = loss.label();
-    let is_maintenance = loss.is_maintenance();
-    loss.sequence = vec![Step { class: name.clone(), name, kind: Kind::Incident, classes: Vec::new(), is_maintenance }];
-    Case { loss, script, at: case.at }
+    let mut case = case.clone();
+    let name = case.loss.label();
+    let is_maintenance = case.loss.is_maintenance();
+    case.loss.sequence =
+        vec![Step { class: name.clone(), name, kind: Kind::Incident, classes: Vec::new(), is_maintenance }];
+    case
 }
 
 /// The first instance of a service has the footprint of all.

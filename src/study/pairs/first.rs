@@ -4,14 +4,17 @@ use super::candidate::{Candidate, Candidates, begin_with};
 use super::harm::Harm;
 use super::windows::Windows;
 use crate::record::Goal;
-use crate::results::stress::{Phase, Step};
+use crate::results::stress::Step;
 use crate::sim::Trial;
+use crate::sim::engine::Chance;
 use crate::sim::system::{Component, Service, System};
-use crate::study::cases::Case;
+use crate::study::calendar::{Calendar, MINUTE};
+use crate::study::case::Case;
 use crate::study::context::Context;
-use crate::study::failures::FailureStudy;
+use crate::study::failures::{Detail, FailureStudy};
 use crate::study::independence::{Footprint, Influence};
 use crate::study::maintenance;
+use crate::study::modes::Failure;
 use crate::study::peaks::{self, Peaks};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,6 +37,8 @@ pub(super) struct Alone {
     pub harm: Harm,
     /// By objective.
     values: Vec<f64>,
+    /// By objective: the share of its random trials that exceed the limit. Empty in a study without random trials.
+    pub risks: Vec<f64>,
 }
 
 impl Alone {
@@ -46,12 +51,12 @@ impl Alone {
 pub(super) struct Firsts {
     /// The failures, the rounds of maintenance, and then both at other times of the week. A stopped study has fewer.
     pub all: Vec<First>,
-    /// For each component that can fail, the position of its class in `all`.
-    positions: BTreeMap<Component, usize>,
+    /// For each failure of a healthy system, the position of its class in `all`.
+    positions: BTreeMap<Failure, usize>,
 }
 
 impl Firsts {
-    pub fn new(study: &FailureStudy, candidates: &Candidates) -> Self {
+    pub fn new(study: &FailureStudy, candidates: &Candidates, is_sampled: bool) -> Self {
         let context = study.context;
         let system = context.system;
         let peaks = Peaks::new(system);
@@ -60,54 +65,81 @@ impl Firsts {
         let positions = class_positions(&failures, candidates, &healthy);
 
         let mut planned = at_peaks(&failures, candidates, &peaks, system);
-        planned.extend(at_other_times(&planned, &peaks.with_shifts(system)));
+        planned.extend(at_other_times(&planned, study));
 
-        let normal = Harm::of(&peaks::normal_operation(system), system);
+        let normal = Harm::of(&study.normal_operation(), system);
         let mut all = Vec::new();
         let work = |context: &Context, trial: &mut Trial, first: First| {
-            first.simulated(&FailureStudy { context, ..*study }, candidates, &normal, trial)
+            let study = &FailureStudy { context, ..*study };
+            let mut first = first.simulated(study, candidates, &normal, trial);
+            if is_sampled {
+                first.alone.risks = risks(&first.case, study, trial);
+            }
+            first
         };
         context.share(planned.into_iter(), || Trial::new(system), work, |first| all.push(first));
         Self { all, positions }
     }
 
-    /// The components that can fail in a healthy system.
-    pub fn components(&self) -> impl Iterator<Item = Component> {
+    /// Those that can occur in a healthy system.
+    pub fn failures(&self) -> impl Iterator<Item = Failure> {
         self.positions.keys().copied()
     }
 
-    /// The figures of a component's failure on its own.
-    pub fn alone(&self, component: Component) -> Option<&Alone> {
-        let position = *self.positions.get(&component)?;
+    /// The figures of a failure on its own.
+    pub fn alone(&self, failure: Failure) -> Option<&Alone> {
+        let position = *self.positions.get(&failure)?;
         Some(&self.all.get(position)?.alone)
     }
 }
 
-/// For each component, the position in `failures` of the one that stands for it.
-fn class_positions(failures: &[Candidate], candidates: &Candidates, healthy: &Trial) -> BTreeMap<Component, usize> {
+/// For each failure, the position in `classes` of the one that stands for it.
+fn class_positions(classes: &[Candidate], candidates: &Candidates, healthy: &Trial) -> BTreeMap<Failure, usize> {
     let mut positions = BTreeMap::new();
-    for (position, failure) in failures.iter().enumerate() {
-        positions.insert(failure.component, position);
+    for (position, class) in classes.iter().enumerate() {
+        positions.insert(class.failure, position);
     }
     for service in 0..healthy.system.services.len() as Service {
         for class in candidates.symmetry.classes(service, &BTreeSet::new(), healthy) {
-            let Some(&position) = positions.get(&Component::Instance(class[0])) else { continue };
-            for instance in class {
-                positions.insert(Component::Instance(instance), position);
+            let tried = candidates.failures_of(Component::Instance(class[0]));
+            for &instance in &class[1..] {
+                for (failure, tried) in candidates.failures_of(Component::Instance(instance)).into_iter().zip(&tried) {
+                    positions.extend(positions.get(tried).map(|&position| (failure, position)));
+                }
             }
         }
     }
     positions
 }
 
+/// By objective that covers pairs: the share of random trials in which a failure alone exceeds the limit.
+fn risks(case: &Case, study: &FailureStudy, trial: &mut Trial) -> Vec<f64> {
+    let context = study.context;
+    let tests = context.goals.iter().filter(|goal| goal.covers_pairs()).filter_map(Goal::test);
+    let trials = tests.filter_map(|test| test.next_look()).max().unwrap_or(0);
+    let mean_times = study.mean_times(trial, case, None);
+
+    let mut risks = vec![0.0; context.goals.len()];
+    for number in (1..=trials).take_while(|_| !context.is_stopped()) {
+        let record = study.simulate(trial, case, Chance::trial(context.seed, number), Detail::Verdicts(&mean_times));
+        for (goal, risk) in context.goals.iter().zip(&mut risks) {
+            if goal.covers_pairs() && goal.measure(&record, context.system) > goal.limit() {
+                *risk += f64::from(trials).recip();
+            }
+        }
+    }
+    risks
+}
+
 /// The failures in their order, and then the rounds of maintenance.
 fn at_peaks(failures: &[Candidate], candidates: &Candidates, peaks: &Peaks, system: &System) -> Vec<First> {
     let influence = Influence::new(system);
     let mut firsts = Vec::new();
-    for &failure in failures {
-        let case = candidates.begin(failure, peaks.time_for(failure.component, system));
-        let footprint = influence.footprint([failure.component], system);
-        firsts.push(First::new(case, Some(failure), failure.rate, footprint));
+    for &candidate in failures {
+        let component = candidate.failure.component;
+        let case = candidates.begin(candidate, peaks.time_for(component, system));
+        let footprint = influence.footprint([component], system);
+        firsts.push(First::new(case, Some(candidate), candidate.rate, footprint));
     }
     for (number, spec) in (0..).zip(&system.maintenance) {
         let Some(round) = maintenance::round(number, peaks, system) else { continue };
@@ -117,12 +149,15 @@ fn at_peaks(failures: &[Candidate], candidates: &Candidates, peaks: &Peaks, syst
     firsts
 }
 
-/// Each of `firsts` at each of these times of the week, other than its own.
-fn at_other_times(firsts: &[First], times: &[f64]) -> Vec<First> {
+/// Each of `firsts` in each other situation of the week that can be worse than its own.
+fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
+    let system = study.context.system;
+    let calendar = Calendar::new(system, study.context.goals, true);
+    let times = calendar.distinct_times(!system.graph.autoscalers.is_empty());
     let mut shifted = Vec::new();
     for first in firsts {
-        for &at in times {
-            if at != first.case.at {
+        for &at in &times {
+            if !calendar.agrees([at, first.case.at], MINUTE) {
                 let copy = First::new(first.case.shifted(at), first.candidate, first.rate, first.footprint.clone());
                 shifted.push(First { is_shifted: true, ..copy });
             }
@@ -164,13 +199,6 @@ impl First {
         let system = study.context.system;
         let goals = study.context.goals;
         let mut windows = Windows::after(&self.case, candidates, study.scenario, study.context, trial);
-        if let Some(candidate) = self.candidate
-            && let Some(window) = windows.all.iter_mut().find(|window| window.phase == Phase::FailedOver)
-        {
-            let unsimulated = candidates.unsimulated_time(candidate.component, window.span.end);
-            window.length = (window.length + unsimulated).max(0.0);
-        }
-
         let record = study.mean_times(trial, &self.case, None);
         let mut values = vec![0.0; goals.len()];
         let mut recoveries = Vec::new();
@@ -184,7 +212,7 @@ impl First {
             windows.add_ends(recoveries.into_iter().map(|end| end - self.case.at));
         }
 
-        let alone = Alone { harm: Harm::of(&record, system).max(normal), values };
+        let alone = Alone { harm: Harm::of(&record, system).max(normal), values, risks: Vec::new() };
         Self { alone, windows, ..self }
     }
 }

@@ -13,7 +13,7 @@ mod tolerance;
 mod trials;
 mod windows;
 
-use super::cases::Case;
+use super::case::Case;
 use super::failures::FailureStudy;
 use crate::ordering::SharedSort;
 use crate::record::Goal;
@@ -30,7 +30,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const PER_OBJECTIVE: usize = 3;
 const PER_STRESS: usize = 5;
 /// The most pairs and delays that get random trials for one objective.
-const SAMPLED: usize = 500;
+const SAMPLED: usize = 5_000;
 
 /// What a study does beyond its objectives.
 #[derive(Clone, Default, serde::Serialize)]
@@ -53,6 +53,8 @@ pub(super) struct Pairs {
     /// The names of the cases that the report needs only if one is the worst case of an objective.
     pub optional: BTreeSet<String>,
     pub stress: Option<Stress>,
+    /// Those of all `cases`.
+    names: BTreeSet<String>,
     /// Whether the study has random trials.
     is_sampled: bool,
     /// By the number of each objective that covers pairs.
@@ -76,7 +78,7 @@ impl Pairs {
             return pairs;
         }
         let candidates = &Candidates::new(study.scenario, context.system);
-        let search = Search::run(study, candidates, is_stress);
+        let search = Search::run(study, candidates, is_stress, is_sampled);
         let builder = CaseBuilder { study, candidates, search: &search };
         for (number, goal) in context.goals.iter().enumerate() {
             if goal.covers_pairs() {
@@ -90,7 +92,7 @@ impl Pairs {
         pairs
     }
 
-    /// Adds the worst pairs of an objective. If it holds with mean times, adds all in which the failures interact.
+    /// Adds the worst pairs of an objective. If it holds with mean times, adds all that were tried.
     fn add_for_objective(&mut self, number: usize, goal: &Goal, builder: &CaseBuilder) -> Coverage {
         let covered = covered_trials(builder.search, number);
         let Some((_, highest)) = covered.first() else { return Coverage::NoPairs };
@@ -105,25 +107,26 @@ impl Pairs {
         coverage
     }
 
-    /// Adds the worst of the `covered` trials, and those that are worse than their parts: one for each two categories of
-    /// failure and, unless the objective `is_decided`, for each value.
+    /// Reports the worst of the `covered` trials, and those that are worse than their parts: one for each two categories
+    /// of failure. Unless the objective `is_decided`, every distinct trial gets a case, since random times can make it the
+    /// worst.
     fn add_distinct(&mut self, covered: &[(&Pair, Worst)], is_decided: bool, builder: &CaseBuilder) -> Coverage {
-        let limit = if is_decided { PER_OBJECTIVE } else { SAMPLED };
-        let mut seen = BTreeSet::new();
+        let mut reported = BTreeSet::new();
         for (rank, (pair, worst)) in covered.iter().enumerate() {
-            if rank > 0 && !worst.is_raised {
-                continue;
+            if rank == SAMPLED && !is_decided {
+                return Coverage::TooManyToSample;
             }
-            if seen.len() == limit {
-                return if is_decided { Coverage::Complete } else { Coverage::TooManyToSample };
+            let may_be_reported = reported.len() < PER_OBJECTIVE && (rank == 0 || worst.is_raised);
+            if is_decided && !may_be_reported {
+                continue;
             }
 
             let case = builder.case(pair, worst.delay);
             let categories = case.loss.sequence.iter().map(Step::category);
             let categories: Vec<_> = categories.map(|(kind, name)| (kind, name.to_owned())).collect();
-            let value = if is_decided { None } else { Some(worst.rounded_value().to_bits()) };
-            if seen.insert((categories, value)) {
-                self.add(case, seen.len() <= PER_OBJECTIVE);
+            let is_reported = may_be_reported && reported.insert(categories);
+            if is_reported || !is_decided {
+                self.add(case, is_reported);
             }
         }
         Coverage::Complete
@@ -144,7 +147,7 @@ impl Pairs {
 
     /// A case whose name is known already stays as it is.
     pub fn add(&mut self, case: Case, is_reported: bool) {
-        let is_new = self.cases.iter().all(|own| own.loss.name != case.loss.name);
+        let is_new = self.names.insert(case.loss.name.clone());
         if is_reported {
             self.optional.remove(&case.loss.name);
         } else if is_new {
@@ -183,7 +186,7 @@ impl CaseBuilder<'_> {
     fn case(&self, pair: &Pair, delay: f64) -> Case {
         let mut case = self.candidates.extend(&self.search.firsts[pair.first].case, pair.second, delay);
         while self.study.cases.iter().any(|known| known.loss.name == case.loss.name) {
-            case.loss.name.insert_str(0, parts::PREFIX);
+            case.add_prefix(parts::PREFIX);
         }
         case
     }

@@ -3,6 +3,7 @@
 use super::candidate::Candidate;
 use super::effects::{Severity, TrialEffect};
 use super::windows::Window;
+use crate::results::stress::Phase;
 use crate::sim::system::Service;
 use std::collections::BTreeMap;
 
@@ -12,9 +13,8 @@ pub(super) struct Pair {
     pub first: usize,
     pub second: Candidate,
     pub effects: Vec<TrialEffect>,
-    /// By the number of each objective that covers it, and the value to about two digits. Another value can have
-    /// another cause, which random times may make the worse one.
-    values: BTreeMap<(usize, u32), Worst>,
+    /// By the number of each objective that covers it.
+    values: BTreeMap<(usize, Course), Worst>,
     /// The utilization of each pool that is higher than in either part. Only if an objective covers it.
     pub pools: BTreeMap<Service, Worst>,
 }
@@ -29,13 +29,13 @@ impl Pair {
         !self.effects.is_empty() || !self.values.is_empty()
     }
 
-    /// The worst trial for each distinct value of an objective.
+    /// The worst trial of each distinct course for an objective.
     pub fn values(&self, objective: usize) -> impl Iterator<Item = Worst> {
-        self.values.range((objective, 0)..(objective + 1, 0)).map(|(_, worst)| *worst)
+        self.values.iter().filter(move |((own, _), _)| *own == objective).map(|(_, worst)| *worst)
     }
 
     pub fn add_value(&mut self, objective: usize, trial: Worst) {
-        keep_worst(&mut self.values, (objective, to_two_digits(trial.value)), trial);
+        keep_worst(&mut self.values, (objective, trial.course()), trial);
     }
 
     pub fn add_utilization(&mut self, pool: Service, trial: Worst) {
@@ -51,12 +51,35 @@ pub(super) struct Worst {
     pub delay: f64,
     /// Whether the value is higher than in either part.
     pub is_raised: bool,
+    /// The probability that one of its promotions, cold starts and runbook steps fails.
+    pub attempt_risk: f64,
+    phase: Phase,
     severity: Severity,
+}
+
+/// Equal for the trials of a pair that random times treat alike. Another value can have another cause, and the same
+/// value can rest on more attempts or on a longer overlap.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Course {
+    value: u32,
+    attempt_risk: u32,
+    phase: Phase,
 }
 
 impl Worst {
     pub fn new(value: f64, delay: f64, is_raised: bool, window: &Window) -> Self {
-        Self { value, delay, is_raised, severity: Severity::new(value, window.length) }
+        Self {
+            value,
+            delay,
+            is_raised,
+            attempt_risk: 0.0,
+            phase: window.phase,
+            severity: Severity::new(value, window.length),
+        }
+    }
+
+    pub fn course(&self) -> Course {
+        Course { value: to_two_digits(self.value), attempt_risk: to_two_digits(self.attempt_risk), phase: self.phase }
     }
 
     /// The value in single precision, so that rounding error does not rank equal trials.

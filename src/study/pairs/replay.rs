@@ -7,15 +7,20 @@ use super::parts::{self, Part, Timing};
 use super::windows::Windows;
 use crate::ordering::CollectTree;
 use crate::phrase::{instead, quote};
+use crate::results::Kind;
 use crate::results::amount::YEAR;
+use crate::results::label::split_time;
 use crate::sim::Trial;
-use crate::sim::system::{Component, Instance, System};
+use crate::sim::system::{Component, System};
 use crate::spelling::folded;
-use crate::study::cases::Case;
+use crate::study::calendar::{Calendar, MINUTE};
+use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
 use crate::study::incident::is_link;
 use crate::study::maintenance;
-use crate::study::peaks::{self, Peaks, clock};
+use crate::study::modes::{Effect, Mode};
+use crate::study::peaks::{self, Peaks, after_start};
+use crate::study::singles::instance;
 use std::collections::BTreeSet;
 
 const MAX_STEPS: usize = 8;
@@ -24,15 +29,18 @@ const MAX_STEPS: usize = 8;
 type Rank = (bool, Severity);
 
 /// The components that one part of a name can mean.
-struct Target {
+struct Target<'a> {
     components: Vec<Component>,
+    mode: Mode<'a>,
     /// Whether the one that fails must be a primary at that time, or must not.
     is_primary: Option<bool>,
 }
 
-impl Target {
-    fn admits(&self, candidate: &Candidate) -> bool {
-        self.components.contains(&candidate.component) && self.is_primary.is_none_or(|own| own == candidate.is_primary)
+impl Target<'_> {
+    fn admits(&self, candidate: &Candidate, system: &System) -> bool {
+        self.components.contains(&candidate.failure.component)
+            && self.mode == candidate.failure.mode(system)
+            && self.is_primary.is_none_or(|own| own == candidate.is_primary)
     }
 }
 
@@ -70,24 +78,15 @@ fn parts(name: &str, study: &FailureStudy) -> Option<Vec<Part>> {
     let copies = study.scenario.services.values().flat_map(|own| own.copies.keys());
     let places = system.places.iter().map(|own| &own.name);
     let links = system.links.iter().map(|own| &own.name);
-    let components = services.chain(copies).chain(places).chain(links).chain(study.scenario.maintenance.keys());
+    let modes = system.modes.iter().map(|own| &own.name).filter(|name| name.contains(' '));
+    let components =
+        services.chain(copies).chain(places).chain(links).chain(modes).chain(study.scenario.maintenance.keys());
     let components: Vec<&str> = components.map(String::as_str).collect();
     let events = study.cases.iter().filter(|case| !case.loss.names_component()).map(|case| &*case.loss.name);
     let all: Vec<&str> = components.iter().copied().chain(events).collect();
     // An incident may be named like the sequence that is meant.
     let mut readings = [all, components].into_iter().map(|names: Vec<&str>| parts::split(name, &names));
-    readings.find(|parts| parts.len() > 1 || has_time(&parts[0].text(), system))
-}
-
-/// Whether a name ends with a time of the week at which failures are tried.
-fn has_time(name: &str, system: &System) -> bool {
-    name.contains(" at ") && times(system).into_iter().any(|at| name.ends_with(&format!(" at {}", clock(at))))
-}
-
-/// The times of the week that a name can state.
-fn times(system: &System) -> Vec<f64> {
-    let off_duty = system.people.iter().flat_map(|person| peaks::off_duty_times(person, system));
-    Peaks::new(system).with_shifts(system).into_iter().chain(off_duty).collect()
+    readings.find(|parts| parts.len() > 1 || split_time(&parts[0].text()).1.is_some())
 }
 
 struct Replay<'a> {
@@ -100,18 +99,22 @@ impl Replay<'_> {
     /// One case for each class and each time of the week that the first part of a name can mean.
     fn firsts(&self, part: &str) -> Result<Vec<Case>, String> {
         let peaks = Peaks::new(self.system);
-        if let Some((name, at)) =
-            times(self.system).into_iter().find_map(|at| Some((part.strip_suffix(&format!(" at {}", clock(at)))?, at)))
+        let is_incident = self.study.cases.iter().any(|case| case.loss.is_scripted() && case.loss.name == part);
+        if let (name, Some(at)) = split_time(part)
+            && !is_incident
         {
-            return Ok(self.at_own_peak(name, &peaks)?.iter().map(|case| case.shifted(at)).collect());
+            return Ok(self.at_own_peak(name, &peaks)?.iter().map(|case| case.shifted(after_start(at))).collect());
         }
         let mut cases = self.at_own_peak(part, &peaks)?;
-        let times = peaks.with_shifts(self.system);
+        let calendar = &Calendar::new(self.system, self.study.context.goals, true);
+        let times = calendar.distinct_times(!self.system.graph.autoscalers.is_empty());
         // An incident states its own times.
         let movable = cases.iter().filter(|case| {
             !self.study.cases.iter().any(|own| own.loss.is_scripted() && own.loss.name == case.loss.name)
         });
-        let shifted = movable.flat_map(|case| times.iter().filter(|at| **at != case.at).map(|&at| case.shifted(at)));
+        let shifted = movable.flat_map(|case| {
+            times.iter().filter(|&&at| !calendar.agrees([at, case.at], MINUTE)).map(|&at| case.shifted(at))
+        });
         cases.extend(shifted.collect::<Vec<_>>());
         Ok(cases)
     }
@@ -121,7 +124,8 @@ impl Replay<'_> {
         let rounds: Vec<Case> = (0..system.maintenance.len() as u32)
             .filter_map(|number| maintenance::round(number, peaks, system))
             .collect();
-        let others = || rounds.iter().chain(self.study.cases).filter(|case| !case.loss.names_component());
+        let is_event = |case: &&Case| case.loss.kind == Kind::Incident || case.loss.is_hypothetical();
+        let others = || rounds.iter().chain(self.study.cases).filter(is_event);
         let is_named = |case: &&Case| {
             let is_round =
                 case.loss.is_maintenance() && (part == case.loss.of || part == "maintenance" && rounds.len() == 1);
@@ -132,7 +136,7 @@ impl Replay<'_> {
         }
         let target = self.target(part, others().map(|case| case.loss.name.clone()).collect())?;
         let (healthy, _) = peaks::simulate(system, &[], 0.0);
-        let begin = |first: Candidate| self.candidates.begin(first, peaks.time_for(first.component, system));
+        let begin = |first: Candidate| self.candidates.begin(first, peaks.time_for(first.failure.component, system));
         Ok(self.matches(&target, &healthy).into_iter().map(begin).collect())
     }
 
@@ -141,8 +145,9 @@ impl Replay<'_> {
         let instances = target.components.iter().filter_map(|own| instance(*own));
         let services: BTreeSet<_> = instances.map(|own| self.system.service_of(own)).collect_tree();
         let classes = services.into_iter().flat_map(|own| self.candidates.of_service(own, &BTreeSet::new(), trial));
-        let classes: Vec<Candidate> = classes.filter(|own| target.admits(own)).collect();
-        let any = target.components.iter().map(|&own| self.candidates.one(own, trial)).filter(|own| target.admits(own));
+        let classes: Vec<Candidate> = classes.filter(|own| target.admits(own, self.system)).collect();
+        let failures = target.components.iter().flat_map(|&own| self.candidates.failures_of(own));
+        let any = failures.map(|own| self.candidates.one(own, trial)).filter(|own| target.admits(own, self.system));
         if classes.is_empty() { any.take(1).collect() } else { classes }
     }
 
@@ -184,14 +189,15 @@ impl Replay<'_> {
                 let case = self.candidates.extend(earlier, second, delay);
                 let [both, alone] = [&case, &self.candidates.begin(second, case.last_failure())]
                     .map(|case| Harm::of(&study.mean_times(trial, case, None), system));
-                let overlap = earlier.loss.lasts.min(self.candidates.duration(second.component).unwrap_or(YEAR));
+                let overlap = earlier.loss.lasts.min(self.candidates.duration(second.failure).unwrap_or(YEAR));
                 let harm = both
                     .excess([&before, &alone], overlap, delay, system)
                     .iter()
                     .map(|own| own.harm)
                     .fold(0.0, f64::max);
-                let is_up = instance(second.component)
-                    .map_or_else(|| !state.health.is_lost(second.component), |own| state.health.up(own));
+                let component = second.failure.component;
+                let is_up =
+                    instance(component).map_or_else(|| !state.health.is_lost(component), |own| state.health.up(own));
                 let rank = (is_up, Severity::new(harm, length));
                 if worst.as_ref().is_none_or(|(known, _)| rank > *known) {
                     worst = Some((rank, case));
@@ -202,7 +208,7 @@ impl Replay<'_> {
     }
 
     /// `others` are further names to suggest.
-    fn target(&self, part: &str, others: Vec<String>) -> Result<Target, String> {
+    fn target<'p>(&self, part: &'p str, others: Vec<String>) -> Result<Target<'p>, String> {
         let system = self.system;
         let instances = |name: &str| system.named(name).into_iter().map(Component::Instance).collect::<Vec<_>>();
         let places = |name: &str| {
@@ -212,9 +218,14 @@ impl Replay<'_> {
             let links = (0..).zip(&system.links).filter(|(_, own)| is_link(name, &own.name, self.study.scenario));
             links.map(|(id, _)| Component::Link(id)).collect()
         };
+        let releases = |name: &str| {
+            let releases = (0..).zip(&system.releases[..system.bad_releases]).filter(|(_, own)| own.name == name);
+            releases.map(|(id, _)| Component::Release(id)).collect()
+        };
         let of_kind = |kind: &str, name: &str| match &*kind.to_lowercase() {
             "site" | "zone" => (places(name), None),
             "link" => (links(name), None),
+            "release" => (releases(name), None),
             "primary" | "leader" => (instances(name), Some(true)),
             "replica" => (instances(name), Some(false)),
             "instance" | "host" | "copy" | "service" => (instances(name), None),
@@ -228,8 +239,14 @@ impl Replay<'_> {
         };
         // A name may itself begin with an article, as `new york` does.
         let texts = std::iter::successors(Some(part), |text| without_article(text));
-        let found = texts.flat_map(readings).find(|(components, _)| !components.is_empty());
-        found.map(|(components, is_primary)| Target { components, is_primary }).ok_or_else(|| {
+        let mut targets = texts.flat_map(modes).flat_map(|(text, mode)| {
+            readings(text).map(move |(components, is_primary)| Target { components, mode, is_primary })
+        });
+        let has_mode = |target: &Target| {
+            let failures = target.components.first().map(|&first| self.candidates.failures_of(first));
+            failures.into_iter().flatten().any(|own| own.mode(system) == target.mode)
+        };
+        targets.find(has_mode).ok_or_else(|| {
             let (healthy, _) = peaks::simulate(system, &[], 0.0);
             let steps =
                 self.candidates.all(&BTreeSet::new(), &healthy).into_iter().map(|own| self.candidates.step(own).name);
@@ -239,11 +256,26 @@ impl Replay<'_> {
     }
 }
 
+/// Each way to read a text as `Mode::describe` writes it: the words for the component, and its mode.
+fn modes(text: &str) -> Vec<(&str, Mode<'_>)> {
+    let mut named = vec![(text, None)];
+    if let Some(open) = text.strip_suffix(')') {
+        named.extend(open.match_indices(" (").map(|(at, mark)| (&open[..at], Some(&open[at + mark.len()..]))));
+    }
+    let mut all = Vec::new();
+    for (subject, name) in named {
+        all.push((subject, Mode { effect: Effect::Outage, name }));
+        let destroyed = subject.strip_prefix("disaster ");
+        all.extend(destroyed.map(|subject| (subject, Mode { effect: Effect::Destruction, name })));
+    }
+    all.push((text, Mode { effect: Effect::Gray, name: None }));
+    for (at, mark) in text.match_indices(" of ") {
+        all.push((&text[at + mark.len()..], Mode { effect: Effect::Gray, name: Some(&text[..at]) }));
+    }
+    all
+}
+
 fn without_article(text: &str) -> Option<&str> {
     let (first, rest) = text.split_once(' ')?;
     ["another", "the", "new"].iter().any(|article| first.eq_ignore_ascii_case(article)).then_some(rest)
-}
-
-fn instance(component: Component) -> Option<Instance> {
-    if let Component::Instance(instance) = component { Some(instance) } else { None }
 }

@@ -5,12 +5,14 @@ use super::first::{First, Firsts};
 use super::pair::Pair;
 use super::{effects, trials};
 use crate::ordering::SharedSort;
+use crate::record::Goal;
 use crate::results::stress::{DoubleFailure, Step, Stress, rank};
 use crate::sim::Trial;
 use crate::sim::system::Component;
 use crate::study::context::Context;
 use crate::study::failures::FailureStudy;
 use crate::study::independence::{Footprint, Influence};
+use crate::study::modes::Failure;
 use crate::study::progress::{Phase, Progress};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,9 +37,10 @@ struct Harmful {
 
 impl Search {
     /// `is_exhaustive` asks for all pairs, and not only for those that an objective covers.
-    pub fn run(study: &FailureStudy, candidates: &Candidates, is_exhaustive: bool) -> Self {
+    pub fn run(study: &FailureStudy, candidates: &Candidates, is_exhaustive: bool, is_sampled: bool) -> Self {
         let context = study.context;
-        let mut firsts = Firsts::new(study, candidates);
+        let is_sampled = is_sampled && context.goals.iter().any(Goal::covers_pairs);
+        let mut firsts = Firsts::new(study, candidates, is_sampled);
         let mut summary = Stress::default();
 
         let pruner = Pruner::new(context, candidates, &firsts, is_exhaustive);
@@ -107,7 +110,7 @@ impl Search {
     /// Of the same two components at several times of the week, the time with the most risk counts.
     fn keep_riskiest_times(&self, harmful: &mut Vec<Harmful>) {
         // Each time of the week has its own entry in `firsts`.
-        let mut risks: BTreeMap<(&str, Component), BTreeMap<usize, f64>> = BTreeMap::new();
+        let mut risks: BTreeMap<(&str, Failure), BTreeMap<usize, f64>> = BTreeMap::new();
         for Harmful { description, position } in &*harmful {
             let pair = &self.pairs[*position];
             let by_first = risks.entry(self.components(pair)).or_default();
@@ -120,8 +123,8 @@ impl Search {
     }
 
     /// Identifies a pair, whatever the time of the week.
-    fn components(&self, pair: &Pair) -> (&str, Component) {
-        (&self.firsts[pair.first].step().name, pair.second.component)
+    fn components(&self, pair: &Pair) -> (&str, Failure) {
+        (&self.firsts[pair.first].step().name, pair.second.failure)
     }
 }
 
@@ -161,12 +164,16 @@ struct Pruner<'a> {
     candidates: &'a Candidates<'a>,
     /// By `representative`.
     footprints: BTreeMap<Component, Footprint>,
+    /// `Alone::risks` of each failure that has any.
+    risks: BTreeMap<Failure, Vec<f64>>,
     is_exhaustive: bool,
 }
 
 #[derive(Clone, Copy, PartialEq)]
 enum Decision {
     Try,
+    /// The two failures cannot interact, so that any one delay will do, but their chances of missing an objective add up.
+    TryOnce,
     /// No objective covers the pair.
     Unwanted,
     /// The two failures cannot interact.
@@ -178,12 +185,17 @@ impl<'a> Pruner<'a> {
         let system = context.system;
         let influence = Influence::new(system);
         let mut footprints = BTreeMap::new();
-        for component in firsts.components() {
+        for component in firsts.failures().map(|failure| failure.component) {
             if component == representative(component, system) {
                 footprints.insert(component, influence.footprint([component], system));
             }
         }
-        Self { context, candidates, footprints, is_exhaustive }
+        let mut risks = BTreeMap::new();
+        for failure in firsts.failures() {
+            let alone = firsts.alone(failure).filter(|alone| alone.risks.iter().any(|risk| *risk > 0.0));
+            risks.extend(alone.map(|alone| (failure, alone.risks.clone())));
+        }
+        Self { context, candidates, footprints, risks, is_exhaustive }
     }
 
     /// Returns how many of the removed second failures are independent of the first.
@@ -196,7 +208,9 @@ impl<'a> Pruner<'a> {
             }
         }
         for window in &mut first.windows.all {
-            window.candidates.retain(|second| decisions[&second.key()] == Decision::Try);
+            let is_first = window.span.is_empty();
+            let is_tried = |decision| decision == Decision::Try || decision == Decision::TryOnce && is_first;
+            window.candidates.retain(|second| is_tried(decisions[&second.key()]));
         }
         decisions.values().filter(|&&decision| decision == Decision::Independent).count() as u64
     }
@@ -204,21 +218,37 @@ impl<'a> Pruner<'a> {
     /// `judged` holds the objectives that already have a pair with this first failure.
     fn decide(&self, first: &First, second: Candidate, judged: &mut BTreeSet<usize>) -> Decision {
         let objectives = self.covering_objectives(first.step(), second);
-        if objectives.is_empty() && !self.is_exhaustive {
+        let is_stated = |own: Candidate| own.failure.is_stated(self.context.system);
+        let is_listed = self.is_exhaustive && is_stated(second) && first.candidate.is_none_or(is_stated);
+        if objectives.is_empty() && !is_listed {
             return Decision::Unwanted;
         }
 
         // One pair stays for each objective, so that it judges the first failure in any case.
         let judged_before = judged.len();
-        judged.extend(objectives);
+        judged.extend(&objectives);
         if judged.len() > judged_before {
             return Decision::Try;
         }
 
-        match self.footprints.get(&representative(second.component, self.context.system)) {
-            Some(footprint) if footprint.is_independent_of(&first.footprint) => Decision::Independent,
+        match self.footprints.get(&representative(second.failure.component, self.context.system)) {
+            Some(footprint) if footprint.is_independent_of(&first.footprint) => {
+                let adds_up = objectives.iter().any(|&objective| self.is_risky(objective, first, second));
+                if adds_up { Decision::TryOnce } else { Decision::Independent }
+            }
             _ => Decision::Try,
         }
+    }
+
+    /// Whether two independent failures may together exceed the limit of an objective too often. The margin is for the
+    /// sampling error of their risks.
+    fn is_risky(&self, objective: usize, first: &First, second: Candidate) -> bool {
+        const MARGIN: f64 = 4.0;
+        let Some((own, other)) = first.alone.risks.get(objective).zip(self.risks.get(&second.failure)) else {
+            return false;
+        };
+        let allowed = self.context.goals[objective].test().map_or(1.0, |test| test.allowed());
+        *own > 0.0 && other[objective] > 0.0 && MARGIN * (own + other[objective]) > allowed
     }
 
     fn covering_objectives(&self, first: &Step, second: Candidate) -> Vec<usize> {

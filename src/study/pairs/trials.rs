@@ -1,6 +1,6 @@
 //! The trials of all pairs that begin with one failure: every second failure at every delay, with mean times.
 
-use super::candidate::{Candidate, Candidates, representative};
+use super::candidate::{Candidate, Candidates};
 use super::effects::TrialEffect;
 use super::extent::{self, Probe};
 use super::first::{Alone, First, Firsts};
@@ -12,7 +12,7 @@ use crate::results::amount::YEAR;
 use crate::results::stress::{Effect, Phase};
 use crate::scenario::value::WEEK;
 use crate::sim::Trial;
-use crate::study::cases::Case;
+use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
 use std::collections::BTreeMap;
 
@@ -41,7 +41,7 @@ pub(super) fn run(
             if position == pairs.len() {
                 pairs.push(Pair::new(index, second));
             }
-            let alone = second_alone(second, firsts, study);
+            let alone = second_alone(second, firsts, candidates);
             runner.try_window(&mut pairs[position], number, second, &alone, trial);
             if study.context.is_stopped() {
                 return None;
@@ -49,7 +49,7 @@ pub(super) fn run(
         }
     }
     for pair in pairs.iter_mut().filter(|pair| needs_frequencies && !pair.effects.is_empty()) {
-        let alone = second_alone(pair.second, firsts, study);
+        let alone = second_alone(pair.second, firsts, candidates);
         let mut run = |probe| runner.probe(probe, pair.second, &alone, trial);
         pair.effects = extent::measure(&pair.effects, &first.windows.all, &mut run);
     }
@@ -57,10 +57,10 @@ pub(super) fn run(
 }
 
 /// The figures of a second failure on its own. A new primary is also compared with the failure of the initial one.
-fn second_alone(second: Candidate, firsts: &Firsts, study: &FailureStudy) -> Alone {
-    let mut alone = firsts.alone(second.component).cloned().unwrap_or_default();
+fn second_alone(second: Candidate, firsts: &Firsts, candidates: &Candidates) -> Alone {
+    let mut alone = firsts.alone(second.failure).cloned().unwrap_or_default();
     if second.is_primary
-        && let Some(initial_primary) = firsts.alone(representative(second.component, study.context.system))
+        && let Some(initial_primary) = firsts.alone(candidates.of_first_instance(second.failure))
     {
         alone.harm = alone.harm.max(&initial_primary.harm);
     }
@@ -145,7 +145,7 @@ impl PairRunner<'_> {
     fn effects(&self, tried: &PairTrial, trial: &mut Trial) -> Vec<Effect> {
         let system = self.study.context.system;
         let first_harm = &self.first.alone.harm;
-        let second_duration = self.candidates.duration(tried.second.component).unwrap_or(YEAR);
+        let second_duration = self.candidates.duration(tried.second.failure).unwrap_or(YEAR);
         let overlap = self.first.case.loss.lasts.min(second_duration);
         let effects = tried.harm.excess([first_harm, &tried.second_alone.harm], overlap, tried.delay, system);
         if effects.is_empty() {
@@ -168,7 +168,9 @@ impl PairRunner<'_> {
             }
             let value = goal.measure(&tried.record, context.system);
             let worse_part = first_alone.value(number).max(tried.second_alone.value(number));
-            pair.add_value(number, Worst::new(value, tried.delay, value > worse_part + TOLERANCE, window));
+            let mut worst = Worst::new(value, tried.delay, value > worse_part + TOLERANCE, window);
+            worst.attempt_risk = tried.record.attempt_risk;
+            pair.add_value(number, worst);
 
             if goal.limits_load() {
                 for (pool, utilization) in tried.harm.raised_pools([&first_alone.harm, &tried.second_alone.harm]) {

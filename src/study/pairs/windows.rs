@@ -3,9 +3,9 @@
 use super::candidate::{Candidate, Candidates};
 use crate::results::stress::Phase;
 use crate::scenario::Scenario;
-use crate::sim::system::{Component, Group, Instance};
+use crate::sim::system::{Command, Group, Instance};
 use crate::sim::{Observer, ScriptAction, Trial, TrialOptions};
-use crate::study::cases::Case;
+use crate::study::case::{Case, Script};
 use crate::study::context::Context;
 use crate::study::symmetry::Shape;
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,16 +52,10 @@ impl Windows {
         context: &Context,
         trial: &mut Trial,
     ) -> Self {
-        let mut failed = Vec::new();
-        for &(_, action) in &case.script {
-            if let ScriptAction::Lose(component, _) = action {
-                failed.push(component);
-            }
-        }
         let mut tracer = Tracer {
             candidates,
             start: case.last_failure(),
-            failed,
+            script: &case.script,
             is_maintenance: case.loss.sequence.last().is_some_and(|step| step.is_maintenance),
             changed: BTreeSet::new(),
             subject: Subject::default(),
@@ -71,7 +65,7 @@ impl Windows {
             windows: Self { all: Vec::new(), is_complete: true },
         };
 
-        let end = case.end(scenario);
+        let end = case.end(&case.script, scenario);
         let options = TrialOptions { story: true, ..TrialOptions::mean_times(&case.script, context.stop) };
         trial.at.ramps.is_enabled = false;
         let result = trial.simulate(&options, end, &mut tracer);
@@ -125,7 +119,7 @@ struct Open {
 struct Tracer<'a> {
     candidates: &'a Candidates<'a>,
     start: f64,
-    failed: Vec<Component>,
+    script: &'a Script,
     is_maintenance: bool,
     changed: BTreeSet<Instance>,
     subject: Subject,
@@ -187,8 +181,13 @@ impl Tracer<'_> {
 
     fn state(&self, trial: &Trial) -> State {
         let mut partitions = (0..trial.system.groups.len() as Group).map(|group| trial.serve.partition(group));
+        let is_unrepaired = |&(_, action): &(f64, ScriptAction)| match action {
+            ScriptAction::Lose(component, _) => trial.health.is_lost(component),
+            ScriptAction::Order(Command::Fail(part)) => trial.health.is_mode_failed(part),
+            _ => false,
+        };
         State {
-            is_down: self.failed.iter().any(|&component| trial.health.is_lost(component)),
+            is_down: self.script.iter().any(is_unrepaired),
             is_catching_up: partitions.any(|partition| !(partition.behind() & partition.up()).is_empty()),
         }
     }

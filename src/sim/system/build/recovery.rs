@@ -40,6 +40,7 @@ impl Builder<'_> {
     fn shorten(&mut self, mode: u32, recovery: Law) -> u32 {
         let mut mode = self.system.modes[mode as usize].clone();
         let index = self.system.modes.len() as u32;
+        self.system.placement.stated_repairs.insert(index, mode.repair);
         if mode.crew.take().is_some() {
             mode.repair = recovery;
         } else {

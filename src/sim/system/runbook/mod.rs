@@ -33,14 +33,6 @@ pub struct PersonSpec {
     pub(crate) key: u64,
 }
 
-impl PersonSpec {
-    /// The mean seconds until they are at work, if they are needed at this time.
-    pub(crate) fn response_time(&self, time: f64) -> f64 {
-        let until_shift = self.hours.map_or(0.0, |hours| hours.wait(time));
-        self.call_in.as_ref().map_or(until_shift, |delay| until_shift.min(delay.mean()))
-    }
-}
-
 /// A procedure with one trigger and one operator.
 pub struct RunbookSpec {
     /// Includes the place of the triggering service, if its name has one. None for an implicit runbook.

@@ -37,10 +37,9 @@ pub(super) fn titles(
         None if feature.is_some() => format!("{outage}, degraded until {}", time(impaired)),
         None => format!("{outage}, full service after {}", time(impaired)),
     };
-    let fails = if summary.failure.names_component() { " fails" } else { "" };
     let title = format!(
-        "{}{fails}: {recovery}{}",
-        cut(&summary.failure.label(), 36),
+        "{}: {recovery}{}",
+        cut(&summary.failure.sentence(), 48),
         peak(load, !summary.is_severe && !is_degraded)
     );
 

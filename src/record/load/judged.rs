@@ -1,0 +1,56 @@
+//! The loads that utilization objectives judge: within their hours, and with the demand that pools refuse.
+
+use super::Transients;
+use crate::scenario::value::Hours;
+use crate::sim::Trial;
+
+/// Loads are by service and per instance, as in `TrialRecord::peaks`.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct JudgedLoads {
+    /// The peaks within the hours of each objective that has any.
+    within: Vec<(Hours, Vec<f64>)>,
+    /// The peaks of the same trial if no pool refuses users or crashes. Empty if none has.
+    offered: Vec<f64>,
+    /// In seconds: up to when `within` has followed the trial.
+    since: f64,
+}
+
+impl JudgedLoads {
+    /// For a trial whose demand follows its profiles from `start` on.
+    pub fn new(hours: impl Iterator<Item = Hours>, services: usize, start: f64) -> Self {
+        Self { within: hours.map(|hours| (hours, vec![0.0; services])).collect(), offered: Vec::new(), since: start }
+    }
+
+    /// Counts the loads that have held until `now`. `sustained` are the peaks so far, which leave out transients.
+    pub fn advance(&mut self, now: f64, trial: &Trial, transients: &Transients, sustained: &[f64]) {
+        if self.within.is_empty() || now <= self.since {
+            return;
+        }
+        // Once demand is constant, the trial no longer says what the load is at a later time of the week.
+        let until = now.min(trial.traffic.demand_until()).max(self.since);
+        let since = std::mem::replace(&mut self.since, until);
+        for (hours, peaks) in &mut self.within {
+            if hours.wait(since) < until - since || hours.contains(since) {
+                for ((peak, &load), &sustained) in peaks.iter_mut().zip(transients.loads()).zip(sustained) {
+                    *peak = peak.max(load.min(sustained));
+                }
+            }
+        }
+    }
+
+    /// Adds the loads of the same trial in a system whose pools serve all users. `peaks` are its peaks at any time.
+    pub fn add_offered(&mut self, peaks: Vec<f64>, other: &Self) {
+        self.offered = peaks;
+        for ((_, own), (_, offered)) in self.within.iter_mut().zip(&other.within) {
+            own.iter_mut().zip(offered).for_each(|(own, offered)| *own = own.max(*offered));
+        }
+    }
+
+    /// The load of a pool that an objective with these hours judges. `peak` is its actual peak at any time.
+    pub fn of(&self, pool: usize, peak: f64, hours: Option<Hours>) -> f64 {
+        match self.within.iter().find(|(own, _)| Some(*own) == hours) {
+            Some((_, peaks)) => peaks[pool],
+            None => self.offered.get(pool).map_or(peak, |offered| offered.max(peak)),
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! The week as periods in which demand, duty and the hours of objectives stay the same.
+
+use super::peaks::after_start;
+use crate::ordering::SharedSort;
+use crate::record::Goal;
+use crate::scenario::value::{Hours, WEEK};
+use crate::sim::system::System;
+use crate::sim::system::graph::Profile;
+
+pub(super) const MINUTE: f64 = 60.0;
+
+/// What a trial can read from the calendar at one time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Situation {
+    /// An index into `Calendar::levels`.
+    pub demand: usize,
+    /// Equal if the same operators are on duty, and the hours of the same objectives apply.
+    pub hours: usize,
+}
+
+/// Times are in seconds since Monday 00:00.
+pub(super) struct Calendar {
+    /// When each period begins, in order. It ends with the next, and the last one with the first of the next week.
+    /// Empty if nothing ever changes.
+    periods: Vec<(f64, Situation)>,
+    /// The distinct levels of all demand profiles.
+    levels: Vec<Vec<f64>>,
+    duty: Vec<Hours>,
+}
+
+impl Calendar {
+    /// Leaves out demand if no pool has a capacity or depends on its load, and duty hours without `has_operators`.
+    pub fn new(system: &System, goals: &[Goal], has_operators: bool) -> Self {
+        let mut profiles: Vec<&Profile> =
+            system.graph.groups.iter().filter_map(|group| group.profile.as_ref()).collect();
+        if system.graph.load_dependent.is_empty() && system.services.iter().all(|pool| pool.capacity.is_infinite()) {
+            profiles.clear();
+        }
+        let duty: Vec<Hours> =
+            system.people.iter().filter_map(|person| person.hours).filter(|_| has_operators).collect();
+        let hours: Vec<Hours> = duty.iter().copied().chain(goals.iter().filter_map(Goal::hours)).collect();
+
+        let mut changes: Vec<f64> = profiles.iter().flat_map(|profile| profile.steps()).collect();
+        changes.extend(hours.iter().flat_map(Hours::boundaries));
+        changes.shared_sort_by(f64::total_cmp);
+        changes.dedup();
+
+        let mut levels = Vec::new();
+        let mut in_hours = Vec::new();
+        let mut periods = Vec::new();
+        for start in changes {
+            let demand = intern(&mut levels, profiles.iter().map(|profile| profile.level(start)).collect());
+            let hours = intern(&mut in_hours, hours.iter().map(|hours| hours.contains(start)).collect::<Vec<_>>());
+            periods.push((start, Situation { demand, hours }));
+        }
+        periods.dedup_by_key(|(_, situation)| *situation);
+        if periods.first().zip(periods.last()).is_some_and(|(first, last)| first.1 == last.1) {
+            periods.remove(0);
+        }
+        Self { periods, levels, duty }
+    }
+
+    pub fn is_constant(&self) -> bool {
+        self.periods.is_empty()
+    }
+
+    pub fn has_varying_demand(&self) -> bool {
+        self.levels.len() > 1
+    }
+
+    pub fn situation(&self, time: f64) -> Situation {
+        let (situation, _) = self.period(time);
+        situation
+    }
+
+    /// The situation at a time, and the seconds until it changes.
+    fn period(&self, time: f64) -> (Situation, f64) {
+        assert!(!self.is_constant(), "a constant calendar has no periods");
+        let time = time % WEEK;
+        let next = self.periods.partition_point(|(start, _)| *start <= time);
+        let (_, situation) = self.periods[next.checked_sub(1).unwrap_or(self.periods.len() - 1)];
+        let end = self.periods.get(next).map_or(self.periods[0].0 + WEEK, |(start, _)| *start);
+        (situation, end - time)
+    }
+
+    /// Whether the calendar is the same for so many seconds after two times.
+    pub fn agrees(&self, times: [f64; 2], duration: f64) -> bool {
+        let mut elapsed = 0.0;
+        while elapsed <= duration.min(WEEK) {
+            let [(first, first_lasts), (second, second_lasts)] = times.map(|time| self.period(time + elapsed));
+            if first != second {
+                return false;
+            }
+            elapsed += first_lasts.min(second_lasts);
+        }
+        true
+    }
+
+    /// When each period begins, a minute before that, and its middle. Those with the longest wait for operators are first.
+    pub fn start_times(&self) -> Vec<f64> {
+        let starts = || self.periods.iter().map(|(start, _)| *start);
+        let middles = starts().map(|start| start + (self.period(start).1 / 2.0 / MINUTE).floor() * MINUTE);
+        self.by_wait(starts().chain(starts().map(|start| start - MINUTE)).chain(middles))
+    }
+
+    /// The start times for which an event so many seconds later falls into the first minute of a period.
+    pub fn aligned_with(&self, delay: f64) -> Vec<f64> {
+        let lead = (delay / MINUTE).floor() * MINUTE;
+        self.by_wait(self.periods.iter().map(|(start, _)| start - lead))
+    }
+
+    /// One start time for each situation, except where another has the same hours and at least the same demand. If pools
+    /// scale, less demand can be worse, and so can its rise.
+    pub fn distinct_times(&self, has_autoscaling: bool) -> Vec<f64> {
+        let starts = self.by_wait(self.periods.iter().map(|(start, _)| *start));
+        let mut times = Vec::new();
+        let mut seen = Vec::new();
+        for &start in &starts {
+            let own = self.situation(start);
+            let is_exceeded = || starts.iter().any(|&other| self.exceeds(self.situation(other), own));
+            if !seen.contains(&[own, own]) && (has_autoscaling || !is_exceeded()) {
+                seen.push([own, own]);
+                times.push(start);
+            }
+
+            let before = within_week(start - MINUTE);
+            let change = [self.situation(before), own];
+            if has_autoscaling && !self.is_at_least(change[0], own) && !seen.contains(&change) {
+                seen.push(change);
+                times.push(before);
+            }
+        }
+        times
+    }
+
+    fn exceeds(&self, one: Situation, other: Situation) -> bool {
+        one.hours == other.hours && one.demand != other.demand && self.is_at_least(one, other)
+    }
+
+    /// Whether every user group has at least as much demand in one situation as in the other.
+    fn is_at_least(&self, one: Situation, other: Situation) -> bool {
+        self.levels[one.demand].iter().zip(&self.levels[other.demand]).all(|(one, other)| one >= other)
+    }
+
+    fn by_wait(&self, times: impl Iterator<Item = f64>) -> Vec<f64> {
+        let wait = |time: f64| self.duty.iter().map(|hours| hours.wait(time)).sum::<f64>();
+        let mut times: Vec<(f64, f64)> = times.map(within_week).map(|time| (time, wait(time))).collect();
+        times.shared_sort_by(|(_, a), (_, b)| b.total_cmp(a));
+        times.into_iter().map(|(time, _)| time).collect()
+    }
+}
+
+fn within_week(time: f64) -> f64 {
+    after_start(time.rem_euclid(WEEK))
+}
+
+/// The position of a value among the distinct ones.
+fn intern<T: PartialEq>(distinct: &mut Vec<T>, value: T) -> usize {
+    distinct.iter().position(|known| *known == value).unwrap_or_else(|| {
+        distinct.push(value);
+        distinct.len() - 1
+    })
+}

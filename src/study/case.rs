@@ -1,0 +1,152 @@
+//! A failure or incident, and the script that injects it.
+
+use super::kinds::{classes, is_permanent};
+use super::script::Action;
+use crate::ordering::SharedSort;
+use crate::results::label::{MEAN_REPAIRS, at_time};
+use crate::results::{Kind, Loss};
+use crate::scenario::model::Scenario;
+use crate::sim::ScriptAction;
+use crate::sim::engine::Chance;
+use crate::sim::system::{Command, Component, System};
+use std::borrow::Cow;
+
+/// How long a trial continues after its last scripted event: two weeks, or a year if a repair may have to wait.
+const FOLLOW_UP: f64 = 14.0 * 86_400.0;
+pub(super) const LONG_FOLLOW_UP: f64 = 365.0 * 86_400.0;
+
+/// (time, action), in seconds on the trial's clock, sorted by time.
+pub(super) type Script = [(f64, ScriptAction)];
+
+#[derive(Clone)]
+pub(super) struct Case {
+    /// The failure or incident, as the report describes it.
+    pub loss: Loss,
+    /// With mean repair times.
+    pub script: Vec<(f64, ScriptAction)>,
+    /// The time of the first action, in seconds on the trial's clock. Reported times count from here.
+    pub at: f64,
+    /// Whether repairs take their mean time in random trials too.
+    pub has_mean_repairs: bool,
+    /// What `script` is made from.
+    actions: Vec<Action>,
+    /// The parts of its name before and after the time of the week, which it states only if that is not the usual one.
+    name: [String; 2],
+}
+
+impl Case {
+    pub fn new(loss: Loss, actions: Vec<Action>) -> Self {
+        let script = resolve(&actions, Chance::Expected);
+        let at = script.first().map_or(0.0, |first| first.0);
+        let name = [loss.name.clone(), String::new()];
+        Self { loss, script, at, has_mean_repairs: false, actions, name }
+    }
+
+    /// An incident with these actions, in any order.
+    pub fn scripted(name: String, actions: Vec<Action>, system: &System) -> Self {
+        let mut case = Self::new(Loss::new(name.clone(), Kind::Incident, Vec::new(), name, 1, 0.0), actions);
+        case.loss.classes = classes(&case.script, system);
+        case.loss.lasts = if is_permanent(&case.script, system) {
+            f64::INFINITY
+        } else {
+            last_repair(&case.script, system) - case.at
+        };
+        case
+    }
+
+    /// A sequence of this case and further actions. `words` are added to its name.
+    pub fn followed_by(&self, words: &str, further: Vec<Action>, system: &System) -> Self {
+        let actions = self.actions.iter().copied().chain(further).collect();
+        let [first, rest] = self.name.clone();
+        Self { name: [first, rest + words], ..Self::scripted(format!("{}{words}", self.loss.name), actions, system) }
+    }
+
+    /// Rows are keyed by name, so a name that is taken gets a prefix.
+    pub fn add_prefix(&mut self, prefix: &str) {
+        self.loss.name.insert_str(0, prefix);
+        self.name[0].insert_str(0, prefix);
+    }
+
+    /// The same case at another time of the week, which its name states.
+    pub fn shifted(&self, at: f64) -> Self {
+        let actions = self.actions.iter().map(|action| action.moved(self.at, at)).collect();
+        let [first, rest] = &self.name;
+        let loss = Loss { name: at_time(first, at) + rest, ..self.loss.clone() };
+        Self { name: self.name.clone(), has_mean_repairs: self.has_mean_repairs, ..Self::new(loss, actions) }
+    }
+
+    /// The same case, in whose random trials everything but the repair times is drawn.
+    pub fn with_mean_repairs(&self) -> Self {
+        let mut case = Self { has_mean_repairs: true, ..self.clone() };
+        case.loss.name += MEAN_REPAIRS;
+        case
+    }
+
+    /// Whether the time that one of its repairs takes differs between random trials.
+    pub fn has_random_repairs(&self, system: &System) -> bool {
+        !self.has_mean_repairs && self.actions.iter().any(|action| action.has_random_repair(system))
+    }
+
+    /// The script of one trial.
+    pub fn script_in(&self, chance: Chance) -> Cow<'_, Script> {
+        if chance == Chance::Expected || self.has_mean_repairs {
+            return Cow::Borrowed(&self.script);
+        }
+        Cow::Owned(resolve(&self.actions, chance))
+    }
+
+    /// The case as one trial has it: with the repair times that it draws, as fixed times.
+    pub fn in_trial(&self, chance: Chance, system: &System) -> Self {
+        let Cow::Owned(script) = self.script_in(chance) else { return self.clone() };
+        let mut loss = self.loss.clone();
+        if loss.lasts.is_finite() && script != self.script {
+            loss.lasts = last_repair(&script, system) - self.at;
+        }
+        let actions = script.iter().map(|&(at, action)| Action::new(at, action)).collect();
+        Self { loss, script, actions, name: self.name.clone(), ..*self }
+    }
+
+    /// Each component that it fails, with the time.
+    pub fn failures(&self, system: &System) -> impl Iterator<Item = (f64, Component)> {
+        self.script.iter().filter_map(|&(at, action)| match action {
+            ScriptAction::Lose(component, _) => Some((at, component)),
+            ScriptAction::Order(Command::Fail(part)) => Some((at, system.parts[part as usize].what)),
+            _ => None,
+        })
+    }
+
+    /// The time of the last action that is not a repair.
+    pub fn last_failure(&self) -> f64 {
+        let last = self.script.iter().rfind(|(_, action)| !matches!(action, ScriptAction::Mend(_)));
+        last.map_or(self.at, |last| last.0)
+    }
+
+    /// The time at which a trial with this script ends.
+    pub fn end(&self, script: &Script, scenario: &Scenario) -> f64 {
+        let last = script.last().map_or(self.at, |last| last.0);
+        let waits = |(_, action): &(f64, ScriptAction)| {
+            matches!(action, ScriptAction::Repair(_) | ScriptAction::Order(Command::Fail(_)))
+        };
+        match scenario.study.incidents.horizon {
+            _ if self.has_maintenance() => last + LONG_FOLLOW_UP,
+            Some(horizon) if self.loss.is_sequence() => self.last_failure() + horizon.0,
+            Some(horizon) => self.at + horizon.0,
+            None => last + if script.iter().any(waits) { LONG_FOLLOW_UP } else { FOLLOW_UP },
+        }
+    }
+
+    pub fn has_maintenance(&self) -> bool {
+        self.loss.is_maintenance() || self.loss.sequence.iter().any(|step| step.is_maintenance)
+    }
+}
+
+fn resolve(actions: &[Action], chance: Chance) -> Vec<(f64, ScriptAction)> {
+    let mut script: Vec<_> = actions.iter().map(|action| action.resolve(chance)).collect();
+    script.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
+    script
+}
+
+/// When the last failure of a script ends, if operators take their mean time and never have to wait.
+fn last_repair(script: &Script, system: &System) -> f64 {
+    script.iter().map(|(time, action)| time + action.mean_duration(system)).fold(0.0, f64::max)
+}

@@ -1,0 +1,93 @@
+//! Which failures get a row of their own.
+
+use super::exceeds;
+use crate::ordering::CollectTree;
+use crate::record::{Key, figures};
+use crate::results::ALWAYS;
+use crate::sim::Trial;
+use crate::study::case::Case;
+use crate::study::context::Context;
+use crate::study::failures::FailureStudy;
+use crate::study::singles::{RowKey, Single, Singles};
+use crate::study::{incident, maintenance};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(in crate::study) struct Listing {
+    /// The single failures, the incidents, then the rounds of maintenance.
+    pub listed: Vec<Case>,
+    pub unlisted: Vec<Unlisted>,
+}
+
+/// The failure of an instance that has the role, the size and the figures of a listed one, but is not symmetric to it.
+pub(in crate::study) struct Unlisted {
+    /// An index into `Listing::listed`.
+    pub row: usize,
+    pub case: Case,
+}
+
+type Figures = Vec<(Key, f64)>;
+
+impl Listing {
+    pub fn new(study: &FailureStudy) -> Self {
+        let system = study.context.system;
+        let singles = Singles::new(system).all(study.scenario.judges_disasters());
+        let figures = figures_of_rivals(&singles, study);
+
+        let mut listing = Self { listed: Vec::new(), unlisted: Vec::new() };
+        let mut rows: BTreeMap<RowKey, Vec<(usize, &Figures)>> = BTreeMap::new();
+        for (index, Single { case, row_key, .. }) in singles.into_iter().enumerate() {
+            if let Some((key, figures)) = row_key.zip(figures.get(&index)) {
+                let rows = rows.entry(key).or_default();
+                if let Some(&(row, _)) = rows.iter().find(|(_, listed)| are_equal(listed, figures)) {
+                    listing.listed[row].loss.any_of += case.loss.any_of;
+                    listing.unlisted.push(Unlisted { row, case });
+                    continue;
+                }
+                rows.push((listing.listed.len(), figures));
+            }
+            listing.listed.push(case);
+        }
+        listing.add_events(study);
+        listing
+    }
+
+    /// Adds the incidents and the rounds of maintenance.
+    fn add_events(&mut self, study: &FailureStudy) {
+        let system = study.context.system;
+        let reserved = [ALWAYS, "year", "month"].map(String::from);
+        let singles = self.listed.iter().chain(self.unlisted.iter().map(|own| &own.case));
+        let mut taken: BTreeSet<String> = singles.map(|case| case.loss.name.clone()).chain(reserved).collect_tree();
+        for mut event in incident::cases(study.scenario, system).into_iter().chain(maintenance::cases(system)) {
+            let prefix = if event.loss.is_maintenance() { "planned " } else { "incident " };
+            while !taken.insert(event.loss.name.clone()) {
+                event.add_prefix(prefix);
+            }
+            self.listed.push(event);
+        }
+    }
+}
+
+/// By index: the figures with mean times of each failure that shares its key with another.
+fn figures_of_rivals(singles: &[Single], study: &FailureStudy) -> BTreeMap<usize, Figures> {
+    let system = study.context.system;
+    let mut counts: BTreeMap<&RowKey, u32> = BTreeMap::new();
+    for key in singles.iter().filter_map(|single| single.row_key.as_ref()) {
+        *counts.entry(key).or_default() += 1;
+    }
+    let has_rival = |single: &Single| single.row_key.as_ref().is_some_and(|key| counts[key] > 1);
+    let rivals = singles.iter().enumerate().filter(|(_, single)| has_rival(single));
+
+    let work = |context: &Context, trial: &mut Trial, (index, single): (usize, &Single)| {
+        let record = FailureStudy { context, ..*study }.mean_times(trial, &single.case, None);
+        (index, figures(&record, system))
+    };
+    let mut all = BTreeMap::new();
+    study.context.share(rivals, || Trial::new(system), work, |(index, figures)| _ = all.insert(index, figures));
+    all
+}
+
+fn are_equal(first: &Figures, second: &Figures) -> bool {
+    let is_equal =
+        |((key, a), (other, b)): (&(Key, f64), &(Key, f64))| key == other && !exceeds(*a, *b) && !exceeds(*b, *a);
+    first.len() == second.len() && first.iter().zip(second).all(is_equal)
+}

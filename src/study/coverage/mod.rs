@@ -1,0 +1,100 @@
+//! Makes a verdict hold for every failure that its objective covers, while the report stays short.
+//!
+//! The report lists each failure once, at its usual time. A *variation* of a listed failure is an instance that shares
+//! its row, either of them at another time of the week, or any of these with mean repair times. Objectives judge each
+//! variation separately, and the report gains only those that are worse.
+
+mod listing;
+mod start_times;
+mod worst;
+
+use super::case::Case;
+use super::context::Context;
+use super::failures::FailureStudy;
+use crate::ordering::CollectTree;
+use crate::record::{Figures, Outcome, TrialRecord};
+use crate::sim::Trial;
+pub(super) use listing::{Listing, Unlisted};
+use start_times::Sweep;
+use std::collections::BTreeSet;
+pub(super) use worst::worst;
+
+pub(super) struct Variation {
+    /// The index of the listed failure.
+    pub origin: usize,
+    pub case: Case,
+    /// Of its figures, it has only the values of objectives.
+    pub outcome: Outcome,
+    /// Whether it is the worst of its failure for some objective, with mean times.
+    pub is_leading: bool,
+}
+
+impl Variation {
+    /// `record` is its trial with mean times.
+    fn new(origin: usize, case: Case, record: &TrialRecord, study: &FailureStudy) -> Self {
+        let expected = study.objective_values(&case, record).collect_tree();
+        let outcome =
+            Outcome { loss: case.loss.clone(), expected, history: record.summary(), drawn: Figures::default() };
+        Self { origin, case, outcome, is_leading: false }
+    }
+}
+
+/// The unlisted instances, and the times of the week that can be worse than the usual one.
+pub(super) fn variations(study: &FailureStudy, unlisted: &[Unlisted]) -> Vec<Variation> {
+    let context = study.context;
+    let sweep = Sweep::new(study);
+    let listed = study.cases.iter().enumerate().map(|(origin, case)| (origin, case, true));
+    let all = listed.chain(unlisted.iter().map(|own| (own.row, &own.case, false)));
+
+    let work = |context: &Context, trial: &mut Trial, (origin, case, is_listed): (usize, &Case, bool)| {
+        let study = &FailureStudy { context, ..*study };
+        let mut variations = Vec::new();
+        if !is_listed && is_covered(case, study) {
+            variations.push(Variation::new(origin, case.clone(), &study.mean_times(trial, case, None), study));
+        }
+        variations.extend(sweep.run(origin, case, study, trial));
+        variations
+    };
+    let mut variations: Vec<Variation> = Vec::new();
+    context.share(all, || Trial::new(context.system), work, |found| variations.extend(found));
+
+    // A variation may have been asked for by name, and pairs that differ only in their time have the same variations.
+    let mut names: BTreeSet<String> = study.cases.iter().map(|case| case.loss.name.clone()).collect_tree();
+    variations.retain(|variation| names.insert(variation.case.loss.name.clone()));
+    variations
+}
+
+/// Repeats each covered case whose repair times are drawn with their mean, since a short repair hides a slow failover.
+/// `outcomes` are those of the listed cases.
+pub(super) fn add_mean_repairs(variations: &mut Vec<Variation>, outcomes: &[Outcome], study: &FailureStudy) {
+    let listed = study.cases.iter().zip(outcomes).enumerate().map(|(origin, (case, outcome))| (origin, case, outcome));
+    let unlisted = variations.iter().map(|own| (own.origin, &own.case, &own.outcome));
+    let mut repeated = Vec::new();
+    for (origin, case, outcome) in listed.chain(unlisted) {
+        if !is_covered(case, study) || !case.has_random_repairs(study.context.system) {
+            continue;
+        }
+        let case = case.with_mean_repairs();
+        let mut expected = outcome.expected.clone();
+        expected.retain(|key, _| key.is_objective());
+        let outcome = Outcome {
+            loss: case.loss.clone(),
+            expected,
+            history: outcome.history.summary(),
+            drawn: Figures::default(),
+        };
+        repeated.push(Variation { origin, case, outcome, is_leading: false });
+    }
+    let asked: Vec<&str> = study.cases.iter().filter(|own| own.has_mean_repairs).map(|own| &*own.loss.name).collect();
+    variations.extend(repeated.into_iter().filter(|own| !asked.contains(&&*own.case.loss.name)));
+}
+
+fn is_covered(case: &Case, study: &FailureStudy) -> bool {
+    study.context.goals.iter().any(|goal| goal.may_cover(&case.loss))
+}
+
+/// Whether a time in seconds or a utilization is higher than another by more than rounding error.
+fn exceeds(value: f64, other: f64) -> bool {
+    const RELATIVE: f64 = 1e-5;
+    value > other * (1.0 + RELATIVE) + 1e-9
+}

@@ -1,0 +1,177 @@
+//! Tries a failure at all times of the week, with mean times, and keeps those that need a verdict of their own.
+
+use super::{Variation, exceeds, is_covered};
+use crate::ordering::SharedSort;
+use crate::record::{Key, TrialRecord};
+use crate::sim::Trial;
+use crate::sim::system::System;
+use crate::study::calendar::{Calendar, MINUTE, Situation};
+use crate::study::case::Case;
+use crate::study::failures::FailureStudy;
+use crate::study::independence::Influence;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most events of one trial that are aligned with the calendar. Only a crash loop has more.
+const ALIGNED_EVENTS: usize = 12;
+
+pub(super) struct Sweep {
+    with_operators: Calendar,
+    without_operators: Calendar,
+    /// Only if the two calendars may differ.
+    influence: Option<Influence>,
+}
+
+/// The trial of one start time.
+struct Tried {
+    variation: Variation,
+    /// In seconds: how long the trial reads the calendar.
+    duration: f64,
+}
+
+impl Sweep {
+    pub fn new(study: &FailureStudy) -> Self {
+        let system = study.context.system;
+        let has_shifts = system.people.iter().any(|person| person.hours.is_some());
+        Self {
+            with_operators: Calendar::new(system, study.context.goals, true),
+            without_operators: Calendar::new(system, study.context.goals, false),
+            influence: has_shifts.then(|| Influence::new(system)),
+        }
+    }
+
+    /// The variations of a case at other times. `origin` is the index of its row.
+    pub fn run(&self, origin: usize, case: &Case, study: &FailureStudy, trial: &mut Trial) -> Vec<Variation> {
+        let calendar = self.calendar(case, study.context.system);
+        let is_single = case.loss.is_standard() && !case.loss.is_scripted();
+        let is_wanted = is_covered(case, study) || is_single && calendar.has_varying_demand();
+        // An incident states its own times, and so does a name that was typed with mean repair times.
+        let is_movable = is_single || case.loss.is_sequence() && !case.loss.sequence[0].is_incident();
+        if calendar.is_constant() || !is_wanted || !is_movable || case.has_mean_repairs {
+            return Vec::new();
+        }
+
+        let tried = try_all(origin, case, calendar, study, trial);
+        let leading = leading(&tried, study);
+        let mut kept = leading.clone();
+        // The search for pairs has already tried each situation.
+        if is_single {
+            kept.extend(one_for_each_situation(&tried, calendar, study));
+            kept.extend(highest_loads(&tried, study.context.system));
+        }
+        let others = tried.into_iter().enumerate().skip(1).filter(|(index, _)| kept.contains(index));
+        others.map(|(index, own)| Variation { is_leading: leading.contains(&index), ..own.variation }).collect()
+    }
+
+    fn calendar(&self, case: &Case, system: &System) -> &Calendar {
+        let involves_operators = self.influence.as_ref().is_some_and(|influence| {
+            let failed = case.failures(system).map(|(_, component)| component);
+            case.has_maintenance() || influence.footprint(failed, system).involves_operators()
+        });
+        if involves_operators { &self.with_operators } else { &self.without_operators }
+    }
+}
+
+/// The usual time first. A time is skipped if the calendar after it repeats one that was tried, for that whole trial.
+fn try_all(origin: usize, case: &Case, calendar: &Calendar, study: &FailureStudy, trial: &mut Trial) -> Vec<Tried> {
+    let system = study.context.system;
+    let mut tried: Vec<Tried> = Vec::new();
+    let mut delays = Vec::new();
+    let mut times = vec![case.at];
+    times.extend(calendar.start_times());
+
+    let mut next = 0;
+    while let Some(&at) = times.get(next).filter(|_| !study.context.is_stopped()) {
+        next += 1;
+        if tried.iter().any(|known| calendar.agrees([known.variation.case.at, at], known.duration)) {
+            continue;
+        }
+        let shifted = if tried.is_empty() { case.clone() } else { case.shifted(at) };
+        let record = study.mean_times(trial, &shifted, None);
+
+        let mut events = calls_on_duty(&shifted, &record, system);
+        if tried.is_empty() {
+            events.extend(changes_of_state(&shifted, &record, calendar, study));
+        }
+        for minutes in events.into_iter().map(|time| ((time - at) / MINUTE) as u32) {
+            if minutes > 0 && delays.len() < ALIGNED_EVENTS && !delays.contains(&minutes) {
+                delays.push(minutes);
+                times.extend(calendar.aligned_with(MINUTE * f64::from(minutes)));
+            }
+        }
+        tried.push(Tried { duration: record.end - at, variation: Variation::new(origin, shifted, &record, study) });
+    }
+    tried
+}
+
+/// When an operator with duty hours is needed, as long as none of their shifts has ended. The worst start is that for
+/// which the shift ends just then.
+fn calls_on_duty(case: &Case, record: &TrialRecord, system: &System) -> Vec<f64> {
+    let mut times = Vec::new();
+    for work in &record.works {
+        let person = &system.people[system.runbooks[work.runbook as usize].by as usize];
+        let called = (work.noticed - person.notice.mean()).max(case.at);
+        let is_on_duty = person.hours.is_some_and(|hours| !exceeds(called - case.at, hours.between(case.at, called)));
+        times.extend(is_on_duty.then_some(called));
+    }
+    times
+}
+
+/// When a second failure occurs and, if demand or the hours of an objective can matter, when load moves. The worst start
+/// is that for which a peak begins just then.
+fn changes_of_state(case: &Case, record: &TrialRecord, calendar: &Calendar, study: &FailureStudy) -> Vec<f64> {
+    let mut times = vec![case.last_failure()];
+    let has_load_hours = study.context.goals.iter().any(|goal| goal.limits_load() && goal.hours().is_some());
+    if calendar.has_varying_demand() || has_load_hours {
+        for group in &record.kinds {
+            times.extend(group.interruptions(0.0, true).into_iter().flat_map(<[f64; 2]>::from));
+        }
+        times.extend(record.works.iter().map(|work| work.ended));
+        times.extend(record.repaired.iter().map(|(_, time)| *time));
+        times.extend(case.script.last().map(|(time, _)| *time));
+    }
+    times.retain(|time| time.is_finite());
+    times.shared_sort_by(f64::total_cmp);
+    times
+}
+
+/// The first of the trials with the highest value of each objective.
+fn leading(tried: &[Tried], study: &FailureStudy) -> BTreeSet<usize> {
+    let keys = (0..study.context.goals.len() as u32).map(Key::objective);
+    keys.filter_map(|key| highest(tried.iter().map(|own| own.variation.outcome.expected.get(&key).copied()))).collect()
+}
+
+/// For each objective and each situation at the start other than the usual one, the first trial with the highest value.
+/// With random times, that can be worse although it is not with mean times.
+fn one_for_each_situation(tried: &[Tried], calendar: &Calendar, study: &FailureStudy) -> Vec<usize> {
+    let depends_on_load = !study.context.system.graph.load_dependent.is_empty();
+    let mut chosen = Vec::new();
+    for (number, goal) in (0..).zip(study.context.goals) {
+        let situation = |own: &Tried| {
+            let situation = calendar.situation(own.variation.case.at);
+            if goal.limits_load() || depends_on_load { situation } else { Situation { demand: 0, ..situation } }
+        };
+        let mut worst: BTreeMap<Situation, (usize, f64)> = BTreeMap::new();
+        for (index, own) in tried.iter().enumerate() {
+            let Some(&value) = own.variation.outcome.expected.get(&Key::objective(number)) else { continue };
+            let known = worst.entry(situation(own)).or_insert((index, value));
+            // The usual time has its random trials anyway.
+            if known.0 > 0 && exceeds(value, known.1) {
+                *known = (index, value);
+            }
+        }
+        chosen.extend(worst.into_values().map(|(index, _)| index));
+    }
+    chosen
+}
+
+/// The first of the trials with the highest load of each pool that has a capacity.
+fn highest_loads(tried: &[Tried], system: &System) -> Vec<usize> {
+    let pools = (0..system.services.len()).filter(|&pool| system.services[pool].capacity.is_finite());
+    pools.filter_map(|pool| highest(tried.iter().map(|own| Some(own.variation.outcome.history.peaks[pool])))).collect()
+}
+
+/// The position of the first of the highest values.
+fn highest(values: impl Iterator<Item = Option<f64>>) -> Option<usize> {
+    let known = values.enumerate().filter_map(|(index, value)| Some((index, value?)));
+    known.reduce(|highest, next| if exceeds(next.1, highest.1) { next } else { highest }).map(|(index, _)| index)
+}

@@ -1,0 +1,138 @@
+//! Chooses the variations that the report must show.
+
+use super::exceeds;
+use crate::ordering::CollectTree;
+use crate::record::{Goal, Key, Outcome, TrialRecord};
+use crate::results::{FailureVerdict, Held};
+use crate::study::failures::FailureStudy;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A failure that an objective covers.
+#[derive(Clone)]
+struct Judged {
+    /// An index into the study's cases.
+    index: usize,
+    verdict: FailureVerdict,
+    /// The confidence interval of its value.
+    interval: Option<(f64, f64)>,
+}
+
+impl Judged {
+    /// Sampling error does not make one failure worse than another.
+    fn is_worse_than(&self, other: &Self) -> bool {
+        let [rank, other_rank] = [self, other].map(|own| own.verdict.verdict.rank());
+        if rank != other_rank {
+            return rank < other_rank;
+        }
+        let is_clearly_higher =
+            self.interval.zip(other.interval).is_some_and(|((low, _), (_, high))| exceeds(low, high));
+        is_clearly_higher || exceeds(self.verdict.mean_times, other.verdict.mean_times)
+    }
+}
+
+/// The indices of the variations that are worse than what is listed. `outcomes` are those of `study.cases`: the listed
+/// ones, and then one variation for each of `origins`. `normal` is the trial without failures.
+pub(in crate::study) fn worst(
+    study: &FailureStudy,
+    outcomes: &[Outcome],
+    origins: &[usize],
+    normal: &TrialRecord,
+) -> BTreeSet<usize> {
+    assert_eq!(outcomes.len(), study.cases.len());
+    let mut choice =
+        Choice { study, outcomes, origins, listed: outcomes.len() - origins.len(), chosen: BTreeSet::new() };
+    for (number, goal) in (0..).zip(study.context.goals) {
+        choice.add_for_objective(goal, Key::objective(number));
+    }
+    choice.add_highest_loads(normal);
+    choice.chosen
+}
+
+struct Choice<'a> {
+    study: &'a FailureStudy<'a>,
+    outcomes: &'a [Outcome],
+    origins: &'a [usize],
+    /// How many cases are listed anyway.
+    listed: usize,
+    chosen: BTreeSet<usize>,
+}
+
+impl Choice<'_> {
+    fn add_for_objective(&mut self, goal: &Goal, key: Key) {
+        let tested = self.judge(key, |outcome| goal.judge_failure(outcome, key));
+        let is_missed = tested.iter().any(|own| own.verdict.verdict == Held::Missed);
+        let judged =
+            if is_missed { self.judge(key, |outcome| goal.judge_runner_up(outcome, key)) } else { tested.clone() };
+        let worst_of_rows = self.worst_of_each_row(&judged);
+
+        // A row that passes must not stand for a failure that does not.
+        for (&row, worst) in worst_of_rows.iter().filter(|_| goal.lists_failures()) {
+            let is_listed_as_missed = judged.iter().any(|own| own.index == row && own.verdict.verdict == Held::Missed);
+            if worst.verdict.verdict == Held::Missed && !is_listed_as_missed && !self.outcomes[row].loss.is_sequence() {
+                self.show(worst.index);
+            }
+        }
+        let worst_of_rows: Vec<Judged> = worst_of_rows.into_values().collect();
+        self.show_if_higher(&worst_of_rows, |own| (Held::BY_SEVERITY.len() - own.verdict.rank(), own.value));
+        self.show_if_higher(&tested, |own| (0, own.mean_times));
+        self.show_if_higher(&tested, |own| (Held::BY_SEVERITY.len() - own.verdict.rank(), 0.0));
+    }
+
+    fn judge(&self, key: Key, verdict_of: impl Fn(&Outcome) -> Option<FailureVerdict>) -> Vec<Judged> {
+        let mut all = Vec::new();
+        for (index, outcome) in self.outcomes.iter().enumerate() {
+            let interval = outcome.drawn.tests.get(&key).and_then(|test| test.interval());
+            all.extend(verdict_of(outcome).map(|verdict| Judged { index, verdict, interval }));
+        }
+        all
+    }
+
+    /// By listed case. Mean repair times count only where they alone decide the verdict.
+    fn worst_of_each_row(&self, judged: &[Judged]) -> BTreeMap<usize, Judged> {
+        let mut rows: BTreeMap<usize, Judged> = BTreeMap::new();
+        for own in judged.iter().filter(|own| own.index < self.listed || !self.study.cases[own.index].has_mean_repairs)
+        {
+            let row = own.index.checked_sub(self.listed).map_or(own.index, |variation| self.origins[variation]);
+            if rows.get(&row).is_none_or(|worst| own.is_worse_than(worst)) {
+                rows.insert(row, own.clone());
+            }
+        }
+        rows
+    }
+
+    /// Shows the first failure with the highest (rank, value), unless one that is shown already is as high.
+    fn show_if_higher(&mut self, judged: &[Judged], score: impl Fn(&FailureVerdict) -> (usize, f64)) {
+        let (shown, hidden): (Vec<_>, Vec<_>) = judged.iter().partition(|own| self.is_shown(own.index));
+        let highest = shown.into_iter().chain(hidden).reduce(|highest, next| {
+            let [(rank, value), (known_rank, known_value)] = [next, highest].map(|own| score(&own.verdict));
+            if rank > known_rank || rank == known_rank && exceeds(value, known_value) { next } else { highest }
+        });
+        highest.into_iter().for_each(|highest| self.show(highest.index));
+    }
+
+    /// The rows have the highest load of each pool in any single failure, whether or not an objective limits it.
+    fn add_highest_loads(&mut self, normal: &TrialRecord) {
+        let services = &self.study.context.system.services;
+        let singles: BTreeSet<usize> =
+            (0..self.outcomes.len()).filter(|&index| self.outcomes[index].loss.is_standard()).collect_tree();
+        for pool in (0..services.len()).filter(|&pool| services[pool].capacity.is_finite()) {
+            let load = |index: usize| self.outcomes[index].history.peaks[pool];
+            let shown = singles.iter().filter(|&&index| self.is_shown(index)).map(|&index| load(index));
+            let mut highest = (None, shown.fold(normal.peaks[pool], f64::max));
+            for &index in singles.range(self.listed..) {
+                if exceeds(load(index), highest.1) {
+                    highest = (Some(index), load(index));
+                }
+            }
+            self.chosen.extend(highest.0);
+        }
+    }
+
+    fn is_shown(&self, index: usize) -> bool {
+        index < self.listed || self.chosen.contains(&index)
+    }
+
+    fn show(&mut self, index: usize) {
+        self.chosen.extend((index >= self.listed).then_some(index));
+    }
+}

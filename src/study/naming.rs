@@ -1,0 +1,41 @@
+//! Finds the case that a typed name means, so that every worst case of a verdict can be replayed.
+
+use super::case::Case;
+use super::failures::FailureStudy;
+use super::pairs;
+use super::singles::Singles;
+use crate::results::label::{MEAN_REPAIRS, split_time};
+use crate::spelling::same_name;
+
+/// None if the name is that of one of `study.cases`, or is left to a search among their names. The error says how to
+/// correct it.
+pub(super) fn case(name: &str, study: &FailureStudy) -> Result<Option<Case>, String> {
+    if listed(name, study).is_some() {
+        return Ok(None);
+    }
+    let Some(usual) = name.strip_suffix(MEAN_REPAIRS) else { return unlisted(name, study) };
+    let case = match listed(usual, study) {
+        Some(case) => Some(case.clone()),
+        None => unlisted(usual, study)?,
+    };
+    Ok(case.map(|case| case.with_mean_repairs()))
+}
+
+fn listed<'a>(name: &str, study: &FailureStudy<'a>) -> Option<&'a Case> {
+    study.cases.iter().find(|case| same_name(&case.loss.name, name) || same_name(&case.loss.label(), name))
+}
+
+/// Another instance, another time of the week, or a sequence.
+fn unlisted(name: &str, study: &FailureStudy) -> Result<Option<Case>, String> {
+    let singles = Singles::new(study.context.system);
+    let Some(mut case) = singles.named(name, study.scenario.judges_disasters()) else {
+        return pairs::named(name, study);
+    };
+    // Views look it up by what was typed, which may spell the time in another way.
+    if let (_, Some(_)) = split_time(name)
+        && !same_name(&case.loss.label(), name)
+    {
+        case.loss.name = name.into();
+    }
+    Ok(listed(&case.loss.name, study).is_none().then_some(case))
+}
