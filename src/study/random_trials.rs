@@ -14,7 +14,7 @@ use crate::record::{Figures, Key, Outcome, TrialRecord, acts, changed_figures};
 use crate::sim::engine::Chance;
 use crate::sim::{EventLimit, Trial};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// Trials of each failure that affects users, other than the worst one.
@@ -24,6 +24,8 @@ const SLOW: f64 = 0.025;
 const ALL: f64 = 5.0;
 /// Trials that look for attempts, if a single violation refutes an objective.
 const RISK_TRIALS: u32 = 64;
+/// The most cases of a missed objective that get further trials, so that its value is not that of a lucky sample.
+const REFINED: usize = 4;
 /// Trials that a thread runs at a time.
 const BLOCK: u32 = 10;
 /// A work directory holds the trials of a failure that has more than `LONG`, in blocks of `SAVED_BLOCK`.
@@ -55,6 +57,7 @@ pub(super) fn run(
         rounds.push(Round::first(context.seed, trials, outcome.drawn.tests.values()));
     }
 
+    let mut refined = BTreeMap::new();
     while run_round(study, &rounds, &reported, outcomes, true) {
         let missed = Missed::new(study, outcomes);
         for ((round, outcome), case) in rounds.iter_mut().zip(outcomes.iter()).zip(study.cases) {
@@ -66,10 +69,32 @@ pub(super) fn run(
             break;
         }
         if rounds.iter().all(Round::is_empty) {
+            for &key in &missed.all {
+                let count = refined.entry(key).or_insert(0);
+                if *count < REFINED
+                    && let Some(index) = imprecise_worst(key, outcomes)
+                {
+                    *count += 1;
+                    rounds[index].extend_to(major_trials(study, &outcomes[index], asked));
+                }
+            }
+        }
+        if rounds.iter().all(Round::is_empty) {
             return missed.only_by_spread(study, outcomes);
         }
     }
     BTreeSet::new()
+}
+
+/// The index of the case that misses an objective by most, unless its value is known to a tenth.
+fn imprecise_worst(key: Key, outcomes: &[Outcome]) -> Option<usize> {
+    const PRECISION: f64 = 0.1;
+    let tests =
+        outcomes.iter().enumerate().filter_map(|(index, outcome)| Some((index, outcome.drawn.tests.get(&key)?)));
+    let refuted = tests.filter(|(_, test)| test.holds() == Some(false));
+    let (index, test) = refuted.max_by(|(_, a), (_, b)| a.quantile().total_cmp(&b.quantile()))?;
+    let (low, high) = test.interval()?;
+    (high - low > 2.0 * PRECISION * test.quantile()).then_some(index)
 }
 
 /// Adds the quantiles of their figures to outcomes whose verdicts are known.
@@ -169,7 +194,7 @@ fn reported_trials(study: &FailureStudy, outcomes: &[Outcome], asked: &Asked) ->
         let trials = if is_harmless || is_from_search || is_unwanted {
             0
         } else if failure.is_scripted() || failure.is_sequence() || featured == Some(index) {
-            asked.trials.unwrap_or(affordable(study.scenario.study.incidents.trials, study, outcome))
+            major_trials(study, outcome, asked)
         } else {
             minor_trials(study, outcome, asked)
         };
@@ -188,6 +213,10 @@ fn worst_single_failure(outcomes: &[Outcome]) -> Option<usize> {
         }
     }
     worst.map(|(index, _)| index)
+}
+
+fn major_trials(study: &FailureStudy, outcome: &Outcome, asked: &Asked) -> u32 {
+    asked.trials.unwrap_or(affordable(study.scenario.study.incidents.trials, study, outcome))
 }
 
 fn minor_trials(study: &FailureStudy, outcome: &Outcome, asked: &Asked) -> u32 {

@@ -42,6 +42,11 @@ impl Round {
         looks.into_iter().for_each(|(_, look, test)| self.pick(test, look));
     }
 
+    /// Continues the trials in sequence until there are so many in all.
+    pub fn extend_to(&mut self, trials: u32) {
+        self.consecutive.end = self.consecutive.end.max(trials);
+    }
+
     fn pick(&mut self, test: &BinomialTest, common: u32) {
         while self.picked_in_all < test.rare_trials(common) {
             if stratum(self.seed, self.searched, test) == Stratum::Rare {

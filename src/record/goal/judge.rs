@@ -193,9 +193,12 @@ fn held(is_met: bool) -> Held {
     if is_met { Held::Met } else { Held::Missed }
 }
 
-/// The first failure with the worst verdict, and among those with the highest value.
+/// The first failure with the worst verdict, among those with the highest value, and then with the highest for mean times.
 fn most_severe<'c, 'a>(covered: &'c [Covered<'a>]) -> Option<&'c Covered<'a>> {
-    let severity = |failure: &Covered| (Reverse(failure.verdict.verdict.rank()), failure.verdict.value);
+    // Single precision keeps rounding error from breaking a tie.
+    let severity = |Covered { verdict, .. }: &Covered| {
+        (Reverse(verdict.verdict.rank()), verdict.value as f32, verdict.mean_times as f32)
+    };
     covered.iter().reduce(|worst, next| if severity(next) > severity(worst) { next } else { worst })
 }
 

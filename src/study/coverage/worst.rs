@@ -87,11 +87,10 @@ impl Choice<'_> {
         all
     }
 
-    /// By listed case. Mean repair times count only where they alone decide the verdict.
+    /// By listed case.
     fn worst_of_each_row(&self, judged: &[Judged]) -> BTreeMap<usize, Judged> {
         let mut rows: BTreeMap<usize, Judged> = BTreeMap::new();
-        for own in judged.iter().filter(|own| own.index < self.listed || !self.study.cases[own.index].has_mean_repairs)
-        {
+        for own in judged {
             let row = own.index.checked_sub(self.listed).map_or(own.index, |variation| self.origins[variation]);
             if rows.get(&row).is_none_or(|worst| own.is_worse_than(worst)) {
                 rows.insert(row, own.clone());

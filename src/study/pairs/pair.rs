@@ -54,6 +54,7 @@ pub(super) struct Worst {
     /// The probability that one of its promotions, cold starts and runbook steps fails.
     pub attempt_risk: f64,
     phase: Phase,
+    is_late: bool,
     severity: Severity,
 }
 
@@ -64,6 +65,8 @@ pub(super) struct Course {
     value: u32,
     attempt_risk: u32,
     phase: Phase,
+    /// Early in a long window, the two failures overlap longest. Late in it, even a slow failover has ended.
+    is_late: bool,
 }
 
 impl Worst {
@@ -74,12 +77,18 @@ impl Worst {
             is_raised,
             attempt_risk: 0.0,
             phase: window.phase,
+            is_late: window.is_late(delay),
             severity: Severity::new(value, window.length),
         }
     }
 
     pub fn course(&self) -> Course {
-        Course { value: to_two_digits(self.value), attempt_risk: to_two_digits(self.attempt_risk), phase: self.phase }
+        Course {
+            value: to_two_digits(self.value),
+            attempt_risk: to_two_digits(self.attempt_risk),
+            phase: self.phase,
+            is_late: self.is_late,
+        }
     }
 
     /// The value in single precision, so that rounding error does not rank equal trials.

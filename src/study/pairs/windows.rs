@@ -30,6 +30,11 @@ pub(super) struct Window {
 }
 
 impl Window {
+    /// Whether it is long, and a delay is in its second half.
+    pub fn is_late(&self, delay: f64) -> bool {
+        self.span.end - self.span.start > LONG && delay > self.span.start.midpoint(self.span.end)
+    }
+
     /// The instant of the last failure.
     fn simultaneous(candidates: Vec<Candidate>) -> Self {
         Self { phase: Phase::Simultaneous, span: 0.0..0.0, delays: vec![0.0], length: 0.0, candidates }
