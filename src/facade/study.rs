@@ -343,6 +343,7 @@ impl<'a> Study<'a> {
         let mut runner = if matches!(analysis, Analysis::Sensitivity) { runner.share_plan() } else { runner };
         runner.skips_year = skips_year;
         runner.request.replay = replay;
+        runner.request.needs_single_points = !matches!(analysis, Analysis::Optimize(_));
         let seed = Some(self.common_seed(designs));
         // One thread holds one block at a time, which bounds the memory of a merge.
         let threads = if part == Part::Merge { 1 } else { self.threads };

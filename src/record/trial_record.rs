@@ -4,7 +4,7 @@ use super::curve::Curve;
 use super::load::{JudgedLoads, Transients};
 use crate::sim::system::graph::UserGroupSpec;
 use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Service, System};
-use crate::sim::{LoggedEvent, Observer, Trial, WaitReason, Work};
+use crate::sim::{LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 
@@ -293,7 +293,7 @@ fn first_no_effects(log: &[LoggedEvent]) -> Vec<LoggedEvent> {
 
 /// The wait reasons at the end of a ramp. The line to there includes the sign-in queues of the skipped cohorts.
 fn reasons_after_ramp(user_group: Kind, trial: &Trial) -> Vec<(WaitReason, f64)> {
-    let mut reasons = trial.traffic.wait_reasons(user_group, trial.system, &trial.stages());
+    let mut reasons = Phases::new(trial).of(user_group);
     let all: f64 = reasons.iter().map(|(_, users)| users).sum();
     let queues = trial.at.ramps.queued.iter().filter(|(group, _)| group.0 == user_group);
     let queued = queues.map(|(_, users)| users).sum::<f64>().min(all);
@@ -339,12 +339,12 @@ impl Observer for TrialRecord {
         let may_wait_for_more = !self.is_brief && !trial.has_only_rerouted();
         let waiting = self.down.iter().filter(|&&group| may_wait_for_more && !trial.traffic.has_changed(group));
         let groups: SmallVec<[Kind; 8]> = waiting.chain(trial.traffic.changed()).copied().collect();
+        let phases = Phases::new(trial);
         for user_group in groups {
             let was_down = self.kinds[user_group as usize].is_down();
             let system = trial.system;
             // A group that was down is likely to stay so, and then needs its wait reasons.
-            let both =
-                (was_down && !self.is_brief).then(|| trial.traffic.features_and_reasons(user_group, system, &stages));
+            let both = (was_down && !self.is_brief).then(|| phases.with_features(user_group));
             let (shares, reasons) = both.flatten().unzip();
             let (served, features) = shares.unwrap_or_else(|| trial.traffic.features(user_group, system, &stages));
             let count = trial.traffic.active_users(user_group, system);
@@ -356,7 +356,7 @@ impl Observer for TrialRecord {
                 _ => {}
             }
             group.wait_reasons = if group.is_down() && !self.is_brief {
-                reasons.unwrap_or_else(|| trial.traffic.wait_reasons(user_group, system, &stages))
+                reasons.unwrap_or_else(|| phases.of(user_group))
             } else {
                 Vec::new()
             };

@@ -2,7 +2,7 @@
 //!
 //! Parts refer to each other by name, so a saved result needs no index checks. Times are in seconds.
 
-use super::Kind;
+use super::{Kind, Loss};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ pub struct Topology {
     pub services: Vec<Service>,
     /// What each user group and service calls or needs.
     pub dependencies: Vec<Dependency>,
-    /// The single points of failure that the simulated failures revealed.
+    /// The components without which service does not return.
     pub single_points: Vec<SinglePoint>,
     /// Each service at its peak demand, with no failure.
     pub normal: State,
@@ -167,10 +167,30 @@ pub struct SinglePoint {
     pub kind: Kind,
     /// A service, place or link.
     pub of: String,
+    /// Of a service: the instances that are single points, such as `store/3`, unless all are.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub instances: Vec<String>,
     /// The affected user groups.
     pub users: BTreeSet<String>,
     /// If these users stay connected: the features that they lose.
     pub features: BTreeSet<String>,
+}
+
+impl SinglePoint {
+    /// The failures of all instances of a service share one point.
+    pub(crate) fn kind_of(failure: &Loss) -> Kind {
+        if matches!(failure.kind, Kind::Instance | Kind::Leader) { Kind::Service } else { failure.kind }
+    }
+
+    /// Whether a failure is that of its service, place or link.
+    pub(crate) fn concerns(&self, failure: &Loss) -> bool {
+        failure.names_component() && Self::kind_of(failure) == self.kind && failure.of == self.of
+    }
+
+    /// Whether users are down, and do not just lack features.
+    pub(crate) fn is_outage(&self) -> bool {
+        self.features.is_empty()
+    }
 }
 
 /// The system at one time.

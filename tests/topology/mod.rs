@@ -2,6 +2,7 @@
 
 #[cfg(feature = "charts")]
 mod geometry;
+mod single_points;
 
 use crate::support::{argument, hadr, hadr_in, model, read_text, study_mean_times, temp_dir};
 use hadr::results::topology::{Role, Topology, Usage};

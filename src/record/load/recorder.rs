@@ -3,7 +3,7 @@
 use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Kind, KindIs, Service, System};
 use crate::sim::traffic::{ClassLoad, InstanceState, MIN_LEVEL, PoolLoad};
-use crate::sim::{Observer, Trial, WaitReason};
+use crate::sim::{Observer, Phases, Trial, WaitReason};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -94,8 +94,9 @@ impl Recorder {
     fn record_reason(&mut self, trial: &Trial) {
         let mut waiting: BTreeMap<WaitReason, f64> = BTreeMap::new();
         self.unserved.extend(trial.traffic.changed());
+        let phases = Phases::new(trial);
         self.unserved.retain(|&group| {
-            let mut reasons = trial.traffic.wait_reasons(group, trial.system, &trial.stages());
+            let mut reasons = phases.of(group);
             reasons.retain(|(_, users)| *users > 1e-6 * trial.system.kinds[group as usize].count);
             reasons.iter().for_each(|&(reason, users)| *waiting.entry(reason).or_default() += users);
             !reasons.is_empty()

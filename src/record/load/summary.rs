@@ -7,7 +7,6 @@ use super::servers::{self, ROUNDING, Servers};
 use super::transient::{Transients, share_above_zero};
 use crate::ordering::SharedSort;
 use crate::results::{InstanceLoad, LoadPoint, LoadStages, Loss, PoolRedistribution, RecoveryPhase, Redistribution};
-use crate::sim::WaitReason;
 use crate::sim::system::System;
 use crate::sim::system::graph::PoolId;
 use std::cmp::Reverse;
@@ -42,7 +41,7 @@ pub(crate) fn summarize(recorder: &Recorder, failure: &Loss, down: &[(f64, f64)]
         during_at: periods.during.is_finite().then_some(periods.during),
         pools,
         moves: moves.into_iter().map(|moved| moved.record).collect(),
-        phases: phases(recorder, down),
+        phases: phases(recorder),
         rto: Vec::new(),
         recovery_times: BTreeMap::new(),
         unrepaired: Vec::new(),
@@ -222,16 +221,11 @@ fn without_repeats(series: Vec<LoadPoint>) -> Vec<LoadPoint> {
     kept
 }
 
-fn phases(recorder: &Recorder, down: &[(f64, f64)]) -> Vec<RecoveryPhase> {
-    let first_repair = down.iter().map(|(_, to)| *to).reduce(f64::min).unwrap_or(0.0);
+fn phases(recorder: &Recorder) -> Vec<RecoveryPhase> {
     let mut phases = Vec::new();
     for (index, &(from, reason)) in recorder.reasons.iter().enumerate() {
-        let Some(mut reason) = reason else { continue };
+        let Some(reason) = reason else { continue };
         let to = recorder.reasons.get(index + 1).map_or(f64::INFINITY, |(at, _)| *at);
-        // Users who leave a failed entry before its repair were only waiting for that to be detected.
-        if reason == WaitReason::Repair && from == 0.0 && to < first_repair - MARGIN {
-            reason = WaitReason::Undetected;
-        }
         if from < to {
             phases.push(RecoveryPhase { reason: reason.word().into(), from, to });
         }

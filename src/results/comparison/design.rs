@@ -128,19 +128,37 @@ impl<'a> DesignRows<'a> {
             |name: &str| designs.iter().all(|design| design.report.objectives.iter().any(|own| own.name == name));
         let missed =
             self.report.objectives.iter().filter(|own| own.verdict == Held::Missed && in_all(&own.name)).count();
-        let down_until_repair: BTreeSet<&str> = until_repaired(self.report).map(|(_, out)| &*out.when).collect_tree();
-        let single = self.failures.iter().filter(|(_, failure)| {
-            !matches!(failure.kind, Kind::Incident | Kind::Disaster) && down_until_repair.contains(&*failure.name)
-        });
-        let single_points = single.map(|(component, _)| (*component).to_owned()).collect();
         Summary {
             title: self.title.to_owned(),
             says,
             missed,
-            single_points,
+            single_points: self.single_points(),
             settings: Vec::new(),
             scorecard: Some(self.scorecard(&designs[0])),
         }
+    }
+
+    /// The components whose failure keeps users down. The first instance of a service stands for all.
+    fn single_points(&self) -> Vec<String> {
+        let Some(topology) = &self.report.topology else { return self.awaited_repairs() };
+        let mut names = BTreeSet::new();
+        for point in topology.single_points.iter().filter(|point| point.is_outage()) {
+            if point.instances.is_empty() {
+                let first = self.report.losses.iter().find(|failure| point.concerns(failure));
+                names.extend(first.map(failed_component));
+            }
+            names.extend(point.instances.iter().map(String::as_str));
+        }
+        names.into_iter().map(Into::into).collect()
+    }
+
+    /// What a report without a topology tells of its single points of failure.
+    fn awaited_repairs(&self) -> Vec<String> {
+        let awaited: BTreeSet<&str> = until_repaired(self.report).map(|(_, out)| &*out.when).collect_tree();
+        let single = self.failures.iter().filter(|(_, failure)| {
+            !matches!(failure.kind, Kind::Incident | Kind::Disaster) && awaited.contains(&*failure.name)
+        });
+        single.map(|(component, _)| (*component).to_owned()).collect()
     }
 
     /// The annual row of `subject` if `is_annual`, and otherwise its row after the worst failure.

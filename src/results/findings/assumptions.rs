@@ -122,8 +122,11 @@ fn entry<'p>(path: &'p str, section: &str) -> Option<&'p str> {
 /// Whether the scenario key at `path` sets the duration of a phase.
 fn controls(path: &str, phase: TimedPhase) -> bool {
     let last = path.rsplit('.').next().unwrap_or_default();
+    let is_of_person = entry(path, "people").is_some();
     match phase {
-        TimedPhase::Decision => entry(path, "people").is_some() && ["notice", "decide", "act"].contains(&last),
+        TimedPhase::Detection if is_of_person => last == "notice",
+        TimedPhase::Failover if is_of_person => last == "act",
+        TimedPhase::Decision => is_of_person && last == "decide",
         TimedPhase::Failover => path.ends_with("promotion.duration") || path.ends_with("reschedule.start"),
         TimedPhase::Detection => path.contains("health_check") || path.contains("detect"),
     }

@@ -16,10 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The metrics that show that a failure affects users.
 const USER_IMPACT: [Metric; 2] = [Metric::Out, Metric::Degraded];
-/// Users who recover within this share of a failure's duration did not depend on its repair.
-const WELL_BEFORE_REPAIR: f64 = 0.5;
-/// A recovery after this share of a failure's duration counts as the repair.
-const AT_REPAIR: f64 = 0.9;
+/// In seconds: by how much the clock of a trial may round the time of a repair.
+const CLOCK_ERROR: f64 = 1e-3;
 
 struct Candidate {
     severity: f64,
@@ -87,12 +85,20 @@ fn worst_outage(outages: &[Outage], report: &Report) -> Candidate {
     Candidate { severity, weakness: kind.of(Subject::users(of), format!("users.{of}")) }
 }
 
-/// Demand can fall below the remaining capacity before the repair.
+/// The recovery time of refused users who are served again before the repair, because demand falls.
 fn recovery_before_repair(report: &Report, when: &str, users: &str) -> Option<f64> {
-    let is_recovery = |row: &&Row| row.metric == Metric::TimeToRecover && row.when == when && row.of == users;
-    let recovery = report.rows.iter().find(is_recovery)?.value;
-    let failure = report.losses.iter().find(|failure| failure.name == when)?;
-    (recovery < AT_REPAIR * failure.lasts).then_some(recovery)
+    let mut rows = report.rows.iter().filter(|row| row.when == when && row.of == users);
+    let awaits_repair = rows.clone().any(|row| row.phase() == Some(WaitReason::Repair));
+    let recovery = rows.find(|row| row.metric == Metric::TimeToRecover)?.value;
+    (!awaits_repair && recovery.is_finite() && !is_down_at_repair(report, when, users)).then_some(recovery)
+}
+
+/// Whether some users of a group are down up to the time at which a failed component is repaired.
+fn is_down_at_repair(report: &Report, when: &str, users: &str) -> bool {
+    let Some(course) = report.courses.iter().find(|course| course.when == when) else { return false };
+    let segments = course.users.iter().filter(|curve| curve.of == users).flat_map(|curve| curve.points.windows(2));
+    let mut outages = segments.filter(|ends| ends[0][1] > 0.0).map(|ends| (ends[0][0], ends[1][0]));
+    outages.any(|(from, to)| course.down.iter().any(|&(_, _, repair)| from < repair && repair <= to + CLOCK_ERROR))
 }
 
 /// How many of the users in an `out` row stay down the longest.
@@ -107,17 +113,21 @@ fn users_down_longest(report: &Report, affected: &Row) -> f64 {
 
 /// Outages that last until a repair: (user-seconds spent waiting for it, the `Out` row of the failure and user group).
 pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
-    let durations: BTreeMap<&str, f64> =
-        report.losses.iter().filter(|own| own.is_standard()).map(|own| (&*own.name, own.lasts)).collect_tree();
+    let failures: BTreeMap<&str, &Loss> =
+        report.losses.iter().filter(|own| own.is_standard()).map(|own| (&*own.name, own)).collect_tree();
     report.rows.chunk_by(|a, b| a.when == b.when && a.of == b.of).filter_map(move |rows| {
         let of = |metric| rows.iter().find(move |row| row.metric == metric);
-        // Users who are refused wait for the failed capacity.
+        // Users who are refused may wait for the failed capacity, or only for autoscaling or another entry.
         let waits = rows.iter().filter(|row| matches!(row.phase(), Some(WaitReason::Repair | WaitReason::NoRoom)));
         let waited = waits.map(|row| row.value).reduce(|a, b| a + b)?;
         let affected = of(Metric::Out)?;
-        let recovery = of(Metric::TimeToRecover)?;
-        let duration = durations.get(&*affected.when)?;
-        (recovery.value >= WELL_BEFORE_REPAIR * duration).then_some((waited, affected))
+        let failure = failures.get(&*affected.when)?;
+        let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
+        let needs_repair = rows.iter().any(|row| row.phase() == Some(WaitReason::Repair))
+            || of(Metric::TimeToRecover)?.value.is_infinite()
+            || points.any(|point| point.concerns(failure) && point.is_outage() && point.users.contains(&affected.of))
+            || is_down_at_repair(report, &affected.when, &affected.of);
+        needs_repair.then_some((waited, affected))
     })
 }
 

@@ -39,6 +39,8 @@ pub(crate) struct Request {
     pub is_stress: bool,
     /// The name of a sequence to simulate.
     pub replay: Option<String>,
+    /// Whether it finds single points of failure even where only verdicts are asked for.
+    pub needs_single_points: bool,
 }
 
 /// The case that a name describes; none if it is not a sequence of failures.

@@ -3,7 +3,7 @@
 use super::cards::{condition, impact, role, utilization};
 use super::scene::{Scene, TopologyError};
 use crate::ordering::{CollectTree, SharedSort};
-use crate::phrase::{one_line, plural};
+use crate::phrase::{one_line, plural, some_of};
 use crate::results::Report;
 use crate::results::amount::{count, percent, time};
 use crate::results::overload::FULL;
@@ -18,6 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const TIE_BREAK: &str = "Ties go to what the file lists first (host assignment, @any, DR copies, runbooks, repairs).";
 /// A list of more user groups is only counted.
 const GROUPS_NAMED: usize = 4;
+/// Further instances that are single points of failure are only counted.
+const INSTANCES_NAMED: usize = 3;
 
 /// The topology in normal operation, or what differs from that during the failure `when`.
 pub fn topology(report: &Report, when: Option<&str>, color: bool) -> Result<String, TopologyError> {
@@ -249,6 +251,7 @@ fn single_points(scene: &Scene) -> Option<Table> {
 
 pub(in crate::view) fn single_point_names(points: &[SinglePoint]) -> impl Iterator<Item = String> {
     points.iter().map(|point| match point.kind.to_string() {
+        _ if !point.instances.is_empty() => format!("instance {}", some_of(&point.instances, INSTANCES_NAMED)),
         // The site of a scenario without places is named `site`.
         kind if kind == point.of => kind,
         kind => format!("{kind} {}", point.of),

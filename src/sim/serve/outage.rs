@@ -1,0 +1,129 @@
+//! Why a service is down, and whether it would work if some of those causes were gone.
+
+use super::Serve;
+use crate::sim::engine::on_grid;
+use crate::sim::health::Health;
+use crate::sim::system::{Level, NeedSpec, Service, Site, Spot, System, Who};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The state of the services at one time.
+#[derive(Clone, Copy)]
+pub(in crate::sim) struct Outages<'a> {
+    pub serve: &'a Serve,
+    pub system: &'a System,
+    pub health: &'a Health,
+    /// In seconds. It decides which missing dependencies are still tolerated.
+    pub now: f64,
+}
+
+impl<'a> Outages<'a> {
+    pub fn works(self, service: Service, from: Site) -> bool {
+        self.serve.level(service, from, self.system, self.health) > Level::Nothing
+    }
+
+    /// The services with a fault of their own among `service`, its members and the dependencies that stop it. Empty if
+    /// it works for clients at `from`.
+    pub fn root_causes(self, service: Service, from: Site) -> BTreeSet<Service> {
+        let mut causes = BTreeSet::new();
+        let mut seen = BTreeSet::new();
+        let mut open = vec![(service, from)];
+        while let Some((service, from)) = open.pop() {
+            if self.works(service, from) || !seen.insert((service, from)) {
+                continue;
+            }
+            if self.has_own_fault(service, from) {
+                causes.insert(service);
+            }
+            let spec = &self.system.services[service as usize];
+            open.extend(spec.members.iter().map(|&member| (member, from)));
+            for spot in spec.spots.clone() {
+                let site = self.system.spots[spot as usize].site;
+                let options = self.stopping_needs(spot).flat_map(|need| self.serve.options(need));
+                open.extend(options.map(|option| (option, site)));
+            }
+        }
+        causes
+    }
+
+    /// Whether a service would work for clients at `from` if the services in `repaired` did.
+    pub fn would_work(self, service: Service, from: Site, repaired: &BTreeSet<Service>) -> bool {
+        Hypothesis { outages: self, repaired, known: BTreeMap::new() }.works(service, from)
+    }
+
+    /// Whether it has too few instances, no reachable primary, or no data.
+    fn has_own_fault(self, service: Service, from: Site) -> bool {
+        let Self { serve, system, health, .. } = self;
+        let spec = &system.services[service as usize];
+        if spec.spots.clone().any(|spot| serve.storage.lacks_data(spot, system, health)) {
+            return true;
+        }
+        if spec.partitions.is_empty() {
+            spec.members.is_empty() && health.up_for(from, spec, system) < spec.min_available
+        } else {
+            spec.partitions.clone().all(|group| serve.server(group, from, system, health).is_none())
+        }
+    }
+
+    /// The missing dependencies of a placement that are neither optional nor still tolerated.
+    fn stopping_needs(self, spot: Spot) -> impl Iterator<Item = &'a NeedSpec> {
+        let needs = self.system.spots[spot as usize].needs.iter().enumerate();
+        needs.filter_map(move |(index, need)| {
+            let since = self.serve.lacks(spot, index)?;
+            (!need.limits && self.now >= on_grid(since + need.tolerate)).then_some(need)
+        })
+    }
+}
+
+/// Evaluates services by the rules of `Serve::level`, as if some had no fault.
+struct Hypothesis<'a> {
+    outages: Outages<'a>,
+    repaired: &'a BTreeSet<Service>,
+    known: BTreeMap<(Service, Site), bool>,
+}
+
+impl Hypothesis<'_> {
+    fn works(&mut self, service: Service, from: Site) -> bool {
+        if let Some(&works) = self.known.get(&(service, from)) {
+            return works;
+        }
+        // A service on a cycle cannot rely on itself.
+        self.known.insert((service, from), false);
+        let works = self.outages.works(service, from) || self.recovers(service, from);
+        self.known.insert((service, from), works);
+        works
+    }
+
+    fn recovers(&mut self, service: Service, from: Site) -> bool {
+        let Outages { serve, system, health, .. } = self.outages;
+        let spec = &system.services[service as usize];
+        if self.outages.has_own_fault(service, from) {
+            return self.repaired.contains(&service);
+        }
+        if !spec.partitions.is_empty() {
+            return spec.partitions.clone().any(|group| {
+                serve.server(group, from, system, health).is_some_and(|(node, _)| match system.node(group, node) {
+                    Who::Instance(instance) => self.has_dependencies(health.spot_of(instance, system)),
+                    Who::Service(member) => self.works(member, from),
+                    Who::Managed => true,
+                })
+            });
+        }
+        let mut working = 0;
+        for member in serve.serving(service, system) {
+            working += u32::from(self.works(member, from));
+        }
+        for spot in spec.spots.clone() {
+            let is_reachable = !health.has_network_split() || health.can_reach(from, system.spots[spot as usize].site);
+            if is_reachable && self.has_dependencies(spot) {
+                working += health.up_at(spot);
+            }
+        }
+        working >= spec.min_available
+    }
+
+    fn has_dependencies(&mut self, spot: Spot) -> bool {
+        let outages = self.outages;
+        let site = outages.system.spots[spot as usize].site;
+        outages.stopping_needs(spot).all(|need| outages.serve.options(need).any(|option| self.works(option, site)))
+    }
+}

@@ -1,0 +1,231 @@
+//! Single points of failure: components without which service does not return.
+//!
+//! Each component fails in a trial with mean times and is never repaired, so its repair time has no bearing.
+
+use super::run;
+use crate::ordering::{CollectTree, SharedSort};
+use crate::results::Kind;
+use crate::results::topology::SinglePoint;
+use crate::sim::engine::Chance;
+use crate::sim::system::{self, Component, Instance, System};
+use crate::sim::{EventLimit, Observer, ScriptAction, Trial, TrialOptions};
+use crate::study::case::{Case, LONG_FOLLOW_UP};
+use crate::study::context::Context;
+use crate::study::symmetry::Symmetry;
+use crate::study::work;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A smaller share of users is rounding error.
+const NEGLIGIBLE_SHARE: f64 = 1e-6;
+/// A trial that uses this part of its limit on events is in a cycle, such as that of servers that crash in turn.
+const CYCLE_AFTER: u64 = 100;
+
+/// A service, place or link: its kind and name.
+type Subject<'a> = (Kind, &'a str);
+
+/// The failure of one component at one time of the week.
+struct Removal<'a> {
+    subject: Subject<'a>,
+    /// The first fails, and the others are equivalent.
+    components: Vec<Component>,
+    at: f64,
+}
+
+/// What some users go without.
+#[derive(Default)]
+struct Harm {
+    /// The user groups in which users are down.
+    outages: BTreeSet<system::Kind>,
+    /// (user group, index into `System::features`) of each feature that served users lack.
+    features: BTreeSet<(system::Kind, u32)>,
+}
+
+/// The removals of one subject together.
+#[derive(Default)]
+struct Tally {
+    harm: Harm,
+    harmful: BTreeSet<Component>,
+    harmless: BTreeSet<Component>,
+}
+
+/// `cases` say what can fail, and at which times of the week that is worst.
+pub(super) fn find(context: &Context, cases: &[Case]) -> Vec<SinglePoint> {
+    let system = context.system;
+    let mut tallies: BTreeMap<Subject, Tally> = BTreeMap::new();
+    let simulate = |trial: &mut Trial, removal| (lasting_harm(&removal, context, trial), removal);
+    let count = |(harm, removal): (Harm, _)| {
+        let Removal { subject, components, .. } = removal;
+        tallies.entry(subject).or_default().add(harm, components);
+    };
+    let removals = removals(cases, system).into_iter();
+    work::share(context.threads, removals, context.stop, || Trial::new(system), simulate, count);
+
+    // An interrupted trial may have ended during a failover.
+    if context.is_interrupted() {
+        return Vec::new();
+    }
+    tallies.into_iter().filter_map(|(subject, tally)| tally.point(subject, system)).chain(only_site(system)).collect()
+}
+
+/// Each place, link and class of instances, at each time at which a case fails it or its service.
+fn removals<'a>(cases: &'a [Case], system: &System) -> Vec<Removal<'a>> {
+    let depends_on_time = !system.graph.profiled.is_empty() && !system.graph.load_dependent.is_empty();
+    let mut planned: Vec<(f64, Subject)> = Vec::new();
+    for case in cases.iter().filter(|case| case.loss.names_component()) {
+        let at = if depends_on_time { case.at } else { 0.0 };
+        planned.push((at, (SinglePoint::kind_of(&case.loss), &case.loss.of)));
+    }
+    planned.shared_sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+    planned.dedup();
+
+    let symmetry = Symmetry::new(system);
+    let mut healthy = Trial::new(system);
+    let mut removals = Vec::new();
+    for same_time in planned.chunk_by(|a, b| a.0 == b.0) {
+        // An autoscaled pool has the size that the demand at this time calls for.
+        run(&mut healthy, &[(same_time[0].0, ScriptAction::Mend(Component::Place(0)))], Chance::Expected, 0.0);
+        for &(at, subject) in same_time {
+            let classes = classes(subject, &symmetry, &healthy);
+            removals.extend(classes.into_iter().map(|components| Removal { subject, components, at }));
+        }
+    }
+    removals
+}
+
+/// The components of a subject, in classes whose failures are equivalent.
+fn classes((kind, name): Subject, symmetry: &Symmetry, healthy: &Trial) -> Vec<Vec<Component>> {
+    let system = healthy.system;
+    let component = match kind {
+        Kind::Link => system.links.iter().position(|link| link.name == name).map(|link| Component::Link(link as u32)),
+        Kind::Site | Kind::Zone => {
+            system.places.iter().position(|place| place.name == name).map(|place| Component::Place(place as u32))
+        }
+        _ => {
+            let service = system.services.iter().position(|service| service.name == name);
+            let service = service.expect("the failure of an instance names its service") as u32;
+            let components = |class: Vec<Instance>| class.into_iter().map(Component::Instance).collect();
+            return symmetry.classes(service, &BTreeSet::new(), healthy).into_iter().map(components).collect();
+        }
+    };
+    vec![vec![component.expect("a failure names its place or link")]]
+}
+
+/// What users still lack when everything has reacted to a failure.
+fn lasting_harm(removal: &Removal, context: &Context, trial: &mut Trial) -> Harm {
+    let system = context.system;
+    let component = removal.components[0];
+    let script = [(removal.at, ScriptAction::Lose(component, false))];
+    let mut aftermath = Aftermath {
+        normal: Vec::new(),
+        harm: Harm::default(),
+        cycle_after: (EventLimit::cascade(system) / CYCLE_AFTER, removal.at + LONG_FOLLOW_UP / 2.0),
+        events: 0,
+    };
+    // The failure study has reported any trial that does not stabilize.
+    _ = trial.simulate(&TrialOptions::mean_times(&script, context.stop), removal.at + LONG_FOLLOW_UP, &mut aftermath);
+    aftermath.add_harm(trial);
+
+    // No design can serve users whose own site or zone is down.
+    let mut harm = aftermath.harm;
+    harm.outages.retain(|&group| !is_place_of_users(component, &system.kinds[group as usize], system));
+    harm
+}
+
+fn is_place_of_users(component: Component, users: &system::KindIs, system: &System) -> bool {
+    let Component::Place(place) = component else { return false };
+    users.place == Some(place) || system.sites.get(users.site as usize) == Some(&place)
+}
+
+/// Observes the late part of a trial, which has no events unless it is in a cycle.
+struct Aftermath {
+    /// By user group, before the failure: the share that is served, and the share that has each feature.
+    normal: Vec<(f64, Vec<f64>)>,
+    harm: Harm,
+    /// The late part begins after so many events, or at this time.
+    cycle_after: (u64, f64),
+    events: u64,
+}
+
+impl Aftermath {
+    fn add_harm(&mut self, trial: &Trial) {
+        for ((group, users), (served_before, features_before)) in (0..).zip(&trial.system.kinds).zip(&self.normal) {
+            let (served, features) = trial.traffic.features(group, trial.system, &trial.stages());
+            if served.some < served_before - NEGLIGIBLE_SHARE {
+                self.harm.outages.insert(group);
+                continue;
+            }
+            for ((&feature, share), before) in users.features.iter().zip(features).zip(features_before) {
+                if share < before - NEGLIGIBLE_SHARE {
+                    self.harm.features.insert((group, feature));
+                }
+            }
+        }
+    }
+}
+
+impl Observer for Aftermath {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        self.events = trial.events.total;
+        if self.events == 0 {
+            let shares = |group| trial.traffic.features(group, trial.system, &trial.stages());
+            let groups = 0..trial.system.kinds.len() as system::Kind;
+            self.normal = groups.map(shares).map(|(served, features)| (served.some, features.to_vec())).collect();
+        }
+        let (events, time) = self.cycle_after;
+        if self.events > events || trial.at.now > time {
+            self.add_harm(trial);
+        }
+    }
+
+    fn deadline(&self) -> f64 {
+        let (events, _) = self.cycle_after;
+        if self.events > 2 * events { f64::NEG_INFINITY } else { f64::INFINITY }
+    }
+}
+
+impl Tally {
+    fn add(&mut self, mut harm: Harm, components: Vec<Component>) {
+        let is_harmless = harm.outages.is_empty() && harm.features.is_empty();
+        let list = if is_harmless { &mut self.harmless } else { &mut self.harmful };
+        list.extend(components);
+        self.harm.outages.append(&mut harm.outages);
+        self.harm.features.append(&mut harm.features);
+    }
+
+    fn point(self, (kind, name): Subject, system: &System) -> Option<SinglePoint> {
+        if self.harmful.is_empty() {
+            return None;
+        }
+        let mut point = point(kind, name);
+        let users = |group: system::Kind| system.kinds[group as usize].name.clone();
+        point.users.extend(self.harm.outages.iter().copied().map(users));
+        // An outage hides unavailable features.
+        if point.users.is_empty() {
+            for &(group, feature) in &self.harm.features {
+                point.users.insert(users(group));
+                point.features.insert(system.features[feature as usize].name.clone());
+            }
+        }
+
+        let copies = |instance| &system.services[system.service_of(instance) as usize].copies;
+        let is_copy = |own: &Component| matches!(*own, Component::Instance(one) if copies(one).contains(&one));
+        if !self.harmless.difference(&self.harmful).all(is_copy) {
+            point.instances = self.harmful.iter().map(|&instance| system.name_of(instance)).collect();
+        }
+        Some(point)
+    }
+}
+
+/// The failure of the only site is not simulated, because nothing survives it.
+fn only_site(system: &System) -> Option<SinglePoint> {
+    let [site] = system.sites[..] else { return None };
+    let site = &system.places[site as usize];
+    let users = system.kinds.iter().map(|users| users.name.clone());
+    site.repair.map(|_| SinglePoint { users: users.collect_tree(), ..point(Kind::Site, &site.name) })
+}
+
+fn point(kind: Kind, of: &str) -> SinglePoint {
+    SinglePoint { kind, of: of.into(), instances: Vec::new(), users: BTreeSet::new(), features: BTreeSet::new() }
+}

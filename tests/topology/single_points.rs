@@ -1,0 +1,93 @@
+//! A single point of failure is a component without which service does not return, however long its repair takes.
+
+use super::{assert_shows, simulate, topology};
+use crate::support::{model, study_mean_times};
+
+fn points(scenario: &str) -> Vec<String> {
+    topology(&simulate(scenario)).single_points.iter().map(|point| point.of.clone()).collect()
+}
+
+const REPAIR_TIMES: [&str; 4] = ["10 min", "2 h", "7 h", "30 days"];
+
+/// Service returns after 10 + 20 + 45 min.
+#[test]
+fn a_slow_failover_is_no_single_point() {
+    for mttr in REPAIR_TIMES {
+        let scenario = format!(
+            "hadr: 1
+places: {{dc1: {{mtbf: 1 year, mttr: {mttr}}}, dc2: {{failures: {{}}}}}}
+services:
+  web: {{in_each: [dc1, dc2], instances: 2, needs: db}}
+  db: {{in: [dc1, dc2], failover: {{decided_by: ops, promotion: 45 min}}}}
+users: {{staff: {{count: 700, enter: web@dc1, fallback: web@dc2, via: {{dns: {{decided_by: ops}}}}}}}}
+people: {{ops: {{notice: 10 min, decide: 20 min}}}}"
+        );
+        assert_eq!(points(&scenario), [""; 0], "{mttr}");
+    }
+}
+
+fn tolerant_store(mttr: &str) -> String {
+    format!(
+        "hadr: 1
+places: {{a: {{failures: {{}}}}}}
+services: {{store: {{failures: {{}}, needs: {{router: {{tolerate: 4 h}}}}}}, router: {{mtbf: 1 year, mttr: {mttr}}}}}
+users: {{tills: {{count: 3, enter: store}}}}"
+    )
+}
+
+#[test]
+fn a_dependency_that_is_tolerated_for_a_while_is_a_single_point() {
+    for mttr in REPAIR_TIMES {
+        assert_eq!(points(&tolerant_store(mttr)), ["router"], "{mttr}");
+    }
+    let report = simulate(&tolerant_store("7 h"));
+    assert_eq!(report.findings[0].text, "instance router/1: 3 users (tills) down until the repair");
+}
+
+#[test]
+fn a_variant_has_single_points_by_the_same_rule() {
+    let variant = "what_if: {quick: {services: {router: {mttr: 1 h}}}, two: {services: {router: {instances: 2}}}}";
+    let report = study_mean_times(&model(&format!("{}\n{variant}", tolerant_store("7 h"))));
+    let points: Vec<_> = report.comparison.unwrap().designs.into_iter().map(|own| own.single_points).collect();
+    assert_eq!(points, [vec!["router/1"], vec!["router/1"], vec![]]);
+}
+
+#[test]
+fn each_instance_that_differs_is_tried() {
+    let only_voter = "hadr: 1
+services: {store: {instances: 3}, db: {instances: 2, failover: {like: patroni, voters: store/3}}}
+users: {all: {count: 100, enter: db}}";
+    assert_shows(&simulate(only_voter), None, &["instance store/3   outage   all"]);
+
+    let only_in_reach = "hadr: 1
+places: [hq, branch, shop]
+links: {trunk: {between: [hq, branch], transit: false}, spur: {between: [branch, shop], transit: false}}
+services: {web: {instances: {hq: 2, branch: 1}}}
+users: {clerks: {count: 100, enter: web, in: shop}}";
+    assert_shows(&simulate(only_in_reach), None, &["instance web/3   outage   clerks"]);
+}
+
+/// Two servers carry 2,000 users.
+#[test]
+fn a_pool_that_cannot_spare_a_server_is_a_single_point() {
+    for overload in ["refuse", "crash"] {
+        for (users, right) in [(2000, &[][..]), (2400, &["web"])] {
+            let scenario = format!(
+                "hadr: 1
+places: {{a: {{failures: {{}}}}}}
+services: {{web: {{instances: 3, capacity_each: 1000 users, overload: {overload}}}}}
+users: {{all: {{count: {users}, enter: web}}}}"
+            );
+            assert_eq!(points(&scenario), right, "{overload}, {users}");
+        }
+    }
+}
+
+#[test]
+fn users_who_are_refused_anyway_make_no_single_point() {
+    let scenario = "hadr: 1
+places: {a: {failures: {}}}
+services: {web: {failures: {}, capacity_each: 1000 users, overload: refuse, needs: db}, db: {instances: 2}}
+users: {all: {count: 1200, enter: web}}";
+    assert_eq!(points(scenario), [""; 0]);
+}
