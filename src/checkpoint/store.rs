@@ -104,7 +104,8 @@ pub(crate) struct Checkpoint<'a> {
     pub store: &'a Store,
     pub role: Role,
     pub design: usize,
-    /// 0 for the design as written, then each alternative of its uncertain inputs.
+    /// 0 for the design as written, then each alternative of its uncertain inputs; then the same again with the
+    /// objectives of the baseline.
     pub alternative: usize,
 }
 

@@ -1,5 +1,6 @@
 //! The kinds of study, and the designs that each one simulates.
 
+use super::baseline::Baseline;
 use super::error::Error;
 use super::model::{Model, is_same};
 use super::parameter::{Parameter, combinations};
@@ -86,6 +87,8 @@ pub(super) struct Designs {
     pub invalid: Vec<(String, String)>,
     /// Warnings that the model itself does not have.
     pub warnings: Vec<Problems>,
+    /// None unless designs compete for a recommendation.
+    pub baseline: Option<Baseline>,
 }
 
 impl Designs {
@@ -116,6 +119,12 @@ impl Designs {
                 designs.entries.push(Entry::new(BASELINE, baseline.as_ref().unwrap_or(model.design())));
             }
         }
+        designs.baseline = match analysis {
+            Analysis::Run | Analysis::Compare(_) if designs.entries.len() > 1 => Some(Baseline::new(model.design())),
+            Analysis::Against(old) => Some(Baseline::new(old.design())),
+            Analysis::Sweep(parameters) | Analysis::Optimize(parameters) => Some(baseline_of_grid(model, parameters)),
+            _ => None,
+        };
         let mut seen: BTreeMap<String, usize> = BTreeMap::new();
         for Entry { title, .. } in &mut designs.entries {
             let count =
@@ -245,6 +254,14 @@ impl Designs {
             }
         }
     }
+}
+
+/// The scenario with the parameters that have only one value.
+fn baseline_of_grid(model: &Model, parameters: &[Parameter]) -> Baseline {
+    let fixed = parameters.iter().filter(|parameter| parameter.values.len() == 1);
+    let settings: Vec<Setting> = fixed.flat_map(Parameter::settings).collect();
+    let changed = model.derive(&model.design().name, &settings);
+    Baseline::new(changed.as_ref().unwrap_or(model.design()))
 }
 
 fn without_effect(parameter: &Parameter) -> Error {

@@ -36,8 +36,12 @@ pub(super) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> O
     let own = if matches!(analysis, Analysis::Against(_)) { reports.len().checked_sub(1)? } else { 0 };
     reports.rotate_left(own);
     let mut comparison = (reports.len() > 1).then(|| Comparison::new(&reports, matters));
-    for (summary, entry) in comparison.iter_mut().flat_map(|comparison| &mut comparison.designs).zip(session.entries) {
-        summary.settings = entry.pairs();
+    if let Some(comparison) = &mut comparison {
+        for (summary, entry) in comparison.designs.iter_mut().zip(session.entries) {
+            summary.settings = entry.pairs();
+        }
+        // The settings decide which designs can win.
+        comparison.compare_costs(&reports);
     }
     Some(Report { comparison, ..reports.into_iter().nth(own)?.1 })
 }

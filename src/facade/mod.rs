@@ -1,6 +1,7 @@
 //! The library's entry points, which the crate root exports.
 
 mod analysis;
+mod baseline;
 mod capacity;
 mod compare;
 mod error;

@@ -3,21 +3,18 @@
 //! Candidates are tried by increasing infrastructure cost, which is a lower bound on their total cost. Nothing is
 //! inferred from one candidate about another: a fourth voter can make a quorum worse.
 
-use super::analysis::Entry;
-use super::model::Model;
 use super::session::Session;
 use crate::checkpoint::Role;
-use crate::record::Goal;
 use crate::results::exceeded::Exceeded;
-use crate::results::{Candidate, Evaluation, Held, Inventory, Metric, Optimization, Report, Scorecard, Verdict};
-use crate::sim::system::System;
+use crate::results::{Candidate, CostEstimate, Evaluation, Held, Inventory, Metric, Optimization, Report, Scorecard};
 use crate::study::Asked;
+use std::collections::BTreeMap;
 
 /// About this many candidates across the range of costs get an annual estimate in any case, for the chart.
 const CHARTED: usize = 8;
 
 /// The report of the best design, or else of the one closest to passing, with all candidates.
-pub(super) fn run(session: &mut Session, model: &Model, invalid: &[(String, String)]) -> Option<Report> {
+pub(super) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option<Report> {
     let mut search = Search::default();
     // The last entry is the baseline. It is simulated on its own only if it is no candidate.
     let (reference, entries) = session.entries.split_last()?;
@@ -40,19 +37,23 @@ pub(super) fn run(session: &mut Session, model: &Model, invalid: &[(String, Stri
         if let Some((evaluation, report)) = is_needed.then(|| evaluate(session, index, is_charted)).flatten() {
             if !report.interrupted {
                 candidate.evaluation = evaluation;
-                candidate.scorecard = scorecard(&report, evaluation, required(model, entry)).titled(&entry.title);
+                candidate.scorecard = scorecard(&report, evaluation).titled(&entry.title);
             }
             search.add(index, &candidate, report);
         }
         candidates.push(candidate);
     }
     let baseline = match same {
-        Some(index) => {
-            Some(&candidates[index]).filter(|own| own.evaluation == Evaluation::Full).map(|own| own.scorecard.clone())
-        }
+        Some(index) => search.costs.get(&index).map(|cost| (candidates[index].scorecard.clone(), cost.clone())),
         None => baseline(session, entries.len()),
     };
-    let Leader { index, passes, report, .. } = search.leader?;
+    let (mut baseline, baseline_cost) = baseline.unzip();
+    search.compare_costs(&mut candidates, baseline_cost.as_ref());
+    if let Some(index) = same.filter(|_| baseline.is_some()) {
+        baseline = Some(candidates[index].scorecard.clone());
+    }
+    let passes = !search.cheapest.is_empty();
+    let Contender { index, report } = search.take_best()?;
     let optimization =
         Some(Optimization { candidates, best: passes.then_some(index), invalid: invalid.into(), baseline });
     let Search { unsettled, exceeded_limits, .. } = search;
@@ -62,11 +63,11 @@ pub(super) fn run(session: &mut Session, model: &Model, invalid: &[(String, Stri
     Some(report)
 }
 
-fn baseline(session: &mut Session, design: usize) -> Option<Scorecard> {
+fn baseline(session: &mut Session, design: usize) -> Option<(Scorecard, CostEstimate)> {
     let asked =
         Asked { trials: Some(session.asked.trials.unwrap_or(1).min(1)), verdicts_only: true, ..session.asked.clone() };
-    let report = (!session.is_stopped()).then(|| session.simulate(design, session.role(design), &asked)).flatten()?;
-    (!report.interrupted).then(|| Scorecard::of(&report))
+    let report = (!session.is_stopped()).then(|| session.screen(design, session.role(design), &asked)).flatten()?;
+    (!report.interrupted).then(|| (Scorecard::of(&report), CostEstimate::of(&report)))
 }
 
 /// None if some of the work is absent.
@@ -88,7 +89,7 @@ fn evaluate(session: &mut Session, design: usize, is_charted: bool) -> Option<(E
 fn screen(session: &mut Session, design: usize) -> Option<Report> {
     let mut simulate = |trials: u32, only: Option<String>| {
         let asked = Asked { trials: Some(trials), only, verdicts_only: true, ..session.asked.clone() };
-        session.simulate(design, session.role(design), &asked)
+        session.screen(design, session.role(design), &asked)
     };
     let mean_times = simulate(0, None)?;
     if is_blocked(&mean_times, |_| false) {
@@ -110,28 +111,12 @@ fn is_blocked(report: &Report, counts: impl Fn(Held) -> bool) -> bool {
         || scorecard.unmet().any(|objective| objective.metric != Metric::Unavailability && counts(objective.verdict))
 }
 
-/// The objectives of the baseline, untested, if a candidate is another variant.
-fn required(model: &Model, entry: &Entry) -> Vec<Verdict> {
-    if entry.design.name == model.design().name {
-        return Vec::new();
-    }
-    let changed = model.derive(&model.design().name, &entry.settings);
-    let baseline = &changed.as_ref().unwrap_or(model.design()).scenario;
-    let system = System::new(baseline);
-    Goal::all(baseline, &system).iter().map(Goal::untested).collect()
-}
-
-/// A variant cannot win by removing or relaxing a required objective: that stays untested.
-fn scorecard(report: &Report, evaluation: Evaluation, required: Vec<Verdict>) -> Scorecard {
+/// An objective of the baseline that a candidate does not meet takes the place of its own.
+fn scorecard(report: &Report, evaluation: Evaluation) -> Scorecard {
     let mut scorecard = Scorecard::of(report);
-    for objective in required {
-        if !scorecard.enforces(&objective) {
-            scorecard.objectives.retain(|own| own.name != objective.name);
-            scorecard
-                .objectives
-                .push(Verdict { note: Some("this variant removes or relaxes the objective".into()), ..objective });
-        }
-    }
+    let unmet: Vec<_> = scorecard.unmet_of_baseline().cloned().collect();
+    scorecard.objectives.retain(|own| unmet.iter().all(|required| required.name != own.name));
+    scorecard.objectives.extend(unmet);
     scorecard
         .objectives
         .retain(|objective| evaluation == Evaluation::Full || objective.metric != Metric::Unavailability);
@@ -140,41 +125,66 @@ fn scorecard(report: &Report, evaluation: Evaluation, required: Vec<Verdict>) ->
 
 #[derive(Default)]
 struct Search {
-    leader: Option<Leader>,
+    /// The passing candidates whose cost cannot be told from the lowest so far, in the order in which they were tried.
+    cheapest: Vec<Contender>,
+    /// The candidate that is closest to passing.
+    closest: Option<(Shortfall, Contender)>,
+    /// By candidate that was simulated in full.
+    costs: BTreeMap<usize, CostEstimate>,
     unsettled: Vec<String>,
     exceeded_limits: Vec<Exceeded>,
 }
 
-/// The best candidate so far.
-struct Leader {
+/// A candidate whose report may become that of the search.
+struct Contender {
     index: usize,
-    passes: bool,
-    /// The number of unmet objectives, and the largest ratio of a result to its limit.
-    shortfall: (usize, f64),
     report: Report,
 }
 
-impl Leader {
-    /// Of equally cheap designs, the first one tried wins.
-    fn order(&self) -> impl PartialOrd + use<> {
-        (!self.passes, self.shortfall, self.report.inventory.as_ref().map(Inventory::rank))
-    }
-}
+/// The number of unmet objectives, the largest ratio of a result to its limit, and the rank by cost.
+type Shortfall = (usize, f64, Option<(u128, u32, u32)>);
 
 impl Search {
+    /// Whether a candidate could win or tie if its downtime cost nothing.
     fn could_improve(&self, inventory: &Inventory) -> bool {
-        let best =
-            self.leader.as_ref().filter(|leader| leader.passes).and_then(|leader| leader.report.inventory.as_ref());
-        best.is_none_or(|best| inventory.rank() < best.rank())
+        let mut best = self.cheapest.iter().flat_map(|own| &own.report.inventory);
+        best.all(|best| inventory.rank() < best.highest_rank())
     }
 
     fn add(&mut self, index: usize, Candidate { title, evaluation, scorecard, .. }: &Candidate, mut report: Report) {
         self.unsettled.append(&mut report.unsettled);
         self.exceeded_limits.extend(report.exceeded_in(title));
-        let excess = scorecard.unmet().map(|objective| objective.value / objective.limit).fold(0.0, f64::max);
-        let new = Leader { index, passes: scorecard.passes(), shortfall: (scorecard.unmet().count(), excess), report };
-        if self.leader.as_ref().is_none_or(|leader| *evaluation == Evaluation::Full && new.order() < leader.order()) {
-            self.leader = Some(new);
+        if *evaluation == Evaluation::Full {
+            self.costs.insert(index, CostEstimate::of(&report));
         }
+
+        if scorecard.passes() {
+            self.cheapest.push(Contender { index, report });
+            let costs = &self.costs;
+            let lowest = CostEstimate::lowest(self.cheapest.iter().map(|own| &costs[&own.index]));
+            self.cheapest.retain(|own| lowest.is_some_and(|lowest| costs[&own.index].matches(lowest)));
+            return;
+        }
+        let excess = scorecard.unmet().map(|objective| objective.value / objective.limit).fold(0.0, f64::max);
+        let shortfall = (scorecard.unmet().count(), excess, report.inventory.as_ref().map(Inventory::rank));
+        if self.closest.as_ref().is_none_or(|(least, _)| *evaluation == Evaluation::Full && shortfall < *least) {
+            self.closest = Some((shortfall, Contender { index, report }));
+        }
+    }
+
+    /// Marks the candidates that differ from the baseline in cost, and those that tie for the lowest.
+    fn compare_costs(&self, candidates: &mut [Candidate], baseline: Option<&CostEstimate>) {
+        for (&index, cost) in &self.costs {
+            candidates[index].scorecard.standing.cost_differs = baseline.and_then(|baseline| baseline.differs(cost));
+        }
+        if CostEstimate::is_tie(self.cheapest.iter().map(|own| &self.costs[&own.index])) {
+            self.cheapest.iter().for_each(|own| candidates[own.index].scorecard.standing.tied = true);
+        }
+    }
+
+    /// Of the cheapest, the first has the cheapest infrastructure.
+    fn take_best(&mut self) -> Option<Contender> {
+        let first = std::mem::take(&mut self.cheapest).into_iter().next();
+        first.or(self.closest.take().map(|(_, closest)| closest))
     }
 }

@@ -1,9 +1,11 @@
 //! Simulates the designs of one study, with its options, callbacks and work directory.
 
 use super::analysis::Entry;
+use super::baseline::Baseline;
 use super::error::Error;
 use crate::checkpoint::{Checkpoint, Defect, Role, Shard, Store};
 use crate::results::Report;
+use crate::results::standing::Standing;
 use crate::scenario::Problems;
 use crate::study::{Asked, Progress, Runner};
 use serde::{Deserialize, Serialize};
@@ -81,6 +83,7 @@ pub(super) enum Part {
 
 pub(super) struct Session<'a> {
     pub entries: &'a [Entry],
+    pub baseline: Option<&'a Baseline>,
     pub asked: Asked,
     pub runner: Runner<'a>,
     pub store: Option<&'a Store>,
@@ -108,15 +111,59 @@ impl<'a> Session<'a> {
         self.store.map(|store| Checkpoint { store, role, design, alternative: 0 })
     }
 
-    /// None if some of the design's work is absent.
+    /// Simulates a design, and judges it by the baseline's objectives too. None if some of its work is absent.
     pub fn simulate(&mut self, design: usize, role: Role, asked: &Asked) -> Option<Report> {
-        let entry = &self.entries[design];
+        self.if_complete(|session| {
+            let mut report = session.run(design, role, asked);
+            session.hold_to_baseline(design, asked, &mut report);
+            report
+        })
+    }
+
+    /// `simulate` with only the design's own objectives.
+    pub fn screen(&mut self, design: usize, role: Role, asked: &Asked) -> Option<Report> {
+        self.if_complete(|session| session.run(design, role, asked))
+    }
+
+    fn if_complete(&mut self, work: impl FnOnce(&mut Self) -> Report) -> Option<Report> {
         let store = self.store;
-        (self.on_event)(Event::Design { title: &entry.title, number: design + 1, of: self.entries.len() });
         let absent = || store.map(|store| store.findings().absent);
         let before = absent();
-        self.runner.checkpoint = self.checkpoint(design, role);
-        let report = self.runner.run(&entry.design, asked);
+        let report = work(self);
         (absent() == before).then_some(report)
     }
+
+    fn run(&mut self, design: usize, role: Role, asked: &Asked) -> Report {
+        let entry = &self.entries[design];
+        (self.on_event)(Event::Design { title: &entry.title, number: design + 1, of: self.entries.len() });
+        self.runner.checkpoint = self.checkpoint(design, role);
+        let mut report = self.runner.run(&entry.design, asked);
+        if let Some(baseline) = self.baseline {
+            let overload = self.runner.unjudged_overload(&entry.design, asked, &report);
+            let leaves_out = baseline.left_out_of(&entry.design.scenario);
+            *standing(&mut report) = Standing { overload, leaves_out, ..Standing::default() };
+            report.interrupted |= self.is_stopped();
+        }
+        report
+    }
+
+    /// Follows `run` for the same design.
+    fn hold_to_baseline(&self, design: usize, asked: &Asked, report: &mut Report) {
+        let Some(baseline) = self.baseline else { return };
+        let Some(imposed) = baseline.imposed_on(&self.entries[design].design) else { return };
+        let mut judged = self.runner.judge_again(&imposed, asked);
+        let overload = self.runner.unjudged_overload(&imposed, asked, &judged);
+
+        let standing = standing(report);
+        standing.baseline_objectives = baseline.verdicts(&judged.objectives);
+        standing.overload = standing.overload.take().or(overload);
+        report.interrupted |= self.is_stopped();
+        judged.unsettled.retain(|trial| !report.unsettled.contains(trial));
+        report.unsettled.append(&mut judged.unsettled);
+        report.add_exceeded(judged.exceeded());
+    }
+}
+
+fn standing(report: &mut Report) -> &mut Standing {
+    &mut report.extension_mut().expect("the report of a study has an inventory").standing
 }

@@ -348,9 +348,18 @@ impl<'a> Study<'a> {
         // One thread holds one block at a time, which bounds the memory of a merge.
         let threads = if part == Part::Merge { 1 } else { self.threads };
         let asked = Asked { seed, trials, trial, only, threads, verdicts_only: false };
-        let session = &mut Session { entries: &designs.entries, asked, runner, store, part, stop: self.stop, on_event };
+        let session = &mut Session {
+            entries: &designs.entries,
+            baseline: designs.baseline.as_ref(),
+            asked,
+            runner,
+            store,
+            part,
+            stop: self.stop,
+            on_event,
+        };
         match (analysis, part) {
-            (Analysis::Optimize(_), _) => optimize::run(session, self.model, &designs.invalid),
+            (Analysis::Optimize(_), _) => optimize::run(session, &designs.invalid),
             (Analysis::Stress, _) => stress::run(session),
             (_, Part::Shard(shard)) => {
                 compare::run_shard(session, analysis, shard);

@@ -42,7 +42,7 @@ impl Inventory {
         let infrastructure = items.iter().map(|item| item.price.per_year * f64::from(item.units)).sum();
         // The checker allows one currency, and prices without any.
         let currency = items.iter().map(|item| item.price.currency.clone()).max();
-        inventory.cost = currency.map(|currency| Cost { currency, infrastructure, downtime: None, unpriced });
+        inventory.cost = currency.map(|currency| Cost { currency, infrastructure, unpriced, ..Cost::default() });
         inventory
     }
 }

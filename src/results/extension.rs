@@ -10,6 +10,7 @@
 use super::cut_set::CutSet;
 use super::exceeded::Exceeded;
 use super::note::Note;
+use super::standing::Standing;
 use super::target::Target;
 use super::timeline::TimelineEntry;
 use super::weakness::Weakness;
@@ -31,6 +32,10 @@ pub(crate) struct Extension {
     pub(super) weaknesses: BTreeMap<(String, String), Weakness>,
     /// By the message in `Report::exceeded_limits`.
     pub(super) exceeded: BTreeMap<String, Exceeded>,
+    /// Batch means of the cost of downtime, for paired comparisons. Not saved.
+    pub(super) cost_batches: Vec<f64>,
+    /// Saved only in the scorecard of the design.
+    pub standing: Standing,
 }
 
 /// The companion as a field of `Inventory`. Two designs of the same size and cost have equal inventories, so it is

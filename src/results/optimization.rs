@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 pub struct Optimization {
     /// By increasing infrastructure cost.
     pub candidates: Vec<Candidate>,
-    /// An index into `candidates`; none if no candidate passes.
+    /// An index into `candidates`; none if no candidate passes. Of designs whose costs are within sampling error of the
+    /// lowest, that with the cheapest infrastructure.
     pub best: Option<usize>,
     /// Combinations that are no valid scenario: each title with its first error.
     pub invalid: Vec<(String, String)>,
@@ -38,7 +39,7 @@ impl Optimization {
     pub fn cheaper(&self) -> impl DoubleEndedIterator<Item = &Candidate> + Clone {
         let limit = self.chosen().map(Candidate::rank);
         let simulated = self.candidates.iter().filter(|own| own.evaluation != Evaluation::Skipped);
-        simulated.filter(move |own| limit.is_none_or(|limit| own.rank() < limit))
+        simulated.filter(move |own| !own.scorecard.standing.tied && limit.is_none_or(|limit| own.rank() < limit))
     }
 
     /// Met if a design passes, and undecided if none does but one might with more trials.

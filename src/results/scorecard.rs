@@ -1,6 +1,7 @@
 //! The headline figures of a design: one line of a design table.
 
 use super::overload::FULL;
+use super::standing::Standing;
 use super::{Figure, Held, Inventory, Metric, Report, Row, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -29,21 +30,19 @@ pub struct Scorecard {
     /// The size of all user groups together, by unit. Empty in results saved before 0.4.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub demand: BTreeMap<String, f64>,
+    #[serde(flatten)]
+    pub(crate) standing: Standing,
 }
 
 impl Scorecard {
     /// Picks the headline figures from the report of one design.
     pub fn of(report: &Report) -> Self {
-        let is_kept = &report.standard_rows();
-        let counts = &|row: &Row| row.because.is_none() && is_kept(row) && !report.is_unjudged_disaster(row);
+        let counts = &counted_rows(report);
         let rows = |metric| report.rows.iter().filter(move |row| row.metric == metric && counts(row));
         let outages = |metric| rows(metric).filter(|row| row.feature.is_none()).cloned();
         let downtime = report.downtime();
         let judged: Vec<Figure> = report.objectives.iter().filter_map(|own| own.judged(&downtime)).collect();
         let is_judged = |row: &&Row| judged.iter().any(|own| own.id.measure.is_annual() && own.id.has_subject_of(row));
-        let brief = |own: &Verdict| Verdict { failures: Vec::from_iter(own.worst_case().cloned()), ..own.clone() };
-        let peaks = report.utilizations().filter(|(_, row)| counts(row));
-        let utilizations = peaks.map(|(value, row)| Row::new(&row.when, &row.of, Metric::Utilization, value, "1"));
         let mut demand = BTreeMap::new();
         rows(Metric::Count).for_each(|row| *demand.entry(row.unit.clone()).or_default() += row.value);
         Self {
@@ -53,11 +52,19 @@ impl Scorecard {
             recovery: worst(outages(Metric::TimeToRecover)),
             data_loss: worst(rows(Metric::DataLost).cloned()),
             disaster_data_loss: report.disaster_rows().next(),
-            utilization: worst(utilizations),
-            objectives: report.objectives.iter().map(brief).collect(),
+            utilization: Self::peak_utilization(report, |_| true),
+            objectives: report.objectives.iter().map(Verdict::brief).collect(),
             downtime,
             demand,
+            standing: report.extension().standing.clone(),
         }
+    }
+
+    /// The highest utilization of the pools with these names, in normal operation or in any failure or incident.
+    pub(crate) fn peak_utilization(report: &Report, is_included: impl Fn(&str) -> bool) -> Option<Row> {
+        let counts = counted_rows(report);
+        let peaks = report.utilizations().filter(|(_, row)| counts(row) && is_included(&row.of));
+        worst(peaks.map(|(value, row)| Row::new(&row.when, &row.of, Metric::Utilization, value, "1")))
     }
 
     /// Names the design in each of its figures.
@@ -77,27 +84,48 @@ impl Scorecard {
         self.utilization.as_ref().is_some_and(|row| row.value > FULL)
     }
 
-    /// Whether a pool is overloaded, and no utilization objective says what is acceptable.
+    /// Whether a pool is overloaded, and no utilization objective says what is acceptable for it.
     pub fn has_unjudged_overload(&self) -> bool {
-        self.is_overloaded() && !self.objectives.iter().any(|objective| objective.metric == Metric::Utilization)
+        self.unjudged_overload().is_some()
     }
 
-    /// Whether the design can be recommended: it meets every objective, without relying on overloaded servers.
+    /// Without a study of several designs, it is known only if there is no utilization objective at all.
+    pub(crate) fn unjudged_overload(&self) -> Option<&Row> {
+        let limits_load = self.objectives.iter().any(|objective| objective.metric == Metric::Utilization);
+        self.standing.overload.as_ref().or(self.utilization.as_ref().filter(|_| self.is_overloaded() && !limits_load))
+    }
+
+    /// Whether the design can be recommended: it meets its own objectives and the baseline's, without relying on
+    /// overloaded servers.
     pub fn passes(&self) -> bool {
-        self.verdict() == Some(Held::Met) && !self.has_unjudged_overload()
+        self.verdict() == Some(Held::Met) && !self.has_unjudged_overload() && self.unmet_of_baseline().next().is_none()
     }
 
-    /// Whether it has another design's objective, with a limit that is at least as strict.
+    /// Whether it has another design's objective, with the same measure and a limit that is at least as strict.
     pub(crate) fn enforces(&self, other: &Verdict) -> bool {
-        self.objectives
-            .iter()
-            .any(|own| (&own.name, own.metric) == (&other.name, other.metric) && own.limit <= other.limit)
+        self.objectives.iter().any(|own| {
+            let mut figures = own.figure.iter().zip(&other.figure);
+            (&own.name, own.metric) == (&other.name, other.metric)
+                && own.limit <= other.limit
+                && figures.all(|(own, other)| own.measure.covers(&other.measure, other.measure.only.as_deref()))
+        })
+    }
+
+    /// The baseline's objectives that it does not meet, if it has others.
+    pub(crate) fn unmet_of_baseline(&self) -> impl Iterator<Item = &Verdict> {
+        self.standing.baseline_objectives.iter().filter(|objective| objective.verdict != Held::Met)
     }
 
     /// The objectives that are not met.
     pub fn unmet(&self) -> impl Iterator<Item = &Verdict> {
         self.objectives.iter().filter(|objective| objective.verdict != Held::Met)
     }
+}
+
+/// A filter for the rows by which designs are compared.
+fn counted_rows(report: &Report) -> impl Fn(&Row) -> bool {
+    let is_kept = report.standard_rows();
+    move |row| row.because.is_none() && is_kept(row) && !report.is_unjudged_disaster(row)
 }
 
 /// The first of the highest.

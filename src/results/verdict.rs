@@ -112,6 +112,11 @@ impl Verdict {
             .then((self.limit / self.value).total_cmp(&(other.limit / other.value)))
     }
 
+    /// A copy with only the worst of its failures.
+    pub(crate) fn brief(&self) -> Self {
+        Self { failures: Vec::from_iter(self.worst_case().cloned()), ..self.clone() }
+    }
+
     pub(crate) fn worst_case(&self) -> Option<&FailureVerdict> {
         self.failures.iter().find(|own| Some(&own.when) == self.when.as_ref())
     }

@@ -66,7 +66,10 @@ fn scorecards(report: &Report) -> Vec<Vec<String>> {
 fn scorecard(title: &str, own: &Scorecard) -> Vec<Vec<String>> {
     let servers = own.inventory.iter().map(|size| Row::new("", "", Metric::Servers, size.servers.into(), "servers"));
     let cost = own.inventory.iter().flat_map(|size| &size.cost);
-    let cost = cost.map(|cost| Row::new("", "", Metric::Cost, cost.total(), &format!("{}/year", cost.currency)));
+    let cost = cost.map(|cost| Row {
+        interval: cost.downtime_interval.map(|(low, high)| (cost.infrastructure + low, cost.infrastructure + high)),
+        ..Row::new("", "", Metric::Cost, cost.total(), &format!("{}/year", cost.currency))
+    });
     let worst = [&own.unavailability, &own.recovery, &own.data_loss, &own.disaster_data_loss, &own.utilization];
     let figures = servers.chain(cost).chain(worst.into_iter().flatten().cloned()).map(|row| (row, None));
     let all = figures.chain(own.objectives.iter().map(|objective| (row(objective), Some(objective))));

@@ -14,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The most figures that are named as given up.
 const GIVEN_UP: usize = 3;
+/// The most designs that are named as tied, and the most things that a design is said to leave out.
+const NAMED: usize = 3;
 /// A search has no `--matters` in its result, so this is the least difference that it names, in seconds.
 const SEARCH_MATTERS: f64 = 60.0;
 
@@ -48,17 +50,46 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(best) = comparison.cheapest_passing() {
         let scorecard = best.scorecard.as_ref().expect("a design passes by its scorecard");
-        lines.push(choice(scorecard, &scorecards, &describe(&best.title, scorecard)));
+        let others = comparison.designs.iter().filter(|design| !std::ptr::eq(*design, best));
+        let tied = tied(others.filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))));
+        lines.push(choice(scorecard, &scorecards, &describe(&best.title, scorecard), &tied));
         lines.extend(tradeoff_in(comparison));
     } else if scorecards.iter().any(|own| own.verdict().is_some()) {
         lines.push(format!("{}.", none_passes(&scorecards)));
     }
+    lines.extend(only_by_own_objectives(comparison));
     lines.extend(unpriced(scorecards.into_iter()));
     lines
 }
 
-/// `Cheapest design that meets all objectives: NAME`, where `best` is the best of `all`.
-pub(super) fn choice(best: &Scorecard, all: &[&Scorecard], name: &str) -> String {
+/// Why the cheapest design that the table shows as passing is not recommended, if it is not.
+fn only_by_own_objectives(comparison: &Comparison) -> Option<String> {
+    let designs = comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
+    let shown_as_passing = designs.filter(|(_, own)| own.verdict() == Some(Held::Met));
+    let rank = |own: &Scorecard| own.inventory.as_ref().map(Inventory::rank);
+    let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
+    let cheaper = shown_as_passing.filter(|(_, own)| best.is_none_or(|best| rank(own) < rank(best)));
+    let unmet = cheaper.filter_map(|(title, own)| Some((rank(own), title, own.unmet_of_baseline().next()?)));
+    let (_, title, objective) = unmet.min_by_key(|(rank, ..)| *rank)?;
+    let obstacle = obstacle(&Report::default(), objective);
+    Some(format!("{} passes only its own objectives. By the baseline's: {obstacle}", terms::design(title)))
+}
+
+/// The names of those designs that tie for the lowest cost.
+fn tied<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Vec<String> {
+    designs.filter(|(_, own)| own.standing.tied).map(|(title, _)| terms::design(title).into()).collect()
+}
+
+/// `Cheapest design that meets all objectives: NAME`, where `best` is the best of `all`, and ties with those in `tied`.
+pub(super) fn choice(best: &Scorecard, all: &[&Scorecard], name: &str, tied: &[String]) -> String {
+    let name = match &best.standing.leaves_out[..] {
+        [] => name.to_owned(),
+        left_out => format!("{name}, which leaves out {}", some_of(left_out.iter().map(ToString::to_string), NAMED)),
+    };
+    if !tied.is_empty() {
+        let others = some_of(tied, NAMED);
+        return format!("Cheapest designs that meet all objectives, a tie within sampling error: {name} and {others}");
+    }
     let size = |design: &Scorecard| design.inventory.as_ref().map(Inventory::rank);
     let is_tie = all.iter().all(|other| size(other) == size(best));
     let superlative = match (is_tie, is_priced(best)) {
@@ -123,7 +154,7 @@ fn with_occasion(change: &Compared) -> String {
 /// `Against the baseline: 2 servers fewer. It gives up: presence 7 min → 27 min of downtime a year.`
 fn against(name: &str, baseline: &Scorecard, design: &Scorecard, given_up: &[String]) -> String {
     let size = match (&baseline.inventory, &design.inventory) {
-        (Some(before), Some(own)) => size_against(before, own),
+        (Some(before), Some(own)) => size_against(before, own, design.standing.cost_differs),
         _ => String::new(),
     };
     let given_up = match given_up {
@@ -133,18 +164,20 @@ fn against(name: &str, baseline: &Scorecard, design: &Scorecard, given_up: &[Str
     one_line(&format!("Against {name}: {size}. {given_up}."))
 }
 
-/// `2 servers fewer, $200 per year less`.
-fn size_against(baseline: &Inventory, design: &Inventory) -> String {
+/// `2 servers fewer, $200 per year less`. `cost_differs` is none if the costs have no sampling error.
+fn size_against(baseline: &Inventory, design: &Inventory, cost_differs: Option<bool>) -> String {
     let servers = match design.servers.abs_diff(baseline.servers) as usize {
         0 => "as many servers".into(),
         by if design.servers > baseline.servers => format!("{} more", plural(by, "server")),
         by => format!("{} fewer", plural(by, "server")),
     };
     let Some((before, cost)) = baseline.cost.as_ref().zip(design.cost.as_ref()) else { return servers };
+    let amount = |rise: f64| cost.format_within(rise.abs(), cost.margin().max(before.margin()));
     match cost.total() - before.total() {
         rise if rise.abs() < 0.5 => format!("{servers}, the same cost"),
-        rise if rise > 0.0 => format!("{servers}, {} per year more", cost.format(rise)),
-        rise => format!("{servers}, {} per year less", cost.format(rise.abs())),
+        _ if cost_differs == Some(false) => format!("{servers}, the same cost within sampling error"),
+        rise if rise > 0.0 => format!("{servers}, {} per year more", amount(rise)),
+        rise => format!("{servers}, {} per year less", amount(rise)),
     }
 }
 
@@ -200,7 +233,9 @@ pub(super) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement
     let mut statements: Vec<Statement> = Vec::new();
     if let Some(best) = search.chosen() {
         let so_far = if report.interrupted { " (so far)" } else { "" };
-        let outcome = choice(&best.scorecard, &simulated, &describe(&best.title, &best.scorecard));
+        let others = search.candidates.iter().filter(|own| !std::ptr::eq(*own, best));
+        let tied = tied(others.map(|own| (&own.title, &own.scorecard)));
+        let outcome = choice(&best.scorecard, &simulated, &describe(&best.title, &best.scorecard), &tied);
         statements.push((outcome + so_far).into());
         statements.extend(tradeoff(report).map(Statement::from));
         statements.push(next_cheaper(report, search, &best.scorecard));
@@ -237,21 +272,25 @@ fn next_cheaper(report: &Report, search: &Optimization, best: &Scorecard) -> Sta
 
 /// Why a design does not pass.
 fn obstacles(report: &Report, scorecard: &Scorecard) -> Vec<String> {
-    let worst_case = |when: &str| match Scope::of(when) {
-        Scope::Year => String::new(),
-        _ => format!("; worst case: {}", terms::failure(report, when)),
-    };
-    let mut obstacles = Vec::new();
-    for objective in scorecard.unmet() {
-        let (word, _) = terms::verdict(objective.verdict);
-        let when = objective.when.as_deref().map(worst_case).unwrap_or_default();
-        obstacles.push(format!("{word} {}: {}{when}", objective.name, result(report, objective)));
-    }
-    if let Some(peak) = scorecard.utilization.as_ref().filter(|_| scorecard.has_unjudged_overload()) {
+    let mut obstacles: Vec<String> = scorecard.unmet().map(|objective| obstacle(report, objective)).collect();
+    if let Some(peak) = scorecard.unjudged_overload() {
         let (word, _) = terms::OVERLOAD;
-        obstacles.push(format!("{word} {} at {}{}", peak.of, percent(peak.value), worst_case(&peak.when)));
+        obstacles.push(format!("{word} {} at {}{}", peak.of, percent(peak.value), worst_case(report, &peak.when)));
     }
     obstacles
+}
+
+fn obstacle(report: &Report, objective: &Verdict) -> String {
+    let (word, _) = terms::verdict(objective.verdict);
+    let when = objective.when.as_deref().map(|when| worst_case(report, when)).unwrap_or_default();
+    format!("{word} {}: {}{when}", objective.name, result(report, objective))
+}
+
+fn worst_case(report: &Report, when: &str) -> String {
+    match Scope::of(when) {
+        Scope::Year => String::new(),
+        _ => format!("; worst case: {}", terms::failure(report, when)),
+    }
 }
 
 /// How many designs each objective blocks, with its best result. Those that block every design come first.

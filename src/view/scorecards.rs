@@ -176,7 +176,7 @@ fn layout(
         let servers = own.inventory.as_ref().map(|inventory| count(inventory.servers.into()));
         // Without an annual estimate, the cost lacks that of downtime.
         let bound = if prices_downtime && own.unavailability.is_none() { "≥ " } else { "" };
-        let total = cost(own).map(|cost| format!("{bound}{}", cost.format(cost.total())));
+        let total = cost(own).map(|cost| format!("{bound}{}", cost.total_text()));
         let mut cells = vec![Cell::from(format!("  {}", terms::design(title)))];
         cells.push(servers.unwrap_or_default().into());
         cells.push(total.unwrap_or_default().into());
@@ -219,8 +219,8 @@ fn objectives(scorecard: &Scorecard, verdict: Held) -> String {
 pub(super) fn describe(title: &str, scorecard: &Scorecard) -> String {
     let Some(Inventory { servers, cost, .. }) = &scorecard.inventory else { return terms::design(title).into() };
     let cost = cost.iter().map(|cost| {
-        let downtime = cost.downtime.map(|downtime| format!(" including {} of downtime", cost.format(downtime)));
-        format!(", {} per year{}", cost.format(cost.total()), downtime.unwrap_or_default())
+        let downtime = cost.downtime_text().map(|downtime| format!(" including {downtime} of downtime"));
+        format!(", {} per year{}", cost.total_text(), downtime.unwrap_or_default())
     });
     format!("{} ({}{})", terms::design(title), plural(*servers as usize, "server"), cost.collect::<String>())
 }

@@ -47,8 +47,8 @@ pub fn inventory(report: &Report) -> Option<String> {
     let mut parts: Vec<String> =
         sizes.iter().filter(|(count, _)| *count > 0).map(|(count, noun)| plural(*count as usize, noun)).collect();
     if let Some(cost) = &inventory.cost {
-        parts.push(format!("{} per year", cost.format(cost.total())));
-        parts.extend(cost.downtime.map(|downtime| format!("of which downtime {}", cost.format(downtime))));
+        parts.push(format!("{} per year", cost.total_text()));
+        parts.extend(cost.downtime_text().map(|downtime| format!("of which downtime {downtime}")));
         parts.extend((!cost.unpriced.is_empty()).then(|| format!("no price for {}", cost.unpriced.join(", "))));
     }
     (!parts.is_empty()).then(|| one_line(&parts.join(", ")))

@@ -2,5 +2,6 @@
 
 mod capacity;
 mod optimize;
+mod winner;
 #[cfg(unix)]
 mod work_dir;

@@ -218,6 +218,11 @@ impl<'s> Goal<'s> {
         busiest
     }
 
+    /// The pools whose load it limits.
+    pub(crate) fn limited_pools(&self, system: &System) -> Vec<Service> {
+        if self.limits_load() { self.covered_pools(system) } else { Vec::new() }
+    }
+
     /// The services that the objective names, with their members at any depth; all services if it names none.
     fn covered_pools(&self, system: &System) -> Vec<Service> {
         let mut pools = self.data_services(system);

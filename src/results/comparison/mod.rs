@@ -4,15 +4,17 @@
 //! Random streams are keyed by component name, so designs share common random numbers and are compared in pairs.
 
 mod change;
+mod cost;
 mod design;
 mod difference;
 mod rule;
 mod table;
 
-use super::{Metric, Report, Scope, Scorecard};
+use super::{Metric, Report, Scope};
 use change::Importance;
 pub(super) use change::quantity;
 pub use change::{Change, Compared};
+pub(crate) use cost::CostEstimate;
 use design::DesignRows;
 pub use design::Summary;
 pub(super) use rule::Difference;
@@ -62,7 +64,24 @@ impl Comparison {
             changes.retain(|compared| compared.judged() != Judged::Same);
             comparison.changes.extend(changes);
         }
+        comparison.compare_costs(reports);
         comparison
+    }
+
+    /// Marks the designs that differ from the baseline in cost, and those that tie for the lowest.
+    pub(crate) fn compare_costs(&mut self, reports: &[(String, Report)]) {
+        assert_eq!(self.designs.len(), reports.len(), "each design has its report");
+        let costs: Vec<CostEstimate> = reports.iter().map(|(_, report)| CostEstimate::of(report)).collect();
+        let mut cheapest: Vec<usize> = (0..costs.len()).filter(|&own| self.can_win(&self.designs[own])).collect();
+        if let Some(lowest) = CostEstimate::lowest(cheapest.iter().map(|&own| &costs[own])) {
+            cheapest.retain(|&own| costs[own].matches(lowest));
+        }
+        let is_tie = CostEstimate::is_tie(cheapest.iter().map(|&own| &costs[own]));
+        for (index, design) in self.designs.iter_mut().enumerate() {
+            let Some(scorecard) = &mut design.scorecard else { continue };
+            scorecard.standing.tied = is_tie && cheapest.contains(&index);
+            scorecard.standing.cost_differs = costs[0].differs(&costs[index]);
+        }
     }
 
     /// A failure or a pool that only one design has cannot be compared directly, but may be that design's worst case.
@@ -104,19 +123,28 @@ impl Comparison {
         }
     }
 
-    /// The cheapest design that passes; without prices, the one with the fewest servers.
+    /// The cheapest design that passes, also by the baseline's objectives; without prices, the one with the fewest
+    /// servers. Of designs whose costs are within sampling error of the lowest, that with the cheapest infrastructure.
     pub fn cheapest_passing(&self) -> Option<&Summary> {
-        // A design cannot win by removing or relaxing one of the baseline's objectives, unless a sweep asks for it.
-        let required = &self.designs.first()?.scorecard.as_ref()?.objectives;
-        let is_judged = |scorecard: &Scorecard| required.iter().all(|objective| scorecard.enforces(objective));
-        let ranked = self.designs.iter().filter_map(|design| {
-            let scorecard = design
-                .scorecard
-                .as_ref()
-                .filter(|scorecard| scorecard.passes() && (!design.settings.is_empty() || is_judged(scorecard)))?;
-            Some((scorecard.inventory.as_ref()?.rank(), design))
+        let ranked = self.designs.iter().filter(|design| self.can_win(design)).filter_map(|design| {
+            let scorecard = design.scorecard.as_ref()?;
+            let inventory = scorecard.inventory.as_ref()?;
+            let is_tied = scorecard.standing.tied;
+            Some(((!is_tied, if is_tied { inventory.infrastructure_rank() } else { inventory.rank() }), design))
         });
         ranked.min_by_key(|(rank, _)| *rank).map(|(_, design)| design)
+    }
+
+    fn can_win(&self, design: &Summary) -> bool {
+        let Some((first, own)) = self.designs[0].scorecard.as_ref().zip(design.scorecard.as_ref()) else {
+            return false;
+        };
+        // A study judges each design by the baseline's objectives, and the first design of a sweep is not its baseline.
+        // Results of earlier releases, and reports that a caller compares, have only their own verdicts.
+        let is_judged = !own.standing.baseline_objectives.is_empty()
+            || !design.settings.is_empty()
+            || first.objectives.iter().all(|objective| own.enforces(objective));
+        own.passes() && is_judged
     }
 
     /// The scenario paths whose values differ among the designs of a sweep.

@@ -81,6 +81,11 @@ impl FileOrder {
         &self.extension
     }
 
+    /// Takes the newer keys of another scenario's objectives in place of its own.
+    pub(super) fn adopt_objectives(&mut self, other: &Self) {
+        self.extension.objectives.clone_from(&other.extension.objectives);
+    }
+
     /// The entries of the map at a path, such as `["links"]` or `["services", "db", "copies"]`, in file order.
     pub(crate) fn sorted<'m, T>(&self, path: &[&str], map: &'m BTreeMap<String, T>) -> Vec<(&'m String, &'m T)> {
         self.names.sorted(path, map)

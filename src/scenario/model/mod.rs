@@ -139,6 +139,12 @@ impl Scenario {
         }
     }
 
+    /// Replaces all objectives by those of another scenario.
+    pub(crate) fn adopt_objectives(&mut self, other: &Self) {
+        self.objectives.clone_from(&other.objectives);
+        self.order.adopt_objectives(&other.order);
+    }
+
     /// Puts the members that `split` implies into file order.
     pub(super) fn order_split_members(&mut self) {
         for (name, service) in self.services.iter_mut().filter(|(_, service)| !service.split.is_empty()) {

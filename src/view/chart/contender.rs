@@ -6,7 +6,7 @@ use crate::ordering::SharedSort;
 use crate::phrase::{one_line, plural};
 use crate::results::amount::{percent, yearly};
 use crate::results::series::Series;
-use crate::results::{Comparison, Figure, Held, Metric, Scorecard, Summary};
+use crate::results::{Comparison, Cost, Figure, Held, Metric, Scorecard, Summary};
 use crate::view::{recommendation, scorecards, terms};
 use plotters::style::RGBColor;
 
@@ -42,6 +42,11 @@ impl<'a> Contender<'a> {
         comparison.designs.iter().zip(comparison.scorecards()).map(contender).collect()
     }
 
+    /// Whether it is the best, or ties with that.
+    pub fn is_cheapest(&self) -> bool {
+        self.is_best || self.card.standing.tied
+    }
+
     /// The verdict in a word, which is empty without objectives, and its color.
     pub fn status(&self) -> (&'static str, RGBColor) {
         let status = scorecards::status(&self.card).or(self.verdict.map(terms::verdict));
@@ -49,7 +54,7 @@ impl<'a> Contender<'a> {
     }
 
     pub fn cost(&self) -> Option<String> {
-        self.card.inventory.as_ref()?.cost.as_ref().map(|cost| cost.format(cost.total()))
+        self.card.inventory.as_ref()?.cost.as_ref().map(Cost::total_text)
     }
 
     /// The cost, or without prices the number of servers.
@@ -134,7 +139,8 @@ pub(super) fn caption(series: &Series) -> String {
 pub(super) fn headline(designs: &[Contender], name: impl Fn(&Contender) -> String) -> String {
     let cards = cards(designs);
     if let Some(best) = designs.iter().find(|design| design.is_best) {
-        return recommendation::choice(&best.card, &cards, &name(best));
+        let tied = designs.iter().filter(|design| design.is_cheapest() && !design.is_best).map(&name);
+        return recommendation::choice(&best.card, &cards, &name(best), &tied.collect::<Vec<_>>());
     }
     if designs.iter().all(|design| design.verdict.is_some()) {
         return recommendation::none_passes(&cards).into();

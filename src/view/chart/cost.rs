@@ -202,7 +202,7 @@ fn scatter(plot: &mut Plot, series: &Series, designs: &[Contender], xs: &[Option
         if let Some((low, high)) = own.figure.interval.filter(|_| series.measure.is_annual()) {
             plot.whisker((point.0, low.max(f64::MIN_POSITIVE)), (point.0, high), color)?;
         }
-        if design.is_best {
+        if design.is_cheapest() {
             plot.chart.draw_series(
                 [(10, INK), (8, WHITE)].map(|(radius, color)| Circle::new(point, radius, color.filled())),
             )?;
@@ -210,7 +210,7 @@ fn scatter(plot: &mut Plot, series: &Series, designs: &[Contender], xs: &[Option
         plot.dot(point, color)?;
     }
     points.iter().rev().filter(|(.., design)| is_detailed(design)).try_for_each(|&(point, own, design)| {
-        let letters = Letters { bold: design.is_best, ..NOTE };
+        let letters = Letters { bold: design.is_cheapest(), ..NOTE };
         match design.size().filter(|_| design.is_best) {
             Some(size) => {
                 let text = format!("{} ({size})", letters.name(&design.title, 760.0));

@@ -58,7 +58,8 @@ fn table(designs: &[Contender], columns: &[Column]) -> Rows {
     let mut costs = Vec::new();
     let mut verdicts = Vec::new();
     for design in designs {
-        let plain = |text: Option<String>| Cell { text: text.unwrap_or_default(), color: INK, bold: design.is_best };
+        let plain =
+            |text: Option<String>| Cell { text: text.unwrap_or_default(), color: INK, bold: design.is_cheapest() };
         servers.push(plain(design.card.inventory.as_ref().map(|inventory| inventory.servers.to_string())));
         costs.push(plain(design.cost()));
         let (word, color) = design.status();
@@ -74,5 +75,5 @@ fn figure(design: &Contender, column: &Column, point: Option<&Point>) -> Cell {
         None | Some(Held::Met) => INK,
         verdict => palette::of_verdict(verdict),
     };
-    Cell { text, color, bold: design.is_best }
+    Cell { text, color, bold: design.is_cheapest() }
 }

@@ -24,7 +24,7 @@ pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contende
         let (word, color) = design.status();
         plot.bar(corners(index), color.mix(0.25))?;
         plot.chart.draw_series([Rectangle::new(corners(index), WHITE.stroke_width(2))])?;
-        let letters = Letters { bold: design.is_best, color: INK, ..NOTE };
+        let letters = Letters { bold: design.is_cheapest(), color: INK, ..NOTE };
         let figure = series.points[index].as_ref().map(|point| terms::amount(&point.figure));
         let lines = [Some(word.to_owned()), figure, design.size()].into_iter().flatten();
         let lines = lines.filter(|line| !line.is_empty() && letters.width(line) + 6.0 <= width);

@@ -1,0 +1,148 @@
+//! What the baseline of a study asks of every other design.
+//!
+//! Objectives are not compared option by option. A design whose objectives differ in any way is simulated again with
+//! those of the baseline.
+
+use crate::checkpoint::digest_of;
+use crate::ordering::CollectTree;
+use crate::record::Goal;
+use crate::results::Verdict;
+use crate::results::standing::LeftOut;
+use crate::scenario::model::{Map, Objective};
+use crate::scenario::{Design, Scenario, without_place};
+use crate::sim::system::{Component, System};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) struct Baseline {
+    scenario: Scenario,
+    system: System,
+}
+
+impl Baseline {
+    pub fn new(design: &Design) -> Self {
+        Self { scenario: design.scenario.clone(), system: System::new(&design.scenario) }
+    }
+
+    /// A design with those of the baseline's objectives whose subject it has. None if its own objectives ask the same.
+    pub fn imposed_on(&self, design: &Design) -> Option<Design> {
+        if self.is_enforced_by(&design.scenario) {
+            return None;
+        }
+        let mut imposed = design.clone();
+        for scenario in std::iter::once(&mut imposed.scenario).chain(&mut imposed.guesses) {
+            scenario.adopt_objectives(&self.scenario);
+            scenario.objectives.retain(|_, own| own.of().is_none_or(|name| has_subject(&design.scenario, name)));
+        }
+        Some(imposed)
+    }
+
+    /// A verdict for each objective: one of `judged`, or else untested.
+    pub fn verdicts(&self, judged: &[Verdict]) -> Vec<Verdict> {
+        let verdict =
+            |goal: &Goal| judged.iter().find(|own| own.name == goal.name).map_or(goal.untested(), Verdict::brief);
+        Goal::all(&self.scenario, &self.system).iter().map(verdict).collect()
+    }
+
+    /// What the baseline has to serve or to withstand, and another scenario does not.
+    pub fn left_out_of(&self, other: &Scenario) -> Vec<LeftOut> {
+        let own = &self.scenario;
+        let system = System::new(other);
+        let mut all = Vec::new();
+        for users in &self.system.kinds {
+            let name = users.name.clone();
+            let profile = |scenario: &Scenario| scenario.users.get(&users.name).map(|own| digest_of(&own.demand));
+            let is_less_busy = |demand: &Option<_>| demand.is_some() && profile(own) != profile(other);
+            match system.kinds.iter().find(|same| same.name == name).zip(other.users.get(&name)) {
+                None => all.push(LeftOut::Users { name }),
+                Some((same, stated)) if same.count < users.count || is_less_busy(&stated.demand) => {
+                    all.push(LeftOut::Demand { name })
+                }
+                Some(_) => {}
+            }
+        }
+        all.extend(missing(&own.features, &other.features).map(|name| LeftOut::Feature { name }));
+        for (name, events) in &own.incidents {
+            let name = name.clone();
+            match other.incidents.get(&name) {
+                None => all.push(LeftOut::Incident { name }),
+                Some(same) if digest_of(same) != digest_of(events) => all.push(LeftOut::IncidentEvents { name }),
+                Some(_) => {}
+            }
+        }
+        all.extend(self.missing_modes(other, &system));
+        all.extend(missing(&own.bad_releases, &other.bad_releases).map(|name| LeftOut::BadRelease { name }));
+        all.extend(missing(&own.maintenance, &other.maintenance).map(|name| LeftOut::Maintenance { name }));
+        all
+    }
+
+    /// A further utilization objective could lift the limit of 100% from a pool that the baseline does not cover.
+    fn is_enforced_by(&self, other: &Scenario) -> bool {
+        let own = &self.scenario;
+        let is_same = |(name, objective)| other.objectives.get(name).map(digest_of) == Some(digest_of(objective));
+        let mut further = other.objectives.iter().filter(|(name, _)| !own.objectives.contains_key(*name));
+        own.objectives.iter().all(is_same)
+            && own.extension().objectives == other.extension().objectives
+            && !further.any(|(_, objective)| matches!(objective, Objective::Utilization(_)))
+    }
+
+    /// A component that only the baseline has takes its failure modes with it, which is a matter of design.
+    fn missing_modes(&self, other: &Scenario, system: &System) -> Vec<LeftOut> {
+        let others = failure_modes(other, system);
+        let mut all = Vec::new();
+        for (owner, modes) in failure_modes(&self.scenario, &self.system) {
+            let Some(kept) = others.get(&owner) else { continue };
+            let left_out = |name: &&str| LeftOut::FailureMode { name: (*name).into(), of: owner.name().into() };
+            all.extend(modes.difference(kept).map(left_out));
+        }
+        all
+    }
+}
+
+/// What has failure modes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Owner<'a> {
+    Service(&'a str),
+    Place(&'a str),
+    Link(&'a str),
+}
+
+impl<'a> Owner<'a> {
+    fn name(self) -> &'a str {
+        let (Self::Service(name) | Self::Place(name) | Self::Link(name)) = self;
+        name
+    }
+}
+
+/// The names of the failure modes of each service with instances, each place and each link, and of service-wide outages.
+fn failure_modes<'a>(scenario: &'a Scenario, system: &'a System) -> BTreeMap<Owner<'a>, BTreeSet<&'a str>> {
+    let mut all: BTreeMap<Owner, BTreeSet<&str>> = BTreeMap::new();
+    for service in system.services.iter().filter(|service| !service.instances.is_empty()) {
+        let outages = scenario.services.get(&service.name).into_iter().flat_map(|own| own.outages.keys());
+        all.insert(Owner::Service(&service.name), outages.map(String::as_str).collect_tree());
+    }
+    all.extend(system.places.iter().map(|place| (Owner::Place(&place.name), BTreeSet::new())));
+    all.extend(system.links.iter().map(|link| (Owner::Link(&link.name), BTreeSet::new())));
+    for part in &system.parts {
+        let owner = match part.what {
+            Component::Instance(instance) => {
+                Owner::Service(&system.services[system.service_of(instance) as usize].name)
+            }
+            Component::Place(place) => Owner::Place(&system.places[place as usize].name),
+            Component::Link(link) => Owner::Link(&system.links[link as usize].name),
+            Component::Work(_) | Component::Release(_) => continue,
+        };
+        all.entry(owner).or_default().insert(&system.modes[part.mode as usize].name);
+    }
+    all
+}
+
+/// Whether a scenario has a user group, feature or service of this name.
+fn has_subject(scenario: &Scenario, name: &str) -> bool {
+    scenario.users.contains_key(name)
+        || scenario.features.contains_key(name)
+        || scenario.services.keys().any(|service| service == name || without_place(service) == name)
+}
+
+fn missing<T>(own: &Map<T>, other: &Map<T>) -> impl Iterator<Item = String> {
+    own.keys().filter(|name| !other.contains_key(*name)).cloned()
+}

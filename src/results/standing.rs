@@ -1,0 +1,74 @@
+//! What a study of several designs knows about one of them, beyond its own verdicts.
+
+use super::{Row, Verdict};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Its members are saved beside those of a scorecard.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Standing {
+    /// The highest utilization above capacity of any pool that no objective covers, refused users included.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<Row>,
+    /// Its verdicts by the objectives of the baseline. Empty if it has all of them as its own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub baseline_objectives: Vec<Verdict>,
+    /// What the baseline has to withstand or to serve, and this design does not.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leaves_out: Vec<LeftOut>,
+    /// Whether it is one of several passing designs whose costs are within sampling error of the lowest.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub tied: bool,
+    /// Whether its cost differs significantly from the baseline's; none if neither has a cost of downtime.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cost_differs: Option<bool>,
+}
+
+/// Something that objectives cover in the baseline, but not in another design.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub(crate) enum LeftOut {
+    Users {
+        name: String,
+    },
+    /// The user group is smaller, or has another demand profile.
+    Demand {
+        name: String,
+    },
+    Feature {
+        name: String,
+    },
+    Incident {
+        name: String,
+    },
+    /// The incident has other events.
+    IncidentEvents {
+        name: String,
+    },
+    /// `of` is a service, place or link that both designs have.
+    FailureMode {
+        name: String,
+        of: String,
+    },
+    BadRelease {
+        name: String,
+    },
+    Maintenance {
+        name: String,
+    },
+}
+
+impl fmt::Display for LeftOut {
+    fn fmt(&self, to: &mut fmt::Formatter) -> fmt::Result {
+        match self {
+            Self::Users { name } => write!(to, "the users {name}"),
+            Self::Demand { name } => write!(to, "part of the users {name}"),
+            Self::Feature { name } => write!(to, "the feature {name}"),
+            Self::Incident { name } => write!(to, "the incident {name}"),
+            Self::IncidentEvents { name } => write!(to, "the baseline's version of the incident {name}"),
+            Self::FailureMode { name, of } => write!(to, "the failure mode {name} of {of}"),
+            Self::BadRelease { name } => write!(to, "the bad release {name}"),
+            Self::Maintenance { name } => write!(to, "the maintenance {name}"),
+        }
+    }
+}
