@@ -28,6 +28,7 @@ mod phases;
 mod placement;
 mod plan;
 mod products;
+mod reference;
 mod routing;
 mod runbooks;
 mod sources;

@@ -1,0 +1,282 @@
+//! Small scenarios whose right verdicts follow from arithmetic, and in which one usual failure stands for no other.
+
+use super::fault::differs;
+use super::week::{DAY, HOUR, MINUTE};
+use crate::support::{model, study_mean_times};
+use hadr::results::{Held, Verdict};
+use hadr::{Parameter, Study};
+
+/// The mean of the default repair time of a server.
+const REPAIR: f64 = 5.9 * HOUR;
+
+/// The verdict on the only objective, with random trials.
+fn with_random_trials(scenario: &str) -> Verdict {
+    let model = model(scenario);
+    let report = Study::new(&model).trials(1).without_annual_estimate().threads(1).run().expect("a report");
+    report.objectives[0].clone()
+}
+
+/// Asserts that the objective is missed with this mean-time value, and is missed in random trials too.
+#[track_caller]
+fn assert_missed_with(scenario: &str, expected: f64) {
+    let verdict = &study_mean_times(&model(scenario)).objectives[0];
+    // A recovery ends when a health check admits the server, a few seconds after its repair.
+    let slack = if verdict.unit == "s" { MINUTE } else { 0.0 };
+    let is_expected = !differs(verdict.value, verdict.value.clamp(expected, expected + slack));
+    assert!(is_expected, "expected {expected}: {verdict:?}");
+    assert_eq!(verdict.verdict, Held::Missed);
+    assert_missed_at_random(scenario);
+}
+
+#[track_caller]
+fn assert_missed_at_random(scenario: &str) -> Verdict {
+    let verdict = with_random_trials(scenario);
+    assert_eq!(verdict.verdict, Held::Missed, "{verdict:?}");
+    verdict
+}
+
+/// Without web/4, all 4,000 users reach api@a, which has 2 × 2,000. Without web/1, it has two thirds of them.
+#[test]
+fn the_only_instance_of_a_site_differs_from_the_others() {
+    let scenario = "
+        hadr: 1
+        places: [a, b]
+        services:
+          web: {instances: {a: 3, b: 1}, needs: api}
+          api: {in_each: [a, b], instances: 2, capacity_each: 2000 users, failures: {}}
+        users: {all: {count: 4000, enter: web}}
+        objectives: {headroom: {utilization: {at_most: 80%, of: api, after: instance}}}";
+    assert_missed_with(scenario, 1.0);
+    assert_eq!(with_random_trials(scenario).when.as_deref(), Some("instance web/4"));
+}
+
+/// db/1 leads two of the four partitions, and a third if db/3 fails: 75%. The margin is 60% / 75% - 1.
+#[test]
+fn members_differ_by_their_partitions() {
+    let scenario = "
+        hadr: 1
+        services:
+          db: {instances: 3, capacity_each: 1000 users, failover: {voters: managed, partitions: {count: 4, copies: 2}}}
+        users: {staff: {count: 1000, enter: db}}
+        objectives: {headroom: {utilization: 60%}}";
+    assert_missed_with(scenario, 0.75);
+    let report = Study::new(&model(scenario)).trials(0).threads(1).capacity(0.0, 1).expect("a report");
+    let margin = report.capacity.and_then(|capacity| capacity.pools[0].headroom.as_ref()?.margin).expect("a margin");
+    assert!((margin + 0.2).abs() < 1e-3, "{margin}");
+}
+
+/// The shop reaches only web/3, so it waits for that repair.
+#[test]
+fn instances_differ_by_who_reaches_them() {
+    let scenario = "
+        hadr: 1
+        places: [hq, branch, shop]
+        links:
+          trunk: {between: [hq, branch], transit: false}
+          spur: {between: [branch, shop], transit: false}
+        services: {web: {instances: {hq: 2, branch: 1}}}
+        users: {clerks: {count: 100, enter: web, in: shop}}
+        objectives: {back: {rto: {at_most: 5 min, after: instance}}}";
+    assert_missed_with(scenario, REPAIR);
+}
+
+/// The primary steps down within 30 s of losing its only voter, and returns within 30 s of that repair.
+#[test]
+fn a_voter_differs_from_the_other_instances() {
+    let scenario = "
+        hadr: 1
+        services:
+          store: {instances: 3}
+          db: {instances: 2, failover: {like: patroni, voters: store/3}}
+        users: {all: {count: 100, enter: db}}
+        objectives: {back: {rto: {at_most: 5 min, after: instance}}}";
+    assert_missed_with(scenario, REPAIR - 30.0);
+}
+
+/// Users report the failure after 2 h, long before the monthly test, and the repair takes 10 min.
+#[test]
+fn a_hidden_failure_lasts_until_it_is_found_and_repaired() {
+    let scenario = "
+        hadr: 1
+        services: {erp: {failures: {hang: {mtbf: 1 year, mttr: 10 min, tested: 1 month}}, reported_after: 2 h}}
+        users: {staff: {count: 100, enter: erp}}
+        objectives: {back: {rto: 1 h}}";
+    assert_missed_with(scenario, 2.0 * HOUR + 10.0 * MINUTE);
+}
+
+#[test]
+fn every_failure_mode_counts_in_any_order() {
+    let reboot = "reboot: {mtbf: 1 year, mttr: 5 min}";
+    let board = "board: {mtbf: 1 month, mttr: 2 days}";
+    for modes in [[reboot, board], [board, reboot]] {
+        let scenario = "
+            hadr: 1
+            services: {erp: {failures: {MODES}}}
+            users: {staff: {count: 100, enter: erp}}
+            objectives: {back: {rto: 1 h}}";
+        assert_missed_with(&scenario.replace("MODES", &modes.join(", ")), 2.0 * DAY);
+    }
+}
+
+/// With a median of 1 h and a mean of 3 h, σ = √(2 ln 3) = 1.48. So 1 - Φ(ln 4 / σ) = 17% of the repairs take over 4 h,
+/// and the 95th percentile is exp(1.645 σ) = 11.5 h. With a median of 2 h and a 95th percentile of 12 h, σ = ln 6 / 1.645
+/// = 1.09, and 1 - Φ(ln 2 / σ) = 26% do, although the mean is 3.6 h.
+#[test]
+fn repair_times_are_drawn() {
+    for (mttr, percentile) in [("{median: 1 h, mean: 3 h}", 11.5 * HOUR), ("{median: 2 h, p95: 12 h}", 12.0 * HOUR)] {
+        let scenario = "
+            hadr: 1
+            services: {erp: {mtbf: 1 year, mttr: {lognormal: MTTR}}}
+            users: {staff: {count: 100, enter: erp}}
+            objectives: {back: {rto: 4 h}}
+            study: {incidents: {trials: 2000}}";
+        let model = model(&scenario.replace("MTTR", mttr));
+        assert_eq!(study_mean_times(&model).objectives[0].verdict, Held::Met);
+        let report = Study::new(&model).without_annual_estimate().threads(1).run().expect("a report");
+        let verdict = &report.objectives[0];
+        assert_eq!(verdict.verdict, Held::Missed);
+        // In 2,000 trials, the logarithm of this percentile has a standard error of 0.047 σ, or at most 0.07.
+        assert!((verdict.value / percentile).ln().abs() < 4.0 * 0.07, "{verdict:?}");
+    }
+}
+
+/// Off duty, the operator needs 15 min and a call-in with σ = ln 6 / 1.645 = 1.09. That exceeds 100 min in
+/// 1 - Φ(ln(85 / 20) / σ) = 9% of the trials. Only 37% of the drawn repairs take that long, which would leave 3%.
+#[test]
+fn short_drawn_repairs_do_not_hide_a_slow_failover() {
+    for repair in ["", ", repair: on-call"] {
+        let scenario = "
+            hadr: 1
+            services: {db: {instances: 2, failover: {decided_by: dba}REPAIR}}
+            people: {dba: {hours: Mon-Fri 08:00-18:00, call_in: {lognormal: {median: 20 min, p95: 2 h}}}}
+            users: {staff: {count: 100, enter: db}}
+            objectives: {back: {rto: 100 min}}
+            incidents: {night: {at: Sat 03:00, crash: db/1}}";
+        assert_missed_at_random(&scenario.replace("REPAIR", repair));
+    }
+}
+
+/// At night two servers carry 34% of 4,000 users. If one fails just before 06:00, the other meets 48% of them before a
+/// new server is up: 1,920 users on a server for 1,000.
+#[test]
+fn an_autoscaled_pool_is_weakest_before_demand_rises() {
+    let scenario = "
+        hadr: 1
+        services: {web: {instances: 2, capacity_each: 1000 users, autoscale: {max: 12, target: 70%}}}
+        users:
+          customers:
+            count: 4000
+            enter: web
+            demand:
+              base: 34%
+              periods: [{hours: 06:00-22:00, level: 48%}, {hours: 07:00-21:00, level: 70%}, {hours: 08:00-20:00}]
+        objectives: {headroom: {utilization: {at_most: 100%, after: instance}}}";
+    assert_missed_with(scenario, 1.92);
+}
+
+/// Off duty, 1 - Φ(ln(45 / 20) / 1.09) = 23% of the call-ins take over the 45 min that the operator's 15 min leave. On
+/// duty, every failover takes 15 min.
+#[test]
+fn a_slow_call_in_counts_unless_the_hours_exclude_it() {
+    let scenario = "
+        hadr: 1
+        services: {db: {instances: 2, failover: {decided_by: dba}}}
+        people: {dba: {hours: Mon-Fri 08:00-18:00, call_in: {lognormal: {median: 20 min, p95: 2 h}}}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {back: {rto: {at_most: 1 h}}}";
+    assert_missed_at_random(scenario);
+    let on_duty = scenario.replace("at_most: 1 h", "at_most: 1 h, hours: Mon-Fri 08:00-17:00");
+    assert_eq!(with_random_trials(&on_duty).verdict, Held::Met);
+}
+
+/// The call-in takes 2 h, and the operator 15 min.
+#[test]
+fn a_failure_can_begin_off_duty() {
+    let scenario = "
+        hadr: 1
+        services: {db: {instances: 2, failover: {decided_by: dba}}}
+        people: {dba: {hours: Mon-Fri 09:00-17:00, call_in: 2 h}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {back: {rto: {at_most: 1 h, confidence: 99%}}}";
+    assert_missed_with(scenario, 2.0 * HOUR + 15.0 * MINUTE);
+}
+
+/// Both groups are at work from 14:00 to 17:00: 6,000 users on one server for 4,000.
+#[test]
+fn the_worst_time_is_when_the_groups_of_a_failover_overlap() {
+    let scenario = "
+        hadr: 1
+        places: [eu, us]
+        services: {web: {in_each: [eu, us], capacity_each: 4000 users}}
+        users:
+          europe:
+            {count: 3000, enter: web@eu, fallback: web@us, demand: {base: 10%, periods: [Mon-Fri 07:00-17:00]}}
+          america:
+            {count: 3000, enter: web@us, fallback: web@eu, demand: {base: 10%, periods: [Mon-Fri 14:00-23:00]}}
+        objectives: {headroom: {utilization: {at_most: 100%, after: instance, of: web@us}}}";
+    assert_missed_with(scenario, 1.5);
+}
+
+/// On Thursday, a and b have 2,700 users each, and either has room for 4,000. The overall peak is on Saturday.
+#[test]
+fn an_unrelated_user_group_does_not_move_the_worst_time() {
+    let scenario = "
+        hadr: 1
+        places: [a, b, c]
+        services:
+          web: {in_each: {a: {instances: 4}, b: {instances: 4}, c: {instances: 12}}, capacity_each: 1000 users}
+        users:
+          first:
+            count: 3000
+            enter: web@a
+            fallback: web@b
+            demand: {base: 10%, periods: [Mon 09:00-17:00, {hours: Thu 09:00-17:00, level: 90%}]}
+          second:
+            count: 3000
+            enter: web@b
+            fallback: web@a
+            demand: {base: 10%, periods: [Tue 09:00-17:00, {hours: Thu 09:00-17:00, level: 90%}]}
+          weekend: {count: 9000, enter: web@c, demand: {base: 10%, periods: [Sat 09:00-17:00]}}
+        objectives: {headroom: {utilization: {at_most: 100%, after: site}}}";
+    assert_missed_with(scenario, 1.35);
+}
+
+/// The primary and then the new primary need two promotions: 1 - 0.965² = 6.9% of the trials take 2 h, and 5% may.
+#[test]
+fn a_pair_gets_random_trials_even_if_its_mean_times_are_no_worse() {
+    let scenario = "
+        hadr: 1
+        services:
+          db: {instances: 3, failover: {voters: managed, promotion: {duration: 30 s, success: 96.5%, else: 2 h}}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {any two: {rto: {at_most: 10 min, failures: 2}}}";
+    assert_eq!(study_mean_times(&model(scenario)).objectives[0].verdict, Held::Met);
+    assert_missed_at_random(scenario);
+}
+
+/// The server is down for four days, whether or not anybody is at work.
+#[test]
+fn the_clock_of_an_rto_runs_without_demand() {
+    for base in ["0%", "0.5%", "5%"] {
+        let scenario = "
+            hadr: 1
+            services: {files: {mtbf: 3 years, mttr: 4 days}}
+            users: {staff: {count: 25, enter: files, demand: {base: BASE, periods: [Mon-Fri 09:00-17:00]}}}
+            objectives: {back in a day: {rto: 1 day}}";
+        assert_missed_with(&scenario.replace("BASE", base), 4.0 * DAY);
+    }
+}
+
+/// 1,800 users are offered to the one server that remains. Of three servers, two remain at 90%.
+#[test]
+fn utilization_includes_refused_users() {
+    let scenario = "
+        hadr: 1
+        services: {web: {instances: 2, capacity_each: 1000 users, overload: refuse}}
+        users: {staff: {count: 1800, enter: web}}
+        objectives: {n+1: {utilization: 100%}}";
+    assert_missed_with(scenario, 1.8);
+    let sizes = [Parameter::new("services.web.instances", 2..=4)];
+    let report = Study::new(&model(scenario)).without_annual_estimate().threads(1).optimize(&sizes).expect("a report");
+    assert_eq!(report.optimization.expect("a search").chosen().map(|design| &*design.title), Some("web=3"));
+}

@@ -1,0 +1,132 @@
+//! Everything that can happen to a system, and the kinds by which `after` and `then` select it.
+
+use hadr::results::Kind;
+use hadr::scenario::Scenario;
+use hadr::sim::system::{Component, Instance, Part, Place, System};
+
+/// What begins at one time.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Cause {
+    /// A component fails in one of its failure modes, or a bad release is deployed.
+    Mode(Part),
+    /// A site is destroyed, although none of its failure modes says so.
+    Disaster(Place),
+    /// A round of the maintenance with this index.
+    Maintenance(u32),
+    Incident(String),
+}
+
+#[derive(Clone, Debug)]
+pub struct Step {
+    pub cause: Cause,
+    /// In seconds since Monday 00:00.
+    pub at: f64,
+    pub kinds: Vec<Kind>,
+}
+
+/// What one trial simulates.
+#[derive(Clone, Debug)]
+pub enum Case {
+    /// A week without failures.
+    Normal,
+    Single(Step),
+    /// The second begins before the first is over.
+    Pair(Step, Step),
+}
+
+impl Case {
+    pub fn steps(&self) -> Vec<&Step> {
+        match self {
+            Self::Normal => Vec::new(),
+            Self::Single(step) => vec![step],
+            Self::Pair(first, second) => vec![first, second],
+        }
+    }
+}
+
+/// Every failure mode of every instance, zone and link, of every site if there are several, and every bad release.
+/// The only site counts if it is destroyed.
+pub fn failure_modes(scenario: &Scenario, system: &System) -> Vec<Part> {
+    let is_covered = |&part: &Part| match system.parts[part as usize].what {
+        Component::Place(place) => system.sites != [place] || system.mode_of(part).destroys,
+        Component::Release(release) => (release as usize) < scenario.bad_releases.len(),
+        Component::Instance(_) | Component::Link(_) | Component::Work(_) => true,
+    };
+    (0..system.parts.len() as Part).filter(is_covered).collect()
+}
+
+/// The failure modes of one component, in file order.
+pub fn modes_of(component: Component, system: &System) -> Vec<Part> {
+    (0..system.parts.len() as Part).filter(|&part| system.parts[part as usize].what == component).collect()
+}
+
+/// The sites that have no destroying failure mode.
+pub fn further_disasters(system: &System) -> Vec<Place> {
+    let is_destroyed =
+        |site| modes_of(Component::Place(site), system).iter().any(|&part| system.mode_of(part).destroys);
+    system.sites.iter().copied().filter(|&site| !is_destroyed(site)).collect()
+}
+
+/// The kinds of a cause while these instances are primaries.
+pub fn kinds(cause: &Cause, primaries: &[Instance], scenario: &Scenario, system: &System) -> Vec<Kind> {
+    match cause {
+        Cause::Mode(part) => mode_kinds(*part, primaries, system),
+        Cause::Disaster(_) => vec![Kind::Disaster],
+        Cause::Maintenance(_) => Vec::new(),
+        Cause::Incident(name) => incident_kinds(name, scenario, system),
+    }
+}
+
+fn mode_kinds(part: Part, primaries: &[Instance], system: &System) -> Vec<Kind> {
+    let component = system.parts[part as usize].what;
+    let mode = system.mode_of(part);
+    let mut kinds = vec![kind_of(component, system)];
+    if let Component::Instance(instance) = component {
+        let service = &system.services[system.service_of(instance) as usize];
+        let is_whole_service = service.instances.len() == 1 && service.copies.is_empty() && mode.gray.is_none();
+        kinds.extend(is_whole_service.then_some(Kind::Service));
+        kinds.extend(primaries.contains(&instance).then_some(Kind::Leader));
+    }
+    kinds.extend(mode.destroys.then_some(Kind::Disaster));
+    kinds
+}
+
+fn incident_kinds(name: &str, scenario: &Scenario, system: &System) -> Vec<Kind> {
+    let mut kinds = vec![Kind::Incident];
+    for event in &scenario.incidents[name] {
+        let servers = event.crash.iter().chain(&event.kill).map(|name| &**name);
+        let places = event.outage.iter().map(|name| &**name).chain(event.destroy.iter().map(|name| &**name));
+        for name in servers.chain(places).chain(event.cut.iter().map(|name| &**name)) {
+            kinds.extend(components(name, system).into_iter().map(|component| kind_of(component, system)));
+        }
+        kinds.extend((!event.destroy.is_empty()).then_some(Kind::Disaster));
+        kinds.extend((!event.corrupt.is_empty()).then_some(Kind::Data));
+        kinds.extend((!event.orders.release.is_empty()).then_some(Kind::Release));
+    }
+    kinds
+}
+
+pub fn kind_of(component: Component, system: &System) -> Kind {
+    match component {
+        Component::Instance(instance) if system.services[system.service_of(instance) as usize].is_managed => {
+            Kind::Service
+        }
+        Component::Instance(_) | Component::Work(_) => Kind::Instance,
+        Component::Place(place) if system.places[place as usize].is_zone => Kind::Zone,
+        Component::Place(_) => Kind::Site,
+        Component::Link(_) => Kind::Link,
+        Component::Release(_) => Kind::Release,
+    }
+}
+
+/// The place, link or instances that an incident means by a name.
+pub fn components(name: &str, system: &System) -> Vec<Component> {
+    if let Some(place) = system.places.iter().position(|place| place.name == name) {
+        return vec![Component::Place(place as Place)];
+    }
+    let is_named = |link: &str| link == name || link.split(" to ").eq(name.rsplit(" to "));
+    if let Some(link) = system.links.iter().position(|link| is_named(&link.name)) {
+        return vec![Component::Link(link as u32)];
+    }
+    system.named(name).into_iter().map(Component::Instance).collect()
+}

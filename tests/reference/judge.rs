@@ -1,0 +1,218 @@
+//! The reference judge. It tries every single failure at every start time, and a random sample of the pairs.
+//!
+//! It has no symmetry, no pruning and no early end, and takes nothing from `hadr::study`.
+
+use super::failures::{Case, Cause, Step, failure_modes, further_disasters, kinds};
+use super::fault::Stop;
+use super::objective::{Figure, Objective, Scope};
+use super::product;
+use super::random::Random;
+use super::simulation::{Measured, Simulation, State};
+use super::tree::Tree;
+use super::week::{DAY, start_times};
+use hadr::results::Kind;
+use hadr::scenario::Setting;
+use hadr::sim::engine::Chance;
+use hadr::sim::system::{Component, Part};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+/// The product draws from other seeds.
+const SEED: u64 = 0x6A75_6467;
+
+pub struct Judge {
+    pub simulation: Simulation,
+    pub objectives: Vec<Objective>,
+    with_fixed_repairs: Simulation,
+    modes: Vec<Part>,
+    /// The mean-time trials so far, which objectives share.
+    known: RefCell<BTreeMap<CaseKey, Measured>>,
+}
+
+/// The causes of a case, each with the bits of its time.
+type CaseKey = Vec<(Cause, u64)>;
+
+/// How long repairs take in random trials. An objective must hold with both.
+#[derive(Clone, Copy, Debug)]
+pub enum Repairs {
+    Drawn,
+    Fixed,
+}
+
+impl Judge {
+    pub fn new(design: &Tree, settings: &[Setting]) -> Result<Self, Stop> {
+        // The judge applies `hours` itself, so the simulator's measures must not know of them.
+        let mut without_hours = design.clone();
+        let mut hours = BTreeMap::new();
+        for name in design.keys("objectives") {
+            for figure in [Figure::Rto, Figure::Rpo, Figure::Utilization] {
+                let path = format!("objectives.{name}.{}.hours", figure.key());
+                if let Some(text) = design.text(&path) {
+                    hours.insert(name, text.parse().expect("hours"));
+                    without_hours = without_hours.with(&format!("{path}: null"));
+                }
+            }
+        }
+
+        let model = product::model(&without_hours, settings)?;
+        let scenario = &model.design().scenario;
+        let mut objectives = Vec::new();
+        for (name, stated) in &scenario.objectives {
+            objectives.push(Objective::new(name, stated, hours.get(name.as_str()).copied()));
+        }
+        let simulation = Simulation::new(scenario);
+        let modes = failure_modes(scenario, &simulation.system);
+        let with_fixed_repairs = Simulation::new(scenario).with_fixed_repairs();
+        Ok(Self { simulation, objectives, with_fixed_repairs, modes, known: RefCell::default() })
+    }
+
+    /// The most single failures or pairs of any objective, counted once for each start time.
+    pub fn size(&self) -> usize {
+        let size = |objective: &Objective| {
+            let failures = self.modes.len().pow(if objective.scope == Scope::Singles { 1 } else { 2 });
+            failures * self.start_times(objective).len()
+        };
+        self.objectives.iter().map(size).max().unwrap_or(0)
+    }
+
+    pub fn start_times(&self, objective: &Objective) -> Vec<f64> {
+        start_times(&self.simulation.scenario, objective.hours)
+    }
+
+    /// All covered cases other than pairs, and the covered ones among this many random pairs.
+    pub fn cases(&self, objective: &Objective, pairs: usize, random: &mut Random) -> Result<Vec<Case>, Stop> {
+        let steps = self.first_steps(objective);
+        let mut cases = vec![Case::Normal];
+        cases.extend(steps.iter().cloned().map(Case::Single));
+        cases.retain(|case| objective.covers(case));
+
+        let firsts: Vec<Step> = steps.into_iter().filter(|step| objective.may_begin_with(step)).collect();
+        if !firsts.is_empty() {
+            for _ in 0..pairs {
+                let first = random_step(&firsts, random);
+                cases.extend(self.random_pair(first, objective, random)?);
+            }
+        }
+        Ok(cases)
+    }
+
+    /// `cases` for each objective. It simulates them too, to give up on a crash loop before the product is asked.
+    pub fn cases_of_all(&self, pairs: usize, random: &mut Random) -> Result<Vec<Vec<Case>>, Stop> {
+        let mut covered = Vec::new();
+        for objective in &self.objectives {
+            let cases = self.cases(objective, pairs, random)?;
+            self.worst(objective, &cases)?;
+            covered.push(cases);
+        }
+        Ok(covered)
+    }
+
+    /// Everything that can begin while all is well.
+    fn first_steps(&self, objective: &Objective) -> Vec<Step> {
+        let Simulation { scenario, system, .. } = &self.simulation;
+        let mut steps = Vec::new();
+        for at in self.start_times(objective) {
+            let state = self.simulation.state_before(at, None);
+            steps.extend(self.possible_failures(at, &state));
+            let disasters = further_disasters(system).into_iter().map(Cause::Disaster);
+            let rounds = (0..system.maintenance.len() as u32).map(Cause::Maintenance);
+            steps.extend(disasters.chain(rounds).map(|cause| self.step(cause, at, &state)));
+        }
+        steps.extend(scenario.incidents.keys().map(|name| self.incident(name)));
+        steps
+    }
+
+    fn possible_failures(&self, at: f64, state: &State) -> Vec<Step> {
+        let possible = self.modes.iter().filter(|&&part| state.working.contains(&self.component(part)));
+        possible.map(|&part| self.step(Cause::Mode(part), at, state)).collect()
+    }
+
+    pub fn step(&self, cause: Cause, at: f64, state: &State) -> Step {
+        let kinds = kinds(&cause, &state.primaries, &self.simulation.scenario, &self.simulation.system);
+        Step { cause, at, kinds }
+    }
+
+    pub fn incident(&self, name: &str) -> Step {
+        let times = self.simulation.scenario.incidents[name].iter().map(|event| event.at.0);
+        let at = times.fold(f64::INFINITY, f64::min);
+        self.step(Cause::Incident(name.into()), at, &self.simulation.state_before(at, None))
+    }
+
+    pub fn component(&self, part: Part) -> Component {
+        self.simulation.system.parts[part as usize].what
+    }
+
+    /// None if the objective covers no second failure at the delay that is drawn.
+    fn random_pair(&self, first: &Step, objective: &Objective, random: &mut Random) -> Result<Option<Case>, Stop> {
+        let alone = Case::Single(first.clone());
+        let duration = (self.with_mean_times(&alone)?.over - first.at).min(7.0 * DAY);
+        let at = first.at + self.random_delay(first.at, duration, objective, random);
+        let state = self.simulation.state_before(at, Some(&alone));
+        let is_same_component = |second: &Step| match (&first.cause, &second.cause) {
+            (Cause::Mode(a), Cause::Mode(b)) => self.component(*a) == self.component(*b),
+            _ => false,
+        };
+        let pair = |second: &Step| Case::Pair(first.clone(), second.clone());
+        let mut seconds = self.possible_failures(at, &state);
+        seconds.retain(|second| !is_same_component(second) && objective.covers(&pair(second)));
+        Ok((!seconds.is_empty()).then(|| pair(random_step(&seconds, random))))
+    }
+
+    /// Whole seconds, and at least one less than the duration: at once, during detection or failover, anywhere, at the
+    /// end, or at another start time.
+    fn random_delay(&self, start: f64, duration: f64, objective: &Objective, random: &mut Random) -> f64 {
+        let last = (duration.floor() - 1.0).max(0.0);
+        let mut delays = vec![0.0, last];
+        delays.extend([120, 5_000, last as usize + 1].map(|limit| random.below(limit) as f64));
+        delays.push(random.pick(&self.start_times(objective)) - start);
+        delays.retain(|delay| (0.0..=last).contains(delay));
+        random.pick(&delays)
+    }
+
+    /// The value of an objective in the mean-time trial of a case.
+    pub fn value(&self, objective: &Objective, case: &Case) -> Result<f64, Stop> {
+        Ok(self.with_mean_times(case)?.values[self.index(objective)])
+    }
+
+    /// The first of the cases with the highest mean-time value, and that value.
+    pub fn worst<'c>(&self, objective: &Objective, cases: &'c [Case]) -> Result<Option<(&'c Case, f64)>, Stop> {
+        let mut worst = None;
+        for case in cases {
+            let value = self.value(objective, case)?;
+            if worst.is_none_or(|(_, highest)| value > highest) {
+                worst = Some((case, value));
+            }
+        }
+        Ok(worst)
+    }
+
+    /// Whether the random trial with this number exceeds the objective's limit.
+    pub fn violates(&self, objective: &Objective, case: &Case, repairs: Repairs, trial: u32) -> Result<bool, Stop> {
+        let simulation = match repairs {
+            Repairs::Drawn => &self.simulation,
+            Repairs::Fixed => &self.with_fixed_repairs,
+        };
+        let measured = simulation.measure(case, Chance::trial(SEED, trial), std::slice::from_ref(objective))?;
+        Ok(measured.values[0] > objective.limit)
+    }
+
+    fn with_mean_times(&self, case: &Case) -> Result<Measured, Stop> {
+        let key: CaseKey = case.steps().iter().map(|step| (step.cause.clone(), step.at.to_bits())).collect();
+        if let Some(known) = self.known.borrow().get(&key) {
+            return Ok(known.clone());
+        }
+        let measured = self.simulation.measure(case, Chance::Expected, &self.objectives)?;
+        self.known.borrow_mut().insert(key, measured.clone());
+        Ok(measured)
+    }
+
+    fn index(&self, objective: &Objective) -> usize {
+        self.objectives.iter().position(|own| own.name == objective.name).expect("one of the judge's objectives")
+    }
+}
+
+/// A third of the draws are among the primaries, which are few, and whose failures interact most.
+fn random_step<'s>(steps: &'s [Step], random: &mut Random) -> &'s Step {
+    let primaries: Vec<&Step> = steps.iter().filter(|step| step.kinds.contains(&Kind::Leader)).collect();
+    if !primaries.is_empty() && random.one_in(3) { random.pick(&primaries) } else { &steps[random.below(steps.len())] }
+}

@@ -1,0 +1,117 @@
+//! An RTO, RPO or utilization objective, and the cases that its words cover.
+
+use super::failures::{Case, Cause, Step};
+use super::week::is_within;
+use hadr::results::Kind;
+use hadr::scenario::model::{self, Rpo, Rto};
+use hadr::scenario::value::Hours;
+
+pub struct Objective {
+    pub name: String,
+    pub figure: Figure,
+    pub scope: Scope,
+    pub limit: f64,
+    pub confidence: f64,
+    pub after: Option<Kind>,
+    pub then: Option<Kind>,
+    pub hours: Option<Hours>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Figure {
+    Rto,
+    Rpo,
+    Utilization,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Scope {
+    Singles,
+    Pairs,
+    Maintenance,
+}
+
+impl Figure {
+    pub fn key(self) -> &'static str {
+        match self {
+            Self::Rto => "rto",
+            Self::Rpo => "rpo",
+            Self::Utilization => "utilization",
+        }
+    }
+}
+
+impl Objective {
+    pub fn new(name: &str, stated: &model::Objective, hours: Option<Hours>) -> Self {
+        let (figure, limit) = match stated {
+            model::Objective::Rto(rto) => (Figure::Rto, rto.at_most.0),
+            model::Objective::Rpo(rpo) => (Figure::Rpo, rpo.at_most.0),
+            model::Objective::Utilization(utilization) => (Figure::Utilization, utilization.at_most.0),
+            model::Objective::Availability(_) => panic!("the judge has no annual estimate"),
+        };
+        let (model::Objective::Rto(Rto { after, failures, then, during, confidence, .. })
+        | model::Objective::Rpo(Rpo { after, failures, then, during, confidence, .. })
+        | model::Objective::Utilization(model::Utilization { after, failures, then, during, confidence, .. })) = stated
+        else {
+            unreachable!("it has a figure");
+        };
+        let scope = if during.is_some() {
+            Scope::Maintenance
+        } else if *failures == Some(2) || then.is_some() {
+            Scope::Pairs
+        } else {
+            Scope::Singles
+        };
+        Self { name: name.into(), figure, scope, limit, confidence: confidence.0, after: *after, then: *then, hours }
+    }
+
+    /// The hours in which load counts, whenever a failure began.
+    pub fn load_hours(&self) -> Option<Hours> {
+        self.hours.filter(|_| self.figure == Figure::Utilization)
+    }
+
+    pub fn covers(&self, case: &Case) -> bool {
+        match (case, self.scope) {
+            (Case::Normal, _) => self.figure == Figure::Utilization && self.after.is_none(),
+            (Case::Single(step), _) => self.covers_alone(step) && self.starts_in_time(step),
+            (Case::Pair(..), Scope::Singles) => false,
+            (Case::Pair(first, second), Scope::Pairs) => self.may_begin_with(first) && is_failure(second, self.then),
+            (Case::Pair(first, second), Scope::Maintenance) => {
+                self.may_begin_with(first) && is_failure(second, self.after) && self.starts_in_time(second)
+            }
+        }
+    }
+
+    /// Whether these covered cases allow a verdict. An objective on pairs is untested if no such pair can occur.
+    pub fn is_tested_by(&self, cases: &[Case]) -> bool {
+        cases.iter().any(|case| self.scope == Scope::Singles || matches!(case, Case::Pair(..)))
+    }
+
+    /// Whether a covered pair can begin with this step.
+    pub fn may_begin_with(&self, first: &Step) -> bool {
+        match self.scope {
+            Scope::Singles => false,
+            Scope::Pairs => is_failure(first, self.after) && self.starts_in_time(first),
+            Scope::Maintenance => matches!(first.cause, Cause::Maintenance(_)),
+        }
+    }
+
+    fn covers_alone(&self, step: &Step) -> bool {
+        match (self.scope, &step.cause) {
+            (_, Cause::Maintenance(_)) => false,
+            (Scope::Singles, Cause::Disaster(_)) => self.after == Some(Kind::Disaster),
+            // Any failure can lead to a failback, and the measure of such an RTO counts only those interruptions.
+            (Scope::Singles, _) => self.after.is_none_or(|kind| kind == Kind::Failback || step.kinds.contains(&kind)),
+            (Scope::Pairs, _) => is_failure(step, self.after) || is_failure(step, self.then),
+            (Scope::Maintenance, _) => is_failure(step, self.after),
+        }
+    }
+
+    fn starts_in_time(&self, step: &Step) -> bool {
+        self.figure == Figure::Utilization || self.hours.is_none_or(|hours| is_within(hours, step.at))
+    }
+}
+
+fn is_failure(step: &Step, kind: Option<Kind>) -> bool {
+    matches!(step.cause, Cause::Mode(_)) && kind.is_none_or(|kind| step.kinds.contains(&kind))
+}

@@ -1,0 +1,122 @@
+//! What the judge records in a trial, beside the product's own record.
+
+use super::week::is_within;
+use hadr::results::TrialRecord;
+use hadr::scenario::value::Hours;
+use hadr::sim::system::{Command, Component, Instance, Service, System};
+use hadr::sim::{Observer, ScriptAction, Trial};
+
+/// A trial with more instants is in a crash loop, and too slow for a test.
+const MAX_INSTANTS: usize = 5_000;
+/// In place of a load that has not changed.
+const UNCHANGED: f64 = -1.0;
+
+pub struct Recorder {
+    pub record: TrialRecord,
+    /// Measures the load of each instant alone. None if no objective needs that.
+    meter: Option<TrialRecord>,
+    /// The time of each instant, and the load per instance of each service from then on.
+    loads: Vec<(f64, Vec<f64>)>,
+    outages: Vec<Outage>,
+    instants: usize,
+}
+
+/// The time in which a scripted action keeps a component from working.
+struct Outage {
+    component: Component,
+    from: f64,
+    /// None before it has begun, and infinite while it lasts.
+    until: Option<f64>,
+}
+
+impl Recorder {
+    pub fn new(actions: &[(f64, ScriptAction)], watched: &[Service], system: &System) -> Self {
+        let mut outages = Vec::new();
+        for &(from, action) in actions {
+            let components = impaired_by(action, system);
+            outages.extend(components.into_iter().map(|component| Outage { component, from, until: None }));
+        }
+        Self { record: TrialRecord::new(system, watched), meter: None, loads: Vec::new(), outages, instants: 0 }
+    }
+
+    /// Enables `peaks_within`.
+    pub fn record_loads(&mut self, system: &System) {
+        self.meter = Some(TrialRecord::new(system, &[]));
+    }
+
+    pub fn is_too_busy(&self) -> bool {
+        self.instants > MAX_INSTANTS
+    }
+
+    /// When the last repair or the round of maintenance ended; infinite if it never did.
+    pub fn over(&self) -> f64 {
+        self.outages.iter().flat_map(|outage| outage.until).fold(0.0, f64::max)
+    }
+
+    /// By service: the highest load per instance within these hours, between two times.
+    pub fn peaks_within(&self, hours: Hours, from: f64, to: f64) -> Vec<f64> {
+        let mut peaks = vec![0.0; self.record.peaks.len()];
+        for (index, (since, loads)) in self.loads.iter().enumerate() {
+            let next = self.loads.get(index + 1).map_or(f64::INFINITY, |(time, _)| *time);
+            let start = since.max(from);
+            let end = next.min(to);
+            if start <= end && (is_within(hours, start) || hours.between(start, end) > 0.0) {
+                peaks.iter_mut().zip(loads).for_each(|(peak, load)| *peak = load.max(*peak));
+            }
+        }
+        peaks
+    }
+
+    /// A record raises the peaks of the pools that change, and leaves out brief peaks as objectives do.
+    fn measure_loads(&mut self, trial: &Trial) {
+        let Some(meter) = &mut self.meter else { return };
+        meter.peaks.fill(UNCHANGED);
+        meter.after(trial);
+        let mut loads = self.loads.last().map_or_else(|| vec![0.0; meter.peaks.len()], |(_, loads)| loads.clone());
+        for (load, &new) in loads.iter_mut().zip(&meter.peaks).filter(|(_, new)| **new != UNCHANGED) {
+            *load = new;
+        }
+        self.loads.push((trial.at.now, loads));
+    }
+}
+
+impl Observer for Recorder {
+    fn before(&mut self, trial: &Trial) {
+        self.record.before(trial);
+        self.meter.iter_mut().for_each(|meter| meter.before(trial));
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        self.instants += 1;
+        self.record.after(trial);
+        self.measure_loads(trial);
+        for outage in self.outages.iter_mut().filter(|outage| outage.from <= trial.at.now) {
+            outage.until = match (outage.until, is_impaired(outage.component, trial)) {
+                (None, true) => Some(f64::INFINITY),
+                (Some(f64::INFINITY), false) => Some(trial.at.now),
+                (until, _) => until,
+            };
+        }
+    }
+
+    fn deadline(&self) -> f64 {
+        if self.is_too_busy() { f64::NEG_INFINITY } else { f64::INFINITY }
+    }
+}
+
+fn impaired_by(action: ScriptAction, system: &System) -> Vec<Component> {
+    let all = |instances: &[Instance]| instances.iter().copied().map(Component::Instance).collect();
+    match action {
+        ScriptAction::Lose(component, _) => vec![component],
+        ScriptAction::Order(Command::Maintain(index)) => all(&system.maintenance[index as usize].instances),
+        ScriptAction::Order(Command::Fail(part)) => vec![system.parts[part as usize].what],
+        _ => Vec::new(),
+    }
+}
+
+/// Whether a component has failed, is out for maintenance, or has a gray failure.
+fn is_impaired(component: Component, trial: &Trial) -> bool {
+    let system = trial.system;
+    let gray = trial.health.gray(&(0..system.instances.len() as Instance));
+    trial.health.is_lost(component) || gray.iter().any(|&(_, part)| system.parts[part as usize].what == component)
+}

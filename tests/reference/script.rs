@@ -1,0 +1,159 @@
+//! Translates a case into the actions of a trial.
+
+use super::failures::{Case, Cause, Step, components, modes_of};
+use super::week::{DAY, WEEK};
+use hadr::scenario::Scenario;
+use hadr::scenario::model::Event;
+use hadr::sim::engine::{Chance, Law, owner};
+use hadr::sim::system::runbook::commands;
+use hadr::sim::system::{Command, Component, Part, System};
+use hadr::sim::{ScriptAction, Timing};
+
+/// A release is never down, so its repair does nothing. Demand follows its profile from a script's first action to its
+/// last, which is what this is for.
+pub const NO_ACTION: ScriptAction = ScriptAction::Mend(Component::Release(0));
+
+pub struct Script<'a> {
+    /// With their times, in that order.
+    pub actions: Vec<(f64, ScriptAction)>,
+    scenario: &'a Scenario,
+    system: &'a System,
+    chance: Chance,
+}
+
+impl<'a> Script<'a> {
+    pub fn new(case: &Case, chance: Chance, scenario: &'a Scenario, system: &'a System) -> Self {
+        let mut script = Self { actions: Vec::new(), scenario, system, chance };
+        if matches!(case, Case::Normal) {
+            script.actions = vec![(0.0, NO_ACTION), (WEEK, NO_ACTION)];
+        }
+        case.steps().into_iter().for_each(|step| script.add_step(step));
+        script.actions.sort_by(|a, b| a.0.total_cmp(&b.0));
+        script
+    }
+
+    pub fn start(&self) -> f64 {
+        self.actions[0].0
+    }
+
+    /// The time until which the simulator lets demand follow its profile.
+    pub fn demand_until(&self) -> f64 {
+        let end = |&(at, action): &(f64, ScriptAction)| match action {
+            ScriptAction::Repair(part) => at + self.system.mode_of(part).repair.mean(),
+            ScriptAction::Order(Command::Fail(part)) => at + self.system.mode_of(part).lasts(),
+            _ => at,
+        };
+        self.actions.iter().map(end).fold(0.0, f64::max)
+    }
+
+    /// When a trial of the case ends: an outage that lasts until then counts as permanent.
+    pub fn horizon(&self, case: &Case) -> f64 {
+        let last = self.actions[self.actions.len() - 1].0;
+        let may_wait = |(_, action): &(f64, ScriptAction)| {
+            matches!(action, ScriptAction::Repair(_) | ScriptAction::Order(Command::Fail(_) | Command::Maintain(_)))
+        };
+        match (self.scenario.study.incidents.horizon, case) {
+            (Some(horizon), Case::Single(step)) if !matches!(step.cause, Cause::Maintenance(_)) => step.at + horizon.0,
+            (Some(horizon), Case::Pair(first, second)) if matches!(first.cause, Cause::Mode(_)) => {
+                second.at + horizon.0
+            }
+            _ if self.actions.iter().any(may_wait) => last + 365.0 * DAY,
+            _ => last + 14.0 * DAY,
+        }
+    }
+
+    fn add_step(&mut self, step: &Step) {
+        let at = step.at;
+        match &step.cause {
+            Cause::Mode(part) => self.fail_in_mode(*part, at),
+            Cause::Disaster(site) => self.destroy(Component::Place(*site), Timing::Any, at),
+            Cause::Maintenance(index) => self.actions.push((at, ScriptAction::Order(Command::Maintain(*index)))),
+            Cause::Incident(name) => self.scenario.incidents[name].iter().for_each(|event| self.add_event(event)),
+        }
+    }
+
+    fn fail_in_mode(&mut self, part: Part, at: f64) {
+        let component = self.system.parts[part as usize].what;
+        let mode = self.system.mode_of(part);
+        if mode.found.is_some() {
+            return self.actions.push((at, ScriptAction::Order(Command::Fail(part))));
+        }
+        if mode.destroys {
+            self.destroy(component, Timing::Any, at);
+        } else {
+            self.actions.push((at, ScriptAction::Lose(component, false)));
+        }
+        self.repair(part, at);
+    }
+
+    fn destroy(&mut self, component: Component, timing: Timing, at: f64) {
+        self.actions.push((at, ScriptAction::Lose(component, false)));
+        self.actions.push((at, ScriptAction::Destroy(component, timing)));
+    }
+
+    fn repair(&mut self, part: Part, at: f64) {
+        let mode = self.system.mode_of(part);
+        if mode.crew.is_some() {
+            self.actions.push((at, ScriptAction::Repair(part)));
+        } else {
+            self.end_after(self.system.parts[part as usize].what, &mode.repair, at);
+        }
+    }
+
+    fn end_after(&mut self, component: Component, duration: &Law, at: f64) {
+        let stream = owner(&format!("the judge repairs {component:?}"));
+        self.actions.push((at + self.chance.span(duration, stream, at), ScriptAction::Mend(component)));
+    }
+
+    fn add_event(&mut self, event: &Event) {
+        let system = self.system;
+        let at = event.at.0;
+        let crashed = event.crash.iter().map(|name| (&**name, false));
+        let killed = event.kill.iter().map(|name| (&**name, true));
+        let places = event.outage.iter().map(|name| (&**name, false));
+        let links = event.cut.iter().map(|name| (&**name, false));
+        for (name, is_killed) in crashed.chain(killed).chain(places).chain(links) {
+            for component in components(name, system) {
+                self.actions.push((at, ScriptAction::Lose(component, is_killed)));
+                self.end_outage(component, event);
+            }
+        }
+        for component in event.destroy.iter().flat_map(|name| components(name, system)) {
+            assert!(matches!(component, Component::Place(_)), "generated incidents destroy only places");
+            self.destroy(component, Timing::Exact, at);
+            let rebuilding = modes_of(component, system).into_iter().find(|&part| system.mode_of(part).destroys);
+            match (event.lasts, rebuilding) {
+                (Some(duration), _) => self.end_after(component, &Law::Fixed(duration.0), at),
+                (None, Some(part)) => self.repair(part, at),
+                (None, None) => {}
+            }
+        }
+        for (service, spec) in (0..).zip(&system.services) {
+            if event.corrupt.iter().any(|name| **name == spec.base) {
+                self.actions.push((at, ScriptAction::Corrupt(service)));
+            }
+        }
+        let orders = commands(&event.orders, self.scenario, system);
+        self.actions.extend(orders.into_iter().map(|command| (at, ScriptAction::Order(command))));
+    }
+
+    /// Without `for`, the repair is that of the first mode that stops the component, preferably with its data intact.
+    fn end_outage(&mut self, component: Component, event: &Event) {
+        let system = self.system;
+        let at = event.at.0;
+        if let Some(duration) = event.lasts {
+            return self.end_after(component, &Law::Fixed(duration.0), at);
+        }
+        let outages = modes_of(component, system).into_iter().filter(|&part| system.mode_of(part).gray.is_none());
+        if let Some(part) = outages.min_by_key(|&part| system.mode_of(part).destroys) {
+            return self.repair(part, at);
+        }
+        let Component::Instance(instance) = component else { return };
+        let service = system.service_of(instance);
+        let restarts = self.scenario.services[&system.services[service as usize].name].restart.is_some();
+        if system.guests.contains_key(&service) && !restarts {
+            let assumed = self.scenario.assume.server.mttr.as_ref().expect("a default repair time");
+            self.end_after(component, &Law::rate(assumed), at);
+        }
+    }
+}

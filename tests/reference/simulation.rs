@@ -1,0 +1,156 @@
+//! Simulates one case, and measures every objective in it.
+
+use super::failures::Case;
+use super::fault::{Fault, Problem, Stop};
+use super::objective::{Figure, Objective};
+use super::observer::Recorder;
+use super::script::{NO_ACTION, Script};
+use crate::support::NEVER;
+use hadr::results::Goal;
+use hadr::scenario::Scenario;
+use hadr::scenario::model::Overload;
+use hadr::sim::engine::{Chance, Law};
+use hadr::sim::system::{Component, Instance, Service, System, Who};
+use hadr::sim::{ScriptAction, Trial, TrialOptions};
+
+pub struct Simulation {
+    pub scenario: Scenario,
+    pub system: System,
+    /// The same system with `overload: serve` everywhere, if that is another one. Its load is the demand offered.
+    offered: Option<System>,
+}
+
+/// The result of one trial.
+#[derive(Clone)]
+pub struct Measured {
+    /// In the order of the objectives.
+    pub values: Vec<f64>,
+    /// When the last repair or the round of maintenance ended; infinite if it never did.
+    pub over: f64,
+}
+
+/// The state of a system at one time.
+pub struct State {
+    /// The components that work. Only these can fail.
+    pub working: Vec<Component>,
+    pub primaries: Vec<Instance>,
+}
+
+impl Simulation {
+    pub fn new(scenario: &Scenario) -> Self {
+        let mut serving = scenario.clone();
+        serving.services.values_mut().for_each(|service| service.overload = Overload::Serve);
+        let differs = scenario.services.values().any(|service| service.overload != Overload::Serve);
+        let offered = differs.then(|| System::new(&serving));
+        Self { scenario: scenario.clone(), system: System::new(scenario), offered }
+    }
+
+    /// Every repair takes its mean time, even in a random trial.
+    pub fn with_fixed_repairs(mut self) -> Self {
+        for system in [&mut self.system].into_iter().chain(&mut self.offered) {
+            system.modes.iter_mut().for_each(|mode| mode.repair = Law::Fixed(mode.repair.mean()));
+        }
+        if let Some(mttr) = &mut self.scenario.assume.server.mttr {
+            let mean = hadr::scenario::value::Span(Law::rate(mttr).mean());
+            *mttr = hadr::scenario::value::Law::Uniform([mean, mean]);
+        }
+        self
+    }
+
+    pub fn measure(&self, case: &Case, chance: Chance, objectives: &[Objective]) -> Result<Measured, Stop> {
+        let mut measured = self.measure_in(&self.system, case, chance, objectives)?;
+        let limits_load = |objective: &Objective| objective.figure == Figure::Utilization;
+        if let Some(system) = self.offered.as_ref().filter(|_| objectives.iter().any(limits_load)) {
+            let offered = self.measure_in(system, case, chance, objectives)?;
+            for (index, _) in objectives.iter().enumerate().filter(|(_, objective)| limits_load(objective)) {
+                measured.values[index] = measured.values[index].max(offered.values[index]);
+            }
+        }
+        Ok(measured)
+    }
+
+    fn measure_in(
+        &self,
+        system: &System,
+        case: &Case,
+        chance: Chance,
+        objectives: &[Objective],
+    ) -> Result<Measured, Stop> {
+        let goals = Goal::all(&self.scenario, system);
+        let watched: Vec<Service> = goals.iter().flat_map(Goal::watches).copied().collect();
+        let has_load_hours = objectives.iter().any(|objective| objective.load_hours().is_some());
+        let mut script = Script::new(case, chance, &self.scenario, system);
+        let horizon = script.horizon(case);
+        let run = |script: &Script| {
+            let mut recorder = Recorder::new(&script.actions, &watched, system);
+            if has_load_hours {
+                recorder.record_loads(system);
+            }
+            let mut trial = Trial::new(system);
+            let result = trial.simulate(&options(&script.actions, chance), horizon, &mut recorder);
+            if recorder.is_too_busy() {
+                return Err(Stop::Skip("a crash loop"));
+            }
+            result.map_err(|_| Fault::new(Problem::Unsettled, format!("{case:?} with {chance:?}")))?;
+            recorder.record = std::mem::take(&mut recorder.record).finish(&mut trial);
+            Ok(recorder)
+        };
+
+        let mut recorder = run(&script)?;
+        // Demand follows its profile until the last repair, whose time may be known only from a trial.
+        let has_profile = self.scenario.users.values().any(|users| users.demand.is_some());
+        if recorder.over().is_finite() && recorder.over() > script.demand_until() {
+            script.actions.push((recorder.over(), NO_ACTION));
+            if has_profile {
+                recorder = run(&script)?;
+            }
+        }
+
+        let mut values = Vec::new();
+        for objective in objectives {
+            let goal = goals.iter().find(|goal| goal.name == objective.name).expect("a goal for each objective");
+            values.push(match objective.load_hours() {
+                None => goal.measure(&recorder.record, system),
+                Some(hours) => {
+                    let mut record = recorder.record.clone();
+                    record.peaks = recorder.peaks_within(hours, script.start(), script.demand_until());
+                    goal.measure(&record, system)
+                }
+            });
+        }
+        Ok(Measured { values, over: recorder.over() })
+    }
+
+    /// The state just before a time, with mean times. Without a case under way, demand has long been at its level.
+    pub fn state_before(&self, time: f64, under_way: Option<&Case>) -> State {
+        let system = &self.system;
+        let script = under_way.map(|case| Script::new(case, Chance::Expected, &self.scenario, system));
+        let mut actions = script.map_or_else(Vec::new, |script| script.actions);
+        actions.push((time, NO_ACTION));
+        let mut trial = Trial::new(system);
+        // A trial that does not settle is reported when it is measured.
+        _ = trial.run(&options(&actions, Chance::Expected), time, &mut Recorder::new(&[], &[], system));
+
+        let is_working = |component: &Component| match *component {
+            Component::Instance(instance) => trial.health.up(instance),
+            Component::Place(place) => {
+                let site = system.sites[system.places[place as usize].site as usize];
+                trial.health.is_place_up(place) && trial.health.is_place_up(site)
+            }
+            _ => !trial.health.is_lost(*component),
+        };
+        let mut primaries = Vec::new();
+        for (group, state) in system.groups.iter().zip(&trial.serve.groups) {
+            for node in state.leaders() {
+                if let Who::Instance(instance) = group.nodes[usize::from(node)].who {
+                    primaries.push(instance);
+                }
+            }
+        }
+        State { working: system.parts.iter().map(|part| part.what).filter(is_working).collect(), primaries }
+    }
+}
+
+fn options(script: &[(f64, ScriptAction)], chance: Chance) -> TrialOptions<'_> {
+    TrialOptions { chance, start: 0.0, failures: false, script, story: false, stop: &NEVER }
+}

@@ -1,0 +1,67 @@
+//! The times of the week at which the judge starts a failure. All are seconds since Monday 00:00.
+
+use hadr::scenario::Scenario;
+use hadr::scenario::model::Demand;
+use hadr::scenario::value::Hours;
+
+pub const MINUTE: f64 = 60.0;
+pub const HOUR: f64 = 3_600.0;
+pub const DAY: f64 = 24.0 * HOUR;
+pub const WEEK: f64 = 7.0 * DAY;
+/// Monday at 10:00.
+pub const USUAL_TIME: f64 = 10.0 * HOUR;
+const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+/// At, a minute before and midway between all changes of demand, of duty, and of an objective's `hours`.
+pub fn start_times(scenario: &Scenario, hours: Option<Hours>) -> Vec<f64> {
+    let changes = changes(scenario, hours);
+    let Some(&first) = changes.first() else { return vec![USUAL_TIME] };
+    let mut times = Vec::new();
+    for (index, &change) in changes.iter().enumerate() {
+        let next = changes.get(index + 1).copied().unwrap_or(first + WEEK);
+        times.extend([change - MINUTE, change, (change + next) / 2.0]);
+    }
+    times.into_iter().map(within_first_week).collect()
+}
+
+/// A trial begins at 0, so a failure at that time of the week comes a week later.
+pub fn within_first_week(time: f64) -> f64 {
+    let time = time.rem_euclid(WEEK);
+    if time == 0.0 { WEEK } else { time }
+}
+
+/// Generated hours begin and end on the full hour.
+fn changes(scenario: &Scenario, hours: Option<Hours>) -> Vec<f64> {
+    let profiles: Vec<&Demand> = scenario.users.values().flat_map(|users| &users.demand).collect();
+    let schedules: Vec<Hours> = scenario.people.values().flat_map(|person| person.hours).chain(hours).collect();
+    let is_change = |time: &f64| {
+        let before = time + WEEK - 1.0;
+        profiles.iter().any(|profile| level(profile, before) != level(profile, *time))
+            || schedules.iter().any(|&hours| is_within(hours, before) != is_within(hours, *time))
+    };
+    (0..7 * 24).map(|hour| f64::from(hour) * HOUR).filter(is_change).collect()
+}
+
+fn level(profile: &Demand, time: f64) -> f64 {
+    let period = profile.periods.iter().rfind(|period| is_within(period.hours, time));
+    period.map_or(profile.base.0, |period| period.level.0)
+}
+
+pub fn is_within(hours: Hours, time: f64) -> bool {
+    hours.wait(time) == 0.0
+}
+
+/// Such as `Sat 03:00`.
+pub fn clock(time: f64) -> String {
+    let minutes = (time % WEEK / MINUTE) as usize;
+    format!("{} {:02}:{:02}", DAYS[minutes / (24 * 60)], minutes / 60 % 24, minutes % 60)
+}
+
+/// Reads `Sat` and `03:00`, or `03:00:30`.
+pub fn read_clock(day: &str, time_of_day: &str) -> Option<f64> {
+    let mut time = DAYS.iter().position(|own| *own == day)? as f64 * DAY;
+    for (number, unit) in time_of_day.split(':').zip([HOUR, MINUTE, 1.0]) {
+        time += number.parse::<f64>().ok()? * unit;
+    }
+    Some(within_first_week(time))
+}
