@@ -93,6 +93,12 @@ fn recovery_before_repair(report: &Report, when: &str, users: &str) -> Option<f6
     (!awaits_repair && recovery.is_finite() && !is_down_at_repair(report, when, users)).then_some(recovery)
 }
 
+/// Whether a recovery time is known to be shorter than the outage of every failed component.
+fn is_before_any_repair(recovery: f64, report: &Report, when: &str) -> bool {
+    let down = report.courses.iter().filter(|course| course.when == when).flat_map(|course| &course.down);
+    down.map(|(_, from, to)| to - from).reduce(f64::min).is_some_and(|shortest| recovery + CLOCK_ERROR < shortest)
+}
+
 /// Whether some users of a group are down up to the time at which a failed component is repaired.
 fn is_down_at_repair(report: &Report, when: &str, users: &str) -> bool {
     let Some(course) = report.courses.iter().find(|course| course.when == when) else { return false };
@@ -123,8 +129,11 @@ pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
         let affected = of(Metric::Out)?;
         let failure = failures.get(&*affected.when)?;
         let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
-        let needs_repair = rows.iter().any(|row| row.phase() == Some(WaitReason::Repair))
-            || of(Metric::TimeToRecover)?.value.is_infinite()
+        let recovery = of(Metric::TimeToRecover)?.value;
+        // Earlier releases gave that phase to some waits for a failover too.
+        let awaits_repair = rows.iter().any(|row| row.phase() == Some(WaitReason::Repair));
+        let needs_repair = awaits_repair && !is_before_any_repair(recovery, report, &affected.when)
+            || recovery.is_infinite()
             || points.any(|point| point.concerns(failure) && point.is_outage() && point.users.contains(&affected.of))
             || is_down_at_repair(report, &affected.when, &affected.of);
         needs_repair.then_some((waited, affected))
