@@ -6,6 +6,7 @@ mod admission;
 mod annual;
 mod answers;
 mod cli;
+mod coverage;
 mod data;
 mod dependencies;
 mod designs;

@@ -47,6 +47,7 @@ pub(crate) enum Note {
     HoursOutsideHorizon,
     LimitExceeded,
     StudyEnded,
+    Interrupted,
     /// The share of the objective's windows that miss it, or with `is_bound` an upper bound of that.
     WindowsMissed {
         window: f64,
@@ -129,6 +130,7 @@ impl Note {
             Self::NoDataProtection => "no replication or backup is defined".into(),
             Self::HoursOutsideHorizon => "its service hours are outside `study.year.horizon`".into(),
             Self::LimitExceeded => "a trial exceeds a limit".into(),
+            Self::Interrupted => "the study was interrupted before all failures were judged".into(),
             Self::StudyEnded => "the study ended before the proposed design was run".into(),
             Self::WindowsMissed { window, share, is_bound } => {
                 let under = if *is_bound { "under " } else { "" };

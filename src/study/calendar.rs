@@ -103,9 +103,8 @@ impl Calendar {
         self.by_wait(starts().chain(starts().map(|start| start - MINUTE)).chain(middles))
     }
 
-    /// The start times for which an event so many seconds later falls into the first minute of a period.
-    pub fn aligned_with(&self, delay: f64) -> Vec<f64> {
-        let lead = (delay / MINUTE).floor() * MINUTE;
+    /// So many seconds before each period begins.
+    pub fn before_changes(&self, lead: f64) -> Vec<f64> {
         self.by_wait(self.periods.iter().map(|(start, _)| start - lead))
     }
 

@@ -1,6 +1,7 @@
 //! Finds the case that a typed name means, so that every worst case of a verdict can be replayed.
 
 use super::case::Case;
+use super::coverage::PREFIX;
 use super::failures::FailureStudy;
 use super::pairs;
 use super::singles::Singles;
@@ -13,12 +14,18 @@ pub(super) fn case(name: &str, study: &FailureStudy) -> Result<Option<Case>, Str
     if listed(name, study).is_some() {
         return Ok(None);
     }
+    if let Some(taken) = name.strip_prefix(PREFIX).filter(|rest| study.scenario.incidents.contains_key(*rest)) {
+        let others: Vec<Case> = study.cases.iter().filter(|own| own.loss.name != taken).cloned().collect();
+        let mut variation = case(taken, &FailureStudy { cases: &others, ..*study })?;
+        variation.iter_mut().for_each(|variation| variation.add_prefix(PREFIX));
+        return Ok(variation);
+    }
     let Some(usual) = name.strip_suffix(MEAN_REPAIRS) else { return unlisted(name, study) };
-    let case = match listed(usual, study) {
+    let found = match listed(usual, study) {
         Some(case) => Some(case.clone()),
         None => unlisted(usual, study)?,
     };
-    Ok(case.map(|case| case.with_mean_repairs()))
+    Ok(found.map(|case| case.with_mean_repairs()))
 }
 
 fn listed<'a>(name: &str, study: &FailureStudy<'a>) -> Option<&'a Case> {

@@ -6,6 +6,7 @@ use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::{percent, time};
 use crate::results::findings::until_repaired;
 use crate::results::label::occasion;
+use crate::results::label::split_variation;
 use crate::results::overload::FULL;
 use crate::results::{FULL_SERVICE, Held, Kind, Loss, Metric, Report, Row, Scope, Scorecard};
 use serde::{Deserialize, Serialize};
@@ -158,7 +159,8 @@ impl<'a> DesignRows<'a> {
         let single = self.failures.iter().filter(|(_, failure)| {
             !matches!(failure.kind, Kind::Incident | Kind::Disaster) && awaited.contains(&*failure.name)
         });
-        single.map(|(component, _)| (*component).to_owned()).collect()
+        let components: BTreeSet<&str> = single.map(|(component, _)| split_variation(component).0).collect_tree();
+        components.into_iter().map(Into::into).collect()
     }
 
     /// The annual row of `subject` if `is_annual`, and otherwise its row after the worst failure.

@@ -19,6 +19,9 @@ use start_times::Sweep;
 use std::collections::BTreeSet;
 pub(super) use worst::worst;
 
+/// Tells a variation from an incident of the same name.
+pub(super) const PREFIX: &str = "variation ";
+
 pub(super) struct Variation {
     /// The index of the listed failure.
     pub origin: usize,
@@ -36,6 +39,13 @@ impl Variation {
         let outcome =
             Outcome { loss: case.loss.clone(), expected, history: record.summary(), drawn: Figures::default() };
         Self { origin, case, outcome, is_leading: false }
+    }
+
+    fn avoid_names_of_incidents(&mut self, study: &FailureStudy) {
+        while study.scenario.incidents.contains_key(&self.case.loss.name) {
+            self.case.add_prefix(PREFIX);
+            self.outcome.loss.name.clone_from(&self.case.loss.name);
+        }
     }
 }
 
@@ -58,6 +68,7 @@ pub(super) fn variations(study: &FailureStudy, unlisted: &[Unlisted]) -> Vec<Var
     let mut variations: Vec<Variation> = Vec::new();
     context.share(all, || Trial::new(context.system), work, |found| variations.extend(found));
 
+    variations.iter_mut().for_each(|variation| variation.avoid_names_of_incidents(study));
     // A variation may have been asked for by name, and pairs that differ only in their time have the same variations.
     let mut names: BTreeSet<String> = study.cases.iter().map(|case| case.loss.name.clone()).collect_tree();
     variations.retain(|variation| names.insert(variation.case.loss.name.clone()));
@@ -83,7 +94,9 @@ pub(super) fn add_mean_repairs(variations: &mut Vec<Variation>, outcomes: &[Outc
             history: outcome.history.summary(),
             drawn: Figures::default(),
         };
-        repeated.push(Variation { origin, case, outcome, is_leading: false });
+        let mut variation = Variation { origin, case, outcome, is_leading: false };
+        variation.avoid_names_of_incidents(study);
+        repeated.push(variation);
     }
     let asked: Vec<&str> = study.cases.iter().filter(|own| own.has_mean_repairs).map(|own| &*own.loss.name).collect();
     variations.extend(repeated.into_iter().filter(|own| !asked.contains(&&*own.case.loss.name)));

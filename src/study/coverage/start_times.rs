@@ -73,9 +73,8 @@ impl Sweep {
 
 /// The usual time first. A time is skipped if the calendar after it repeats one that was tried, for that whole trial.
 fn try_all(origin: usize, case: &Case, calendar: &Calendar, study: &FailureStudy, trial: &mut Trial) -> Vec<Tried> {
-    let system = study.context.system;
     let mut tried: Vec<Tried> = Vec::new();
-    let mut delays = Vec::new();
+    let mut leads = Vec::new();
     let mut times = vec![case.at];
     times.extend(calendar.start_times());
 
@@ -88,14 +87,18 @@ fn try_all(origin: usize, case: &Case, calendar: &Calendar, study: &FailureStudy
         let shifted = if tried.is_empty() { case.clone() } else { case.shifted(at) };
         let record = study.mean_times(trial, &shifted, None);
 
-        let mut events = calls_on_duty(&shifted, &record, system);
+        // The worst start is that for which a shift ends just when someone is needed. After the first call of a trial,
+        // the times of the others depend on its start.
+        let mut events = trial.at.calls.clone();
         if tried.is_empty() {
             events.extend(changes_of_state(&shifted, &record, calendar, study));
+        } else {
+            events.truncate(1);
         }
-        for minutes in events.into_iter().map(|time| ((time - at) / MINUTE) as u32) {
-            if minutes > 0 && delays.len() < ALIGNED_EVENTS && !delays.contains(&minutes) {
-                delays.push(minutes);
-                times.extend(calendar.aligned_with(MINUTE * f64::from(minutes)));
+        for lead in events.into_iter().map(|time| rounded_down(time - at)) {
+            if lead > 0.0 && leads.len() < ALIGNED_EVENTS && !leads.contains(&lead) {
+                leads.push(lead);
+                times.extend(calendar.before_changes(lead));
             }
         }
         tried.push(Tried { duration: record.end - at, variation: Variation::new(origin, shifted, &record, study) });
@@ -103,17 +106,9 @@ fn try_all(origin: usize, case: &Case, calendar: &Calendar, study: &FailureStudy
     tried
 }
 
-/// When an operator with duty hours is needed, as long as none of their shifts has ended. The worst start is that for
-/// which the shift ends just then.
-fn calls_on_duty(case: &Case, record: &TrialRecord, system: &System) -> Vec<f64> {
-    let mut times = Vec::new();
-    for work in &record.works {
-        let person = &system.people[system.runbooks[work.runbook as usize].by as usize];
-        let called = (work.noticed - person.notice.mean()).max(case.at);
-        let is_on_duty = person.hours.is_some_and(|hours| !exceeds(called - case.at, hours.between(case.at, called)));
-        times.extend(is_on_duty.then_some(called));
-    }
-    times
+/// Seconds as whole minutes, or else as whole seconds, so that a name can state a time exactly.
+fn rounded_down(seconds: f64) -> f64 {
+    if seconds < MINUTE { seconds.floor() } else { (seconds / MINUTE).floor() * MINUTE }
 }
 
 /// When a second failure occurs and, if demand or the hours of an objective can matter, when load moves. The worst start

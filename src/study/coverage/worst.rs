@@ -65,10 +65,12 @@ impl Choice<'_> {
             if is_missed { self.judge(key, |outcome| goal.judge_runner_up(outcome, key)) } else { tested.clone() };
         let worst_of_rows = self.worst_of_each_row(&judged);
 
+        let missed = judged.iter().filter(|own| own.verdict.verdict == Held::Missed);
+        let missed: BTreeSet<usize> = missed.map(|own| own.index).collect_tree();
+
         // A row that passes must not stand for a failure that does not.
         for (&row, worst) in worst_of_rows.iter().filter(|_| goal.lists_failures()) {
-            let is_listed_as_missed = judged.iter().any(|own| own.index == row && own.verdict.verdict == Held::Missed);
-            if worst.verdict.verdict == Held::Missed && !is_listed_as_missed && !self.outcomes[row].loss.is_sequence() {
+            if missed.contains(&worst.index) && !missed.contains(&row) && !self.outcomes[row].loss.is_sequence() {
                 self.show(worst.index);
             }
         }

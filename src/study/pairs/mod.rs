@@ -187,6 +187,10 @@ impl CaseBuilder<'_> {
     /// Rows are keyed by name, so a name that is taken gets a prefix.
     fn case(&self, pair: &Pair, delay: f64) -> Case {
         let mut case = self.candidates.extend(&self.search.firsts[pair.first].case, pair.second, delay);
+        // A name without a time is replayed at the worst one, which the `hours` of an objective may exclude.
+        if self.study.context.goals.iter().any(|goal| goal.hours().is_some()) {
+            case = case.shifted(case.at);
+        }
         while self.study.cases.iter().any(|known| known.loss.name == case.loss.name) {
             case.add_prefix(parts::PREFIX);
         }
