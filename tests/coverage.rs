@@ -227,3 +227,19 @@ fn hours_need_no_instances() {
     let report = judged("{hadr: 1, objectives: {room: {utilization: {at_most: 80%, hours: 08:00-18:00}}}}");
     assert_eq!(only(&report).verdict, Held::Untested);
 }
+
+/// The crew comes on Monday at 10:00, two hours into the peak, when one server has all 1,800 users.
+#[test]
+fn demand_follows_its_profile_while_a_repair_waits() {
+    let report = mean_times(
+        "hadr: 1
+services:
+  web: {instances: 2, capacity_each: 1000 users, mttr: 10 min, repair: crew}
+people: {crew: {hours: Mon-Fri 10:00-18:00}}
+users: {all: {count: 1800, enter: web, demand: {base: 10%, periods: [Mon-Fri 08:00-18:00]}}}
+incidents: {weekend: {at: Sat 12:00, crash: web/1}}
+objectives: {room: {utilization: {at_most: 100%, after: incident}}}
+",
+    );
+    assert_eq!((only(&report).verdict, only(&report).value), (Held::Missed, 1.8));
+}
