@@ -243,3 +243,18 @@ objectives: {room: {utilization: {at_most: 100%, after: incident}}}
     );
     assert_eq!((only(&report).verdict, only(&report).value), (Held::Missed, 1.8));
 }
+
+/// The operator decides after 75 min, and the promotion takes 5 min. Nearly all repairs end sooner.
+#[test]
+fn a_repair_before_the_decision_does_not_start_the_clock_earlier() {
+    let report = judged(
+        "hadr: 1
+services:
+  db: {instances: 2, mttr: 30 min, failover: {decided_by: dba, promotion: 5 min}}
+people: {dba: {notice: 65 min, decide: 10 min, act: 0 s}}
+users: {staff: {count: 100, enter: db}}
+objectives: {back: {rto: {at_most: 10 min, since: decision}}}
+",
+    );
+    assert_eq!(only(&report).verdict, Held::Met, "{:?}", only(&report));
+}

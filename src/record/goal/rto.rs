@@ -43,12 +43,13 @@ impl Interruption<'_> {
         }
     }
 
-    /// The part after the last decision of an operator in it.
+    /// The part after the last decision of an operator in it. A repair that comes first takes the place of the decision,
+    /// or else a short failure would count for more than a long one.
     fn since_decision(self, record: &TrialRecord) -> Self {
         let mut start = self.start;
-        for run in &record.works {
-            if (self.start..=self.end).contains(&run.decided) {
-                start = start.max(run.decided);
+        for decided in record.works.iter().map(|run| run.decided).chain(record.called_off.iter().copied()) {
+            if (self.start..=self.end).contains(&decided) {
+                start = start.max(decided);
             }
         }
         Self { start, ..self }
