@@ -258,3 +258,43 @@ objectives: {back: {rto: {at_most: 10 min, since: decision}}}
     );
     assert_eq!(only(&report).verdict, Held::Met, "{:?}", only(&report));
 }
+
+/// Each of these stalled in a trial: a call-in off the grid of the clock, a monitor beside an odd number of voting
+/// members, and a group that is too small for its own writes.
+#[test]
+fn trials_settle_in_unusual_designs() {
+    for db in [
+        "{instances: 2, repair: crew}",
+        "{instances: 4, failover: {like: pg-auto-failover, voting_members: 3}}",
+        "{failover: {replication: {synchronous: {at_least: 2}}}}",
+    ] {
+        let crew = "{hours: Tue 00:00-06:00, call_in: {lognormal: {median: 20 min, p95: 2 h}}}";
+        let rest = "users: {staff: {count: 9, enter: db}}";
+        let report = mean_times(&format!("{{hadr: 1, services: {{db: {db}}}, people: {{crew: {crew}}}, {rest}}}"));
+        assert!(report.unsettled.is_empty() && !report.losses.is_empty(), "{db}: {:?}", report.unsettled);
+    }
+}
+
+/// The later the new primary fails, the more of its writes are lost, until the old one lags too far to take over.
+#[test]
+fn the_worst_delay_of_a_pair_can_be_inside_a_phase() {
+    let text = |incident: &str| {
+        format!(
+            "hadr: 1
+services: {{db: {{instances: 2, mttr: 5 min, failover: patroni}}}}
+users: {{staff: {{count: 9, enter: db}}}}
+objectives: {{kept: {{rpo: {{at_most: 2 s, {incident}
+"
+        )
+    };
+    let pairs = only(&mean_times(&text("after: primary, then: primary}}}"))).value;
+    let mut scripted = 0.0_f64;
+    for delay in (20..120).step_by(7) {
+        let incident = format!(
+            "after: incident}}}}}}\nincidents: {{both: [{{at: 1 h, crash: db/1}}, {{at: {} s, crash: db/2}}]}}",
+            3_600 + delay
+        );
+        scripted = scripted.max(only(&mean_times(&text(&incident))).value);
+    }
+    assert!(scripted > 2.0 && pairs >= scripted, "{pairs} s for all pairs, and {scripted} s for one");
+}

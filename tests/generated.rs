@@ -164,7 +164,13 @@ fn audited_trial(trial: &mut Trial, options: &TrialOptions, until: f64, label: &
 
 fn refuses_users(trial: &Trial) -> bool {
     let reasons = |user_group| trial.traffic.wait_reasons(user_group, trial.system, &trial.stages());
+    // Behind `then: limited`, refused users are degraded and have no wait reason.
+    let is_full = |(pool, load): (u32, f64)| {
+        let spec = &trial.system.services[pool as usize];
+        spec.overload == Overload::Refuse && load >= spec.capacity * (1.0 - 1e-9)
+    };
     (0..trial.system.kinds.len() as Kind).flat_map(reasons).any(|(reason, _)| reason == WaitReason::NoRoom)
+        || trial.traffic.loads(trial.system, &trial.stages()).any(is_full)
 }
 
 /// Checks the invariants of all stages after each instant, and records the trial.

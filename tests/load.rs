@@ -303,7 +303,9 @@ fn the_delay_of_autoscaling_counts_in_normal_operation() {
         users: {staff: {count: 1000, enter: web, demand: {base: 20 %, periods: [{hours: 08:00-18:00}]}}}
         objectives: {headroom: {utilization: 90 %}}";
     assert_says(
-        &view::answer(&run(text, &[]), false),
+        &view::answer(&run(text, &["services.web.failures={}"]), false),
         &["FAIL headroom web at 125%, target 90%", "Overload: web at 125% in normal operation."],
     );
+    // One of them may have failed a minute earlier.
+    assert_says(&view::answer(&run(text, &[]), false), &["FAIL headroom web at 250%", "instance web/1 at Mon 07:59"]);
 }

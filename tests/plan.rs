@@ -2,13 +2,15 @@
 
 mod findings;
 
-use crate::support::{baseline, read_text, run, run_mean_times};
+use crate::support::{baseline, read, read_text, run, run_mean_times};
 use hadr::results::{Metric, Report, Row};
 use hadr::study::Asked;
 use hadr::view;
 
 fn report() -> Report {
-    run(&baseline(&read_text("tests/cli/pair.yaml")), &Asked::default())
+    // A short repair would end the failover early.
+    let repair = "services.database.mttr={uniform: [6 h, 6 h]}";
+    run(&read(&read_text("tests/cli/pair.yaml"), &[repair]).designs[0], &Asked::default())
 }
 
 /// The operator takes 4 to 6 min (uniform) to notice, 10 min to decide and 5 min to act; the promotion takes 2 min. The

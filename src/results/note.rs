@@ -31,6 +31,8 @@ pub(crate) enum Note {
         share: Option<f64>,
         required: f64,
     },
+    /// A utilization is higher than the load that its pool carries.
+    RefusedDemand,
     /// The objective holds if every repair takes its mean time.
     RepairTimesVary,
     /// The incidents that an objective would cover, did they start in its `hours`.
@@ -115,6 +117,7 @@ impl Note {
                 let met = share.map_or(count((*met).into()), |share| format!("{:.2}%", 100.0 * share));
                 format!("met in {met} of {} trials, {} required", count((*trials).into()), Share(*required))
             }
+            Self::RefusedDemand => "this counts refused demand, while tables and charts show the load carried".into(),
             Self::RepairTimesVary => {
                 "missed only because repair times vary; for a fixed time, write `mttr: {uniform: [4 h, 4 h]}`".into()
             }

@@ -26,6 +26,8 @@ pub(super) struct Calendar {
     /// The distinct levels of all demand profiles.
     levels: Vec<Vec<f64>>,
     duty: Vec<Hours>,
+    /// The last second of each period in which an objective covers the start of a failure.
+    last_covered: Vec<f64>,
 }
 
 impl Calendar {
@@ -57,7 +59,12 @@ impl Calendar {
         if periods.first().zip(periods.last()).is_some_and(|(first, last)| first.1 == last.1) {
             periods.remove(0);
         }
-        Self { periods, levels, duty }
+
+        let mut last_covered = Vec::new();
+        for hours in goals.iter().filter(|goal| !goal.limits_load()).filter_map(Goal::hours) {
+            last_covered.extend(hours.boundaries().filter(|&time| !hours.contains(time)).map(|end| end - 1.0));
+        }
+        Self { periods, levels, duty, last_covered }
     }
 
     pub fn is_constant(&self) -> bool {
@@ -100,7 +107,12 @@ impl Calendar {
     pub fn start_times(&self) -> Vec<f64> {
         let starts = || self.periods.iter().map(|(start, _)| *start);
         let middles = starts().map(|start| start + (self.period(start).1 / 2.0 / MINUTE).floor() * MINUTE);
-        self.by_wait(starts().chain(starts().map(|start| start - MINUTE)).chain(middles))
+        self.by_wait(
+            starts()
+                .chain(starts().map(|start| start - MINUTE))
+                .chain(middles)
+                .chain(self.last_covered.iter().copied()),
+        )
     }
 
     /// So many seconds before each period begins.

@@ -88,5 +88,5 @@ fn detection_does_not_delay_a_manual_failover() {
     let recovery = |timeout| run_mean_times(baseline(&text(timeout))).objectives[0].value;
     // The operator's 5 and 10 minutes, and 5 seconds for the promotion.
     assert_eq!([recovery("1 s"), recovery("1 h")], [905.0; 2]);
-    assert_eq!(messages(&text("1 h")), ["`detect` does not change the recovery time: every failover is manual"]);
+    assert_eq!(messages(&text("1 h")), ["`detect` has no effect: every failover is manual"]);
 }

@@ -5,6 +5,7 @@ use super::fault::{Fault, Problem, Stop};
 use super::objective::{Figure, Objective};
 use super::observer::Recorder;
 use super::script::{NO_ACTION, Script};
+use super::week::WEEK;
 use crate::support::NEVER;
 use hadr::results::Goal;
 use hadr::scenario::Scenario;
@@ -106,6 +107,13 @@ impl Simulation {
             }
         }
 
+        // Load within hours counts until a week after the last repair.
+        let mut following_week = None;
+        if has_load_hours {
+            script.actions.push(((script.demand_until() + WEEK).min(horizon), NO_ACTION));
+            following_week = Some(run(&script)?);
+        }
+
         let mut values = Vec::new();
         for objective in objectives {
             let goal = goals.iter().find(|goal| goal.name == objective.name).expect("a goal for each objective");
@@ -113,7 +121,8 @@ impl Simulation {
                 None => goal.measure(&recorder.record, system),
                 Some(hours) => {
                     let mut record = recorder.record.clone();
-                    record.peaks = recorder.peaks_within(hours, script.start(), script.demand_until());
+                    let longer = following_week.as_ref().expect("a trial for load within hours");
+                    record.peaks = longer.peaks_within(hours, script.start(), script.demand_until());
                     goal.measure(&record, system)
                 }
             });

@@ -110,7 +110,9 @@ fn frequencies_include_hidden_time_common_causes_and_cold_standbys() {
         outages.map(|own| own.per_year).sum::<f64>()
     };
     let overlap = 4.0 * HOUR / YEAR;
-    assert_near(per_year("failures: {crash: {tested: 8 h}}"), 2.0 * 2.0 * overlap, 0.01);
+    // The users of the failed server notice, and the repair starts at once unless they are slow to report it.
+    assert_near(per_year("failures: {crash: {tested: 8 h}}"), 2.0 * overlap, 0.01);
+    assert_near(per_year("failures: {crash: {tested: 8 h}}, reported_after: 1 day"), 2.0 * 2.0 * overlap, 0.01);
     assert_near(per_year("failures: {crash: {beta: 10%}}"), 0.1 + 2.0 * 0.81 * overlap, 0.001);
     assert_near(per_year("failures: {crash: {}, disk: {mttr: 12 h}}"), 2.0 * 2.0 * 4.0 * overlap, 0.01);
     let replaced = search(&pool("instances: 2, replaced_after: 10 min", ""));

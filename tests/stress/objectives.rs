@@ -219,7 +219,7 @@ fn a_pair_does_not_take_the_name_of_an_incident() {
 }
 
 #[test]
-fn pairs_are_tried_off_duty_and_a_pass_that_needs_duty_hours_is_a_finding() {
+fn pairs_and_single_failures_are_tried_off_duty() {
     let run = |hours: &str, objective: &str| {
         let text = super::scenario(&format!(
             "services:
@@ -239,13 +239,11 @@ objectives: {{own: {{rto: {{at_most: 1 h, {objective}}}}}}}"
     assert_near(off_duty.value - always.value, 2.0 * HOUR, 0.01);
     assert_says(&off_duty.when.unwrap(), &["at Fri 18:00"]);
 
-    let findings = |hours| run(hours, "of: audit").findings.into_iter().map(|own| own.text).collect::<String>();
-    assert_says(
-        &findings(office),
-        &["`own` passes on Mon 10:00, but not on Fri 18:00, when dba is off duty", "takes 2.3 h"],
-    );
+    let single = run(office, "of: audit").objectives.remove(0);
+    assert_eq!((single.verdict, single.when.as_deref()), (Held::Missed, Some("leader log/1 at Fri 18:00")));
+    assert_near(single.value, 2.25 * HOUR, 0.01);
     for hours in ["", ", hours: 24x7", ", hours: 08:00-18:00, call_in: 10 min"] {
-        assert!(!findings(hours).contains("off duty"), "{hours}");
+        assert_eq!(run(hours, "of: audit").objectives[0].verdict, Held::Met, "{hours}");
     }
 }
 
@@ -260,14 +258,14 @@ objectives: {{own: {{rto: {{at_most: 1 h, {objective}}}}}}}"
 }
 
 #[test]
-fn the_off_duty_finding_covers_weekend_demand_and_crews_and_can_be_replayed() {
+fn a_verdict_covers_operators_and_crews_off_duty_and_any_time_can_be_replayed() {
     let saturdays = office(", demand: {base: 0%, periods: [{hours: Mon-Sat 08:00-18:00}]}", "of: staff");
     let crew = office("", "of: staff")
         .replace("instances: 2, failover: {decided_by: dba, promotion: 0 s}", "mttr: 10 min, repair: dba");
     for (text, name) in [(saturdays, "primary db/1 at Sat 08:00"), (crew, "instance db/1 at Fri 18:00")] {
         let report = Study::new(&model(&text)).trials(0).without_annual_estimate().replay(name).run().unwrap();
-        let findings: String = report.findings.iter().map(|own| own.text.clone()).collect();
-        assert_says(&findings, &[&format!("not on {}, when dba is off duty", &name[name.len() - 9..])]);
+        assert_eq!(report.objectives[0].verdict, Held::Missed);
+        let name = hadr::view::which(&report, Some(name)).unwrap();
         let is_recovery = |row: &&Row| row.when == name && row.metric == Metric::TimeToRecover;
         assert!(report.rows.iter().find(is_recovery).expect(name).value > 2.0 * HOUR);
     }

@@ -26,11 +26,11 @@ impl JudgedLoads {
         if self.within.is_empty() || now <= self.since {
             return;
         }
-        // Once demand is constant, the trial no longer says what the load is at a later time of the week.
+        // Once demand is constant, the trial no longer says what the load is at a time of the week.
         let until = now.min(trial.traffic.demand_until()).max(self.since);
         let since = std::mem::replace(&mut self.since, until);
         for (hours, peaks) in &mut self.within {
-            if hours.wait(since) < until - since || hours.contains(since) {
+            if hours.wait(since) < until - since {
                 for ((peak, &load), &sustained) in peaks.iter_mut().zip(transients.loads()).zip(sustained) {
                     *peak = peak.max(load.min(sustained));
                 }
@@ -38,11 +38,23 @@ impl JudgedLoads {
         }
     }
 
-    /// Adds the loads of the same trial in a system whose pools serve all users. `peaks` are its peaks at any time.
-    pub fn add_offered(&mut self, peaks: Vec<f64>, other: &Self) {
+    pub fn set_offered(&mut self, peaks: Vec<f64>) {
         self.offered = peaks;
-        for ((_, own), (_, offered)) in self.within.iter_mut().zip(&other.within) {
-            own.iter_mut().zip(offered).for_each(|(own, offered)| *own = own.max(*offered));
+    }
+
+    /// Whether some pool has refused users or crashed.
+    pub fn has_offered(&self) -> bool {
+        !self.offered.is_empty()
+    }
+
+    /// Raises the peaks within hours to those of a repetition of the trial.
+    pub fn add_within(&mut self, other: Self) {
+        if self.within.is_empty() {
+            self.within = other.within;
+            return;
+        }
+        for ((_, own), (_, other)) in self.within.iter_mut().zip(other.within) {
+            own.iter_mut().zip(other).for_each(|(own, other)| *own = own.max(other));
         }
     }
 

@@ -62,9 +62,8 @@ fn decision(unused: &mut Unused, owner: &str, failover: &Failover) {
         ],
     );
     if failover.is_manual() && !has_external_votes && !acts_on_detection(failover) {
-        // It still decides how much of the wait is called detection.
-        let message = "`detect` does not change the recovery time: every failover is manual".into();
-        unused.add_misleading(owner, "detect", message, "remove it, and add the time to the `notice` of the person");
+        let help = "remove it, and add the time to the `notice` of the person";
+        unused.add(owner, &["detect"], "every failover is manual", help);
     }
     if failover.promotion.success.0 == 1.0 {
         let help = "add the chance that it succeeds, such as `success: 98%`";

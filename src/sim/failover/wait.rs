@@ -91,6 +91,8 @@ impl PartitionView<'_> {
     pub fn is_stalled(self, detectors: &Detectors) -> bool {
         self.writers().is_empty()
             && self.nodes.is_intact()
+            // A group that is too small for its own writes has no writer from the start.
+            && self.are_enough(self.stores())
             && !self.has_timers()
             && !detectors.has_timers()
             && self.state.recent_failovers.is_empty()

@@ -107,7 +107,7 @@ fn is_covered(case: &Case, study: &FailureStudy) -> bool {
 }
 
 /// Whether a time in seconds or a utilization is higher than another by more than rounding error.
-fn exceeds(value: f64, other: f64) -> bool {
+pub(super) fn exceeds(value: f64, other: f64) -> bool {
     const RELATIVE: f64 = 1e-5;
     value > other * (1.0 + RELATIVE) + 1e-9
 }

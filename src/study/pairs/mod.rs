@@ -7,6 +7,7 @@ mod first;
 mod harm;
 mod pair;
 mod parts;
+mod peak;
 mod replay;
 mod search;
 mod tolerance;

@@ -6,6 +6,7 @@ use super::extent::{self, Probe};
 use super::first::{Alone, First, Firsts};
 use super::harm::Harm;
 use super::pair::{Pair, Worst};
+use super::peak;
 use super::windows::Window;
 use crate::record::TrialRecord;
 use crate::results::amount::YEAR;
@@ -91,18 +92,31 @@ impl PairRunner<'_> {
     fn try_window(&self, pair: &mut Pair, number: usize, second: Candidate, second_alone: &Alone, trial: &mut Trial) {
         let window = &self.first.windows.all[number];
         let per_year = self.frequency(window, second);
+        let mut values: BTreeMap<usize, Vec<(f64, f64)>> = BTreeMap::new();
         for &delay in &window.delays {
-            let case = self.candidates.extend(&self.first.case, second, delay);
-            let record = self.study.mean_times(trial, &case, Some(self.first_record));
-            let harm = Harm::of(&record, self.study.context.system);
-            let tried = PairTrial { second, second_alone, delay, case, record, harm };
-
+            let tried = self.simulate(second, second_alone, delay, trial);
             for effect in self.effects(&tried, trial) {
                 let effect = Effect { phases: vec![window.phase], per_year, ..effect };
                 pair.effects.push(TrialEffect { effect, window: number, window_length: window.length });
             }
-            self.measure_objectives(pair, &tried, window);
+            for (objective, value) in self.measure_objectives(pair, &tried, window) {
+                values.entry(objective).or_default().push((delay, value));
+            }
         }
+
+        for (objective, tried) in values {
+            peak::search(tried, &mut |delay| {
+                let tried = self.simulate(second, second_alone, delay, trial);
+                self.measure_objectives(pair, &tried, window).get(&objective).copied().unwrap_or(0.0)
+            });
+        }
+    }
+
+    fn simulate<'a>(&self, second: Candidate, second_alone: &'a Alone, delay: f64, trial: &mut Trial) -> PairTrial<'a> {
+        let case = self.candidates.extend(&self.first.case, second, delay);
+        let record = self.study.mean_times(trial, &case, Some(self.first_record));
+        let harm = Harm::of(&record, self.study.context.system);
+        PairTrial { second, second_alone, delay, case, record, harm }
     }
 
     /// The effects of a further trial, with the frequency of its whole window.
@@ -159,7 +173,9 @@ impl PairRunner<'_> {
         tried.harm.excess([first_harm, &second_harm], overlap, tried.delay, system)
     }
 
-    fn measure_objectives(&self, pair: &mut Pair, tried: &PairTrial, window: &Window) {
+    /// Returns the value of each objective that covers the trial, by its number.
+    fn measure_objectives(&self, pair: &mut Pair, tried: &PairTrial, window: &Window) -> BTreeMap<usize, f64> {
+        let mut values = BTreeMap::new();
         let context = self.study.context;
         let first_alone = &self.first.alone;
         for (number, goal) in context.goals.iter().enumerate() {
@@ -171,6 +187,7 @@ impl PairRunner<'_> {
             let mut worst = Worst::new(value, tried.delay, value > worse_part + TOLERANCE, window);
             worst.attempt_risk = tried.record.attempt_risk;
             pair.add_value(number, worst);
+            values.insert(number, value);
 
             if goal.limits_load() {
                 for (pool, utilization) in tried.harm.raised_pools([&first_alone.harm, &tried.second_alone.harm]) {
@@ -178,5 +195,6 @@ impl PairRunner<'_> {
                 }
             }
         }
+        values
     }
 }

@@ -82,15 +82,18 @@ impl Windows {
         tracer.windows
     }
 
-    /// Also tries the last second of each window, and that before each of these times. An objective needs the exact
-    /// extremes: a failure just before users recover joins two interruptions into one.
+    /// Also tries the first and the last second of each window, and that before each of these times. An objective needs
+    /// the exact extremes: a failure just before users recover joins two interruptions into one.
     pub fn add_ends(&mut self, times: impl Iterator<Item = f64>) {
         let times: Vec<f64> = times.collect();
         for window in self.all.iter_mut().filter(|window| !window.span.is_empty()) {
             let Range { start, end } = window.span;
+            let mut delays = vec![roundest(start, start + ((end - start) / 2.0).min(1.0)), start.ceil()];
             for time in times.iter().copied().filter(|time| start < *time && *time <= end).chain([end]) {
                 let margin = ((time - start) / 2.0).min(1.0);
-                let delay = roundest(time - margin, time - margin / 4.0);
+                delays.extend([roundest(time - margin, time - margin / 4.0), time.ceil() - 1.0]);
+            }
+            for delay in delays.into_iter().filter(|delay| (start..end).contains(delay) && *delay > 0.0) {
                 window.delays.extend((!window.delays.contains(&delay)).then_some(delay));
             }
         }
