@@ -20,9 +20,6 @@ use std::collections::BTreeMap;
 /// The product draws from other seeds.
 const SEED: u64 = 0x6A75_6467;
 
-/// In seconds: less than any delay of a design.
-const INSTANT: f64 = 1e-3;
-
 pub struct Judge {
     pub simulation: Simulation,
     pub objectives: Vec<Objective>,
@@ -150,8 +147,7 @@ impl Judge {
         let alone = Case::Single(first.clone());
         let duration = (self.with_mean_times(&alone)?.over - first.at).min(7.0 * DAY);
         let at = first.at + self.random_delay(first.at, duration, objective, random);
-        // What the first step takes down at once cannot fail with it.
-        let state = self.simulation.state_before(if at == first.at { at + INSTANT } else { at }, Some(&alone));
+        let state = self.simulation.state_before(at, Some(&alone));
         let is_same_component = |second: &Step| match (&first.cause, &second.cause) {
             (Cause::Mode(a), Cause::Mode(b)) => self.component(*a) == self.component(*b),
             _ => false,

@@ -62,6 +62,7 @@ impl Windows {
             start: case.last_failure(),
             script: &case.script,
             is_maintenance: case.loss.sequence.last().is_some_and(|step| step.is_maintenance),
+            before_round: Vec::new(),
             changed: BTreeSet::new(),
             subject: Subject::default(),
             lines: 0,
@@ -129,6 +130,8 @@ struct Tracer<'a> {
     start: f64,
     script: &'a Script,
     is_maintenance: bool,
+    /// What can fail before a round of maintenance. If it does so in the same instant, its turn comes after its repair.
+    before_round: Vec<Candidate>,
     changed: BTreeSet<Instance>,
     subject: Subject,
     /// The length of the timeline so far.
@@ -214,7 +217,10 @@ impl Tracer<'_> {
         let follows_outage = match &self.open {
             None => {
                 debug_assert!(self.windows.all.is_empty());
-                self.windows.all.push(Window::simultaneous(candidates.clone()));
+                let mut at_once = std::mem::take(&mut self.before_round);
+                at_once.retain(|own| candidates.iter().all(|other| other.key() != own.key()));
+                at_once.splice(..0, candidates.iter().copied());
+                self.windows.all.push(Window::simultaneous(at_once));
                 false
             }
             // Several instants can have the same time.
@@ -235,6 +241,9 @@ impl Observer for Tracer<'_> {
     fn after(&mut self, trial: &Trial) {
         // The first observation precedes all events.
         if trial.events.total == 0 {
+            if self.is_maintenance {
+                self.before_round = self.candidates.all(&BTreeSet::new(), trial);
+            }
             return;
         }
         self.changed.extend(trial.health.changed());
