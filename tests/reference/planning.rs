@@ -167,8 +167,15 @@ fn plan(design: &Tree, passes: Oracle) -> Outcome {
 
     // An autoscaled pool grows by two numbers, of which either may suffice.
     let sizes = settings.iter().enumerate().filter(|(_, own)| own.path.ends_with(".instances"));
+    let is_one_of_several = sizes.clone().count() > 1;
     for (index, size) in sizes.filter(|_| !design.has_key("autoscale")) {
         let Ok(instances) = size.value.parse::<u32>() else { continue };
+        // A plan never removes a server, although one that is added later can make it unnecessary.
+        let pool = capacity.pools.iter().find(|pool| size.path == format!("services.{}.instances", pool.name));
+        if pool.is_some_and(|pool| matches!(&pool.plan[..], [.., before, last] if before == last)) && is_one_of_several
+        {
+            continue;
+        }
         let mut smaller = settings.clone();
         smaller[index] = setting(&size.path, instances - 1);
         let suffices = passes(design, &smaller)?;

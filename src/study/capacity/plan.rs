@@ -59,7 +59,33 @@ impl<'a> Planner<'_, 'a> {
                 None => _ = plan.shortfalls.insert(gauge, None),
             }
         }
-        self.meet_utilization(plan)
+        let plan = self.meet_utilization(plan)?;
+        if self.adds_slots { self.trim(plan, &before.sizes) } else { Ok(plan) }
+    }
+
+    /// Takes back the servers that others have made unnecessary. Two pools that back each other up are both enlarged for
+    /// the loss of the other, although a pool that has grown may no longer be lost.
+    fn trim(self, mut plan: Plan<'a>, before: &Sizes) -> Step<Plan<'a>> {
+        let pools = &self.probe.pools;
+        let is_plain = |pool: Pool| !pools.is_host(pool) && pools.hosts[pool].is_empty() && before[pool].max.is_none();
+        let enlarged: Vec<Pool> =
+            pools.all().filter(|&pool| is_plain(pool) && plan.sizes[pool] != before[pool]).collect();
+        if enlarged.len() < 2 || !plan.shortfalls.is_empty() {
+            return Ok(plan);
+        }
+
+        for pool in enlarged {
+            while plan.sizes[pool].instances > before[pool].instances {
+                let added = plan.sizes[pool].instances - before[pool].instances;
+                let sizes = with_size(&plan.sizes, pool, Key::Instances.raised(before[pool], added - 1));
+                let smaller = Plan { sizes, ..plan.clone() };
+                if !self.exceeded(&smaller, |_| true)?.is_empty() {
+                    break;
+                }
+                plan = smaller;
+            }
+        }
+        Ok(plan)
     }
 
     fn meet_utilization(self, mut plan: Plan<'a>) -> Step<Plan<'a>> {
