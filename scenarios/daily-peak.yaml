@@ -16,7 +16,7 @@ incidents:
   into the evening: {at: Tue 16:00, crash: web/1, for: 3 h}
 
 what_if:
-  load shedding: {services: {web: {overload: refuse}}}
+  load shedding: {services: {web: {overload: refuse}}}   # it protects the servers, but adds no headroom: both designs miss it
 
 objectives:
   headroom: {utilization: {at_most: 100 %, of: web, after: instance}}

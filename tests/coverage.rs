@@ -298,3 +298,17 @@ objectives: {{kept: {{rpo: {{at_most: 2 s, {incident}
     }
     assert!(scripted > 2.0 && pairs >= scripted, "{pairs} s for all pairs, and {scripted} s for one");
 }
+
+/// The users of the failed server move within seconds, and demand doubles an hour later.
+#[test]
+fn a_rise_in_demand_does_not_prolong_a_move() {
+    let report = mean_times(
+        "hadr: 1
+services: {web: {instances: 2, capacity_each: 1000 users}}
+users: {all: {count: 800, enter: web, demand: {base: 50%, periods: [08:00-18:00]}}}
+incidents: {early: {at: Tue 07:00, crash: web/1, for: 3 h}}
+",
+    );
+    let load = report.redistribution.iter().find(|load| load.when == "early").unwrap();
+    assert!(load.moves[0].within < 60.0, "{:?}", load.moves);
+}

@@ -59,14 +59,15 @@ const V0_3: Release = Release {
 const V0_4: Release = Release {
     folder: "v0.4",
     results: &[
-        ("run.json", "run shop.yaml", 0),
+        // 0.4 passed `two servers`, although both database servers are down for over 10 h in 16% of the trials.
+        ("run.json", "run shop.yaml", 4),
         ("variants.json", "run pool.yaml", 0),
         ("against.json", "run pool.yaml --against single.yaml", 0),
         ("compare.json", "compare single.yaml pool.yaml", 0),
         ("sweep.json", "sweep pool.yaml -P services.web.instances=2,3", 0),
         ("sensitivity.json", "sensitivity single.yaml", 0),
         ("optimize.json", "optimize pool.yaml -P services.web.instances=2,3", 0),
-        ("stress.json", "stress shop.yaml", 0),
+        ("stress.json", "stress shop.yaml", 4),
         ("capacity.json", "capacity pool.yaml --growth 20% --years 2", 0),
         ("fit.json", "fit pool.yaml incidents.csv --map Store=web", 0),
     ],

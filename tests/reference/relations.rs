@@ -83,14 +83,21 @@ fn another_time_zone_changes_nothing() {
     );
 }
 
+/// One more server could make a place hold a larger share of the users, so each pool is doubled.
 #[test]
-fn a_further_server_does_no_harm() {
+fn further_servers_do_no_harm() {
     check_no_worse("add-server", |design| {
+        // A first server behind a link must pass its health check after each cut, which delays users.
+        let places = design.keys("places").len();
+        let enters_a_place = design.count("services.front.instances").is_some_and(|count| (count as usize) < places);
+        if enters_a_place && design.has_key("links") {
+            return None;
+        }
         let mut paths = vec!["services.front.instances".to_owned()];
         paths.extend(
             design.keys(&paths[0]).iter().map(|site| format!("services.front.instances.{site}")).collect::<Vec<_>>(),
         );
-        let larger = paths.iter().filter_map(|path| Some(format!("{path}: {}", design.count(path)? + 1)));
+        let larger = paths.iter().filter_map(|path| Some(format!("{path}: {}", design.count(path)? * 2)));
         Some(larger.fold(design.clone(), |design, size| design.with(&size)))
     });
 }

@@ -98,7 +98,7 @@ impl Matcher<'_> {
     fn add(&mut self, from: PoolId, to: PoolId, group: UserGroupId, users: f64) {
         debug_assert_ne!(from, to, "a pool either gains or loses");
         let system = self.system;
-        let [start, _] = self.span;
+        let [start, end] = self.span;
         let record = self.moves.entry([from, to]).or_insert_with(|| LoadMove {
             from: system.services[from.0 as usize].name.clone(),
             to: system.services[to.0 as usize].name.clone(),
@@ -112,7 +112,10 @@ impl Matcher<'_> {
         record.users.push(system.kinds[group.0 as usize].name.clone());
 
         let samples = &self.recorder.pools[&to];
-        let loads = samples[indices(samples, self.span)].iter().map(|(at, load)| (*at, load_of(group, load)));
+        // A rise in demand is not a late arrival.
+        let growth = |at: f64| self.recorder.growth(group.0, [at.next_up().max(start), end], system);
+        let loads =
+            samples[indices(samples, self.span)].iter().map(|(at, load)| (*at, load_of(group, load) * growth(*at)));
         record.within = record.within.max(arrival(loads) - start);
     }
 }
@@ -122,14 +125,18 @@ pub(super) fn within_pool(
     pool: PoolId,
     alike: &[Servers],
     recorder: &Recorder,
-    span @ [start, _]: [f64; 2],
+    span @ [start, end]: [f64; 2],
     system: &System,
 ) -> Option<Move> {
     let samples = &recorder.pools[&pool];
     let range = indices(samples, span);
     let (_, before) = &samples[*range.start()];
-    let grown: f64 = before.groups.iter().map(|&(group, load)| load * recorder.growth(group, span, system)).sum();
-    let growth = if grown > 0.0 { grown / before.load } else { 1.0 };
+    let growth_until = |time: f64| {
+        let groups = before.groups.iter();
+        let grown: f64 = groups.map(|&(group, load)| load * recorder.growth(group, [start, time], system)).sum();
+        if grown > 0.0 { grown / before.load } else { 1.0 }
+    };
+    let growth = growth_until(end);
 
     let mut source = Side::default();
     let mut target = Side::default();
@@ -141,7 +148,8 @@ pub(super) fn within_pool(
         }
         if change > ROUNDING * before.load {
             target.add(servers, change.abs());
-            let loads = servers.series[range.clone()].iter().map(|point| (point.at, point.load));
+            let points = servers.series[range.clone()].iter();
+            let loads = points.map(|point| (point.at, point.load / growth_until(point.at.next_up().max(start))));
             arrived_at = arrived_at.max(arrival(loads));
         }
     }

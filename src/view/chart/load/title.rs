@@ -28,10 +28,11 @@ pub(super) fn titles(
     let mut feature = feature.map(|(name, seconds)| format!("no {} {}", cut(name, 24), lasting(seconds)));
     let outage = if down > 0.0 { format!("down for {}", time(down)) } else { "no outage".into() };
     let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
+    let begins_later = impairments.first().is_some_and(|[from, _]| *from > down / 10.0);
     let recovery = match feature.take_if(|_| !is_degraded && down.is_finite()) {
         Some(feature) => format!("{outage}, {feature}"),
         None if down.is_infinite() => "service does not return".into(),
-        None if !is_degraded && down > 0.0 => format!("service is restored in {}", time(down)),
+        None if !is_degraded && down > 0.0 && !begins_later => format!("service is restored in {}", time(down)),
         None if !is_degraded => outage,
         None if down == 0.0 || impaired.is_infinite() => format!("{outage}, degraded {}", lasting(impaired)),
         None if feature.is_some() => format!("{outage}, degraded until {}", time(impaired)),
