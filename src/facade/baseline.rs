@@ -31,6 +31,10 @@ impl Baseline {
         let mut imposed = design.clone();
         for scenario in std::iter::once(&mut imposed.scenario).chain(&mut imposed.guesses) {
             scenario.adopt_objectives(&self.scenario);
+            // A shorter horizon can end a trial before users are affected, or before components age.
+            scenario.study.incidents.horizon = self.scenario.study.incidents.horizon;
+            scenario.study.year.horizon = self.scenario.study.year.horizon;
+            scenario.study.year.start = self.scenario.study.year.start;
             scenario.objectives.retain(|_, own| own.of().is_none_or(|name| has_subject(&design.scenario, name)));
         }
         Some(imposed)
@@ -60,6 +64,14 @@ impl Baseline {
                 Some(_) => {}
             }
         }
+        let price = |scenario: &Scenario, name: &str| {
+            scenario.users.get(name).map(|users| users.downtime_cost.as_ref().map_or(0.0, |price| price.per_year))
+        };
+        for name in own.users.keys() {
+            if price(other, name).is_some_and(|lower| Some(lower) < price(own, name)) {
+                all.push(LeftOut::DowntimeCost { name: name.clone() });
+            }
+        }
         all.extend(missing(&own.features, &other.features).map(|name| LeftOut::Feature { name }));
         for (name, events) in &own.incidents {
             let name = name.clone();
@@ -80,7 +92,10 @@ impl Baseline {
         let own = &self.scenario;
         let is_same = |(name, objective)| other.objectives.get(name).map(digest_of) == Some(digest_of(objective));
         let mut further = other.objectives.iter().filter(|(name, _)| !own.objectives.contains_key(*name));
+        let periods =
+            |Scenario { study, .. }: &Scenario| (study.incidents.horizon, study.year.horizon, study.year.start);
         own.objectives.iter().all(is_same)
+            && periods(own) == periods(other)
             && own.extension().objectives == other.extension().objectives
             && !further.any(|(_, objective)| matches!(objective, Objective::Utilization(_)))
     }

@@ -35,6 +35,10 @@ pub(crate) enum LeftOut {
     Demand {
         name: String,
     },
+    /// The downtime of the user group has a lower price, or none.
+    DowntimeCost {
+        name: String,
+    },
     Feature {
         name: String,
     },
@@ -63,6 +67,7 @@ impl fmt::Display for LeftOut {
         match self {
             Self::Users { name } => write!(to, "the users {name}"),
             Self::Demand { name } => write!(to, "part of the users {name}"),
+            Self::DowntimeCost { name } => write!(to, "the baseline's price for downtime of {name}"),
             Self::Feature { name } => write!(to, "the feature {name}"),
             Self::Incident { name } => write!(to, "the incident {name}"),
             Self::IncidentEvents { name } => write!(to, "the baseline's version of the incident {name}"),

@@ -241,3 +241,21 @@ fn a_cost_has_no_more_digits_than_are_known() {
     let line = format!("{} per year, of which downtime {}", thousands(cost.total()), thousands(cost.downtime.unwrap()));
     assert_says(&view::full(&report, false), &[&line]);
 }
+
+/// Users tolerate the loss of the only router for 4 h, which a trial of 2 h never reaches.
+#[test]
+fn a_shorter_horizon_or_a_lower_price_of_downtime_does_not_win_unnoticed() {
+    let scenario = "hadr: 1
+places: {hq: {failures: {}}}
+services:
+  web: {failures: {}, needs: {router: {tolerate: 4 h}}}
+  router: {instances: 2, mttr: 7 h, cost_each: $100/month}
+users: {staff: {count: 9, enter: web, downtime_cost: $100/h}}
+objectives: {back: {rto: 1 h}}
+";
+    let short = with_variant(scenario, "services: {router: {instances: 1}}, study: {incidents: {horizon: 2 h}}");
+    assert_eq!(winner(&analyze(&short, &Analysis::Run)), Some("as it is"));
+
+    let free = "services: {router: {cost_each: $50/month}}, users: {staff: {downtime_cost: null}}";
+    assert_says(&view::json(&analyze(&with_variant(scenario, free), &Analysis::Run)), &["\"downtime_cost\""]);
+}
