@@ -113,3 +113,17 @@ fn the_failback_after_maintenance_is_planned() {
     assert_near(planned(&report), totals(&report, Metric::Unavailability)[0].value, 1e-9);
     assert_near(planned(&report), 2.0 / 60.0 / WEEK, 0.1);
 }
+
+/// Nothing can fail, and one server alone refuses 1% of the users.
+#[test]
+fn users_who_are_refused_during_a_drain_are_planned_downtime() {
+    let text = "hadr: 1
+places: {a: {failures: {}}}
+services: {web: {instances: 2, capacity_each: 99 users, overload: refuse, failures: {}}}
+users: {u: {count: 100, enter: web}}
+maintenance: {patching: {of: web, every: 1 week, duration: 1 day, drain: 5 min}}
+study: {year: {trials: 2, horizon: 1 year}}";
+    let report = run(text, 1, &[]);
+    let total = totals(&report, Metric::Unavailability)[0].value;
+    assert!(total > 0.002 && planned(&report) > 0.999 * total, "{} of {total}", planned(&report));
+}
