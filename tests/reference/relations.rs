@@ -134,8 +134,9 @@ fn stress_has_the_figures_of_run() {
 
 #[test]
 fn the_case_that_a_verdict_names_can_be_replayed() {
-    let design =
-        |seed: u64| draw(!seed, Options::Any, &[if seed % 4 == 0 { "objectives on pairs" } else { "objectives" }], 100);
+    let design = |seed: u64| {
+        draw(!seed, Options::Any, &[if seed.is_multiple_of(4) { "objectives on pairs" } else { "objectives" }], 100)
+    };
     Check::new("replay", "run --trials 0", 10).skipping_up_to(0.5).run(design, |design, _| {
         let report = product::run(design, &[])?;
         let when = report.objectives.first().and_then(|verdict| verdict.when.as_deref());

@@ -29,7 +29,8 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
         line(&text, "  baseline ").ends_with("PASS") && line(&text, "  no mirroring  ").ends_with("FAIL"),
         "{text}"
     );
-    assert_says(&text, &["meets all objectives: baseline", "back end within 5 min (no mirroring 5.9 h"]);
+    // Without a witness, the worst failure comes off duty: a call-in of 1 h, 5 min to notice and 10 min to decide.
+    assert_says(&text, &["meets all objectives: baseline", "back end within 5 min (no mirroring", "no witness 75 min"]);
 
     let page = view::page(&report);
     let parts = ["This design meets all 7 objectives", "4 of 5 designs fail", "<svg", "Contents", "Top risks"];

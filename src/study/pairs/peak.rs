@@ -6,31 +6,39 @@
 use crate::ordering::SharedSort;
 use crate::study::coverage::exceeds;
 
-/// Tries further delays wherever the value rises from one of the `tried` (delay, value) toward a lower one. Delays are in
-/// seconds, and the further ones are whole.
-pub(super) fn search(mut tried: Vec<(f64, f64)>, value_at: &mut dyn FnMut(f64) -> f64) {
+/// A delay in seconds, and the value of the objective for it.
+pub(super) type Point = (f64, f64);
+
+/// Tries further delays wherever the value rises from one of the `tried` points too steeply to reach the next one in a
+/// straight line. The further delays are whole seconds.
+pub(super) fn search(mut tried: Vec<Point>, value_at: &mut dyn FnMut(f64) -> f64) {
+    tried.retain(|(_, value)| value.is_finite());
     tried.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
     for (&early, &late) in tried.iter().zip(tried.iter().skip(1)) {
-        let [(from, highest), (toward, lower)] = if early.1 > late.1 { [early, late] } else { [late, early] };
-        let next = if from < toward { from.floor() + 1.0 } else { from.ceil() - 1.0 };
-        if !exceeds(highest, lower) || highest.is_infinite() || (toward - from).abs() <= (next - from).abs() {
-            continue;
-        }
-        let value = value_at(next);
-        if exceeds(value, highest) {
-            climb((next, value), toward, value_at);
+        let differs = exceeds(early.1, late.1) || exceeds(late.1, early.1);
+        if differs && late.0 - early.0 > 2.0 {
+            follow_rise(early, early.0.floor() + 1.0, late, value_at);
+            follow_rise(late, late.0.ceil() - 1.0, early, value_at);
         }
     }
 }
 
-/// Bisects between a (delay, value) from which the value rises, and a delay beyond its peak.
-fn climb((mut best, mut highest): (f64, f64), mut beyond: f64, value_at: &mut dyn FnMut(f64) -> f64) {
-    while (beyond - best).abs() > 1.0 {
-        let middle = best.midpoint(beyond).round();
+/// Bisects for the end of a rise that begins at `from`, if there is one. `next` is the nearest delay toward `far`.
+fn follow_rise(from: Point, next: f64, far: Point, value_at: &mut dyn FnMut(f64) -> f64) {
+    let mut best = (next, value_at(next));
+    let slope = (best.1 - from.1) / (next - from.0).abs();
+    let extrapolated = from.1 + slope * (far.0 - from.0).abs();
+    if !exceeds(best.1, from.1) || !exceeds(extrapolated, far.1) {
+        return;
+    }
+
+    let mut beyond = far.0;
+    while (beyond - best.0).abs() > 1.0 {
+        let middle = best.0.midpoint(beyond).round();
         let value = value_at(middle);
-        if exceeds(value, highest) {
-            best = middle;
-            highest = value;
+        let keeps_rising = value - best.1 > slope / 2.0 * (middle - best.0).abs();
+        if keeps_rising {
+            best = (middle, value);
         } else {
             beyond = middle;
         }

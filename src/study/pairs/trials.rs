@@ -92,7 +92,7 @@ impl PairRunner<'_> {
     fn try_window(&self, pair: &mut Pair, number: usize, second: Candidate, second_alone: &Alone, trial: &mut Trial) {
         let window = &self.first.windows.all[number];
         let per_year = self.frequency(window, second);
-        let mut values: BTreeMap<usize, Vec<(f64, f64)>> = BTreeMap::new();
+        let mut values: BTreeMap<usize, Vec<peak::Point>> = BTreeMap::new();
         for &delay in &window.delays {
             let tried = self.simulate(second, second_alone, delay, trial);
             for effect in self.effects(&tried, trial) {
