@@ -312,3 +312,15 @@ incidents: {early: {at: Tue 07:00, crash: web/1, for: 3 h}}
     let load = report.redistribution.iter().find(|load| load.when == "early").unwrap();
     assert!(load.moves[0].within < 60.0, "{:?}", load.moves);
 }
+
+#[test]
+fn the_destruction_of_its_only_instance_is_a_failure_of_a_service() {
+    let report = mean_times(
+        "hadr: 1
+services: {db: {failures: {crash: {mttr: 1 h}, disk: {mttr: 1 day, destroys: true}}}}
+users: {staff: {count: 9, enter: db}}
+objectives: {back: {rto: {at_most: 2 h, after: service}}}
+",
+    );
+    assert_eq!((only(&report).verdict, only(&report).when.as_deref()), (Held::Missed, Some("disaster db/1")));
+}

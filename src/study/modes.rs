@@ -97,12 +97,12 @@ impl Failure {
 
     /// The kinds that it counts as, for the `after` of an objective.
     pub fn classes(self, is_primary: bool, system: &System) -> Vec<Kind> {
-        let own = kind(self.component, system);
+        let of_outage = || classes(&[(0.0, ScriptAction::Lose(self.component, false))], system);
         let mut kinds = match self.effect {
-            Effect::Outage => classes(&[(0.0, ScriptAction::Lose(self.component, false))], system),
-            Effect::Gray => vec![own],
+            Effect::Outage => of_outage(),
+            Effect::Gray => vec![kind(self.component, system)],
             Effect::Destruction if self.part.is_none() => return vec![Kind::Disaster],
-            Effect::Destruction => vec![own, Kind::Disaster],
+            Effect::Destruction => [of_outage(), vec![Kind::Disaster]].concat(),
         };
         kinds.extend(is_primary.then_some(Kind::Leader));
         kinds
