@@ -23,7 +23,7 @@ struct Roles<'s> {
     /// Host pools with a guest that states no `start`.
     starting_guests: Names<'s>,
     members: Names<'s>,
-    /// Those whose process an incident kills.
+    /// The services that an incident names in `kill`.
     killed: Names<'s>,
     /// Those that can have a failure that users report: their own, or that of a member.
     reported: Names<'s>,

@@ -31,7 +31,7 @@ struct Removal<'a> {
     at: f64,
 }
 
-/// What some users go without.
+/// The impact of a failure on users.
 #[derive(Default)]
 struct Harm {
     /// The user groups in which users are down.
