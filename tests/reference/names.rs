@@ -45,12 +45,14 @@ fn cause_name(cause: &Cause, system: &System) -> String {
 /// The cases that a name of the product can mean, as far as the objective covers them. A name may leave out the usual
 /// mode and the usual time, so then all are returned.
 pub fn cases_named(name: &str, objective: &Objective, judge: &Judge) -> Vec<Case> {
+    // The judge tries every case both with drawn and with mean repair times.
+    let name = name.strip_suffix(" with mean repair time").unwrap_or(name);
     let mut cases = if name == ALWAYS {
         vec![Case::Normal]
     } else if judge.simulation.scenario.incidents.contains_key(name) {
         vec![Case::Single(with_any_role(judge.incident(name)))]
     } else {
-        failures_named(name, objective, judge)
+        failures_named(name.trim_start_matches("variation "), objective, judge)
     };
     cases.retain(|case| objective.covers(case));
     cases

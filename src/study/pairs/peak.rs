@@ -6,6 +6,9 @@
 use crate::ordering::SharedSort;
 use crate::study::coverage::exceeds;
 
+/// The relative error of a simulated value.
+const ROUNDING: f64 = 1e-8;
+
 /// A delay in seconds, and the value of the objective for it.
 pub(super) type Point = (f64, f64);
 
@@ -28,7 +31,9 @@ fn follow_rise(from: Point, next: f64, far: Point, value_at: &mut dyn FnMut(f64)
     let mut best = (next, value_at(next));
     let slope = (best.1 - from.1) / (next - from.0).abs();
     let extrapolated = from.1 + slope * (far.0 - from.0).abs();
-    if !exceeds(best.1, from.1) || !exceeds(extrapolated, far.1) {
+    // Over a single second, a rise is too small for `exceeds` if the value is days.
+    let rises = best.1 > from.1 * (1.0 + ROUNDING);
+    if !rises || !exceeds(extrapolated, far.1) {
         return;
     }
 
