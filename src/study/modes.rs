@@ -1,7 +1,7 @@
 //! The ways in which one component can fail, and the actions and names of each.
 
 use super::kinds::{classes, kind};
-use super::script::{Action, destruction, repair, usual_mode};
+use super::script::{Action, destruction, repair};
 use crate::results::Kind;
 use crate::sim::system::{Command, Component, Part, System};
 use crate::sim::{ScriptAction, Timing};
@@ -48,7 +48,7 @@ impl Failure {
     }
 
     pub fn usual(component: Component, system: &System) -> Self {
-        Self { component, effect: Effect::Outage, part: usual_mode(component, system), is_usual: true }
+        Self { component, effect: Effect::Outage, part: system.usual_mode(component), is_usual: true }
     }
 
     /// The destruction of a place that has no such mode, and so is never rebuilt.

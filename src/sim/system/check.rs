@@ -1,0 +1,42 @@
+//! Health checks, and how long they take to notice a change.
+
+use crate::sim::engine::{Chance, Law};
+
+/// A periodic health check.
+#[derive(Clone, Debug)]
+pub struct CheckSpec {
+    /// The check interval.
+    #[doc(alias = "interval")]
+    pub every: f64,
+    /// Whether the interval counts from the end of a check instead of its start.
+    pub from_end: bool,
+    pub timeout: f64,
+    /// Consecutive failed checks that mark an instance unhealthy.
+    pub unhealthy: u32,
+    /// Consecutive successful checks that mark an instance healthy.
+    pub healthy: u32,
+    /// Whether callers try all instances while none is healthy.
+    pub(crate) fails_open: bool,
+    /// A stated detection time, which replaces the interval and the thresholds.
+    pub after: Option<Law>,
+}
+
+impl CheckSpec {
+    /// The detection time of a failure or, if `is_healthy`, of a recovery.
+    ///
+    /// A failure that `times_out`, instead of refusing connections, adds the timeout of the last check, or of every
+    /// check if the interval counts `from_end`.
+    #[doc(alias = "detection_time")]
+    #[inline]
+    pub fn until(&self, is_healthy: bool, chance: Chance, key: u64, now: f64, times_out: bool) -> f64 {
+        if let Some(distribution) = &self.after {
+            return chance.span(distribution, key, now);
+        }
+        let (checks, timeouts) = match (is_healthy, times_out, self.from_end) {
+            (true, ..) => (self.healthy, 0),
+            (false, false, _) => (self.unhealthy, 0),
+            (false, true, from_end) => (self.unhealthy, if from_end { self.unhealthy } else { 1 }),
+        };
+        (chance.phase(key, now) + f64::from(checks) - 1.0) * self.every + f64::from(timeouts) * self.timeout
+    }
+}

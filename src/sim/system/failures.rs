@@ -1,0 +1,119 @@
+//! What can fail, in which modes, and what its repair or maintenance needs.
+
+use super::{Crew, Instance, Link, Part, Person, Place, Spares};
+use crate::sim::engine::Law;
+
+/// One failure mode of one component: a process that alternates between random failure and repair.
+#[doc(alias = "failure_mode")]
+pub struct PartSpec {
+    /// The component that fails.
+    #[doc(alias = "component")]
+    pub what: Component,
+    /// An index into `System::modes`.
+    pub mode: u32,
+    pub key: u64,
+}
+
+/// Anything that can fail, or be the cause of an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub enum Component {
+    Instance(Instance),
+    Place(Place),
+    Link(Link),
+    /// Planned maintenance of an instance.
+    #[doc(alias = "Maintenance")]
+    Work(Instance),
+    /// A bad release or a service-wide outage: an index into `System::releases`.
+    Release(u32),
+}
+
+/// The parameters of a failure mode.
+#[derive(Clone, PartialEq)]
+pub struct ModeSpec {
+    pub name: String,
+    /// The distribution of the time to failure.
+    #[doc(alias = "time_to_failure")]
+    pub fails: Law,
+    /// The distribution of the time to repair, without any wait for detection, a crew or spares.
+    pub repair: Law,
+    /// None if the repair starts at once.
+    pub crew: Option<Crew>,
+    /// How a hidden failure is detected. None if the failure is evident.
+    #[doc(alias = "detection")]
+    pub found: Option<Found>,
+    /// For a gray failure: the share of requests that fail while health checks pass.
+    pub gray: Option<f64>,
+    /// Whether the failure also destroys the stored data.
+    pub destroys: bool,
+}
+
+/// How a hidden failure is detected.
+#[doc(alias = "detection")]
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Found {
+    /// By a periodic test at this interval, or earlier if users report it. Infinite if there is no test.
+    Tested(f64),
+    /// After this delay.
+    After(Law),
+}
+
+impl ModeSpec {
+    /// The mean duration of a failure: detection plus repair. It ignores user reports, and waits for crews and spares.
+    #[doc(alias = "mean_duration")]
+    pub fn lasts(&self) -> f64 {
+        let time_hidden = match &self.found {
+            Some(Found::Tested(every)) if *every < f64::INFINITY => every / 2.0,
+            Some(Found::After(distribution)) => distribution.mean(),
+            _ => 0.0,
+        };
+        time_hidden + self.repair.mean()
+    }
+}
+
+/// A bad release: a gray failure of all instances to which it has been deployed.
+pub struct ReleaseSpec {
+    pub name: String,
+    /// The failure mode whose failure is the deployment, and whose repair is the rollback.
+    pub part: Part,
+    pub instances: Vec<Instance>,
+    /// Instances per wave of the rollout.
+    pub wave: usize,
+    /// The time between waves.
+    pub every: f64,
+}
+
+/// A common-cause failure of all instances of a service (the beta-factor model of Fleming, 1975).
+#[doc(alias = "common_cause")]
+pub struct CommonSpec {
+    /// The failure mode that it triggers in each instance.
+    pub parts: Vec<Part>,
+    /// The distribution of the time to failure.
+    pub fails: Law,
+    pub key: u64,
+}
+
+/// Rolling planned maintenance of all instances of some services.
+pub struct MaintenanceSpec {
+    pub name: String,
+    pub key: u64,
+    pub instances: Vec<Instance>,
+    /// The interval between rounds. Infinite if a round runs only when ordered.
+    pub every: f64,
+    /// How long one instance is down.
+    pub duration: Law,
+    /// The time to drain an instance before it goes down.
+    pub drain: f64,
+    pub max_unavailable: usize,
+    /// Whether it continues even while other instances are down or catching up.
+    pub always: bool,
+}
+
+/// The people and spare parts for which a repair has to wait.
+#[derive(Debug, PartialEq)]
+pub struct CrewSpec {
+    /// Any of these can do the repair. If empty, someone is always available.
+    pub by: Vec<Person>,
+    pub spares: Option<Spares>,
+    /// A lower number goes first.
+    pub priority: u32,
+}

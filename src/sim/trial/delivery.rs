@@ -1,0 +1,165 @@
+//! Delivers the events and orders of a trial to their stages.
+
+use super::{ScriptAction, Trial};
+use crate::event::{EventKind, Futility};
+use crate::sim::change::Change;
+use crate::sim::failover::OperatorOrder;
+use crate::sim::health::Damage;
+use crate::sim::order::{Event, NoEffect, Order};
+use crate::sim::system::{Command, Component};
+use crate::sim::traffic::Stages;
+
+impl Trial<'_> {
+    /// Delivers an event to the stage that scheduled it.
+    #[inline(never)]
+    pub(super) fn dispatch(&mut self, event: Event, script: &[(f64, ScriptAction)]) {
+        let at = &mut self.at;
+        let system = self.system;
+        self.events.note_event(event, system);
+        match event {
+            Event::FailOrRepair(part) => self.health.transition(part, at, system),
+            Event::Forced => self.health.next_forced(at, system),
+            Event::CommonCause(cause) => self.health.common_cause_due(cause, at, system),
+            Event::FailureFound(part) => self.health.found(part, at, system),
+            Event::RolloutWave(release) => self.health.roll_out(release, at, system),
+            Event::HealthCheck(belief) => self.watch.checks.turn(belief, at, system, &self.health),
+            Event::AdmissionTimer(service) => self.traffic.wake(service, system),
+            Event::Script(index) => match script[index as usize].1 {
+                ScriptAction::Lose(component, refuses) => {
+                    at.log_event(|| EventKind::Failed.of(system.subject(component)));
+                    self.health.set_failed(component, true, refuses, at, system);
+                    self.health.await_recovery(
+                        component,
+                        refuses,
+                        self.serve.is_replica(component, system),
+                        at,
+                        system,
+                    );
+                }
+                ScriptAction::Mend(component) => {
+                    if !self.health.repair(component, at, system) {
+                        return;
+                    }
+                    let is_down = self.health.is_lost(component);
+                    at.log_event(|| {
+                        if is_down { EventKind::StillDown } else { EventKind::Back }.of(system.subject(component))
+                    });
+                }
+                ScriptAction::Repair(part) => self.health.broken.push(Damage { part, by_chance: false }),
+                ScriptAction::Order(command) => at.orders.push(Order::Command(command)),
+                ScriptAction::Destroy(component, timing) => at.orders.push(Order::Destroy(component, timing)),
+                ScriptAction::Corrupt(service) => {
+                    let logged = at.mark();
+                    self.serve.corrupt(service, at, system);
+                    // Every new corruption is logged.
+                    if at.mark() == logged {
+                        at.log_no_effect(NoEffect::Needless, || {
+                            EventKind::NoEffect { reason: Futility::AlreadyCorrupt }.of(system.service_subject(service))
+                        });
+                    }
+                }
+            },
+            Event::Repaired(instance) => _ = self.health.repair(Component::Instance(instance), at, system),
+            Event::RecoveryTimer(instance) => self.health.recover(instance, at, system),
+            Event::RepairTimer => {
+                while let Some((damage, renews)) = self.people.repaired(at.now, system) {
+                    self.health.finish_repair(damage, renews, at, system);
+                }
+            }
+            // These only cause a pass, in which their stage compares its own due times with the clock.
+            Event::MaintenanceTimer | Event::HostTimer(_) | Event::DemandStep | Event::Autoscale => {}
+            Event::Noticed => {}
+            Event::Restocked(spares) => self.people.repairs.restock(spares),
+            Event::Started(instance) => self.health.started(instance, at, system),
+            Event::ToleranceExpired(spot) => self.serve.touch(system.spots[spot as usize].service, system),
+            Event::ServiceTimer(service) => self.serve.touch(service, system),
+            Event::PrimaryDiscovered(service) => self.watch.checks.finds.push(service),
+            Event::EntryCheck(user_group) => self.watch.entries.look_at(user_group),
+            Event::Migration(user_group) => self.traffic.moves(user_group, at, system, &stages!(self)),
+            Event::DetectionTimer(group) => {
+                // Bring the replicas' data up to date before any node votes.
+                self.serve.call(group, system);
+                self.watch.heard(group);
+            }
+            Event::FailoverTimer(group) => {
+                self.serve.call(group, system);
+                self.lead.wake(group);
+            }
+            Event::RunbookTimer(runbook) => self.people.act(runbook),
+        }
+    }
+
+    /// Delivers each pending order to the stage whose state it changes.
+    #[cold]
+    pub(super) fn apply_orders(&mut self) {
+        // A scripted command must see the failures of the same instant.
+        self.serve.update(&mut self.at, self.system, &self.health);
+        if self.at.story.is_some() {
+            self.report_needless_starts();
+        }
+        let at = &mut self.at;
+        let system = self.system;
+        let health = &mut self.health;
+        for order in std::mem::take(&mut at.orders) {
+            let logged = at.mark();
+            self.events.note_order(order, system);
+            match order {
+                Order::Destroy(component, timing) => self.serve.destroy(component, timing, at, system, health),
+                Order::Relaunch(instance, spot) if health.spot_of(instance, system) == spot => {}
+                Order::Relaunch(instance, spot) => health.replace(instance, spot, at, system),
+                Order::Stop(instance) => health.stop(instance, at, system),
+                Order::Provision(instance, state) => health.provision(instance, state, at, system),
+                Order::RunOn(guest, host) => health.run_on(guest, host, at, system),
+                Order::Maintenance(instance, state) => health.work(instance, state, at, system),
+                Order::Command(Command::Start(instance)) => health.launch(instance, at, system),
+                Order::CancelDrain(instance) => health.cancel_drain(instance, at, system),
+                Order::Command(Command::Maintain(maintenance)) => self.people.upkeep.command(maintenance, at, system),
+                Order::Command(Command::Fail(part)) if health.is_mode_failed(part) => {
+                    let release = system.parts[part as usize].what;
+                    at.log_no_effect(NoEffect::Needless, || {
+                        EventKind::NoEffect { reason: Futility::NotRolledBack }.of(system.subject(release))
+                    });
+                }
+                Order::Command(Command::Fail(part)) => health.fail(part, at, system),
+                Order::Command(Command::Redirect(user_group)) => {
+                    self.watch.entries.redirect(user_group, at, system, health, &self.serve);
+                }
+                Order::Change(group, change) => self.serve.apply(group, change, at, system, health),
+                Order::Restart(group) => {
+                    self.lead.order(group, OperatorOrder::Restart, at, system, health, (&mut self.serve, &self.watch));
+                }
+                Order::Drain(group) => {
+                    self.lead.order(group, OperatorOrder::Drain, at, system, health, (&mut self.serve, &self.watch));
+                }
+                Order::Command(Command::RemoveWitness(group)) => {
+                    self.serve.apply(group, Change::RemoveWitness, at, system, health)
+                }
+                Order::Command(Command::Reconcile(group)) => {
+                    self.serve.apply(group, Change::Reconcile, at, system, health)
+                }
+                Order::Command(Command::Restore(service)) => self.serve.restore(service, at, system),
+                Order::Command(Command::Repoint(from, to)) => self.serve.order_repoint(from, to, at, system),
+                Order::Command(command @ (Command::FailOver(_) | Command::FailBack(_))) => {
+                    self.lead.command(command, at, system, health, &mut self.serve, &self.watch);
+                }
+            }
+            order.partition().into_iter().for_each(|group| at.attribute(logged, group, system));
+        }
+    }
+
+    /// Reports the pending orders to start instances, if all of those are running already.
+    fn report_needless_starts(&mut self) {
+        let instances = self.at.orders.iter().filter_map(|order| match *order {
+            Order::Command(Command::Start(instance)) => Some(instance),
+            _ => None,
+        });
+        if instances.clone().all(|instance| self.health.up(instance) || self.health.starts(instance))
+            && let Some(first) = instances.min()
+        {
+            let subject = self.system.instance_subject(first);
+            self.at.log_no_effect(NoEffect::Needless, || {
+                EventKind::NoEffect { reason: Futility::AlreadyRunning }.of(subject)
+            });
+        }
+    }
+}

@@ -1,0 +1,413 @@
+//! The event loop of one trial. Each instant delivers its events, then runs passes over the stages until none issues an
+//! order. A stage reads only earlier stages. A trial that is not stable after `MAX_PASSES` is abandoned.
+
+/// Borrows the stages before `traffic`. Unlike a method, a macro leaves the other fields free to be borrowed mutably.
+macro_rules! stages {
+    ($trial:expr) => {
+        Stages { health: &$trial.health, serve: &$trial.serve, watch: &$trial.watch, lead: &$trial.lead }
+    };
+}
+
+mod delivery;
+mod options;
+
+use super::autoscale::Autoscaling;
+use super::engine::Law;
+use super::health::Health;
+use super::lead::Lead;
+use super::limits::EventCount;
+use super::order::{Event, Moment, Provisioning};
+use super::people::People;
+use super::serve::Serve;
+use super::storage::DataStage;
+use super::system::{Component, NodeSet, Service, System, Who};
+use super::traffic::{Lacks, Stages, Traffic, Window};
+use super::watch::Watch;
+pub use options::{ScriptAction, TrialOptions};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+
+/// Records the state of a trial at each instant.
+pub trait Observer {
+    /// Called before the events of an instant, if users have been signing in or moving since the previous one.
+    fn before(&mut self, trial: &Trial);
+    /// Called at the start of the trial, and after the last pass of each instant.
+    fn after(&mut self, trial: &Trial);
+    /// The trial ends early at this time, in seconds.
+    fn deadline(&self) -> f64 {
+        f64::INFINITY
+    }
+}
+
+/// The limit on passes in one instant, and on consecutive instants at the same time. It stops livelocks.
+const MAX_PASSES: u32 = 64;
+
+/// The mutable state of one trial. `run` resets it, so one value can run many trials.
+#[derive(Clone)]
+pub struct Trial<'s> {
+    pub system: &'s System,
+    /// The clock and calendar, with the random source and the timeline.
+    #[doc(alias = "clock")]
+    pub at: Moment,
+    /// The events of the current instant.
+    due: Vec<Event>,
+    pub health: Health,
+    pub serve: Serve,
+    pub watch: Watch,
+    pub lead: Lead,
+    pub traffic: Traffic,
+    pub people: People,
+    autoscaling: Autoscaling,
+    /// Whether `project` runs after each instant.
+    is_projected: bool,
+    pub(crate) events: EventCount,
+    /// The start of the last trial, if the next one may begin from it.
+    settled: Option<Arc<Settled>>,
+    has_started: bool,
+}
+
+/// The routed traffic at the start of a trial.
+struct Settled {
+    /// The demand window and the start time; none if demand is constant.
+    demand: Option<(Window, f64)>,
+    traffic: Traffic,
+}
+
+impl<'s> Trial<'s> {
+    pub fn new(system: &'s System) -> Self {
+        Self {
+            system,
+            at: Moment::new(),
+            due: Vec::new(),
+            health: Health::new(system),
+            serve: Serve::new(system),
+            watch: Watch::new(system),
+            lead: Lead::default(),
+            traffic: Traffic::new(system),
+            people: People::new(system),
+            autoscaling: Autoscaling::default(),
+            is_projected: false,
+            events: EventCount::default(),
+            settled: None,
+            has_started: false,
+        }
+    }
+
+    /// `clone_from`, keeping the memory of the stages.
+    pub(crate) fn copy_from(&mut self, source: &Self) {
+        let Self {
+            system,
+            at,
+            due,
+            health,
+            serve,
+            watch,
+            lead,
+            traffic,
+            people,
+            autoscaling,
+            is_projected,
+            events,
+            settled: _,
+            has_started: _,
+        } = source;
+        self.system = system;
+        self.is_projected = *is_projected;
+        self.at.clone_from(at);
+        self.due.clone_from(due);
+        self.health.clone_from(health);
+        self.serve.clone_from(serve);
+        self.watch.clone_from(watch);
+        self.lead.clone_from(lead);
+        self.traffic.clone_from(traffic);
+        self.people.clone_from(people);
+        self.autoscaling.clone_from(autoscaling);
+        self.events.clone_from(events);
+    }
+
+    /// Whether all events of this instant are results of health checks, and no ramp is under way.
+    pub(crate) fn has_only_checked(&self) -> bool {
+        self.due.iter().all(|event| matches!(event, Event::HealthCheck(_))) && self.at.ramps.active.is_empty()
+    }
+
+    /// Whether this instant has changed nothing but where requests go.
+    pub(crate) fn has_only_rerouted(&self) -> bool {
+        let reroutes = |event: &Event| {
+            matches!(event, Event::HealthCheck(_) | Event::Migration(_) | Event::AdmissionTimer(_) | Event::DemandStep)
+        };
+        self.due.iter().all(reroutes) && self.health.changed().is_empty() && self.serve.changed().is_empty()
+    }
+
+    /// The stages before `traffic`, which its queries read.
+    pub fn stages(&self) -> Stages<'_> {
+        stages!(self)
+    }
+
+    /// Resets the trial, and processes all events before `until`, in seconds.
+    ///
+    /// Fails if an instant does not stabilize, or if a service is left without a primary and with nothing to wait for.
+    /// Both are defects of the simulator. The error names the services. It names none if the trial has reached its
+    /// limit on events.
+    pub fn run(
+        &mut self,
+        options: &TrialOptions,
+        until: f64,
+        observer: &mut impl Observer,
+    ) -> Result<(), Vec<Service>> {
+        self.is_projected = true;
+        self.simulate(options, until, observer)
+    }
+
+    /// `run`, without updating the fields that only callers of release 0.2 read.
+    pub fn simulate(
+        &mut self,
+        options: &TrialOptions,
+        until: f64,
+        observer: &mut impl Observer,
+    ) -> Result<(), Vec<Service>> {
+        let is_stable = self.reset(options);
+        if self.is_projected {
+            self.project();
+        }
+        // A system can be degraded from the start, before any event.
+        observer.after(self);
+        if is_stable { self.resume(options, until, observer) } else { Err(self.changed_services()) }
+    }
+
+    /// Continues a trial that `run` has started.
+    pub fn resume(
+        &mut self,
+        options: &TrialOptions,
+        until: f64,
+        observer: &mut impl Observer,
+    ) -> Result<(), Vec<Service>> {
+        let mut is_stable = true;
+        let mut repeats = 0;
+        while is_stable
+            && !options.stop.load(Relaxed)
+            && let Some(now) = self.at.calendar.next(until.min(observer.deadline()), &mut self.due)
+        {
+            if !self.events.count(self.system) {
+                return Err(Vec::new());
+            }
+            self.end_instant();
+            // Events that keep scheduling others without a delay are a livelock too.
+            repeats = if now > self.at.now { 0 } else { repeats + 1 };
+            let last = std::mem::replace(&mut self.at.now, now);
+            if self.traffic.flows() | !self.at.ramps.active.is_empty() && self.advance(last) {
+                observer.before(self);
+            }
+            // Deliver all events before the first pass, so that simultaneous failures are processed as one.
+            for index in 0..self.due.len() {
+                match self.due[index] {
+                    // The most frequent event bypasses `dispatch`.
+                    Event::FailOrRepair(part) => {
+                        self.events.begin_cascade();
+                        self.health.transition(part, &mut self.at, self.system);
+                    }
+                    event => self.dispatch(event, options.script),
+                }
+            }
+            is_stable = self.stabilize() && !self.serve.oscillates && repeats < MAX_PASSES;
+            if self.is_projected {
+                self.project();
+            }
+            if !self.at.ramps.active.is_empty() {
+                self.traffic.schedule_ramps(&mut self.at, &self.system.graph);
+            }
+            observer.after(self);
+            if let Some(service) = self.lead.stalled(self.system).find(|&service| !self.is_attended(service)) {
+                return Err(vec![service]);
+            }
+        }
+        if is_stable { Ok(()) } else { Err(self.changed_services()) }
+    }
+
+    /// Brings sign-ins and ramps from the `last` instant up to this one. Returns whether they have changed anything.
+    fn advance(&mut self, last: f64) -> bool {
+        let signs_in = self.traffic.flows();
+        if signs_in {
+            self.traffic.advance(self.at.now, self.system);
+        }
+        self.at.ramps.was_signing_in = signs_in;
+        self.at.ramps.has_caught_up =
+            !self.at.ramps.active.is_empty() && self.traffic.catch_up(last, &mut self.at, self.system, &stages!(self));
+        signs_in || self.at.ramps.has_caught_up
+    }
+
+    fn changed_services(&self) -> Vec<Service> {
+        let mut services = self.serve.changed().to_vec();
+        services.sort_unstable();
+        services.dedup();
+        services
+    }
+
+    /// Whether a service waits for an operator, for a restore, or for a timer of any of its partitions.
+    #[cold]
+    fn is_attended(&self, service: Service) -> bool {
+        self.serve.clusters.of(self.system.partitions_of(service).start).has_timers()
+            || self.people.is_called_for(service, self.system)
+            || self.serve.data_stage(service) != DataStage::Good
+    }
+
+    /// Puts all stages into their initial state, and schedules the script. Returns whether that state is stable.
+    fn reset(&mut self, options: &TrialOptions) -> bool {
+        let at = &mut self.at;
+        let system = self.system;
+        at.calendar.clear();
+        at.orders.clear();
+        at.events.clear();
+        at.calls.clear();
+        at.admissions_until = f64::NEG_INFINITY;
+        at.attempts.reset(options.chance, !options.failures);
+        at.ramps.reset();
+        self.events = EventCount::default();
+        at.now = options.start;
+        at.chance = options.chance;
+        at.story = options.story.then(Vec::new);
+        self.health.start(at, system, options.failures);
+        self.serve.reset(system, &self.health, at);
+        self.watch.start(system, &self.health, &self.serve);
+        self.lead.reset();
+        self.autoscaling.start(system);
+        self.start_traffic(options.demand_window(self.at.follows_demand_until, system));
+        let at = &mut self.at;
+        self.people.start(options.failures, at, system);
+        for (index, (time, _)) in (0..).zip(options.script) {
+            at.schedule_at(*time, Event::Script(index));
+        }
+        self.stabilize()
+    }
+
+    /// Routes all users. That takes longer than most failures do, so a value that runs many trials keeps the result.
+    fn start_traffic(&mut self, window: Window) {
+        let at = &mut self.at;
+        let system = self.system;
+        let demand = (!system.graph.profiled.is_empty()).then_some((window, at.now));
+        if let Some(settled) = self.settled.as_deref().filter(|settled| settled.demand == demand) {
+            self.traffic.clone_from(&settled.traffic);
+            return self.traffic.set_window(window);
+        }
+        self.traffic.set_window(window);
+        // Autoscaled pools begin at the size that their demand calls for, one tier after the other.
+        loop {
+            self.traffic.start(at, system, &stages!(self));
+            let shortfall = Autoscaling::shortfall(system, &stages!(self), &self.traffic);
+            if shortfall.is_empty() {
+                break;
+            }
+            shortfall.into_iter().for_each(|slot| self.health.preset(slot, Provisioning::Provisioned, system));
+            self.watch.start(system, &self.health, &self.serve);
+        }
+        // Otherwise the start changes other stages, depends on random numbers, or schedules events.
+        let is_repeatable =
+            system.graph.autoscalers.is_empty() && !self.health.has_network_split() && !self.traffic.flows();
+        if std::mem::replace(&mut self.has_started, true) && is_repeatable {
+            self.settled = Some(Arc::new(Settled { demand, traffic: self.traffic.clone() }));
+        }
+    }
+
+    /// Runs passes until one issues no order. In a pass, each stage's `settle` reacts to the changes in earlier stages;
+    /// an order ends the pass early. Returns false if `MAX_PASSES` are not enough.
+    #[inline]
+    fn stabilize(&mut self) -> bool {
+        for _ in 0..MAX_PASSES {
+            if !self.at.orders.is_empty() {
+                self.apply_orders();
+            }
+            let at = &mut self.at;
+            let system = self.system;
+            self.serve.update(at, system, &self.health);
+            self.watch.settle(at, system, &self.health, &self.serve);
+            if !system.groups.is_empty() {
+                self.lead.decide(at, system, &self.health, &mut self.serve, &self.watch);
+            }
+            if !at.orders.is_empty() {
+                continue;
+            }
+            self.traffic.listen(&mut self.watch.checks.news);
+            self.traffic.settle(at, system, &stages!(self));
+            if !at.orders.is_empty() {
+                continue;
+            }
+            self.traffic.update_tolerances(at, system, &stages!(self));
+            if system.is_plain {
+                return true;
+            }
+            if !self.health.broken.is_empty() {
+                let broken = std::mem::take(&mut self.health.broken).into_iter();
+                self.people.repairs.enqueue(
+                    broken.map(|damage| (damage, self.health.repair_time(damage.part))),
+                    at,
+                    system,
+                );
+            }
+            if !system.graph.autoscalers.is_empty() {
+                self.autoscaling.settle(at, system, &stages!(self), &self.traffic);
+                if !at.orders.is_empty() {
+                    continue;
+                }
+            }
+            self.people.settle(at, system, &stages!(self), &self.traffic);
+            if at.orders.is_empty() {
+                if !self.serve.changed().is_empty() {
+                    self.update_standby_aging();
+                }
+                if !self.health.hidden.is_empty() {
+                    self.report_hidden_failures();
+                }
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Users without full service report the hidden failures that cause their outage.
+    #[cold]
+    fn report_hidden_failures(&mut self) {
+        let system = self.system;
+        for &user_group in self.traffic.changed() {
+            for component in self.traffic.causes(user_group, Lacks::FullService, system, &stages!(self)) {
+                let service = if let Component::Instance(instance) = component {
+                    Some(system.service_of(instance))
+                } else {
+                    None
+                };
+                let owners = service.iter().flat_map(|&service| &system.services[service as usize].owners);
+                let mut delays =
+                    service.iter().chain(owners).map(|&candidate| &system.services[candidate as usize].reported_after);
+                let report_delay = delays.find(|delay| **delay != Law::ZERO).unwrap_or(&Law::ZERO);
+                self.health.report(component, report_delay, &mut self.at, system);
+            }
+        }
+    }
+
+    /// Applies the aging rate of warm and cold standbys to each group that changed. A primary ages at the full rate.
+    #[cold]
+    fn update_standby_aging(&mut self) {
+        let at = &mut self.at;
+        let system = self.system;
+        for group in self.serve.changed_groups(at.now, system) {
+            let partition = self.serve.partition(group);
+            let rate = partition.spec.rules.standby_ages;
+            for node in if rate == 1.0 { NodeSet::EMPTY } else { partition.spec.members } {
+                let speed = if partition.is_primary(node) { 1.0 } else { rate };
+                let instances = match system.node(group, node) {
+                    Who::Instance(instance) => instance..instance + 1,
+                    Who::Service(service) => system.services[service as usize].instances.clone(),
+                    Who::Managed => 0..0,
+                };
+                instances.for_each(|instance| self.health.age(instance, speed, at, system));
+            }
+        }
+    }
+
+    /// Clears each stage's record of what changed in the last instant.
+    #[inline]
+    fn end_instant(&mut self) {
+        self.health.end_instant();
+        self.serve.close();
+        self.watch.end_instant();
+        self.traffic.end_instant();
+    }
+}
