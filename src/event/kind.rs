@@ -137,6 +137,10 @@ pub(crate) enum EventKind {
     },
 
     // Operators.
+    /// The subject now acts on an alert that came outside their `hours`, and has responded this much later.
+    WasOffDuty {
+        delay: f64,
+    },
     RunbookBegun {
         by: String,
     },

@@ -24,6 +24,7 @@ pub(crate) enum SubjectKind {
     Zone,
     Link,
     Users,
+    Person,
     Runbook,
     Objective,
     Incident,

@@ -88,6 +88,7 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         RestoreAborted => format!("{it}: restore aborted, its server or source is unavailable"),
         DataRestored { from } => format!("{it}: data restored from {from}"),
 
+        WasOffDuty { delay } => format!("{it} was off duty, which added {}", Span(delay.round())),
         RunbookBegun { by } => format!("{by} begins {it}"),
         Ordered { by, action } => format!("{by} {}", action.phrase(it)),
         StepWaiting { step } => format!("{it}: step {step} waits for the replica to catch up"),

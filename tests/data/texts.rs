@@ -92,6 +92,7 @@ fn has_subject(scenario: &Scenario, entry: &Value) -> bool {
         "zone" => is_zone(),
         "link" => scenario.links.contains_key(name) || name.split(" to ").all(|end| scenario.places.contains_key(end)),
         "users" => scenario.users.contains_key(name),
+        "person" => scenario.people.contains_key(name),
         "runbook" => scenario.runbooks.contains_key(name),
         "objective" => scenario.objectives.contains_key(name),
         "incident" => scenario.incidents.contains_key(name),

@@ -280,3 +280,40 @@ fn utilization_includes_refused_users() {
     let report = Study::new(&model(scenario)).without_annual_estimate().threads(1).optimize(&sizes).expect("a report");
     assert_eq!(report.optimization.expect("a search").chosen().map(|design| &*design.title), Some("web=3"));
 }
+
+/// With one spare disk, the second server is back after 2 days and 1 h. If the primary fails a few seconds after the
+/// replica, that one lags too far to take over, and users wait for all but those seconds and the 10 min that they tolerate.
+#[test]
+fn the_worst_delay_of_a_pair_is_found_in_an_outage_of_days() {
+    let scenario = "
+        hadr: 1
+        services:
+          orders: {instances: 2, failover: {like: patroni}, failures: {disk: {mtbf: 3 years, mttr: 1 h, repair: {spares: disks}}}}
+          front: {failures: {}, needs: {orders: {tolerate: 10 min}}}
+        users: {staff: {count: 100, enter: front}}
+        spares: {disks: {count: 1, turnaround: 2 days}}
+        objectives: {any two: {rto: {at_most: 3 h, failures: 2}}}";
+    let value = study_mean_times(&model(scenario)).objectives[0].value;
+    let lost = 2.0 * DAY + HOUR - 10.0 * MINUTE - value;
+    assert!((0.0..20.0).contains(&lost), "{value}");
+}
+
+/// The runbook begins after 3 h of call-in, 2 min of notice and 5 min of decision.
+#[test]
+fn the_timeline_says_that_an_operator_was_off_duty() {
+    let scenario = "
+        hadr: 1
+        people: {dba: {hours: Mon-Fri 09:00-17:00, call_in: 3 h, notice: 2 min, decide: 5 min}}
+        services: {db: {instances: 2, mtbf: 1 year, mttr: 2 days, failover: {decided_by: dba}}}
+        users: {staff: {count: 100, enter: db}}
+        incidents:
+          by day: {at: Tue 10:00, crash: db/1}
+          by night: {at: Tue 22:00, crash: db/1}";
+    let report = study_mean_times(&model(scenario));
+    let off_duty = |name: &str| -> Vec<(f64, String)> {
+        let timeline = report.timelines.iter().find(|timeline| timeline.when == name).expect("a timeline");
+        timeline.moments.iter().filter(|(_, text)| text.contains("off duty")).cloned().collect()
+    };
+    assert_eq!(off_duty("by day"), []);
+    assert_eq!(off_duty("by night"), [(3.0 * HOUR + 7.0 * MINUTE, "dba was off duty, which added 3 h".to_owned())]);
+}
