@@ -1,0 +1,131 @@
+"""The result of a study."""
+
+import json
+from collections.abc import Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+from typing import Any, Literal, TypeAlias
+
+from . import _tables
+from ._arguments import flags
+from ._command import execute
+from ._display import Page, Picture
+from ._errors import UsageError
+from ._files import FilePath, absolute, read, write
+from ._tables import Table
+
+Verdict: TypeAlias = Literal["met", "missed", "undecided"]
+
+_RESULT = "result.json"
+
+
+class Report:
+    """What a study or `load_report` returns.
+
+    A table is a list of dictionaries, for `pandas.DataFrame`. Times are in seconds, shares are fractions, and a time
+    without an end is `math.inf`.
+    """
+
+    def __init__(self, formats: Mapping[str, bytes], verdict: Verdict | None, inputs: Sequence[Path]) -> None:
+        """`formats` has the command's outputs by suffix, and `inputs` the files that `save` must not replace."""
+        self._formats = formats
+        self._verdict = verdict
+        self._inputs = inputs
+
+    @property
+    def verdict(self) -> Verdict | None:
+        """What the exit code says.
+
+        It is None if no objective was judged, for a saved result, and for `compare`, `sweep`, `sensitivity` and `fit`.
+        """
+        return self._verdict
+
+    @cached_property
+    def data(self) -> dict[str, Any]:
+        """The whole result, with the fields of its JSON."""
+        data: dict[str, Any] = _tables.with_infinities(json.loads(self._formats[".json"]))
+        return data
+
+    @property
+    def objectives(self) -> Table:
+        """The verdict, worst value and limit of each objective."""
+        return self._entries("objectives")
+
+    @property
+    def rows(self) -> Table:
+        """One row for each figure of a failure, of normal operation or of the year."""
+        return self._entries("rows")
+
+    @property
+    def failures(self) -> Table:
+        """The rows of failures and incidents."""
+        names = {failure["name"] for failure in self._entries("losses")}
+        return [row for row in self.rows if row["when"] in names]
+
+    @property
+    def findings(self) -> Table:
+        """The weaknesses of the design, the most severe first."""
+        return self._entries("findings")
+
+    @property
+    def designs(self) -> Table:
+        """The settings and scorecard of each compared design, or of each candidate of `optimize`."""
+        return _tables.designs(self.data)
+
+    def table(self, path: str) -> Table:
+        """Any list in `data` by its dotted path, such as `capacity.pools` or `stress.pairs.effects`."""
+        return _tables.select(self.data, path)
+
+    def chart(self, kind: str | None = None, **options: object) -> Picture:
+        """Draws a chart, with the kinds and options of `hadr chart`."""
+        words = flags(options)
+        kinds = [] if kind is None else [kind]
+        return Picture(lambda name: self._render("chart", name, words, kinds))
+
+    def page(self) -> Page:
+        """The HTML report for a design review."""
+        return Page(self._render("report", "report.html").decode())
+
+    def save(self, path: FilePath) -> None:
+        """Writes .html, .json, .csv, .md or .txt. It replaces any file but the scenario and its logs."""
+        target = absolute(path)
+        if target.exists() and any(source.exists() and source.samefile(target) for source in self._inputs):
+            raise UsageError(f"`{path}` is an input: choose another name")
+        suffix = target.suffix.lower()
+        if suffix == ".html":
+            write(path, self.page().encode())
+        elif suffix in self._formats:
+            write(path, self._formats[suffix])
+        else:
+            suffixes = ", ".join(sorted(self._formats))
+            raise UsageError(f"this result cannot be saved as `{path}`: use {suffixes} or .html")
+
+    def __repr__(self) -> str:
+        """The command's summary."""
+        if ".txt" in self._formats:
+            return self._formats[".txt"].decode().rstrip()
+        return f"<hadr.Report {self.data.get('title')!r}>"
+
+    def _entries(self, key: str) -> Table:
+        # The JSON may omit an empty list.
+        return self.table(key) if key in self.data else []
+
+    def _render(self, command: str, name: str, options: Sequence[str] = (), operands: Sequence[str] = ()) -> bytes:
+        inputs = {_RESULT: self._formats[".json"]}
+        return execute(command, options, [_RESULT, *operands], inputs, [name]).written[name]
+
+
+def load_report(path: FilePath) -> Report:
+    """Reads a result that was saved as JSON."""
+    content = read(path)
+    try:
+        data = json.loads(content)
+    except ValueError:
+        data = None
+    if not (isinstance(data, dict) and "rows" in data and "objectives" in data):
+        raise UsageError(f"`{path}` is not a result of hadr 0.2 or later: name a file from `-o result.json`")
+    report = Report({".json": content}, None, [])
+    # The command refuses a damaged result or a newer format, whose tables could be misread.
+    name = Path(path).name
+    execute("report", [], [name], {name: content}, ["report.html"])
+    return report

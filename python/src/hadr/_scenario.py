@@ -1,0 +1,187 @@
+"""A scenario, and the studies that can be run on it."""
+
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TypeAlias
+
+from ._arguments import alternative, alternatives, flags, parameter, to_json
+from ._arguments import value as scenario_value
+from ._command import Exit, Outcome, execute
+from ._display import Document, Picture
+from ._errors import UsageError
+from ._files import FilePath, absolute, read
+from ._report import Report, Verdict
+
+Grid: TypeAlias = Mapping[str, Iterable[object]]
+
+# The other studies exit with 0 even if an objective is missed.
+_JUDGING = frozenset({"capacity", "optimize", "run", "stress"})
+
+
+@dataclass(frozen=True)
+class _Source:
+    """A scenario or an incident log."""
+
+    name: str
+    """The relative path that messages show."""
+    content: bytes
+    file: Path | None
+
+
+class Scenario:
+    """What `load` and `parse` return. It never changes, not even if its file does.
+
+    The keyword arguments of each method are the options of the command of that name, as in `run(seed=7)`.
+    """
+
+    def __init__(self, source: _Source, settings: Mapping[str, str]) -> None:
+        self._source = source
+        self._settings = settings
+
+    def set(self, path: str, value: object) -> "Scenario":
+        """Returns a copy with one value changed, like `-P PATH=VALUE`. None removes the key.
+
+        The next study validates it, so that several changes can depend on each other.
+        """
+        others = {other: text for other, text in self._settings.items() if other != path}
+        return Scenario(self._source, others | {path: scenario_value(value)})
+
+    def run(self, **options: object) -> Report:
+        """Simulates each failure, estimates annual downtime, and judges the objectives."""
+        return _study("run", [self], self._overrides() + flags(options))
+
+    def stress(self, **options: object) -> Report:
+        """Tries every pair of failures."""
+        return _study("stress", [self], self._overrides() + flags(options))
+
+    def capacity(self, **options: object) -> Report:
+        """Finds when each pool runs out of headroom, as in `capacity(growth="20%", years=3)`."""
+        return _study("capacity", [self], self._overrides() + flags(options))
+
+    def sensitivity(self, **options: object) -> Report:
+        """Halves and doubles each input."""
+        return _study("sensitivity", [self], self._overrides() + flags(options))
+
+    def sweep(self, path: str | Grid, values: Iterable[object] | None = None, /, **options: object) -> Report:
+        """Compares the values of one path, or all combinations of a dictionary of paths and their values."""
+        return _study("sweep", [self], self._grid(path, values) + flags(options))
+
+    def optimize(
+        self, path: str | Grid | None = None, values: Iterable[object] | None = None, /, **options: object
+    ) -> Report:
+        """Finds the cheapest passing design among the variants and the values, which are given as for `sweep`."""
+        return _study("optimize", [self], self._grid({} if path is None else path, values) + flags(options))
+
+    def fit(self, log: FilePath, /, *logs: FilePath, **options: object) -> Report:
+        """Checks the scenario against incident logs. With `output="fitted.yaml"`, it writes the fitted scenario."""
+        self._refuse_settings("fit")
+        return _study("fit", [self], flags(options), [_read(file) for file in (log, *logs)])
+
+    def show(self, **options: object) -> Picture:
+        """Draws the topology."""
+        words = self._overrides() + flags(options)
+        return Picture(lambda name: self._write("show", name, words))
+
+    def plan(self, **options: object) -> Document:
+        """Writes the recovery plan for a failure, as in `plan(when="site east")`."""
+        return Document(self._write("plan", "plan.md", self._overrides() + flags(options)).decode())
+
+    def __repr__(self) -> str:
+        settings = "".join(f" {path}={text}" for path, text in self._settings.items())
+        return f"<hadr.Scenario {self._source.name}{settings}>"
+
+    def _overrides(self) -> list[str]:
+        return [parameter(path, text) for path, text in self._settings.items()]
+
+    def _grid(self, path: str | Grid, values: Iterable[object] | None) -> list[str]:
+        """A setting is a parameter with one value."""
+        if isinstance(path, str) and values is not None:
+            grid: Grid = {path: values}
+        elif isinstance(path, Mapping) and values is None:
+            grid = path
+        else:
+            raise UsageError("give a path and its values, or one dictionary of paths and their values")
+        fixed = [parameter(key, alternative(text)) for key, text in self._settings.items() if key not in grid]
+        return fixed + [parameter(key, alternatives(items)) for key, items in grid.items()]
+
+    def _refuse_settings(self, command: str) -> None:
+        if self._settings:
+            raise UsageError(f"`{command}` cannot apply `set`: change the file, or the dictionary given to `parse`")
+
+    def _write(self, command: str, output: str, options: Sequence[str]) -> bytes:
+        inputs = _inputs([self._source])
+        return execute(command, options, list(inputs), inputs, [output]).written[output]
+
+
+def load(path: FilePath) -> Scenario:
+    """Reads and validates a scenario file."""
+    return _validated(_read(path))
+
+
+def parse(scenario: str | Mapping[str, object], name: str = "scenario.yaml") -> Scenario:
+    """Validates a scenario given as YAML or as a dictionary. Messages call it `name`."""
+    text = scenario if isinstance(scenario, str) else to_json(scenario, indent=2)
+    return _validated(_Source(_shown(name), text.encode(), None))
+
+
+def compare(baseline: Scenario, other: Scenario, /, *others: Scenario, **options: object) -> Report:
+    """Compares scenarios with the first one, using the same random numbers."""
+    scenarios = [baseline, other, *others]
+    for scenario in scenarios:
+        scenario._refuse_settings("compare")
+    return _study("compare", scenarios, flags(options))
+
+
+def _read(path: FilePath) -> _Source:
+    content = read(path)
+    return _Source(_shown(path), content, absolute(path))
+
+
+def _shown(path: FilePath) -> str:
+    """The path as written if that stays inside the command's directory, or else its last part."""
+    written = Path(path)
+    if written.name in ("", "..", "-"):
+        raise UsageError(f"`{path}` cannot name an input: use a name such as `shop.yaml`")
+    return written.name if written.is_absolute() or ".." in written.parts else str(written)
+
+
+def _validated(source: _Source) -> Scenario:
+    execute("check", [], [source.name], _inputs([source]))
+    return Scenario(source, {})
+
+
+def _inputs(sources: Iterable[_Source]) -> dict[str, bytes]:
+    """The files for the command, numbered where their names are equal."""
+    inputs: dict[str, bytes] = {}
+    for source in sources:
+        path = Path(source.name)
+        name = source.name
+        number = 1
+        while name in inputs:
+            number += 1
+            name = str(path.with_stem(f"{path.stem}-{number}"))
+        inputs[name] = source.content
+    return inputs
+
+
+def _study(command: str, scenarios: Sequence[Scenario], options: Sequence[str], logs: Sequence[_Source] = ()) -> Report:
+    sources = [*(scenario._source for scenario in scenarios), *logs]
+    inputs = _inputs(sources)
+    # Only a running study can write these formats, and `fit` has no CSV.
+    outputs = ["result.txt", "result.md"] if command == "fit" else ["result.txt", "result.md", "result.csv"]
+    # With JSON on the standard output, the standard error has the warnings but not the verdict.
+    print_json = ["--format=json"] if command == "fit" else ["--format=json", "--output=-"]
+    outcome = execute(command, [*print_json, *options], list(inputs), inputs, outputs)
+    formats = {Path(name).suffix: content for name, content in outcome.written.items()}
+    files = [source.file for source in sources if source.file]
+    return Report(formats | {".json": outcome.printed}, _verdict(command, outcome), files)
+
+
+def _verdict(command: str, outcome: Outcome) -> Verdict | None:
+    if outcome.exit is Exit.MISSED:
+        return "missed"
+    if outcome.exit is Exit.UNDECIDED:
+        return "undecided"
+    return "met" if command in _JUDGING and json.loads(outcome.printed).get("objectives") else None

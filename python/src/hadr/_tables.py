@@ -1,0 +1,107 @@
+"""Turns the JSON of a result into flat tables. It computes no figure."""
+
+import json
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, TypeAlias
+
+from ._errors import UsageError
+
+Record: TypeAlias = dict[str, Any]
+Table: TypeAlias = list[Record]
+
+# JSON has `null` both for infinity and for no value. Under these keys it is infinity, which matters because pandas
+# skips a missing value in `max()`. A test compares them with the Rust types.
+UNBOUNDED = frozenset(
+    {"alone", "before", "diverged", "downtime", "duration", "lag", "lasts", "limit", "loss", "mean", "mean_times"}
+    | {"median", "missing", "p5", "p95", "time_over_capacity", "to", "value", "worst"}
+)
+
+# (parent, key): where one of those keys names an optional value instead.
+OPTIONAL = frozenset({("caveats", "value"), ("cost", "downtime"), ("tolerance", "limit"), ("users", "before")})
+
+# Its keys are the names of objectives, and each value can be infinite.
+_UNBOUNDED_BY_NAME = "recovery_times"
+
+_RANGES = frozenset({"downtime_interval", "inputs", "interval"})
+
+
+def with_infinities(node: Any, key: str = "", parent: str = "") -> Any:
+    if isinstance(node, dict):
+        return {name: with_infinities(child, name, key) for name, child in node.items()}
+    if isinstance(node, list):
+        return [with_infinities(child, key, parent) for child in node]
+    is_unbounded = (key in UNBOUNDED and (parent, key) not in OPTIONAL) or parent == _UNBOUNDED_BY_NAME
+    return math.inf if node is None and is_unbounded else node
+
+
+def select(data: Record, path: str) -> Table:
+    """The entries at a dotted path, each after the plain values of the list entries that contain it."""
+    # Each object reached so far, with the columns that it inherits.
+    found: list[tuple[Record, Record]] = [({}, data)]
+    keys = path.split(".")
+    for depth, key in enumerate(keys, start=1):
+        known = {name for _, node in found for name in node}
+        if found and key not in known:
+            raise UsageError(f"this result has no `{key}` in `{path}`: use one of {', '.join(sorted(known))}")
+        is_last = depth == len(keys)
+        found = [child for context, node in found for child in _children(context, node.get(key), key, is_last)]
+    return rectangular(context | flatten(node) for context, node in found)
+
+
+def _children(context: Record, node: Any, key: str, is_last: bool) -> Iterator[tuple[Record, Record]]:
+    if isinstance(node, dict):
+        yield context, node
+    elif isinstance(node, list):
+        for item in node:
+            entry = item if isinstance(item, dict) else {key: item}
+            own = {f"{key}.{name}": value for name, value in entry.items() if not isinstance(value, dict | list)}
+            yield (context if is_last else context | own), entry
+    elif node is not None:
+        yield context, {key: node}
+
+
+def designs(data: Record) -> Table:
+    """The candidates of a search, or else the compared designs."""
+    search = data.get("optimization")
+    if search:
+        return rectangular(
+            _design(candidate) | {"best": index == search["best"]}
+            for index, candidate in enumerate(search["candidates"])
+        )
+    comparison = data.get("comparison") or {}
+    return rectangular(_design(design) for design in comparison.get("designs", []))
+
+
+def _design(design: Record) -> Record:
+    own = {key: value for key, value in design.items() if key not in ("settings", "scorecard")}
+    settings = {path: _number_or_text(text) for path, text in design.get("settings", [])}
+    return flatten(own) | settings | flatten(design.get("scorecard") or {})
+
+
+def _number_or_text(text: str) -> object:
+    try:
+        parsed = json.loads(text)
+    except ValueError:
+        return text
+    return parsed if isinstance(parsed, int | float | str) else text
+
+
+def flatten(entry: Mapping[str, Any], prefix: str = "") -> Record:
+    """Gives nested values their own columns, such as `drawn.p95` and `interval.low`."""
+    record = {}
+    for key, value in entry.items():
+        if isinstance(value, dict):
+            record.update(flatten(value, f"{prefix}{key}."))
+        elif key in _RANGES and isinstance(value, Sequence) and len(value) == 2:
+            record[f"{prefix}{key}.low"], record[f"{prefix}{key}.high"] = value
+        else:
+            record[prefix + key] = value
+    return record
+
+
+def rectangular(records: Iterable[Record]) -> Table:
+    """Gives all records the same columns."""
+    table = list(records)
+    blank = dict.fromkeys(column for record in table for column in record)
+    return [blank | record for record in table]
