@@ -4,6 +4,7 @@
 //! Observers draw a straight line from the state after the first to that before the second, which has the same area.
 
 use super::system::graph::{FlowId, Graph, Schedule, UserGroupId};
+use smallvec::SmallVec;
 
 /// Whose cohorts move: all entries of a user group, or the clients who retry in one flow.
 #[derive(Clone, Copy)]
@@ -34,6 +35,8 @@ impl Ramp {
 pub(crate) struct Ramps {
     /// Otherwise every step has an event.
     pub is_enabled: bool,
+    /// Shares of a user group. If the share that is down or degraded falls below one, that step has an event.
+    pub thresholds: SmallVec<[f64; 2]>,
     pub active: Vec<Ramp>,
     /// Whether the current instant began with steps that had no event, and with users who were signing in.
     pub has_caught_up: bool,
@@ -48,7 +51,8 @@ pub(crate) struct Ramps {
 
 impl Ramps {
     pub(super) fn reset(&mut self) {
-        *self = Self { is_enabled: self.is_enabled, ..Self::default() };
+        let thresholds = std::mem::take(&mut self.thresholds);
+        *self = Self { is_enabled: self.is_enabled, thresholds, ..Self::default() };
     }
 
     /// Takes charge of a ramp's next step. Returns false if that needs an event.

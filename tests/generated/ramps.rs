@@ -61,3 +61,39 @@ fn ramps_have_the_figures_of_their_steps() {
         assert!(compared > 50, "{compared}");
     });
 }
+
+fn with_objective(seed: u64, rto: &str) -> String {
+    let until = Generator(mix(!seed)).pick(&["99%", "90%", "60%"]);
+    format!("{}\nobjectives: {{back: {{rto: {{until: {until}, {rto}}}}}}}", scenario(seed))
+}
+
+/// The verdict is missed in the first trial, and so has its value.
+#[test]
+fn an_rto_ends_at_the_same_step_of_a_ramp() {
+    check_all(DEFAULT_COUNT / 8, |seed| with_objective(seed, "at_most: 0.1 s, confidence: 100%"), &|seed, text| {
+        for incident in ["site and server", "two servers"] {
+            let value = |asked: Asked| {
+                let asked = Asked { seed: Some(seed), threads: 1, only: Some(incident.into()), ..asked };
+                run_failures(baseline(text), &asked).objectives[0].value
+            };
+            let found = value(Asked { trials: Some(1), ..Asked::default() });
+            let exact = value(Asked { trial: Some(1), ..Asked::default() });
+            assert!((found - exact).abs() <= 1e-3 * exact, "system {seed}, {incident}: {found}, not {exact}");
+        }
+    });
+}
+
+/// With sign-in rates, only the trials that serve nothing but a verdict skip steps. Quantiles have bins of 0.5%.
+#[test]
+fn a_verdict_has_the_same_value_with_ramps_and_sign_in_queues() {
+    let seeds = (0..).filter(|&seed| scenario(seed).contains("sign_in_rate_each"));
+    for seed in seeds.take(8) {
+        let text = with_objective(seed, "at_most: 30 days");
+        let [found, exact] = [1, 135].map(|trials| {
+            let only = Some("site and server".into());
+            let asked = Asked { seed: Some(seed), threads: 1, only, trials: Some(trials), ..Asked::default() };
+            run_failures(baseline(&text), &asked).objectives[0].value
+        });
+        assert!((found - exact).abs() <= 0.0051 * exact, "system {seed}: {found}, not {exact}");
+    }
+}

@@ -240,9 +240,11 @@ impl<'s> Goal<'s> {
         pools
     }
 
-    /// Whether the objective ends when some share of the users is back, which depends on the single steps of a ramp.
-    pub(crate) fn ends_within_ramp(&self) -> bool {
-        matches!(self.objective, Objective::Rto(rto) if 1e-3 < rto.until.0 && rto.until.0 < 1.0)
+    /// The share of a user group that may still be affected when its clock stops, if one step of a ramp can decide that.
+    pub(crate) fn tolerated_share(&self) -> Option<f64> {
+        let Objective::Rto(rto) = self.objective else { return None };
+        let is_of_users = matches!(self.of, Subject::All | Subject::Users(_));
+        (is_of_users && 1e-3 < rto.until.0 && rto.until.0 < 1.0).then_some(1.0 - rto.until.0)
     }
 
     /// Whether its verdict lists every failure that interrupts service, and not only the worst.

@@ -6,7 +6,7 @@ use crate::sim::engine::TICK;
 use crate::sim::order::{Event, Moment};
 use crate::sim::ramps::{Mover, Ramp};
 use crate::sim::system::System;
-use crate::sim::system::graph::{FlowId, Graph, PoolId};
+use crate::sim::system::graph::{FlowId, Graph, PoolId, UserGroupId};
 
 /// Where the product of a group's ramps is a curve, each has at least this many straight segments.
 const SEGMENTS: f64 = 5.0;
@@ -70,7 +70,9 @@ impl Traffic {
     }
 
     /// Ends an instant: schedules the next step, or the last one up to which everything changes linearly.
-    pub(in crate::sim) fn schedule_ramps(&mut self, at: &mut Moment, graph: &Graph) {
+    pub(in crate::sim) fn schedule_ramps(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+        let graph = &system.graph;
+        let now = at.now;
         let ramps = &mut at.ramps;
         let next_event = at.calendar.next_time();
         // A line begins at a step. If the cohort has to sign in, it begins when that is done, and so gains the area of
@@ -93,7 +95,9 @@ impl Traffic {
                 let steps = &ramp.schedule(graph).steps;
                 let [first, last] = [0, steps.len() - 1].map(|step| ramp.start + steps[step].delay);
                 let is_curved = self.groups[ramp.group].ramps > 1 && self.impairments.count(ramp.group) > 0;
-                if is_curved { last.min(ramp.next_step + (last - first) / SEGMENTS) } else { last }
+                let end = if is_curved { last.min(ramp.next_step + (last - first) / SEGMENTS) } else { last };
+                let share = self.share_above_thresholds(ramp.group, &ramps.thresholds, system, stages);
+                if share < 1.0 { end.min(now + share * (last - now)) } else { end }
             };
             let end = ramps.active.iter().map(end).fold(next_event, f64::min);
             for ramp in &ramps.active {
@@ -105,5 +109,21 @@ impl Traffic {
         if due < next_event {
             at.schedule_at(due, Event::DemandStep);
         }
+    }
+
+    /// For how much of the remaining time of its ramps a group surely stays above each threshold that it is above now. At
+    /// best, each ramp serves all affected users by its end.
+    fn share_above_thresholds(&self, group: UserGroupId, thresholds: &[f64], system: &System, stages: &Stages) -> f64 {
+        if thresholds.is_empty() {
+            return 1.0;
+        }
+        let served = self.served(group.0, system, stages);
+        let mut share: f64 = 1.0;
+        for affected in [1.0 - served.some, 1.0 - served.full] {
+            for threshold in thresholds.iter().filter(|&&threshold| threshold < affected) {
+                share = share.min((1.0 - threshold / affected) / f64::from(self.groups[group].ramps));
+            }
+        }
+        share
     }
 }

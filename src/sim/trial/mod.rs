@@ -213,7 +213,7 @@ impl<'s> Trial<'s> {
                 self.project();
             }
             if !self.at.ramps.active.is_empty() {
-                self.traffic.schedule_ramps(&mut self.at, &self.system.graph);
+                self.traffic.schedule_ramps(&mut self.at, self.system, &stages!(self));
             }
             observer.after(self);
             if let Some(service) = self.lead.stalled(self.system).find(|&service| !self.is_attended(service)) {

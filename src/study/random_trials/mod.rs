@@ -1,0 +1,211 @@
+//! The random trials of failures and incidents, in rounds until each verdict is decided.
+
+mod blocks;
+mod counts;
+mod rounds;
+mod shared;
+mod stratified;
+
+use super::case::Case;
+use super::failures::FailureStudy;
+use super::options::{Asked, TrialCount};
+use crate::record::{Key, Outcome};
+pub(super) use blocks::LONG;
+use blocks::run_round;
+use counts::Interest;
+use rounds::Round;
+use shared::Sharing;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Trials that look for attempts, if a single violation refutes an objective.
+const RISK_TRIALS: u32 = 64;
+/// The most cases of an objective that get further trials, so that its value is not that of a lucky sample.
+const REFINED: usize = 4;
+/// Adds the random trials to the outcomes, which are in the order of the study's cases. The `leading` ones get some even
+/// if another case misses their objective. Returns the objectives that are missed only because repair times vary.
+pub(super) fn run(
+    study: &FailureStudy,
+    outcomes: &mut [Outcome],
+    leading: &BTreeSet<usize>,
+    asked: &Asked,
+    count: TrialCount,
+) -> BTreeSet<Key> {
+    assert_eq!(outcomes.len(), study.cases.len());
+    let context = study.context;
+    for (outcome, case) in outcomes.iter_mut().zip(study.cases) {
+        set_up_tests(study, case, outcome);
+        outcome.drawn.set_normal_loads(&outcome.history, context.system);
+    }
+
+    let interests = Interest::of_all(outcomes, asked);
+    let wanted: Vec<u32> = interests.iter().zip(&*outcomes).map(|(own, it)| own.trials(study, it, asked)).collect();
+    let mut reported = wanted.clone();
+    let mut stratified = Vec::new();
+    let mut sharing = Sharing::default();
+    if count == TrialCount::AsNeeded {
+        stratified.extend(wanted.iter().copied().enumerate().filter(|&(index, _)| interests[index] == Interest::Major));
+        // A verdict rests only on trials of its own case.
+        let may_share = |index: &usize| interests[*index] == Interest::Minor && outcomes[*index].drawn.tests.is_empty();
+        sharing = Sharing::new(study, outcomes, (0..outcomes.len()).filter(may_share));
+    }
+    for index in stratified.iter().map(|(index, _)| *index).chain(sharing.followers()) {
+        reported[index] = 0;
+    }
+
+    let mut rounds = Vec::new();
+    for (index, outcome) in outcomes.iter().enumerate() {
+        let is_leading = leading.contains(&index) && !outcome.drawn.tests.is_empty();
+        let is_tested_first = is_leading || interests[index] == Interest::Major && reported[index] == 0;
+        let needs_sample = is_tested_first && !outcome.drawn.tests.is_empty();
+        let trials = if needs_sample { Interest::Minor.trials(study, outcome, asked) } else { reported[index] };
+        rounds.push(Round::first(context.seed, trials, outcome.drawn.tests.values()));
+    }
+    let Some(missed_by_spread) = decide(study, rounds, &reported, &interests, outcomes, asked) else {
+        return BTreeSet::new();
+    };
+
+    stratified::run(study, &stratified, outcomes);
+    let mut unshared = vec![0; outcomes.len()];
+    for index in sharing.copy_figures(outcomes) {
+        unshared[index] = wanted[index];
+    }
+    run_reported(study, &unshared, outcomes);
+    missed_by_spread
+}
+
+/// Runs these rounds, and further ones until every verdict is decided. Returns the objectives that are missed only
+/// because repair times vary; none if the study has stopped, or has left trials to another process.
+fn decide(
+    study: &FailureStudy,
+    mut rounds: Vec<Round>,
+    reported: &[u32],
+    interests: &[Interest],
+    outcomes: &mut [Outcome],
+    asked: &Asked,
+) -> Option<BTreeSet<Key>> {
+    let context = study.context;
+    let mut refined = BTreeMap::new();
+    while run_round(study, &rounds, reported, outcomes, true) && !context.is_stopped() {
+        let missed = Missed::new(study, outcomes);
+        for ((round, outcome), case) in rounds.iter_mut().zip(outcomes.iter()).zip(study.cases) {
+            let decided = if case.has_random_repairs(context.system) { &missed.all } else { &missed.with_mean_repairs };
+            let open = outcome.drawn.tests.iter().filter(|(key, _)| !decided.contains(key));
+            round.advance(open.map(|(_, test)| test));
+        }
+        if rounds.iter().all(Round::is_empty) {
+            for key in (0..context.goals.len() as u32).map(Key::objective) {
+                let count = refined.entry(key).or_insert(0);
+                let is_missed = missed.all.contains(&key);
+                let index = imprecise_worst(key, is_missed, outcomes).filter(|_| *count < REFINED);
+                if let Some(index) = index.filter(|&index| is_missed || interests[index] == Interest::Major) {
+                    *count += 1;
+                    rounds[index].extend_to(Interest::Major.trials(study, &outcomes[index], asked));
+                }
+            }
+        }
+        if rounds.iter().all(Round::is_empty) {
+            return Some(missed.only_by_spread(study, outcomes));
+        }
+    }
+    None
+}
+
+/// The index of the case with the highest value for an objective, unless that is known to a tenth. If the objective
+/// `is_missed`, it is one that misses it.
+fn imprecise_worst(key: Key, is_missed: bool, outcomes: &[Outcome]) -> Option<usize> {
+    const PRECISION: f64 = 0.1;
+    let tests =
+        outcomes.iter().enumerate().filter_map(|(index, outcome)| Some((index, outcome.drawn.tests.get(&key)?)));
+    let deciding = tests.filter(|(_, test)| !is_missed || test.holds() == Some(false));
+    let values = deciding.map(|(index, test)| (index, test, test.quantile()));
+    let (index, test, value) = values.max_by(|a, b| a.2.total_cmp(&b.2))?;
+    let (low, high) = test.interval()?;
+    (high - low > 2.0 * PRECISION * value).then_some(index)
+}
+
+/// Adds the quantiles of their figures to outcomes whose verdicts are known.
+pub(super) fn add_quantiles(study: &FailureStudy, outcomes: &mut [Outcome], asked: &Asked) {
+    let mut reported = Vec::new();
+    for outcome in &mut *outcomes {
+        outcome.drawn.set_normal_loads(&outcome.history, study.context.system);
+        let is_wanted = outcome.history.severity() > 0.0 && !outcome.loss.is_sequence();
+        reported.push(if is_wanted { Interest::Minor.trials(study, outcome, asked) } else { 0 });
+    }
+    run_reported(study, &reported, outcomes);
+}
+
+/// Runs so many trials of each case, for its quantiles.
+fn run_reported(study: &FailureStudy, reported: &[u32], outcomes: &mut [Outcome]) {
+    let rounds: Vec<Round> =
+        reported.iter().map(|&trials| Round::first(study.context.seed, trials, [].iter())).collect();
+    run_round(study, &rounds, reported, outcomes, false);
+}
+
+/// Gives an outcome a test for each objective that covers it, and that its trial with mean times has left open.
+fn set_up_tests(study: &FailureStudy, case: &Case, outcome: &mut Outcome) {
+    let context = study.context;
+    let mut tests = Vec::new();
+    for (number, goal) in (0..).zip(context.goals) {
+        let key = Key::objective(number);
+        if outcome.expected.contains_key(&key)
+            && !goal.is_missed_with_mean_times(key, outcome)
+            && let Some(test) = goal.test()
+        {
+            tests.push((key, test));
+        }
+    }
+
+    // The trial with mean times may make fewer attempts than others do.
+    let mut risk = outcome.history.attempt_risk;
+    if context.system.has_attempts() && tests.iter().any(|(_, test)| test.is_strict()) {
+        for number in 1..=RISK_TRIALS {
+            if context.is_stopped() {
+                break;
+            }
+            risk = risk.max(study.replay(case, number).attempt_risk);
+        }
+    }
+
+    for (key, test) in tests {
+        outcome.drawn.tests.insert(key, test.stratified(risk));
+    }
+}
+
+/// The objectives that some failure misses, which decides them.
+#[derive(Default)]
+struct Missed {
+    all: BTreeSet<Key>,
+    /// Those that are known to be missed even if no repair time varies.
+    with_mean_repairs: BTreeSet<Key>,
+}
+
+impl Missed {
+    fn new(study: &FailureStudy, outcomes: &[Outcome]) -> Self {
+        let mut missed = Self::default();
+        for (number, goal) in (0..).zip(study.context.goals) {
+            let key = Key::objective(number);
+            for (outcome, case) in outcomes.iter().zip(study.cases) {
+                let is_refuted = outcome.drawn.tests.get(&key).is_some_and(|test| test.holds() == Some(false));
+                if !is_refuted && !goal.is_missed_with_mean_times(key, outcome) {
+                    continue;
+                }
+                missed.all.insert(key);
+                if outcome.expected[&key] > goal.limit() || !case.has_random_repairs(study.context.system) {
+                    missed.with_mean_repairs.insert(key);
+                }
+            }
+        }
+        missed
+    }
+
+    /// Those that hold in every case whose repair times do not vary.
+    fn only_by_spread(&self, study: &FailureStudy, outcomes: &[Outcome]) -> BTreeSet<Key> {
+        let mut keys = &self.all - &self.with_mean_repairs;
+        for (outcome, case) in outcomes.iter().zip(study.cases) {
+            if !case.has_random_repairs(study.context.system) {
+                keys.retain(|key| outcome.drawn.tests.get(key).is_none_or(|test| test.holds() == Some(true)));
+            }
+        }
+        keys
+    }
+}
