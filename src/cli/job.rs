@@ -4,6 +4,7 @@ use super::end::{End, Failure};
 use super::options::Execution;
 use super::supervise::{analyze, run_shard};
 use super::target::{Screen, Sinks, Target};
+use hadr::scenario::model::Objective;
 use hadr::study::Asked;
 use hadr::{Analysis, Model, Study};
 
@@ -34,11 +35,41 @@ impl Job<'_> {
         if matches!(self.analysis, Analysis::Run | Analysis::Against(_)) {
             self.sinks.print_title(&hadr::study::begin(self.model.design(), &Asked::default()))?;
         }
+        if let Screen::Timeline(when) = &self.sinks.screen
+            && self.sinks.only_prints_text()
+            && self.execution.work_dir.is_none()
+        {
+            return self.run_timeline(when.as_deref());
+        }
         let report = analyze(self.study(), &self.analysis)?;
         self.sinks.write(&report, &self.analysis)?;
         Ok(match End::of(&report, &self.analysis) {
             End::Fine if super::old_flags::get().rejects(&report) => End::Missed,
             end => end,
         })
+    }
+
+    /// Prints the timeline as soon as it is known. Only the exit code waits for the verdicts, if there are objectives.
+    fn run_timeline(&self, when: Option<&str>) -> Result<End, Failure> {
+        let mean_times = || self.study().trials(0).without_annual_estimate();
+        let alone = when.map(|when| analyze(mean_times().only(when), &self.analysis)).transpose()?;
+        // A part of a name is looked up among all failures.
+        let report = match alone.filter(|report| !report.losses.is_empty() || End::without_verdict(report) != End::Fine)
+        {
+            Some(report) => report,
+            None => analyze(mean_times(), &self.analysis)?,
+        };
+        self.sinks.write(&report, &self.analysis)?;
+
+        let objectives = &self.model.design().scenario.objectives;
+        let end = End::without_verdict(&report);
+        if objectives.is_empty() || end != End::Fine {
+            return Ok(end);
+        }
+        let mut study = self.study().trials(self.execution.sampling.trials.unwrap_or(1));
+        if !objectives.values().any(|objective| matches!(objective, Objective::Availability(_))) {
+            study = study.without_annual_estimate();
+        }
+        Ok(End::of(&analyze(study, &self.analysis)?, &self.analysis))
     }
 }

@@ -83,7 +83,7 @@ pub struct Sampling {
     /// Monte Carlo trials of each failure; RTO and RPO verdicts run more until they are conclusive. For the annual
     /// estimate, use `-P study.year.trials=N`
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
-    trials: Option<u32>,
+    pub trials: Option<u32>,
     #[command(flatten)]
     pub threads: Threads,
 }

@@ -51,6 +51,13 @@ impl Bar {
         self.bar.suspend(print);
     }
 
+    /// The table of `show_failures` takes its place.
+    pub fn show_preview(&self, report: &Report) {
+        if !self.bar.is_hidden() && self.table.get().is_none() {
+            self.bar.set_prefix(format!("\n{}\n", view::failures(report, false)));
+        }
+    }
+
     pub fn show_failures(&self, report: &Report) {
         if !self.bar.is_hidden() {
             self.bar.set_prefix(self.table.get_or_init(|| format!("\n{}\n", view::failures(report, false))).clone());

@@ -14,6 +14,7 @@ pub fn supervise<T>(study: Study, work: impl FnOnce(&Study) -> T) -> T {
     let on_event = |event: Event| match event {
         Event::Design { title, number, of } => bar.start_design(title, number, of),
         Event::Progress(progress) => bar.update(progress),
+        Event::Preview(report) => bar.show_preview(report),
         Event::Failures(report) => bar.show_failures(report),
         _ => bar.suspend(|| announce(event)),
     };

@@ -92,11 +92,13 @@ impl Sinks {
         self.outputs.iter().any(|(own, _)| *own == format)
     }
 
+    pub fn only_prints_text(&self) -> bool {
+        matches!(&self.outputs[..], [(Format::Text, output)] if !output.is_file())
+    }
+
     /// Every text begins with the title, so it can be shown while the study runs.
     pub fn print_title(&mut self, report: &Report) -> Result<(), Failure> {
-        if let [(Format::Text, output)] = &self.outputs[..]
-            && !output.is_file()
-        {
+        if let Some((_, output)) = self.outputs.first().filter(|_| self.only_prints_text()) {
             self.printed = view::title(report, output.color());
             output.write(self.printed.as_bytes())?;
         }

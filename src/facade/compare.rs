@@ -1,10 +1,12 @@
 //! Simulates all designs of a study with the same random numbers, and compares them with the first.
 
 use super::analysis::Analysis;
+use super::concurrent;
 use super::session::Session;
 use crate::checkpoint::{Checkpoint, Role, Shard};
 use crate::results::{Comparison, Report};
 use crate::study::Asked;
+use std::ops::ControlFlow::{Break, Continue};
 
 /// Random trials of the baseline's worst failure, where the comparison is the point.
 const FEWER_TRIALS: u32 = 250;
@@ -13,14 +15,16 @@ const FEWER_TRIALS: u32 = 250;
 /// there is of the first.
 pub(super) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> Option<Report> {
     let mut reports: Vec<(String, Report)> = Vec::new();
-    for (index, entry) in session.entries.iter().enumerate() {
-        let asked = asked(session, analysis, index);
+    let entries = session.entries;
+    let asked: Vec<Asked> = (0..entries.len()).map(|index| asked(session, analysis, index)).collect();
+    concurrent::simulate_all(session, &asked, &mut |index, report| {
+        let entry = &entries[index];
         // A merge continues after a missing design, so that its error lists all missing blocks.
-        let Some(mut report) = session.simulate(index, session.role(index), &asked) else { continue };
+        let Some(mut report) = report else { return Continue(()) };
         if let Some((_, first)) = reports.first_mut() {
-            if report.interrupted {
+            if report.interrupted || first.interrupted {
                 first.interrupted = true;
-                break;
+                return Break(());
             }
             report.sampling.iter_mut().for_each(|summary| summary.design = Some(entry.title.clone()));
             first.sampling.append(&mut report.sampling);
@@ -31,7 +35,8 @@ pub(super) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> O
             report.assumed = Vec::new();
         }
         reports.push((entry.title.clone(), report));
-    }
+        Continue(())
+    });
     // A change is reported for the new design, with the old one as its baseline.
     let own = if matches!(analysis, Analysis::Against(_)) { reports.len().checked_sub(1)? } else { 0 };
     reports.rotate_left(own);

@@ -4,6 +4,7 @@ mod analysis;
 mod baseline;
 mod capacity;
 mod compare;
+mod concurrent;
 mod error;
 mod fit;
 mod lookup;

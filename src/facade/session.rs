@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum Event<'a> {
-    /// The simulation of a design starts.
+    /// The events of a design follow. Designs may run side by side, but are reported one after another.
     Design {
         /// As a comparison names it.
         title: &'a str,
@@ -25,6 +25,9 @@ pub enum Event<'a> {
         /// How many designs the study has.
         of: usize,
     },
+    /// The single failures and incidents of the first design with mean times. It has no verdicts, no quantiles and no
+    /// failures at other times of the week.
+    Preview(&'a Report),
     /// More trials of the current design are done.
     Progress(Progress),
     /// A design's single failures and incidents are done; its annual estimate follows. The cost in the report's
@@ -89,7 +92,7 @@ pub(super) struct Session<'a> {
     pub store: Option<&'a Store>,
     pub part: Part,
     pub stop: &'a AtomicBool,
-    pub on_event: &'a dyn Fn(Event),
+    pub on_event: &'a (dyn Fn(Event) + Sync),
 }
 
 impl<'a> Session<'a> {
@@ -138,6 +141,7 @@ impl<'a> Session<'a> {
         (self.on_event)(Event::Design { title: &entry.title, number: design + 1, of: self.entries.len() });
         self.runner.checkpoint = self.checkpoint(design, role);
         let mut report = self.runner.run(&entry.design, asked);
+        self.runner.on_preview = None;
         if let Some(baseline) = self.baseline {
             let overload = self.runner.unjudged_overload(&entry.design, asked, &report);
             let leaves_out = baseline.left_out_of(&entry.design.scenario);

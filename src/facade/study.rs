@@ -341,6 +341,8 @@ impl<'a> Study<'a> {
         let on_failures = |report: &Report| on_event(Event::Failures(report));
         let runner = Runner::new(self.stop).on_progress(&on_progress).on_failures(&on_failures);
         let mut runner = if matches!(analysis, Analysis::Sensitivity) { runner.share_plan() } else { runner };
+        let on_preview = |report: &Report| on_event(Event::Preview(report));
+        runner.on_preview = Some(&on_preview);
         runner.skips_year = skips_year;
         runner.request.replay = replay;
         runner.request.needs_single_points = !matches!(analysis, Analysis::Optimize(_));

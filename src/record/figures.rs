@@ -3,6 +3,7 @@
 use super::TrialRecord;
 use super::binomial::BinomialTest;
 use super::load::Transient;
+use crate::ordering::CollectTree;
 use crate::results::spread::Spread;
 use crate::results::{ALWAYS, Drawn, Loss, Metric, Row};
 use crate::sim::WaitReason;
@@ -87,6 +88,21 @@ impl Figures {
         figures.into_iter().for_each(|(key, value)| self.spreads.entry(key).or_default().add(value));
     }
 
+    /// Adds a trial that counts only for the highest values.
+    pub(crate) fn raise_worst(&mut self, figures: &[(Key, f64)]) {
+        for (key, value) in figures {
+            if self.omitted_value(key).is_some() || self.spreads.contains_key(key) {
+                self.spreads.entry(*key).or_default().raise_max(*value);
+            }
+        }
+    }
+
+    /// The same distributions for other subjects.
+    pub(crate) fn renamed(&self, rename: &dyn Fn(Key) -> Key) -> Self {
+        let spreads = self.spreads.iter().map(|(&key, spread)| (rename(key), spread.clone())).collect_tree();
+        Self { spreads, trials: self.trials, ..Self::default() }
+    }
+
     /// Prepares for `changed_figures` of trials that start as this one does.
     pub(crate) fn set_normal_loads(&mut self, record: &TrialRecord, system: &System) {
         self.normal_loads = (0..).zip(&record.normal).map(|(service, &load)| system.load(service, load)).collect();
@@ -113,15 +129,23 @@ impl Figures {
         self.spreads.keys()
     }
 
-    fn spread(&self, key: &Key) -> Spread {
-        let spread = self.spreads.get(key).cloned().unwrap_or_default();
+    /// The value of a metric in a trial that omits it.
+    pub(crate) fn omitted_value(&self, key: &Key) -> Option<f64> {
         match (key.metric, key.of) {
             // A runbook step that was not executed has no completion time, rather than a time of 0.
-            (Metric::DoneAfter, _) => spread,
+            (Metric::DoneAfter, _) => None,
             (Metric::PeakLoad, Of::Service(service)) => {
-                spread.padded_with(self.normal_loads.get(service as usize).copied().unwrap_or(0.0), self.trials)
+                Some(self.normal_loads.get(service as usize).copied().unwrap_or(0.0))
             }
-            _ => spread.padded_to(self.trials),
+            _ => Some(0.0),
+        }
+    }
+
+    fn spread(&self, key: &Key) -> Spread {
+        let spread = self.spreads.get(key).cloned().unwrap_or_default();
+        match self.omitted_value(key) {
+            Some(value) => spread.padded_with(value, self.trials),
+            None => spread,
         }
     }
 

@@ -27,17 +27,18 @@ impl Spread {
         self.max = self.max.max(value);
     }
 
+    /// Takes a value into the maximum, but not into the quantiles.
+    pub(crate) fn raise_max(&mut self, value: f64) {
+        self.max = self.max.max(value);
+    }
+
     pub fn merge(&mut self, other: Self) {
         other.bins.into_iter().for_each(|(bin, count)| *self.bins.entry(bin).or_default() += count);
         self.count += other.count;
         self.max = self.max.max(other.max);
     }
 
-    /// Adds zeros until the histogram has `trials` values.
-    pub fn padded_to(self, trials: u32) -> Self {
-        self.padded_with(0.0, trials)
-    }
-
+    /// Adds a value until the histogram has `trials` values.
     pub(crate) fn padded_with(mut self, value: f64, trials: u32) -> Self {
         if trials > self.count {
             self.add_times(value, trials - self.count);

@@ -87,6 +87,20 @@ impl Case {
         !self.has_mean_repairs && self.actions.iter().any(|action| action.has_random_repair(system))
     }
 
+    /// Whether the two scripts differ at most in the components that they concern.
+    pub fn has_actions_like(&self, other: &Self, system: &System) -> bool {
+        let mut pairs = self.actions.iter().zip(&other.actions);
+        self.actions.len() == other.actions.len()
+            && self.has_mean_repairs == other.has_mean_repairs
+            && pairs.all(|(own, other)| own.is_like(other, system))
+    }
+
+    /// The sum of the times of its actions in one trial, which rises with the repair times that it draws.
+    pub fn sum_of_times(&self, chance: Chance) -> f64 {
+        let chance = if self.has_mean_repairs { Chance::Expected } else { chance };
+        self.actions.iter().map(|action| action.resolve(chance).0).filter(|time| time.is_finite()).sum()
+    }
+
     /// The script of one trial.
     pub fn script_in(&self, chance: Chance) -> Cow<'_, Script> {
         if chance == Chance::Expected || self.has_mean_repairs {

@@ -96,12 +96,9 @@ impl Context<'_> {
     /// other inputs.
     pub fn reused<T: Clone + Send + 'static>(&self, key: Option<String>, compute: impl FnOnce() -> T) -> T {
         let Some((memo, key)) = self.memo.zip(key) else { return compute() };
-        memo.get(&key).unwrap_or_else(|| {
+        memo.get(key, || {
             let result = compute();
-            if !self.is_stopped() && self.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty()) {
-                memo.insert(key, result.clone());
-            }
-            result
+            (result, !self.is_stopped() && self.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty()))
         })
     }
 

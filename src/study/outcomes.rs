@@ -4,7 +4,7 @@ use super::case::Case;
 use super::context::Context;
 use super::coverage::{self, Unlisted, Variation};
 use super::failures::{Detail, FailureStudy};
-use super::options::Asked;
+use super::options::{Asked, TrialCount};
 use super::{random_trials, timeline};
 use crate::ordering::CollectTree;
 use crate::record::load::{Recorder, mark_transients, summarize};
@@ -27,11 +27,20 @@ pub(super) struct Results {
     pub missed_by_spread: BTreeSet<Key>,
 }
 
-/// Simulates `study.cases` and their variations. `normal` is the trial without failures.
-pub(super) fn run(study: &FailureStudy, unlisted: &[Unlisted], normal: &TrialRecord, asked: &Asked) -> Results {
+/// Simulates `study.cases` and their variations. `results` has the timelines of the first cases, and `normal` is the trial
+/// without failures.
+pub(super) fn run(
+    study: &FailureStudy,
+    mut results: Results,
+    unlisted: &[Unlisted],
+    normal: &TrialRecord,
+    asked: &Asked,
+    count: TrialCount,
+) -> Results {
     let context = study.context;
     let is_sampled = asked.trial.is_none() && asked.trials != Some(0);
-    let mut results = Results::with_timelines(study, asked);
+    let further = &study.cases[results.cases.len()..];
+    results.append(Results::with_timelines(&FailureStudy { cases: further, ..*study }, asked));
     if context.is_stopped() {
         return results;
     }
@@ -53,7 +62,7 @@ pub(super) fn run(study: &FailureStudy, unlisted: &[Unlisted], normal: &TrialRec
 
     let all = &FailureStudy { cases: &cases, ..*study };
     if is_sampled {
-        results.missed_by_spread = random_trials::run(all, &mut results.outcomes, &leading, asked);
+        results.missed_by_spread = random_trials::run(all, &mut results.outcomes, &leading, asked, count);
     }
     let worst = coverage::worst(all, &results.outcomes, &origins, normal);
     let unlisted = (listed..).zip(results.outcomes.split_off(listed)).filter(|(index, _)| worst.contains(index));
@@ -70,7 +79,7 @@ pub(super) fn run(study: &FailureStudy, unlisted: &[Unlisted], normal: &TrialRec
 
 impl Results {
     /// The first trial of each of `study.cases`.
-    fn with_timelines(study: &FailureStudy, asked: &Asked) -> Self {
+    pub fn with_timelines(study: &FailureStudy, asked: &Asked) -> Self {
         let context = study.context;
         let chance = asked.trial.map_or(Chance::Expected, |trial| Chance::trial(context.seed, trial));
         let mut results = Self::default();
@@ -99,6 +108,10 @@ impl Results {
         for (outcome, tested) in added.outcomes.iter_mut().zip(tested) {
             outcome.drawn.tests = tested.drawn.tests;
         }
+        self.append(added);
+    }
+
+    fn append(&mut self, mut added: Self) {
         self.cases.append(&mut added.cases);
         self.outcomes.append(&mut added.outcomes);
         self.loads.append(&mut added.loads);

@@ -5,14 +5,15 @@ use crate::checkpoint::digest_of;
 use crate::scenario::Scenario;
 use std::any::Any;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
-type Results = BTreeMap<String, Box<dyn Any + Send>>;
+/// It is locked while its result is computed, so that a design on another thread waits for that.
+type Slot = Mutex<Option<Box<dyn Any + Send>>>;
 
 /// The results of one system and seed.
 pub(super) struct Memo {
     system: String,
-    results: Mutex<Results>,
+    results: Mutex<BTreeMap<String, Arc<Slot>>>,
 }
 
 impl Memo {
@@ -30,15 +31,17 @@ impl Memo {
         self.system == other.system
     }
 
-    pub fn get<T: Clone + 'static>(&self, key: &str) -> Option<T> {
-        self.results().get(key)?.downcast_ref().cloned()
-    }
-
-    pub fn insert<T: Send + 'static>(&self, key: String, result: T) {
-        self.results().insert(key, Box::new(result));
-    }
-
-    fn results(&self) -> MutexGuard<'_, Results> {
-        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+    /// The result for a key. `compute` returns it, and whether it may be kept.
+    pub fn get<T: Clone + Send + 'static>(&self, key: String, compute: impl FnOnce() -> (T, bool)) -> T {
+        let slot = Arc::clone(self.results.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default());
+        let mut slot = slot.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(known) = slot.as_ref().and_then(|known| known.downcast_ref::<T>()) {
+            return known.clone();
+        }
+        let (result, may_be_kept) = compute();
+        if may_be_kept {
+            *slot = Some(Box::new(result.clone()));
+        }
+        result
     }
 }

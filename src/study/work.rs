@@ -4,6 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
+/// The number of threads for a setting in which 0 means all cores.
+pub fn thread_count(threads: usize) -> usize {
+    if threads == 0 { std::thread::available_parallelism().map_or(1, usize::from) } else { threads }
+}
+
 /// Runs `work` on each task, and passes the results to `consume` in task order, as soon as all earlier ones are done.
 /// No task starts after `stop` is set. `init` creates the state that a thread reuses for all its tasks.
 pub fn share<S, P, T: Send>(

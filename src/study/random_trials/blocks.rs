@@ -1,0 +1,204 @@
+//! Runs the trials of a round in blocks, on all threads or from a work directory.
+
+use super::rounds::{Round, stratum};
+use crate::checkpoint::{Unit, digest, digest_of};
+use crate::record::binomial::Stratum;
+use crate::record::load::Transient;
+use crate::record::{Figures, Key, Outcome, TrialRecord, acts, changed_figures};
+use crate::sim::Trial;
+use crate::sim::engine::Chance;
+use crate::study::case::Case;
+use crate::study::context::Context;
+use crate::study::failures::{Detail, FailureStudy};
+use crate::study::progress::{Phase, Progress};
+use crate::study::transients::Limits;
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+
+/// Trials that a thread runs at a time.
+pub(super) const BLOCK: u32 = 10;
+/// A work directory holds the trials of a failure that has more than `LONG`, in blocks of `SAVED_BLOCK`.
+pub(in crate::study) const LONG: u32 = 2_000;
+const SAVED_BLOCK: u32 = 1_000;
+/// Trials of each incident that are kept for other designs. The limit bounds memory.
+const REUSED_TRIALS: u32 = 1000;
+
+/// Some trials of one case, which one thread runs.
+struct Block<'a> {
+    /// An index into the study's cases.
+    case: usize,
+    trials: Trials<'a>,
+    /// How many trials of the case enter its quantiles.
+    reported: u32,
+    /// Whether it is a unit of the work directory.
+    is_saved: bool,
+}
+
+/// The numbers of a block's trials, from 0.
+enum Trials<'a> {
+    Consecutive(Range<u32>),
+    /// For the rare stratum. They only serve verdicts.
+    Picked(&'a [u32]),
+}
+
+/// Work directories hold these, so the order of the fields is part of their format.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct TrialResult {
+    pub number: u32,
+    pub figures: Vec<(Key, f64)>,
+    pub transients: Vec<Transient>,
+}
+
+/// Runs the round of each case, and returns whether no trial was left to another process.
+pub(super) fn run_round(
+    study: &FailureStudy,
+    rounds: &[Round],
+    reported: &[u32],
+    outcomes: &mut [Outcome],
+    has_progress: bool,
+) -> bool {
+    assert_eq!(rounds.len(), outcomes.len());
+    let context = study.context;
+    let mut is_whole = !context.is_stripe();
+    let mut done = 0;
+    let mut expected = 0;
+    for round in rounds {
+        done += u64::from(round.consecutive.start);
+        expected += u64::from(round.consecutive.end) + round.picked.len() as u64;
+    }
+
+    // The workers read the records while the results are added to the samples.
+    let (records, mut samples): (Vec<&TrialRecord>, Vec<&mut Figures>) =
+        outcomes.iter_mut().map(|outcome| (&outcome.history, &mut outcome.drawn)).unzip();
+    let blocks = rounds.iter().enumerate().flat_map(|(case, round)| blocks(case, round, reported[case], context));
+    let work = |context: &Context, trial: &mut Trial, block| {
+        let block: Block = block;
+        let results = block.run_or_read(&FailureStudy { context, ..*study }, records[block.case], trial);
+        (block, results)
+    };
+    let take = |(block, results): (Block, Option<Vec<TrialResult>>)| {
+        is_whole &= results.is_some();
+        for result in results.unwrap_or_default() {
+            block.add(result, samples[block.case], context.seed);
+            done += 1;
+        }
+        if has_progress {
+            context.report(Progress::new(Phase::Failures, done, expected));
+        }
+    };
+    context.share(blocks, || Trial::new(context.system), work, take);
+    is_whole
+}
+
+/// Divides the round of a case. A shard runs only the blocks that it can save.
+fn blocks<'a>(
+    case: usize,
+    round: &'a Round,
+    reported: u32,
+    context: &Context,
+) -> impl Iterator<Item = Block<'a>> + use<'a> {
+    let is_saved = context.checkpoint.is_some() && round.consecutive.start == 0 && reported > LONG;
+    let size = if is_saved { SAVED_BLOCK } else { BLOCK };
+    let numbers = if context.is_stripe() && !is_saved { 0..0 } else { round.consecutive.clone() };
+    let picked = if context.is_stripe() { &[] } else { &round.picked[..] };
+
+    let end = numbers.end;
+    let consecutive = numbers.step_by(size as usize).map(move |first| {
+        let trials = Trials::Consecutive(first..end.min(first.saturating_add(size)));
+        Block { case, trials, reported, is_saved }
+    });
+    let picked = picked.chunks(BLOCK as usize).map(move |numbers| Block {
+        case,
+        trials: Trials::Picked(numbers),
+        reported: 0,
+        is_saved: false,
+    });
+    consecutive.chain(picked)
+}
+
+impl Block<'_> {
+    /// None if it is left to another process. `mean_times` is the record of the case's first trial.
+    fn run_or_read(
+        &self,
+        study: &FailureStudy,
+        mean_times: &TrialRecord,
+        trial: &mut Trial,
+    ) -> Option<Vec<TrialResult>> {
+        match &self.trials {
+            Trials::Consecutive(Range { start, end }) if self.is_saved => {
+                let unit = Unit {
+                    name: format!("failure-{}-{start}-{}", self.case, end - 1),
+                    number: Some(self.case as u32 + start / SAVED_BLOCK),
+                    basis: &digest(study.cases[self.case].loss.name.as_bytes()),
+                };
+                study.context.saved(&unit, |context| self.run(&FailureStudy { context, ..*study }, mean_times, trial))
+            }
+            _ => Some(self.run(study, mean_times, trial)),
+        }
+    }
+
+    fn run(&self, study: &FailureStudy, mean_times: &TrialRecord, trial: &mut Trial) -> Vec<TrialResult> {
+        let case = &study.cases[self.case];
+        let numbers: Vec<u32> = match &self.trials {
+            Trials::Consecutive(numbers) => numbers.clone().collect(),
+            Trials::Picked(numbers) => numbers.to_vec(),
+        };
+        let kept = self.reported.min(REUSED_TRIALS);
+        let is_kept = case.loss.is_scripted() && numbers.iter().all(|&number| number < kept);
+        let key = is_kept.then(|| digest_of(&(&case.loss, study.scenario.incidents.get(&case.loss.of), &numbers)));
+
+        study.context.reused(key, || {
+            let run = |&number: &u32| run_trial(case, number, number < self.reported, study, mean_times, trial);
+            numbers.iter().map_while(run).collect()
+        })
+    }
+
+    /// Adds one of its trials to the sample of its case.
+    fn add(&self, TrialResult { number, figures, transients }: TrialResult, sample: &mut Figures, seed: u64) {
+        let purpose = match self.trials {
+            Trials::Consecutive(_) => Stratum::Common,
+            Trials::Picked(_) => Stratum::Rare,
+        };
+        for (objective, test) in &mut sample.tests {
+            if stratum(seed, number, test) == purpose {
+                let measured = figures.iter().rfind(|(key, _)| key == objective);
+                test.add(purpose, number + 1, measured.map_or(0.0, |(_, value)| *value));
+            }
+        }
+        if number < self.reported {
+            sample.add(figures);
+        }
+        for transient in transients {
+            sample.add_transient(transient);
+        }
+    }
+}
+
+/// One trial, numbered from 0. It has all figures only if it `is_reported`. None if the study has stopped: an
+/// interrupted trial has not seen its recovery.
+pub(super) fn run_trial(
+    case: &Case,
+    number: u32,
+    is_reported: bool,
+    study: &FailureStudy,
+    mean_times: &TrialRecord,
+    trial: &mut Trial,
+) -> Option<TrialResult> {
+    let context = study.context;
+    let detail = if is_reported { Detail::Figures(Some(mean_times)) } else { Detail::Verdicts(mean_times) };
+    let record = study.simulate(trial, case, Chance::trial(context.seed, number + 1), detail);
+    if context.is_stopped() {
+        return None;
+    }
+
+    let mut figures = Vec::new();
+    if is_reported {
+        figures = changed_figures(&record, context.system);
+        figures.extend(acts(&record, case.at));
+    }
+    figures.extend(study.objective_values(case, &record));
+
+    let limits = Limits { goals: context.goals, scenario: study.scenario, system: context.system };
+    let transients = limits.exceeded(&record, Some(&case.loss), Some(number + 1));
+    Some(TrialResult { number, figures, transients })
+}

@@ -1,0 +1,72 @@
+//! How many random trials enter the quantiles of each failure. Verdicts may take more.
+
+use crate::record::Outcome;
+use crate::sim::EventLimit;
+use crate::study::failures::FailureStudy;
+use crate::study::options::Asked;
+
+/// Trials of each failure that affects users, other than the worst one.
+const MINOR_TRIALS: u32 = 50;
+/// If one trial of a failure takes more than `SLOW` of the limit on events, as in a crash loop, all together get `ALL`.
+const SLOW: f64 = 0.025;
+const ALL: f64 = 5.0;
+/// How closely the distribution of a case's figures is wanted.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Interest {
+    None,
+    Minor,
+    /// An incident, a sequence that was asked for, or else the worst single failure.
+    Major,
+}
+
+impl Interest {
+    /// In the order of the outcomes.
+    pub fn of_all(outcomes: &[Outcome], asked: &Asked) -> Vec<Self> {
+        let has_incidents = outcomes.iter().any(|outcome| outcome.loss.is_scripted());
+        let featured = if has_incidents { None } else { worst_single_failure(outcomes) };
+
+        let mut all = Vec::new();
+        for (index, outcome) in outcomes.iter().enumerate() {
+            let failure = &outcome.loss;
+            // A variation has no curves, and so no severity.
+            let is_harmless = outcome.history.severity() == 0.0;
+            let is_from_search = failure.is_sequence() && asked.only.is_none();
+            let is_unwanted = asked.verdicts_only && outcome.drawn.tests.is_empty();
+            all.push(if is_harmless || is_from_search || is_unwanted {
+                Self::None
+            } else if failure.is_scripted() || failure.is_sequence() || featured == Some(index) {
+                Self::Major
+            } else {
+                Self::Minor
+            });
+        }
+        all
+    }
+
+    pub fn trials(self, study: &FailureStudy, outcome: &Outcome, asked: &Asked) -> u32 {
+        let usual = |trials| asked.trials.unwrap_or(affordable(trials, study, outcome));
+        match self {
+            Self::None => 0,
+            Self::Minor => usual(MINOR_TRIALS).min(MINOR_TRIALS),
+            Self::Major => usual(study.scenario.study.incidents.trials),
+        }
+    }
+}
+
+/// The index of the first one with the highest severity.
+fn worst_single_failure(outcomes: &[Outcome]) -> Option<usize> {
+    let mut worst: Option<(usize, f64)> = None;
+    for (index, outcome) in outcomes.iter().enumerate() {
+        let severity = outcome.history.severity();
+        if outcome.loss.is_standard() && worst.is_none_or(|(_, highest)| severity > highest) {
+            worst = Some((index, severity));
+        }
+    }
+    worst.map(|(index, _)| index)
+}
+
+fn affordable(trials: u32, study: &FailureStudy, outcome: &Outcome) -> u32 {
+    // The share of the limit on events that one trial takes.
+    let cost = outcome.history.events as f64 / EventLimit::cascade(study.context.system) as f64;
+    if cost > SLOW { trials.min((ALL / cost).ceil() as u32) } else { trials }
+}

@@ -1,0 +1,96 @@
+//! Gives equivalent failures one set of random trials for their quantiles.
+
+use crate::ordering::{CollectTree, SharedSort};
+use crate::record::{Key, Outcome};
+use crate::study::coverage::exceeds;
+use crate::study::equivalence::{Equivalence, Labels, Renaming};
+use crate::study::failures::FailureStudy;
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+pub(super) struct Sharing {
+    followers: Vec<Follower>,
+}
+
+/// A case that takes the figures of another. Both are indices into the study's cases.
+struct Follower {
+    case: usize,
+    source: usize,
+    /// From the subjects of the source.
+    renaming: Renaming,
+}
+
+impl Sharing {
+    /// Two of the `candidates` share their trials if the design looks the same from either failure, and their trials with
+    /// mean times confirm that.
+    pub fn new(study: &FailureStudy, outcomes: &[Outcome], candidates: impl Iterator<Item = usize>) -> Self {
+        let system = study.context.system;
+        let mut alike: BTreeMap<Vec<u32>, Vec<usize>> = BTreeMap::new();
+        for index in candidates.filter(|&index| outcomes[index].loss.is_standard()) {
+            alike.entry(rounded_figures(&outcomes[index])).or_default().push(index);
+        }
+
+        let equivalence = LazyCell::new(|| Equivalence::new(study.scenario, system));
+        let mut sharing = Self::default();
+        for indices in alike.into_values().filter(|indices| indices.len() > 1) {
+            let mut sources: Vec<(usize, Labels)> = Vec::new();
+            for index in indices {
+                let case = &study.cases[index];
+                let failed: Vec<_> = case.failures(system).collect();
+                let [(_, component)] = failed[..] else { continue };
+                let Some(labels) = equivalence.seen_from(component) else { continue };
+
+                let follower = sources.iter().find_map(|(source, own)| {
+                    let renaming = own.renaming_to(&labels)?;
+                    let is_same = study.cases[*source].has_actions_like(case, system)
+                        && have_same_figures(&outcomes[*source], &outcomes[index], &renaming);
+                    is_same.then_some(Follower { case: index, source: *source, renaming })
+                });
+                match follower {
+                    Some(follower) => sharing.followers.push(follower),
+                    None => sources.push((index, labels)),
+                }
+            }
+        }
+        sharing
+    }
+
+    /// The cases that need no trials for their quantiles.
+    pub fn followers(&self) -> impl Iterator<Item = usize> {
+        self.followers.iter().map(|follower| follower.case)
+    }
+
+    /// Follows the trials of the other cases. Returns those that need their own after all: the finding on a transient
+    /// peak names the trial that shows it.
+    pub fn copy_figures(self, outcomes: &mut [Outcome]) -> Vec<usize> {
+        let mut unshared = Vec::new();
+        for Follower { case, source, renaming } in self.followers {
+            let drawn = &outcomes[source].drawn;
+            if drawn.transients.is_empty() {
+                let renamed = drawn.renamed(&|key| renaming.key(key));
+                outcomes[case].drawn.merge(renamed);
+            } else {
+                unshared.push(case);
+            }
+        }
+        unshared
+    }
+}
+
+/// Equal for most outcomes whose figures differ only in their subjects.
+fn rounded_figures(outcome: &Outcome) -> Vec<u32> {
+    const DROPPED_BITS: u32 = 12;
+    let mut values: Vec<u32> =
+        outcome.expected.values().map(|&value| (value as f32).to_bits() >> DROPPED_BITS).collect();
+    values.shared_sort();
+    values
+}
+
+fn have_same_figures(source: &Outcome, other: &Outcome, renaming: &Renaming) -> bool {
+    let renamed: BTreeMap<Key, f64> =
+        source.expected.iter().map(|(&key, &value)| (renaming.key(key), value)).collect_tree();
+    let is_equal =
+        |((key, a), (other, b)): ((&Key, &f64), (&Key, &f64))| key == other && !exceeds(*a, *b) && !exceeds(*b, *a);
+    renamed.len() == other.expected.len() && renamed.iter().zip(&other.expected).all(is_equal)
+}

@@ -1,0 +1,203 @@
+//! The quantiles of a major failure, from a stratified sample that grows until they are known.
+//!
+//! The number of a trial determines its scripted repair times, and whether it has a failed attempt. Trial numbers are
+//! sorted by those, and taken at equal distances. They are ordinary trials, which `--trial` replays, but they are not
+//! independent, so no verdict rests on them.
+
+use super::blocks::{BLOCK, TrialResult, run_trial};
+use crate::ordering::{CollectTree, SharedSort};
+use crate::record::{Figures, Key, Outcome};
+use crate::sim::engine::Chance;
+use crate::sim::{Attempts, Trial};
+use crate::study::case::Case;
+use crate::study::context::Context;
+use crate::study::failures::FailureStudy;
+use crate::study::progress::{Phase, Progress};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The trial numbers in each stratum, of which the lowest is used.
+const STRATUM: u32 = 4;
+/// The fewest trials at the first look. Each further look doubles them.
+const FIRST_LOOK: usize = 100;
+/// The shares of the quantiles that a row has.
+const QUANTILES: [f64; 3] = [0.05, 0.5, 0.95];
+/// The accepted half-width of a quantile's 95% interval, relative to the 95th percentile of its figure.
+const TOLERANCE: f64 = 0.05;
+/// The most trials with a failed attempt that run only to find the worst value.
+const RARE_TRIALS: usize = 16;
+
+/// Adds the figures of each (index of a case, most trials).
+pub(super) fn run(study: &FailureStudy, wanted: &[(usize, u32)], outcomes: &mut [Outcome]) {
+    let context = study.context;
+    let mut samples = Vec::new();
+    for &(index, size) in wanted {
+        samples.push(Sample::new(index, &study.cases[index], outcomes[index].history.attempt_risk, size, context.seed));
+    }
+
+    let mut done = 0;
+    while !context.is_stopped() {
+        let mut batches = Vec::new();
+        for (position, sample) in samples.iter_mut().enumerate() {
+            let (purpose, strata) = sample.next_strata(&outcomes[sample.case].drawn);
+            for strata in strata.chunks(BLOCK as usize) {
+                let trials = strata.iter().map(|&stratum| (stratum, sample.numbers[stratum])).collect();
+                batches.push(Batch { sample: position, case: sample.case, purpose, trials });
+            }
+        }
+        if batches.is_empty() {
+            return;
+        }
+
+        let expected = done + batches.iter().map(|batch| batch.trials.len() as u64).sum::<u64>();
+        let (records, mut figures): (Vec<_>, Vec<_>) =
+            outcomes.iter_mut().map(|outcome| (&outcome.history, &mut outcome.drawn)).unzip();
+        let work = |context: &Context, trial: &mut Trial, batch: Batch| {
+            let study = &FailureStudy { context, ..*study };
+            let case = &study.cases[batch.case];
+            let run = |&(_, number): &(usize, u32)| run_trial(case, number, true, study, records[batch.case], trial);
+            let results: Vec<TrialResult> = batch.trials.iter().map_while(run).collect();
+            (batch, results)
+        };
+        let take = |(batch, results): (Batch, Vec<TrialResult>)| {
+            for (&(stratum, _), result) in batch.trials.iter().zip(results) {
+                samples[batch.sample].add(stratum, batch.purpose, result, figures[batch.case]);
+                done += 1;
+            }
+            context.report(Progress::new(Phase::Failures, done, expected));
+        };
+        context.share(batches.into_iter(), || Trial::new(context.system), work, take);
+    }
+}
+
+/// Some trials of one sample, which one thread runs.
+struct Batch {
+    sample: usize,
+    case: usize,
+    purpose: Purpose,
+    /// (stratum, number of its trial).
+    trials: Vec<(usize, u32)>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Purpose {
+    Quantiles,
+    /// A sample that ends early would miss the rare trials that give the highest values.
+    Worst,
+}
+
+struct Sample {
+    /// An index into the study's cases.
+    case: usize,
+    /// By stratum: the number of its trial, from 0.
+    numbers: Vec<u32>,
+    /// The strata with the shortest and the longest repair, and some with a failed attempt.
+    extremes: BTreeSet<usize>,
+    /// The strata that have been run for the quantiles.
+    taken: BTreeSet<usize>,
+    /// The distance between the strata of the next look; 0 after the last.
+    stride: usize,
+    /// By figure: (stratum, value) of each trial that has it.
+    values: BTreeMap<Key, Vec<(u32, f32)>>,
+}
+
+/// What is known of a trial before it runs.
+struct Candidate {
+    number: u32,
+    /// See `Attempts::threshold`.
+    threshold: f64,
+    repair_times: f64,
+}
+
+impl Sample {
+    /// `risk` is the probability of a failed attempt, and `size` the number of strata.
+    fn new(index: usize, case: &Case, risk: f64, size: u32, seed: u64) -> Self {
+        let candidate = |number| {
+            let chance = Chance::trial(seed, number + 1);
+            Candidate { number, threshold: Attempts::threshold(chance), repair_times: case.sum_of_times(chance) }
+        };
+        let mut candidates: Vec<Candidate> = (0..STRATUM * size).map(candidate).collect();
+        candidates.shared_sort_by(|a, b| {
+            let by_attempt = (a.threshold >= risk).cmp(&(b.threshold >= risk));
+            by_attempt.then(a.repair_times.total_cmp(&b.repair_times)).then(a.threshold.total_cmp(&b.threshold))
+        });
+        let strata = candidates.chunks(STRATUM as usize);
+        let chosen: Vec<&Candidate> = strata.filter_map(|all| all.iter().min_by_key(|own| own.number)).collect();
+
+        let by_repair = |a: &usize, b: &usize| chosen[*a].repair_times.total_cmp(&chosen[*b].repair_times);
+        let rare = chosen.partition_point(|own| own.threshold < risk);
+        let mut extremes: BTreeSet<usize> = (rare.saturating_sub(RARE_TRIALS)..rare).collect_tree();
+        extremes.extend((0..chosen.len()).min_by(by_repair));
+        extremes.extend((0..chosen.len()).max_by(by_repair));
+
+        let numbers: Vec<u32> = chosen.iter().map(|own| own.number).collect();
+        let stride = (numbers.len() / FIRST_LOOK).checked_ilog2().map_or(1, |doublings| 1 << doublings);
+        Self { case: index, numbers, extremes, taken: BTreeSet::new(), stride, values: BTreeMap::new() }
+    }
+
+    /// The strata to run next; none once the sample is complete. `figures` are those of the trials so far.
+    fn next_strata(&mut self, figures: &Figures) -> (Purpose, Vec<usize>) {
+        if self.stride == 0 || !self.taken.is_empty() && self.has_known_quantiles(figures) {
+            self.stride = 0;
+            self.values.clear();
+            return (Purpose::Worst, std::mem::take(&mut self.extremes).difference(&self.taken).copied().collect());
+        }
+
+        // The first look takes the middle of each run of strata, and each later one includes it.
+        let first = self.taken.first().map_or(self.stride / 2, |first| first % self.stride);
+        let mut strata: Vec<usize> = (first..self.numbers.len()).step_by(self.stride).collect();
+        strata.retain(|&stratum| self.taken.insert(stratum));
+        self.stride /= 2;
+        (Purpose::Quantiles, strata)
+    }
+
+    fn add(&mut self, stratum: usize, purpose: Purpose, result: TrialResult, figures: &mut Figures) {
+        result.transients.into_iter().for_each(|transient| figures.add_transient(transient));
+        if purpose == Purpose::Worst {
+            return figures.raise_worst(&result.figures);
+        }
+        for &(key, value) in result.figures.iter().filter(|(key, _)| !key.is_objective()) {
+            self.values.entry(key).or_default().push((stratum as u32, value as f32));
+        }
+        figures.add(result.figures);
+    }
+
+    fn has_known_quantiles(&self, figures: &Figures) -> bool {
+        self.values.iter().all(|(key, known)| {
+            let mut by_stratum = vec![figures.omitted_value(key); self.numbers.len()];
+            for &(stratum, value) in known {
+                by_stratum[stratum as usize] = Some(f64::from(value));
+            }
+            let values: Vec<f64> = self.taken.iter().filter_map(|&stratum| by_stratum[stratum]).collect();
+            are_quantiles_known(&values, self.numbers.len())
+        })
+    }
+}
+
+/// Whether each quantile is within the tolerance, or as precise as from `size` independent trials. The values are in the
+/// order of their strata.
+///
+/// The variance of the share below a quantile is estimated from the differences between adjacent strata, and gives the
+/// interval of the quantile (Woodruff, 1952).
+fn are_quantiles_known(values: &[f64], size: usize) -> bool {
+    assert!(!values.is_empty(), "a figure is known from some trial");
+    let mut sorted = values.to_vec();
+    sorted.shared_sort_by(f64::total_cmp);
+    let count = sorted.len() as f64;
+    let quantile = |share: f64| sorted[(share * count).ceil().clamp(1.0, count) as usize - 1];
+
+    QUANTILES.into_iter().all(|share| {
+        let value = quantile(share);
+        let crossings = |is_below: &dyn Fn(f64) -> bool| {
+            values.windows(2).filter(|pair| is_below(pair[0]) != is_below(pair[1])).count()
+        };
+        // Many trials can have exactly that value.
+        let crossings = crossings(&|own| own <= value).max(crossings(&|own| own < value));
+        let of_independent_trials = share * (1.0 - share) / size as f64;
+        let variance = crossings as f64 / (2.0 * count * count) + of_independent_trials / f64::from(STRATUM);
+
+        let margin = 1.96 * variance.sqrt();
+        let low = quantile(share - margin);
+        let high = quantile(share + margin);
+        variance <= of_independent_trials || low == high || high - low <= 2.0 * TOLERANCE * quantile(0.95)
+    })
+}
