@@ -294,6 +294,37 @@ fn a_site_fails_at_its_own_peak_demand() {
     }
 }
 
+/// The amount and the seconds of each move in an incident that lasts 5 h.
+fn moves(text: &str, settings: &[&str], step: &str) -> Vec<(f64, f64)> {
+    let incident = format!("incidents={{it: {{{step}, for: 5 h}}}}");
+    let report = run(text, &[settings, &[&incident]].concat());
+    load(&report, "it").moves.iter().map(|own| (own.amount.round(), own.within.round())).collect()
+}
+
+/// 1,200 users are active on Saturday from 08:00 to 18:00, and otherwise 300. The west has room for 800.
+#[test]
+fn a_move_between_pools_has_the_demand_of_its_time() {
+    let text =
+        STANDBY.replace("count: 1200,", "count: 1200, demand: {base: 25 %, periods: [{hours: Sat 08:00-18:00}]},");
+    let refuses = ["services.app.overload=refuse"];
+    assert_eq!(moves(&text, &[], "at: Sat 06:00, outage: east"), [(300.0, 60.0)]);
+    assert_eq!(moves(&text, &refuses, "at: Sat 06:00, outage: east"), [(300.0, 60.0)]);
+    assert_eq!(moves(&text, &[], "at: Sat 17:50, outage: east"), [(1200.0, 60.0)]);
+    assert_eq!(moves(&text, &refuses, "at: Sat 17:50, outage: east"), [(800.0, 60.0)]);
+    assert_eq!(moves(&text, &["users.staff.demand.base=0%"], "at: Sat 06:00, outage: east"), []);
+}
+
+/// Each of two servers has 200 users, or 500 at the peak, and room for 800.
+#[test]
+fn a_move_within_a_pool_has_the_demand_of_its_time() {
+    let text = "
+hadr: 1
+services: {web: {instances: 2, capacity_each: 800 users, overload: refuse, health_check: {noticed_after: 20 s}}}
+users: {staff: {count: 1000, enter: web, demand: {base: 40 %, periods: [{hours: Sat 08:00-18:00}]}}}";
+    assert_eq!(moves(text, &[], "at: Sat 06:00, crash: web/1"), [(200.0, 20.0)]);
+    assert_eq!(moves(text, &[], "at: Sat 17:50, crash: web/1"), [(300.0, 20.0)]);
+}
+
 /// Each morning 1,000 users arrive while the pool still has its two night-time servers.
 #[test]
 fn the_delay_of_autoscaling_counts_in_normal_operation() {

@@ -110,7 +110,7 @@ pub struct LoadMove {
     pub from: String,
     /// The pool or the instances that take it over.
     pub to: String,
-    /// How much load moves, in `unit`.
+    /// How much load moves, in `unit`, at the demand of the time when it arrives.
     pub amount: f64,
     /// Such as `users` or `requests/s`.
     pub unit: String,

@@ -1,5 +1,6 @@
 //! Finds the load that moved between pools, and between the instances of a pool.
 
+use super::periods::MARGIN;
 use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, ROUNDING, Servers};
 use crate::ordering::{CollectTree, SharedSort};
@@ -20,8 +21,36 @@ pub(super) struct Move {
     pub record: LoadMove,
 }
 
-/// Moves between the states just before two times, beyond what demand has changed.
+impl Move {
+    /// The same move with the load that it had on arrival, which is none if its users were idle then. It was found at
+    /// the demand of the end of `span`, and `find` repeats that search for a shorter span.
+    fn on_arrival(
+        mut self,
+        [start, end]: [f64; 2],
+        recorder: &Recorder,
+        find: impl FnOnce([f64; 2]) -> Option<Self>,
+    ) -> Self {
+        let arrived_at = start + self.record.within;
+        let Some(change) = recorder.demand_changes().find(|&at| arrived_at + MARGIN < at && at < end) else {
+            return self;
+        };
+        self.record.amount = 0.0;
+        find([start, change]).unwrap_or(self)
+    }
+}
+
+/// The moves that lead from the state just before one time to that just before another.
 pub(super) fn between_pools(recorder: &Recorder, span: [f64; 2], system: &System) -> Vec<Move> {
+    let on_arrival = |moved: Move| {
+        let pools = moved.pools;
+        let find = |shorter| net_between_pools(recorder, shorter, system).into_iter().find(|own| own.pools == pools);
+        moved.on_arrival(span, recorder, find)
+    };
+    net_between_pools(recorder, span, system).into_iter().map(on_arrival).collect()
+}
+
+/// The changes beyond those of demand, at the demand of the later time.
+fn net_between_pools(recorder: &Recorder, span: [f64; 2], system: &System) -> Vec<Move> {
     let mut matcher = Matcher { recorder, span, system, alternatives: OnceCell::new(), moves: BTreeMap::new() };
     for (group, changes) in changes_by_group(recorder, span, system) {
         matcher.match_changes(group, &changes);
@@ -113,15 +142,27 @@ impl Matcher<'_> {
 
         let samples = &self.recorder.pools[&to];
         // A rise in demand is not a late arrival.
-        let growth = |at: f64| self.recorder.growth(group.0, [at.next_up().max(start), end], system);
+        let growth = |at: f64| self.recorder.growth(group.0, [at.next_up().max(start).min(end), end], system);
         let loads =
             samples[indices(samples, self.span)].iter().map(|(at, load)| (*at, load_of(group, load) * growth(*at)));
-        record.within = record.within.max(arrival(loads) - start);
+        record.within = record.within.max(arrival(loads, self.recorder) - start);
     }
 }
 
 /// The move from the instances that lost load between two times to those that gained.
 pub(super) fn within_pool(
+    pool: PoolId,
+    alike: &[Servers],
+    recorder: &Recorder,
+    span: [f64; 2],
+    system: &System,
+) -> Option<Move> {
+    let find = |span| net_within_pool(pool, alike, recorder, span, system);
+    Some(find(span)?.on_arrival(span, recorder, find))
+}
+
+/// The change beyond that of demand, at the demand of the later time.
+fn net_within_pool(
     pool: PoolId,
     alike: &[Servers],
     recorder: &Recorder,
@@ -149,8 +190,9 @@ pub(super) fn within_pool(
         if change > ROUNDING * before.load {
             target.add(servers, change.abs());
             let points = servers.series[range.clone()].iter();
-            let loads = points.map(|point| (point.at, point.load / growth_until(point.at.next_up().max(start))));
-            arrived_at = arrived_at.max(arrival(loads));
+            let loads =
+                points.map(|point| (point.at, point.load / growth_until(point.at.next_up().max(start).min(end))));
+            arrived_at = arrived_at.max(arrival(loads, recorder));
         }
     }
     if source.instances.is_empty() || target.instances.is_empty() {
@@ -196,10 +238,19 @@ fn load_of(group: UserGroupId, pool: &PoolLoad) -> f64 {
     pool.groups.iter().find(|(own, _)| *own == group.0).map_or(0.0, |(_, load)| *load)
 }
 
-/// When a load first reaches its last value.
-fn arrival(mut loads: impl DoubleEndedIterator<Item = (f64, f64)>) -> f64 {
-    let (end, last) = loads.next_back().unwrap_or_default();
-    loads.find(|(_, load)| *load >= last * (1.0 - ROUNDING)).map_or(end, |(at, _)| at)
+/// When a load first reaches its last value. The loads are scaled to the same demand, at which a full pool seems to gain
+/// when demand falls. So a change of demand is the arrival only if the load has not risen before.
+fn arrival(loads: impl Iterator<Item = (f64, f64)>, recorder: &Recorder) -> f64 {
+    let loads: Vec<(f64, f64)> = loads.collect();
+    let &(_, last) = loads.last().expect("a span has a sample");
+    let reached = loads.iter().position(|(_, load)| *load >= last * (1.0 - ROUNDING)).unwrap_or(loads.len() - 1);
+    let (reached_at, _) = loads[reached];
+    let is_demand_change = |time: f64| recorder.demand_changes().any(|at| at == time);
+    if !is_demand_change(reached_at) {
+        return reached_at;
+    }
+    let rises = loads[..reached].windows(2).filter(|pair| pair[1].1 > pair[0].1 * (1.0 + ROUNDING));
+    rises.map(|pair| pair[1].0).rfind(|&at| !is_demand_change(at)).unwrap_or(reached_at)
 }
 
 /// The sets of pools between which some traffic is routed, including their members.

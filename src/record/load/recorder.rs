@@ -45,6 +45,11 @@ impl Recorder {
         &self.demand[self.demand.partition_point(|(from, _)| *from < time).max(1) - 1].1
     }
 
+    /// When the size of a group changes, in order.
+    pub(super) fn demand_changes(&self) -> impl Iterator<Item = f64> {
+        self.demand.iter().skip(1).map(|(at, _)| *at)
+    }
+
     /// The steps of the total demand in each unit that has a profile.
     pub(super) fn demand_by_unit(&self, system: &System) -> BTreeMap<String, Vec<(f64, f64)>> {
         let mut all = BTreeMap::new();

@@ -34,6 +34,8 @@ pub(crate) fn summarize(recorder: &Recorder, failure: &Loss, down: &[(f64, f64)]
     }
     rank_moves(&mut moves, &pools, system);
     rank_pools(&mut pools, &moves, system);
+    // A route that changes while its users are idle affects its pools, but moves nobody.
+    moves.retain(|moved| moved.record.amount > 0.0);
 
     Redistribution {
         when: failure.name.clone(),
