@@ -115,3 +115,22 @@ fn the_first_screen_has_no_table_of_zeros() {
     assert!(report.redistribution.iter().any(|own| own.pools.iter().any(|pool| pool.pool == "login")));
     assert!(!view::answer(&report, false).contains("  login  "));
 }
+
+/// One of two servers fails at 07:00, which is noticed after 20 s. The other is too small from 10:00 until the repair.
+#[test]
+fn an_outage_that_begins_later_has_the_title_and_the_rto() {
+    let text = "
+        hadr: 1
+        services:
+          web: {instances: 2, capacity_each: 800 users, overload: refuse, health_check: {noticed_after: 20 s}}
+        users: {staff: {count: 1000, enter: web, demand: {base: 40%, periods: [{hours: Sat 10:00-18:00}]}}}
+        incidents: {early: {at: Sat 07:00, crash: web/1, for: 6 h}}
+        objectives: {back: {rto: 5 min}}";
+    let report = run_mean_times(read(text, &[]).designs.remove(0));
+    let svg = Svg::new(chart::load(&report, Some("early"), Format::Svg));
+    assert_says(&svg.texts()[0].content, &["early: down for 3 h"]);
+    let label = svg.text("back · RTO 5 min: FAIL, 3 h");
+    let bars = svg.shapes("fill=\"#D55E00\"");
+    let bar = bars.iter().find(|bar| (label.y..label.y + 20.0).contains(&bar[1])).unwrap();
+    assert!(bar[0] > 600.0 && (0.0..10.0).contains(&(label.x - bar[0])), "{label:?}, {bar:?}");
+}

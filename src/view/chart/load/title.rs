@@ -18,7 +18,10 @@ pub(super) fn titles(
 ) -> [String; 2] {
     let impairments = stretches(&stages::total(curves), |point| point[1] + point[2]);
     let down = summary.recovery_time;
-    let impaired = time_to_full_service(curves, &impairments);
+    let longest_outage = longest_of(curves.iter().flat_map(|curve| stretches(&curve.points, |point| point[1])));
+    let [impaired_from, impaired_to] = until_full_service(longest_outage, &impairments);
+    let impaired = impaired_to - impaired_from;
+    let full_service = if begins_later(impaired_from, impaired) { impaired_to } else { impaired };
     // A feature that only degraded service lacks is not worth a mention.
     let longest = impairments.iter().map(|[from, to]| to - from).fold(down, f64::max);
     let outages = report.rows.iter().filter(|row| row.when == load.when && row.metric == Metric::TimeToRecover);
@@ -28,15 +31,15 @@ pub(super) fn titles(
     let mut feature = feature.map(|(name, seconds)| format!("no {} {}", cut(name, 24), lasting(seconds)));
     let outage = if down > 0.0 { format!("down for {}", time(down)) } else { "no outage".into() };
     let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
-    let begins_later = impairments.first().is_some_and(|[from, _]| *from > down / 10.0);
+    let is_immediate = longest_outage.is_none_or(|[from, _]| !begins_later(from, down));
     let recovery = match feature.take_if(|_| !is_degraded && down.is_finite()) {
         Some(feature) => format!("{outage}, {feature}"),
         None if down.is_infinite() => "service does not return".into(),
-        None if !is_degraded && down > 0.0 && !begins_later => format!("service is restored in {}", time(down)),
+        None if !is_degraded && down > 0.0 && is_immediate => format!("service is restored in {}", time(down)),
         None if !is_degraded => outage,
         None if down == 0.0 || impaired.is_infinite() => format!("{outage}, degraded {}", lasting(impaired)),
-        None if feature.is_some() => format!("{outage}, degraded until {}", time(impaired)),
-        None => format!("{outage}, full service after {}", time(impaired)),
+        None if feature.is_some() => format!("{outage}, degraded until {}", time(full_service)),
+        None => format!("{outage}, full service after {}", time(full_service)),
     };
     let title = format!(
         "{}: {recovery}{}",
@@ -64,13 +67,22 @@ fn peak(load: &Redistribution, is_good: bool) -> String {
     )
 }
 
-/// Seconds until nobody is down or degraded, from the first impairment or from the longest outage, whichever is longer.
-fn time_to_full_service(curves: &[&Curve], impairments: &[[f64; 2]]) -> f64 {
-    let outages = curves.iter().flat_map(|curve| stretches(&curve.points, |point| point[1]));
-    let longest = outages.max_by(|a, b| (a[1] - a[0]).total_cmp(&(b[1] - b[0])));
-    let starts = longest.iter().chain(impairments.first()).map(|[start, _]| *start);
-    let ends = |start: f64| impairments.iter().find(|[_, to]| start < *to).map(|[_, to]| to - start);
-    starts.filter_map(ends).fold(0.0, f64::max)
+/// Whether the duration of an interruption would mislead as the time from the failure to its end.
+fn begins_later(start: f64, duration: f64) -> bool {
+    start > duration / 10.0
+}
+
+/// From the first impairment or from the longest outage, whichever gives more, until nobody is down or degraded.
+fn until_full_service(longest_outage: Option<[f64; 2]>, impairments: &[[f64; 2]]) -> [f64; 2] {
+    let starts = impairments.first().into_iter().chain(&longest_outage).map(|[start, _]| *start);
+    let with_end = |start: f64| impairments.iter().find(|[_, to]| start < *to).map(|[_, to]| [start, *to]);
+    longest_of(starts.filter_map(with_end)).unwrap_or_default()
+}
+
+/// The first of the longest.
+fn longest_of(stretches: impl Iterator<Item = [f64; 2]>) -> Option<[f64; 2]> {
+    let length = |[from, to]: [f64; 2]| to - from;
+    stretches.reduce(|longest, next| if length(next) > length(longest) + NEGLIGIBLE { next } else { longest })
 }
 
 /// The start and end of each time in which `users` is positive. A curve is constant after its last point.
