@@ -14,7 +14,8 @@ pub struct Text {
 }
 
 impl Svg {
-    /// Checks what holds for every chart: it is 16:9, and no text is tiny, off the slide or on another text.
+    /// Checks what holds for every chart: it is 16:9, and no text is tiny, off the slide, or on another text or a
+    /// gridline.
     #[track_caller]
     pub fn new(picture: Result<Vec<u8>, String>) -> Self {
         let svg = Self(String::from_utf8(picture.expect("a chart")).expect("UTF-8"));
@@ -22,9 +23,12 @@ impl Svg {
         assert!(!svg.0.contains("NaN") && !svg.0.contains(|letter: char| letter.is_control() && letter != '\n'));
         assert!(svg.elements("text").all(|text| number(text, "font-size") > 11.9));
         let texts = svg.texts();
+        let grid = svg.shapes("stroke=\"#E4E4E4\"");
         for (index, text) in texts.iter().enumerate() {
             let [left, top, right, bottom] = text.bounds;
             assert!(left >= 0.0 && top >= 0.0 && right <= 1280.0 && bottom <= 720.0, "{text:?} is off the slide");
+            let crosses = |line: &&[f64; 4]| left < line[2] && line[0] < right && top < line[3] && line[1] < bottom;
+            assert_eq!(grid.iter().find(crosses), None, "a gridline crosses {text:?}");
             for other @ Text { bounds, .. } in &texts[..index] {
                 let overlaps = left < bounds[2] && bounds[0] < right && top < bounds[3] && bounds[1] < bottom;
                 assert!(!overlaps, "{text:?} overlaps {other:?} in `{}`", texts[0].content);

@@ -1,6 +1,7 @@
 //! A plotters backend that draws on `Paper`, so that `ChartBuilder` lays out text with the embedded font.
 
 use super::letters::Letters;
+use super::palette::GRID;
 use super::paper::{At, Paper};
 use plotters::style::{FontFamily, RGBColor, TextStyle};
 use plotters_backend::text_anchor::{HPos, VPos};
@@ -41,6 +42,20 @@ fn points(path: impl IntoIterator<Item = BackendCoord>) -> Vec<(f64, f64)> {
     let mut points: Vec<(f64, f64)> = path.into_iter().map(|(x, y)| (x.into(), y.into())).collect();
     points.dedup();
     points
+}
+
+/// The ranges of x and y that a horizontal text needs to be legible.
+fn bounds(text: &str, (x, y): (f64, f64), anchor: At, letters: Letters) -> Option<[[f64; 2]; 2]> {
+    const PADDING: f64 = 2.0;
+    let width = letters.width(text);
+    let left = match anchor {
+        At::Left => x,
+        At::Middle => x - width / 2.0,
+        At::Right => x - width,
+        At::Upward => return None,
+    };
+    let half_height = letters.size / 2.0 + PADDING;
+    Some([[left - PADDING, left + width + PADDING], [y - half_height, y + half_height]])
 }
 
 impl DrawingBackend for Canvas<'_> {
@@ -110,7 +125,11 @@ impl DrawingBackend for Canvas<'_> {
             (_, HPos::Right) => ((x, y + to_middle), At::Right),
         };
         for (number, line) in (0..).map(f64::from).zip(text.lines()) {
-            self.0.text(line, (place.0, place.1 + number * spacing), anchor, letters);
+            let at = (place.0, place.1 + number * spacing);
+            if let Some(bounds) = bounds(line, at, anchor, letters) {
+                self.0.interrupt_lines(GRID, bounds);
+            }
+            self.0.text(line, at, anchor, letters);
         }
         Ok(())
     }

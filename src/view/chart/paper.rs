@@ -55,6 +55,19 @@ impl Paper {
         self.shapes.push(Shape::Text(one_line(text), at, end, letters));
     }
 
+    /// Cuts the straight lines of a color that are drawn so far where they cross a box, given by its ranges of x and y.
+    pub(super) fn interrupt_lines(&mut self, color: RGBColor, bounds: [[f64; 2]; 2]) {
+        for shape in std::mem::take(&mut self.shapes) {
+            match shape {
+                Shape::Line(points, width, own) if own == color && points.len() == 2 => {
+                    let parts = parts_outside([points[0], points[1]], bounds);
+                    self.shapes.extend(parts.into_iter().map(|part| Shape::Line(part.into(), width, color)));
+                }
+                other => self.shapes.push(other),
+            }
+        }
+    }
+
     /// Renders the shapes, and returns the bytes of the image file.
     pub fn picture(&self, (width, height): (f64, f64), format: Format) -> Result<Vec<u8>, String> {
         // A PNG has twice the resolution, for high-density screens.
@@ -146,6 +159,31 @@ impl Paper {
         }
         area.present().map_err(|error| error.to_string())
     }
+}
+
+/// What a box leaves of a horizontal or vertical line. Any other line stays whole.
+fn parts_outside(line: [(f64, f64); 2], [xs, ys]: [[f64; 2]; 2]) -> Vec<[(f64, f64); 2]> {
+    let [(x, y), (other_x, other_y)] = line;
+    let is_within = |value: f64, [low, high]: [f64; 2]| low < value && value < high;
+    let cut = |one: f64, other: f64, [low, high]: [f64; 2]| {
+        let start = one.min(other);
+        let end = one.max(other);
+        let parts = [[start, low], [high, end]].into_iter().filter(|[from, to]| from < to);
+        (start < high && low < end).then_some(parts)
+    };
+    if y == other_y
+        && is_within(y, ys)
+        && let Some(parts) = cut(x, other_x, xs)
+    {
+        return parts.map(|ends| ends.map(|x| (x, y))).collect();
+    }
+    if x == other_x
+        && is_within(x, xs)
+        && let Some(parts) = cut(y, other_y, ys)
+    {
+        return parts.map(|ends| ends.map(|y| (x, y))).collect();
+    }
+    vec![line]
 }
 
 fn encode(pixels: &[u8], (width, height): (u32, u32), warning: Option<String>) -> Result<Vec<u8>, png::EncodingError> {
