@@ -93,20 +93,30 @@ impl Cost {
         self.downtime_interval.map_or(0.0, |(low, high)| (high - low) / 2.0)
     }
 
-    /// `total` as text, with no more digits than are known.
+    /// `total` as text: the infrastructure plus the amount of `downtime_text`.
     pub(crate) fn total_text(&self) -> String {
-        self.format_within(self.total(), self.margin())
+        self.format(self.rounded_total())
     }
 
     /// `downtime` as text, with no more digits than are known.
     pub(crate) fn downtime_text(&self) -> Option<String> {
-        self.downtime.map(|downtime| self.format_within(downtime, self.margin()))
+        self.rounded_downtime().map(|downtime| self.format(downtime))
     }
 
-    /// An amount that is rounded to the first digit of its `margin` of error, or else to its own first digit.
-    pub(crate) fn format_within(&self, amount: f64, margin: f64) -> String {
-        let step = 10_f64.powi(magnitude(margin.min(amount).max(1.0)));
-        self.format((amount / step).round() * step)
+    /// The size of the difference between two totals as they are shown, unless rounding hides or reverses it.
+    pub(crate) fn difference_text(&self, other: &Self) -> String {
+        let exact = self.total() - other.total();
+        let shown = self.rounded_total() - other.rounded_total();
+        let margin = self.margin().max(other.margin());
+        self.format(if shown * exact > 0.0 { shown.abs() } else { rounded(exact.abs(), margin) })
+    }
+
+    fn rounded_total(&self) -> f64 {
+        self.infrastructure.round() + self.rounded_downtime().unwrap_or(0.0)
+    }
+
+    fn rounded_downtime(&self) -> Option<f64> {
+        self.downtime.map(|downtime| rounded(downtime, self.margin()))
     }
 
     /// An amount in this currency: `$148,000`, `9,600 EUR`.
@@ -115,6 +125,12 @@ impl Cost {
         let currency = &self.currency;
         if currency.chars().count() > 1 { format!("{amount} {currency}") } else { format!("{currency}{amount}") }
     }
+}
+
+/// An amount that is rounded to the first digit of its `margin` of error, or else to its own first digit.
+fn rounded(amount: f64, margin: f64) -> f64 {
+    let step = 10_f64.powi(magnitude(margin.min(amount).max(1.0)));
+    (amount / step).round() * step
 }
 
 /// What a whole year of downtime would cost the user group of a row.

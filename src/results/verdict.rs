@@ -47,6 +47,10 @@ pub struct Verdict {
 pub struct FailureVerdict {
     /// The failure, as in [`Row::when`](super::Row::when).
     pub when: String,
+    /// The same name with the time of the week at which the failure starts. Only a worst case has it, if that time can
+    /// matter and `when` leaves it out as the usual one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub when_with_time: Option<String>,
     /// Whether the objective holds for this failure alone.
     pub verdict: Held,
     /// The judged value: the quantile of the random trials, or `mean_times` if these do not decide.

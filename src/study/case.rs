@@ -75,6 +75,22 @@ impl Case {
         Self { name: self.name.clone(), has_mean_repairs: self.has_mean_repairs, ..Self::new(loss, actions) }
     }
 
+    /// Whether it can occur at any time of the week. An incident and a round of maintenance state their own times.
+    pub fn is_movable(&self) -> bool {
+        match self.loss.sequence.first() {
+            Some(first) => !first.is_incident(),
+            None => self.loss.is_standard() && !self.loss.is_scripted(),
+        }
+    }
+
+    /// Its name with its time of the week; none if it has that already, or cannot have it.
+    pub fn name_with_time(&self) -> Option<String> {
+        let [first, rest] = &self.name;
+        let suffix = if self.has_mean_repairs { MEAN_REPAIRS } else { "" };
+        let is_usual = self.is_movable() && self.loss.name == format!("{first}{rest}{suffix}");
+        is_usual.then(|| at_time(first, self.at) + rest + suffix)
+    }
+
     /// The same case, in whose random trials everything but the repair times is drawn.
     pub fn with_mean_repairs(&self) -> Self {
         let mut case = Self { has_mean_repairs: true, ..self.clone() };

@@ -196,7 +196,8 @@ fn purchases(result: &Capacity, max_rows: usize) -> Table {
     let mut unpriced = Vec::new();
     for (number, (line, (year, before, after))) in all.iter().enumerate() {
         let added = after.instances.saturating_sub(before.instances) as usize * line.places;
-        let price = line.pool.cost_each.map(|each| each * added as f64);
+        // Rounded here, so that the rows add up to the total.
+        let price = line.pool.cost_each.map(|each| (each * added as f64).round());
         *(if line.pool.is_guest { &mut guests } else { &mut servers }) += added;
         total = price.map(|price| price + total.unwrap_or(0.0)).or(total);
         unpriced

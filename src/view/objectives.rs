@@ -12,6 +12,9 @@ use std::collections::BTreeSet;
 
 /// The most columns for a name.
 const NAME: usize = 40;
+/// The spaces between two columns.
+const GAP: usize = 2;
+const WORST_CASE: &str = "worst case";
 
 /// Every objective with its verdict, and any overload.
 pub fn verdict(report: &Report, color: bool) -> String {
@@ -25,9 +28,14 @@ pub(super) fn print(report: &Report, max_rows: usize, color: bool) -> String {
         shown.shared_sort_by_key(|objective| objective.verdict.rank());
         shown.truncate(max_rows);
     }
-    let mut table = screen_table(report, &shown);
+    let (mut table, heading_at) = screen_table(report, &shown);
     table.more(report.objectives.len() - shown.len(), "see --full");
-    let mut text = Ink::Heading.paint(&format!("OBJECTIVES: {}", tally(report)), color) + "\n";
+    let mut heading = format!("OBJECTIVES: {}", tally(report));
+    if let Some(column) = heading_at {
+        heading += &" ".repeat(column.saturating_sub(length(&heading)).max(GAP));
+        heading += WORST_CASE;
+    }
+    let mut text = Ink::Heading.paint(&heading, color) + "\n";
     text += &table.print(WIDTH, color);
     if let Some(overload) = overload(report) {
         for line in wrap(&format!("! {overload}"), WIDTH, 2) {
@@ -37,46 +45,76 @@ pub(super) fn print(report: &Report, max_rows: usize, color: bool) -> String {
     text
 }
 
-/// A worst case that does not fit beside its objective goes below it, with the notes.
-fn screen_table(report: &Report, objectives: &[&Verdict]) -> Table {
-    let rows: Vec<[String; 3]> = objectives.iter().map(|objective| screen_cells(report, objective)).collect();
-    let worst_cases: Vec<Option<String>> = objectives.iter().map(|objective| worst_case(report, objective)).collect();
+/// A worst case that does not fit beside its objective goes below it, with the notes. If the worst cases have no label,
+/// this also returns the column in which their heading starts.
+fn screen_table(report: &Report, objectives: &[&Verdict]) -> (Table, Option<usize>) {
+    let rows: Vec<[String; 2]> = objectives.iter().map(|objective| screen_cells(objective)).collect();
     let mut room = WIDTH;
-    for column in 0..3 {
+    for column in 0..2 {
         let widest = rows.iter().map(|cells| length(&cells[column])).max().unwrap_or(0);
-        room = room.saturating_sub(widest + 2);
+        room = room.saturating_sub(widest + GAP);
     }
-    let label = worst_case_label(&worst_cases, room);
-    let mut table = Table::text(&[""; 4]).keeping(2);
-    for ((objective, [word, name, result]), worst) in objectives.iter().zip(rows).zip(worst_cases) {
-        let mut beside = worst.map(|name| format!("{label}{name}")).unwrap_or_default();
+    let outcomes: Vec<Outcome> = objectives.iter().map(|objective| Outcome::new(report, objective)).collect();
+    let label = worst_case_label(&outcomes, room);
+    let result_width = result_width(&outcomes, label, room);
+
+    let mut table = Table::text(&[""; 3]).keeping(2);
+    for ((objective, [word, name]), outcome) in objectives.iter().zip(rows).zip(&outcomes) {
+        let mut text = outcome.result.clone();
         let mut below = Vec::new();
-        if length(&beside) > room {
-            below.push(cut(&std::mem::take(&mut beside), WIDTH - 8));
+        if let Some(worst) = outcome.beside(label, room) {
+            text += &" ".repeat(result_width.saturating_sub(length(&text)) + GAP);
+            text += &worst;
+        } else if let Some(worst) = &outcome.worst_case {
+            below.push(cut(&format!("{WORST_CASE}: {worst}"), WIDTH - 8));
         }
         below.extend(note(report, objective).map(|note| cut(note, 180)));
         below.extend(violations(report, objective).into_iter().flatten());
         let (_, ink) = terms::verdict(objective.verdict);
-        table.row(vec![Cell::new(word, ink), name.into(), result.into(), beside.into()]);
+        table.row(vec![Cell::new(word, ink), name.into(), text.into()]);
         for text in below {
             table.note(&format!("      {text}"));
         }
     }
-    table
+    let worst_cases_at = WIDTH - room + result_width + GAP;
+    (table, label.is_empty().then_some(worst_cases_at.min(WIDTH - WORST_CASE.len())))
 }
 
-/// The verdict, the name and the result.
-fn screen_cells(report: &Report, objective: &Verdict) -> [String; 3] {
-    [format!("  {}", terms::verdict(objective.verdict).0), cut(&objective.name, NAME), result(report, objective)]
+/// The verdict and the name.
+fn screen_cells(objective: &Verdict) -> [String; 2] {
+    [format!("  {}", terms::verdict(objective.verdict).0), cut(&objective.name, NAME)]
 }
 
-/// The short label is used only if it makes all worst cases fit in `room` columns.
-fn worst_case_label(worst_cases: &[Option<String>], room: usize) -> &'static str {
-    const LONG: &str = "worst case: ";
-    const SHORT: &str = "worst: ";
-    let longest = worst_cases.iter().flatten().map(|name| length(name)).max().unwrap_or(0);
-    let fits = |label: &str| length(label) + longest <= room;
-    if fits(SHORT) && !fits(LONG) { SHORT } else { LONG }
+/// What follows the name of an objective.
+struct Outcome {
+    result: String,
+    worst_case: Option<String>,
+}
+
+impl Outcome {
+    fn new(report: &Report, objective: &Verdict) -> Self {
+        Self { result: result(report, objective), worst_case: worst_case(report, objective) }
+    }
+
+    /// The worst case with its label, if that and the result fit in `room` columns.
+    fn beside(&self, label: &str, room: usize) -> Option<String> {
+        let text = format!("{label}{}", self.worst_case.as_ref()?);
+        (length(&self.result) + GAP + length(&text) <= room).then_some(text)
+    }
+}
+
+/// A shorter label, or a heading in its place, is used only if that saves a line.
+fn worst_case_label(outcomes: &[Outcome], room: usize) -> &'static str {
+    let fitting = |label: &&str| outcomes.iter().filter_map(|outcome| outcome.beside(label, room)).count();
+    // Of equals, the last is taken.
+    ["", "worst: ", "worst case: "].into_iter().max_by_key(fitting).expect("there are labels")
+}
+
+/// The width to which results are padded, so that the worst cases align as far as `room` allows.
+fn result_width(outcomes: &[Outcome], label: &str, room: usize) -> usize {
+    let widest = outcomes.iter().map(|outcome| length(&outcome.result)).max().unwrap_or(0);
+    let worst_cases = outcomes.iter().filter_map(|outcome| outcome.beside(label, room));
+    worst_cases.map(|text| room - GAP - length(&text)).fold(widest, usize::min)
 }
 
 /// `1 of 3 met, 1 inconclusive`.
@@ -179,7 +217,7 @@ pub(super) fn note<'a>(report: &Report, objective: &'a Verdict) -> Option<&'a st
 fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
     let when = objective.when.as_deref().filter(|_| objective.value > 0.0)?;
     if Scope::of(when) != Scope::Year {
-        return Some(terms::failure(report, when));
+        return terms::worst_case(report, objective);
     }
     let id = objective.figure.as_ref().filter(|id| id.measure.only.is_none())?;
     report.rows.iter().filter(|row| row.metric == Metric::Count).nth(1).and(id.of.clone())

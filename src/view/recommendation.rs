@@ -172,12 +172,12 @@ fn size_against(baseline: &Inventory, design: &Inventory, cost_differs: Option<b
         by => format!("{} fewer", plural(by, "server")),
     };
     let Some((before, cost)) = baseline.cost.as_ref().zip(design.cost.as_ref()) else { return servers };
-    let amount = |rise: f64| cost.format_within(rise.abs(), cost.margin().max(before.margin()));
+    let amount = cost.difference_text(before);
     match cost.total() - before.total() {
         rise if rise.abs() < 0.5 => format!("{servers}, the same cost"),
         _ if cost_differs == Some(false) => format!("{servers}, the same cost within sampling error"),
-        rise if rise > 0.0 => format!("{servers}, {} per year more", amount(rise)),
-        rise => format!("{servers}, {} per year less", amount(rise)),
+        rise if rise > 0.0 => format!("{servers}, {amount} per year more"),
+        _ => format!("{servers}, {amount} per year less"),
     }
 }
 
@@ -275,22 +275,18 @@ fn obstacles(report: &Report, scorecard: &Scorecard) -> Vec<String> {
     let mut obstacles: Vec<String> = scorecard.unmet().map(|objective| obstacle(report, objective)).collect();
     if let Some(peak) = scorecard.unjudged_overload() {
         let (word, _) = terms::OVERLOAD;
-        obstacles.push(format!("{word} {} at {}{}", peak.of, percent(peak.value), worst_case(report, &peak.when)));
+        let when = terms::failure(report, &peak.when);
+        obstacles.push(format!("{word} {} at {}; worst case: {when}", peak.of, percent(peak.value)));
     }
     obstacles
 }
 
 fn obstacle(report: &Report, objective: &Verdict) -> String {
     let (word, _) = terms::verdict(objective.verdict);
-    let when = objective.when.as_deref().map(|when| worst_case(report, when)).unwrap_or_default();
+    let is_annual = objective.when.as_deref().is_some_and(|when| Scope::of(when) == Scope::Year);
+    let worst_case = terms::worst_case(report, objective).filter(|_| !is_annual);
+    let when = worst_case.map(|name| format!("; worst case: {name}")).unwrap_or_default();
     format!("{word} {}: {}{when}", objective.name, result(report, objective))
-}
-
-fn worst_case(report: &Report, when: &str) -> String {
-    match Scope::of(when) {
-        Scope::Year => String::new(),
-        _ => format!("; worst case: {}", terms::failure(report, when)),
-    }
 }
 
 /// How many designs each objective blocks, with its best result. Those that block every design come first.

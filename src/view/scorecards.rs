@@ -3,7 +3,7 @@
 use super::table::{Cell, Ink, Table};
 use super::terms;
 use crate::ordering::SharedSort;
-use crate::phrase::plural;
+use crate::phrase::{cut, plural};
 use crate::results::amount::{count, yearly};
 use crate::results::series::{Point, Series};
 use crate::results::{Comparison, Cost, Held, Inventory, Judged, Metric, Scorecard};
@@ -13,6 +13,8 @@ const METRICS: [Metric; 5] =
     [Metric::Unavailability, Metric::TimeToRecover, Metric::DataLost, Metric::DisasterDataLoss, Metric::Utilization];
 /// The most columns of figures in a table without a limit on its width.
 const COLUMNS: usize = 14;
+/// The most characters of a heading that the legend repeats.
+const LEGEND_NAME: usize = 20;
 
 /// The amount of detail in a table.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -29,6 +31,8 @@ pub(super) struct Column {
     pub heading: String,
     /// The only annual figure is given as an availability, and several as downtime.
     is_availability: bool,
+    /// Whether it is the worst of all failures with mean times, beside the figures that objectives judge.
+    is_worst: bool,
 }
 
 impl Column {
@@ -41,17 +45,18 @@ impl Column {
             let is_general =
                 series.objective().is_none() || is_only && measure.conditions.is_empty() && measure.only.is_none();
             let is_availability = measure.is_annual() && is_only && measure.row_feature().is_none();
+            let is_worst = is_general && !is_only && matches!(measure.metric, Metric::TimeToRecover | Metric::DataLost);
             let heading = match measure.metric {
                 _ if is_availability => "availability".into(),
-                Metric::TimeToRecover if is_general && !is_only => "mean recovery".into(),
-                Metric::DataLost if is_general && !is_only => "mean data loss".into(),
+                Metric::TimeToRecover if is_worst => "worst recovery".into(),
+                Metric::DataLost if is_worst => "worst data loss".into(),
                 Metric::TimeToRecover if is_general && measure.row_feature().is_none() => "recovery".into(),
                 Metric::DataLost if is_general => "data loss".into(),
                 Metric::DisasterDataLoss => "disaster".into(),
                 Metric::Utilization if is_general => "peak util.".into(),
                 _ => terms::series(series),
             };
-            Self { series: series.clone(), heading, is_availability }
+            Self { series: series.clone(), heading, is_availability, is_worst }
         };
         let mut columns: Vec<Self> = all.iter().map(column).collect();
         while columns.len() > COLUMNS && Self::drop_one(&mut columns) {}
@@ -110,20 +115,34 @@ impl Column {
     }
 
     /// What the marks and the short headings of these columns mean.
-    pub fn legend(columns: &[Self], matters: Option<f64>) -> Vec<&'static str> {
+    pub fn legend(columns: &[Self], matters: Option<f64>) -> Vec<String> {
         let any = |has: &dyn Fn(&Self) -> bool| columns.iter().any(has);
         let is_changed = |own: &Self| (0..own.series.points.len()).any(|at| own.change(at, matters) != Judged::Same);
         let parts = [
-            (any(&|own| own.series.measure.is_annual() && !own.is_availability), "features: downtime/year"),
             (any(&is_changed), "▲ worse, ▼ better than the first"),
             (any(&|own| own.series.known().any(|point| point.verdict() == Some(Held::Missed))), "× over its limit"),
             (any(&|own| own.series.known().any(|point| own.series.is_rough(point))), "~ with mean times"),
+            (any(&|own| own.is_worst), "worst: with mean times"),
             (
                 any(&|own| own.series.measure.metric == Metric::DisasterDataLoss),
                 "disaster: data loss if a site is destroyed",
             ),
         ];
-        parts.into_iter().filter(|(is_used, _)| *is_used).map(|(_, text)| text).collect()
+        let marks = parts.into_iter().filter(|(is_used, _)| *is_used).map(|(_, text)| text.to_owned());
+        Self::downtime_legend(columns).into_iter().chain(marks).collect()
+    }
+
+    /// Names the columns that are downtime, which are adjacent. Each is a feature, a user group or an objective.
+    fn downtime_legend(columns: &[Self]) -> Option<String> {
+        let annual = columns.iter().filter(|own| own.series.measure.is_annual() && !own.is_availability);
+        let headings: Vec<String> = annual.map(|own| cut(&own.heading, LEGEND_NAME)).collect();
+        let names = match &headings[..] {
+            [] => return None,
+            [only] => only.clone(),
+            [first, second] => format!("{first} and {second}"),
+            [first, .., last] => format!("{first} to {last}"),
+        };
+        Some(format!("{names}: downtime/year"))
     }
 }
 

@@ -237,8 +237,9 @@ fn a_cost_has_no_more_digits_than_are_known() {
     let cost = report.inventory.as_ref().unwrap().cost.as_ref().unwrap();
     let (low, high) = cost.downtime_interval.unwrap();
     assert!(low < 87_660.0 && 87_660.0 < high && high - low < 20_000.0, "{low} to {high}");
-    let thousands = |amount: f64| format!("${},000", (amount / 1000.0).round());
-    let line = format!("{} per year, of which downtime {}", thousands(cost.total()), thousands(cost.downtime.unwrap()));
+    let downtime = 1000.0 * (cost.downtime.unwrap() / 1000.0).round();
+    let total = cost.format(cost.infrastructure + downtime);
+    let line = format!("{total} per year, of which downtime {}", cost.format(downtime));
     assert_says(&view::full(&report, false), &[&line]);
 }
 

@@ -1,6 +1,6 @@
 //! A verdict explains itself, a recommendation states its price, and the annual figure states its limits.
 
-use crate::support::{assert_says, hadr_in, model, read_text, temp_dir};
+use crate::support::{assert_says, hadr_in, model, read, read_text, run_mean_times, temp_dir};
 use hadr::results::{CaveatKind, Held, Metric, Report};
 use hadr::{Parameter, Study, view};
 
@@ -184,4 +184,83 @@ fn downtime_in_service_hours_counts_only_those_hours() {
     let text = view::designs(&report, false);
     let hours: f64 = super::line(&text, "  baseline  ").split_whitespace().nth(2).unwrap().parse().unwrap();
     assert!((hours - 20.9).abs() < 1.0, "{text}");
+}
+
+fn mean_times(text: &str, settings: &[&str]) -> Report {
+    run_mean_times(read(text, settings).designs.remove(0))
+}
+
+const POOL: &str = "{hadr: 1, places: {dc: {failures: {}}}, users: {staff: {count: 90, enter: web}},
+    services: {web: {instances: 3, capacity_each: 100 users}},
+    objectives: {one: {utilization: {at_most: 80%, after: instance}},
+                 two: {utilization: {at_most: 80%, after: instance, failures: 2}}}}";
+
+#[test]
+fn a_verdict_names_the_usual_time_if_time_matters() {
+    let constant = view::verdict(&mean_times(POOL, &[]), false);
+    assert!(super::line(&constant, " one ").ends_with("worst case: instance web/1"), "{constant}");
+
+    let report = mean_times(POOL, &["users.staff.demand={base: 10%, periods: [{hours: Wed 14:00-16:00}]}"]);
+    assert_eq!(report.objectives[0].when.as_deref(), Some("instance web/1"));
+    let saved: Report = serde_json::from_str(&serde_json::to_string(&report).unwrap()).unwrap();
+    let text = view::verdict(&saved, false);
+    assert_says(&text, &["web at 45%, target 80% worst case: instance web/1 at Wed 14:00", "web/1 at Wed 14:00, then"]);
+    assert_eq!(text.lines().count(), constant.lines().count(), "{text}");
+    assert_eq!(view::which(&saved, Some("instance web/1 at Wed 14:00")), Ok("instance web/1"));
+}
+
+const ON_WEEKDAYS: &str = "{hadr: 1, places: {dc: {failures: {}}}, users: {staff: {count: 10, enter: db}},
+    services: {db: {instances: 2, mtbf: 1 year, mttr: 12 h, failover: {decided_by: dba}}},
+    people: {dba: {hours: Mon-Fri 08:00-18:00, notice: 5 min, decide: 10 min}},
+    objectives: {day: {rto: {at_most: 1 h, hours: Mon-Fri 09:00-12:00}}, always: {rto: 1 h}}}";
+
+#[test]
+fn duty_hours_make_time_matter() {
+    let text = view::verdict(&mean_times(ON_WEEKDAYS, &[]), false);
+    assert_says(&text, &["primary db/1 at Mon 10:00", "primary db/1 at Fri 18:00"]);
+}
+
+/// On Friday night, the repair comes before the operator.
+#[test]
+fn an_outage_that_the_repair_ends_before_the_failover_is_marked() {
+    let text = view::failures(&mean_times(ON_WEEKDAYS, &[]), false);
+    assert!(super::line(&text, "at Fri 18:00").starts_with("! primary db/1"), "{text}");
+    assert_eq!(text.matches("\n! ").count(), 1, "{text}");
+}
+
+/// The servers cost $1,212 or $1,818 a year, which is no multiple of the precision of the cost of downtime.
+#[test]
+fn rounded_costs_add_up() {
+    let report = run("{hadr: 1, places: {dc: {failures: {}}}, study: {incidents: {trials: 1}, year: {trials: 10}},
+        services: {web: {instances: 2, min_available: 2, mtbf: 1 month, mttr: 1 h, cost_each: $606/year}},
+        users: {staff: {count: 10, enter: web, downtime_cost: $1k/h}}, objectives: {up: {availability: 99.9%}},
+        what_if: {spare: {services: {web: {instances: 3}}}}}");
+    let text = view::full(&report, false);
+    let amounts = |words: &str| -> Vec<u32> {
+        let all = super::line(&text, words).split('$').skip(1).map(|rest| rest.split(' ').next().unwrap());
+        all.map(|amount| amount.replace(',', "").parse().unwrap()).collect()
+    };
+    let baseline = amounts("of which downtime");
+    let spare = amounts("Cheapest design");
+    assert_eq!([baseline[0] - baseline[1], spare[0] - spare[1]], [1_212, 1_818], "{text}");
+    assert_eq!(amounts("Against the baseline"), [baseline[0] - spare[0]], "{text}");
+}
+
+#[test]
+fn the_designs_table_says_what_its_columns_are() {
+    let report = run("{hadr: 1, study: {incidents: {trials: 1}, year: {trials: 2}},
+        services: {web: {instances: 2}}, users: {staff: {count: 10, enter: web}},
+        objectives: {office: {availability: {at_least: 99%, hours: Mon-Fri 08:00-18:00}},
+                     back: {rto: {at_most: 1 h, after: instance}}},
+        what_if: {more: {services: {web: {instances: 3}}}}}");
+    let text = view::markdown(&report);
+    assert_says(&text, &["| worst recovery |", "office and any service: downtime/year", "worst: with mean times"]);
+}
+
+#[test]
+fn a_heading_replaces_the_labels_of_worst_cases_if_that_saves_a_line() {
+    let name = "the database is back in 1 hour";
+    let text = view::verdict(&mean_times(&ON_WEEKDAYS.replace("always", name), &[]), false);
+    let column = super::line(&text, name).find("primary db/1 at Fri 18:00");
+    assert!(column.is_some() && column == super::line(&text, "OBJECTIVES").find("worst case"), "{text}");
 }

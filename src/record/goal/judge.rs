@@ -178,6 +178,7 @@ impl Goal<'_> {
         let value = drawn.filter(|_| !self.is_missed_with_mean_times(key, outcome)).unwrap_or(mean_times);
         Some(FailureVerdict {
             when: outcome.loss.name.clone(),
+            when_with_time: None,
             verdict: test.map_or(Some(value <= self.limit()), BinomialTest::holds).map_or(Held::Undecided, held),
             value,
             mean_times,

@@ -5,7 +5,7 @@ mod assumptions;
 use super::amount::YEAR;
 use super::stages::stages;
 use super::weakness::{Weakness, WeaknessKind};
-use super::{Finding, Loss, Metric, Report, Row, Scope, overload};
+use super::{Finding, Kind, Loss, Metric, Report, Row, Scope, overload};
 use crate::event::{Subject, SubjectKind};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::scenario::find::callers;
@@ -125,9 +125,12 @@ pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
         let of = |metric| rows.iter().find(move |row| row.metric == metric);
         // Users who are refused may wait for the failed capacity, or only for autoscaling or another entry.
         let waits = rows.iter().filter(|row| matches!(row.phase(), Some(WaitReason::Repair | WaitReason::NoRoom)));
-        let waited = waits.map(|row| row.value).reduce(|a, b| a + b)?;
         let affected = of(Metric::Out)?;
         let failure = failures.get(&*affected.when)?;
+        let Some(waited) = waits.map(|row| row.value).reduce(|a, b| a + b) else {
+            let waited = wait_for_failover(rows, failure)?;
+            return is_down_at_repair(report, &affected.when, &affected.of).then_some((waited, affected));
+        };
         let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
         let recovery = of(Metric::TimeToRecover)?.value;
         // Earlier releases gave that phase to some waits for a failover too.
@@ -138,6 +141,14 @@ pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
             || is_down_at_repair(report, &affected.when, &affected.of);
         needs_repair.then_some((waited, affected))
     })
+}
+
+/// The user-seconds in `rows`, if a failover could end that wait, but the repair may come first. Users whose own site is
+/// down have no failover, and what is destroyed is rebuilt by the recovery itself.
+fn wait_for_failover(rows: &[Row], failure: &Loss) -> Option<f64> {
+    let waits = || rows.iter().filter(|row| row.phase().is_some());
+    let has_failover = failure.kind != Kind::Disaster && waits().all(|row| row.phase() != Some(WaitReason::OwnPlace));
+    waits().map(|row| row.value).reduce(|a, b| a + b).filter(|_| has_failover)
 }
 
 /// The worst overload of each service. An overload in normal operation takes precedence over one after a failure.

@@ -44,9 +44,8 @@ impl Sweep {
         let calendar = self.calendar(case, study.context.system);
         let is_single = case.loss.is_standard() && !case.loss.is_scripted();
         let is_wanted = is_covered(case, study) || is_single && calendar.has_varying_demand();
-        // An incident states its own times, and so does a name that was typed with mean repair times.
-        let is_movable = is_single || case.loss.is_sequence() && !case.loss.sequence[0].is_incident();
-        if calendar.is_constant() || !is_wanted || !is_movable || case.has_mean_repairs {
+        // A name that was typed with mean repair times states its own time.
+        if calendar.is_constant() || !is_wanted || !case.is_movable() || case.has_mean_repairs {
             return Vec::new();
         }
 

@@ -33,7 +33,7 @@ impl Chart<'_> {
         let about = tradeoff(self.report).unwrap_or("The figures that objectives judge, or else the worst".into());
         let mut slide = self.slide(title, &about);
         slide.omit(count - designs.len());
-        slide.notes.extend(Column::legend(&columns, None).into_iter().map(String::from));
+        slide.notes.extend(Column::legend(&columns, None));
         slide.legend = panels::colors(&series);
         let table = table(&designs, &columns);
         slide.render(self.format, |area| match &series[..] {
