@@ -80,6 +80,8 @@ pub struct Figures {
     pub(crate) tests: BTreeMap<Key, BinomialTest>,
     /// The highest transient of each pool.
     pub(crate) transients: Vec<Transient>,
+    /// Whether any trial of a test has needed someone with duty hours.
+    pub(crate) has_called: bool,
 }
 
 impl Figures {

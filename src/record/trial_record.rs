@@ -123,6 +123,8 @@ pub struct TrialRecord {
     pub(crate) events: u64,
     /// The probability that any of its promotions, cold starts and runbook steps fails.
     pub(crate) attempt_risk: f64,
+    /// Whether it has needed someone with duty hours.
+    pub(crate) has_called: bool,
     /// Leaves out loads and wait reasons, which no RTO or RPO needs.
     pub(crate) is_brief: bool,
     /// The user groups in which any user is down.
@@ -156,8 +158,16 @@ impl TrialRecord {
 
     /// Only what the random trials of the same failure start from, and its peak loads.
     pub(crate) fn summary(&self) -> Self {
-        let Self { events, attempt_risk, start, .. } = *self;
-        Self { normal: self.normal.clone(), peaks: self.peaks.clone(), events, attempt_risk, start, ..Self::default() }
+        let Self { events, attempt_risk, has_called, start, .. } = *self;
+        Self {
+            normal: self.normal.clone(),
+            peaks: self.peaks.clone(),
+            events,
+            attempt_risk,
+            has_called,
+            start,
+            ..Self::default()
+        }
     }
 
     /// Roughly the memory that grows with the length of the trial.
@@ -216,6 +226,7 @@ impl TrialRecord {
         self.end = trial.at.now;
         self.events = trial.events.total;
         self.attempt_risk = trial.at.attempts.risk();
+        self.has_called = !trial.at.calls.is_empty();
         self.demand_until = trial.traffic.demand_until();
         self.judged_loads.advance(f64::INFINITY, trial, &self.transients, &self.peaks);
         // An outage that is open at the end of the trial never ends.

@@ -103,6 +103,11 @@ impl Case {
         !self.has_mean_repairs && self.actions.iter().any(|action| action.has_random_repair(system))
     }
 
+    /// Equal for the cases that differ only in their time of the week.
+    pub fn apart_from_time(&self) -> (&[String; 2], bool) {
+        (&self.name, self.has_mean_repairs)
+    }
+
     /// Whether the two scripts differ at most in the components that they concern.
     pub fn has_actions_like(&self, other: &Self, system: &System) -> bool {
         let mut pairs = self.actions.iter().zip(&other.actions);

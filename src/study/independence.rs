@@ -5,7 +5,7 @@
 
 use crate::ordering::CollectTree;
 use crate::sim::system::graph::PoolId;
-use crate::sim::system::{Component, Kind, Service, System, When};
+use crate::sim::system::{Command, Component, Kind, Service, System, When};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,6 +34,19 @@ impl Footprint {
 
     pub fn is_independent_of(&self, other: &Self) -> bool {
         [self, other].iter().all(|own| !own.0.contains(&Element::Everything)) && self.0.is_disjoint(&other.0)
+    }
+}
+
+/// The services and user groups that a failure can interrupt, even through the orders of runbooks.
+pub(super) struct Reach(Footprint);
+
+impl Reach {
+    pub fn has_service(&self, service: Service) -> bool {
+        self.0.0.contains(&Element::Service(service)) || self.0.0.contains(&Element::Everything)
+    }
+
+    pub fn has_users(&self, group: Kind) -> bool {
+        self.0.0.contains(&Element::Users(group)) || self.0.0.contains(&Element::Everything)
     }
 }
 
@@ -66,11 +79,26 @@ impl Influence {
 
     /// What the failure of these components can affect.
     pub fn footprint(&self, components: impl IntoIterator<Item = Component>, system: &System) -> Footprint {
-        let element = |component| match component {
-            Component::Instance(own) | Component::Work(own) => Element::Service(system.service_of(own)),
-            Component::Place(_) | Component::Link(_) | Component::Release(_) => Element::Everything,
-        };
-        let mut reached: BTreeSet<Element> = components.into_iter().map(element).collect_tree();
+        self.closure(components.into_iter().map(|component| element(component, system)).collect_tree())
+    }
+
+    /// A runbook can test anything, so it can interact with any other failure. But it changes only what it orders.
+    pub fn reach(&self, component: Component, system: &System) -> Reach {
+        let Footprint(mut reached) = self.footprint([component], system);
+        if element(component, system) == Element::Everything || !reached.remove(&Element::Everything) {
+            return Reach(Footprint(reached));
+        }
+
+        let steps = system.runbooks.iter().filter(|runbook| runbook.name.is_some()).flat_map(|runbook| &runbook.steps);
+        reached.extend(steps.flat_map(|step| &step.commands).flat_map(|&command| ordered(command, system)));
+        let orders_everything = reached.contains(&Element::Everything);
+        let Footprint(mut reached) = self.closure(reached);
+        reached.retain(|&own| own != Element::Everything || orders_everything);
+        Reach(Footprint(reached))
+    }
+
+    /// These elements, and all that they affect.
+    fn closure(&self, mut reached: BTreeSet<Element>) -> Footprint {
         let mut open: Vec<Element> = reached.iter().copied().collect();
         while let Some(next) = open.pop() {
             open.extend(self.0.get(&next).into_iter().flatten().filter(|&&affected| reached.insert(affected)));
@@ -115,6 +143,30 @@ impl Influence {
         } else if spec.capacity.is_finite() {
             self.add(users, Element::Load(pool.0));
         }
+    }
+}
+
+fn element(component: Component, system: &System) -> Element {
+    match component {
+        Component::Instance(own) | Component::Work(own) => Element::Service(system.service_of(own)),
+        Component::Place(_) | Component::Link(_) | Component::Release(_) => Element::Everything,
+    }
+}
+
+/// What a command changes directly.
+fn ordered(command: Command, system: &System) -> Vec<Element> {
+    match command {
+        Command::FailOver(group)
+        | Command::FailBack(group)
+        | Command::RemoveWitness(group)
+        | Command::Reconcile(group) => {
+            vec![Element::Service(system.groups[group as usize].service)]
+        }
+        Command::Repoint(from, to) => vec![Element::Service(from), Element::Service(to)],
+        Command::Restore(service) => vec![Element::Service(service)],
+        Command::Start(instance) => vec![Element::Service(system.service_of(instance))],
+        Command::Redirect(group) => vec![Element::Users(group)],
+        Command::Maintain(_) | Command::Fail(_) => vec![Element::Everything],
     }
 }
 

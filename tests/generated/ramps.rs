@@ -64,7 +64,7 @@ fn ramps_have_the_figures_of_their_steps() {
 
 fn with_objective(seed: u64, rto: &str) -> String {
     let until = Generator(mix(!seed)).pick(&["99%", "90%", "60%"]);
-    format!("{}\nobjectives: {{back: {{rto: {{until: {until}, {rto}}}}}}}", scenario(seed))
+    format!("{}\nobjectives: {{back: {{rto: {{until: {until} of users, {rto}}}}}}}", scenario(seed))
 }
 
 /// The verdict is missed in the first trial, and so has its value.

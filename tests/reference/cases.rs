@@ -317,3 +317,38 @@ fn the_timeline_says_that_an_operator_was_off_duty() {
     assert_eq!(off_duty("by day"), []);
     assert_eq!(off_duty("by night"), [(3.0 * HOUR + 7.0 * MINUTE, "dba was off duty, which added 3 h".to_owned())]);
 }
+
+/// No trial with mean times calls the operator. But `app` waits 4 h, which 14% of the repairs of 2 h outlast, and its
+/// failover then takes 7 min by day and 3 h more off duty. The repair ends 78% of those
+/// outages only after 30 min.
+#[test]
+fn a_call_in_only_some_trials_is_judged_off_duty_too() {
+    let scenario = "
+        hadr: 1
+        people: {dba: {hours: Mon-Fri 00:00-23:00, call_in: 3 h, notice: 2 min, decide: 5 min}}
+        services:
+          store: {mtbf: 1 year, mttr: 2 h}
+          app: {mtbf: 1 year, mttr: {uniform: [1 min, 1 min]}, needs: {store: {tolerate: 4 h}}}
+          spare: {mtbf: 1 year, mttr: {uniform: [1 min, 1 min]}}
+          pair: {members: [app, spare], failover: {decided_by: dba}}
+        users: {staff: {count: 100, enter: pair}}
+        objectives: {back: {rto: {at_most: 30 min, after: instance}}}";
+    assert_eq!(study_mean_times(&model(scenario)).objectives[0].verdict, Held::Met);
+    assert_missed_at_random(scenario);
+    assert_eq!(with_random_trials(&scenario.replace("call_in: 3 h", "call_in: 1 min")).verdict, Held::Met);
+}
+
+/// `db` does not depend on `web`. But if `web` is down for 4 h, as in 14% of the repairs, a runbook patches `db`.
+#[test]
+fn a_failure_reaches_what_its_runbooks_order() {
+    let scenario = "
+        hadr: 1
+        people: {admin: {notice: 1 min, decide: 1 min}}
+        services: {web: {mtbf: 1 year, mttr: 2 h}, db: {mtbf: 1 year, mttr: {uniform: [1 min, 1 min]}}}
+        users: {buyers: {count: 100, enter: web}, staff: {count: 10, enter: db}}
+        maintenance: {patch: {of: db, duration: 1 h}}
+        runbooks: {use the pause: {when: {lost: web, for: 4 h}, by: admin, steps: [{maintain: patch}]}}
+        objectives: {back: {rto: {at_most: 30 min, of: db}}}";
+    assert_eq!(study_mean_times(&model(scenario)).objectives[0].verdict, Held::Met);
+    assert_eq!(assert_missed_at_random(scenario).when.as_deref(), Some("instance web/1"));
+}

@@ -5,7 +5,7 @@ use hadr::Study;
 use hadr::results::{Drawn, Metric, Report};
 
 const HOUR: f64 = 3_600.0;
-const SEEDS: u64 = 60;
+const SEEDS: u64 = 150;
 
 fn study(scenario: &str, seed: u64, trials: Option<u32>) -> Report {
     Study::new(&model(scenario)).seed(seed).trials(trials).without_annual_estimate().threads(1).run().unwrap()
@@ -41,7 +41,7 @@ const ALONE: &str = "
 fn stratified_repair_times_need_an_eighth_of_the_trials() {
     let samples = assert_accurate(ALONE, "instance files/1", |share| -4.0 * HOUR * (1.0 - share).ln());
     assert!(samples.iter().all(|drawn| drawn.trials == 125), "{samples:?}");
-    assert!(samples.iter().filter(|drawn| drawn.worst < 5.4 * 4.0 * HOUR).count() <= 3);
+    assert!(samples.iter().filter(|drawn| drawn.worst < 5.4 * 4.0 * HOUR).count() <= 6);
 }
 
 fn with_promotion(promotion: &str) -> String {
@@ -103,7 +103,7 @@ fn equal_failures_share_their_trials_under_their_own_names() {
     let report = study(&SHOPS.replace("CHANGE", "mttr: 2 h"), 1, None);
     assert_eq!(recovery(&report, "instance line-b/1"), recovery(&report, "instance line-c/1"));
     let mut rows = report.rows.iter().filter(|row| row.when == "instance line-c/1");
-    assert!(rows.all(|row| !row.of.ends_with("-b")));
+    assert!(rows.all(|row| row.of != "shop-b"));
 }
 
 #[test]

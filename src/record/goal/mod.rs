@@ -247,6 +247,19 @@ impl<'s> Goal<'s> {
         (is_of_users && 1e-3 < rto.until.0 && rto.until.0 < 1.0).then_some(1.0 - rto.until.0)
     }
 
+    /// Whether it is an RTO of services or of a user group, none of which can be interrupted.
+    pub(crate) fn is_out_of_reach(
+        &self,
+        has_service: &dyn Fn(Service) -> bool,
+        has_users: &dyn Fn(u32) -> bool,
+    ) -> bool {
+        match (self.objective, &self.of) {
+            (Objective::Rto(_), Subject::Services(services)) => !services.iter().any(|&service| has_service(service)),
+            (Objective::Rto(_), &Subject::Users(group)) => !has_users(group as u32),
+            _ => false,
+        }
+    }
+
     /// Whether its verdict lists every failure that interrupts service, and not only the worst.
     pub(crate) fn lists_failures(&self) -> bool {
         matches!(self.objective, Objective::Rto(_))

@@ -100,7 +100,10 @@ fn try_all(origin: usize, case: &Case, calendar: &Calendar, study: &FailureStudy
                 times.extend(calendar.before_changes(lead));
             }
         }
-        tried.push(Tried { duration: record.end - at, variation: Variation::new(origin, shifted, &record, study) });
+        let has_hours = study.context.goals.iter().any(|goal| goal.hours().is_some());
+        let reads_calendar = record.has_called || calendar.has_varying_demand() || has_hours;
+        let duration = if reads_calendar { record.end - at } else { 0.0 };
+        tried.push(Tried { duration, variation: Variation::new(origin, shifted, &record, study) });
     }
     tried
 }

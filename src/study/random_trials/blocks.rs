@@ -47,6 +47,7 @@ pub(super) struct TrialResult {
     pub number: u32,
     pub figures: Vec<(Key, f64)>,
     pub transients: Vec<Transient>,
+    has_called: bool,
 }
 
 /// Runs the round of each case, and returns whether no trial was left to another process.
@@ -154,7 +155,9 @@ impl Block<'_> {
     }
 
     /// Adds one of its trials to the sample of its case.
-    fn add(&self, TrialResult { number, figures, transients }: TrialResult, sample: &mut Figures, seed: u64) {
+    fn add(&self, result: TrialResult, sample: &mut Figures, seed: u64) {
+        let TrialResult { number, figures, transients, has_called } = result;
+        sample.has_called |= has_called;
         let purpose = match self.trials {
             Trials::Consecutive(_) => Stratum::Common,
             Trials::Picked(_) => Stratum::Rare,
@@ -200,5 +203,5 @@ pub(super) fn run_trial(
 
     let limits = Limits { goals: context.goals, scenario: study.scenario, system: context.system };
     let transients = limits.exceeded(&record, Some(&case.loss), Some(number + 1));
-    Some(TrialResult { number, figures, transients })
+    Some(TrialResult { number, figures, transients, has_called: record.has_called })
 }

@@ -2,19 +2,24 @@
 
 mod blocks;
 mod counts;
+mod other_times;
 mod rounds;
 mod shared;
 mod stratified;
 
 use super::case::Case;
 use super::failures::FailureStudy;
+use super::independence::{Influence, Reach};
 use super::options::{Asked, TrialCount};
 use crate::record::{Key, Outcome};
+use crate::sim::system::Component;
 pub(super) use blocks::LONG;
 use blocks::run_round;
 use counts::Interest;
+use other_times::OtherTimes;
 use rounds::Round;
 use shared::Sharing;
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Trials that look for attempts, if a single violation refutes an objective.
@@ -32,8 +37,9 @@ pub(super) fn run(
 ) -> BTreeSet<Key> {
     assert_eq!(outcomes.len(), study.cases.len());
     let context = study.context;
+    let influence = LazyCell::new(|| Influence::new(context.system));
     for (outcome, case) in outcomes.iter_mut().zip(study.cases) {
-        set_up_tests(study, case, outcome);
+        set_up_tests(study, case, &|component| influence.reach(component, context.system), outcome);
         outcome.drawn.set_normal_loads(&outcome.history, context.system);
     }
 
@@ -85,12 +91,16 @@ fn decide(
 ) -> Option<BTreeSet<Key>> {
     let context = study.context;
     let mut refined = BTreeMap::new();
+    let mut other_times = OtherTimes::hold_back(study, outcomes, reported, &mut rounds);
     while run_round(study, &rounds, reported, outcomes, true) && !context.is_stopped() {
         let missed = Missed::new(study, outcomes);
         for ((round, outcome), case) in rounds.iter_mut().zip(outcomes.iter()).zip(study.cases) {
             let decided = if case.has_random_repairs(context.system) { &missed.all } else { &missed.with_mean_repairs };
             let open = outcome.drawn.tests.iter().filter(|(key, _)| !decided.contains(key));
             round.advance(open.map(|(_, test)| test));
+        }
+        if other_times.release(outcomes, &mut rounds) {
+            continue;
         }
         if rounds.iter().all(Round::is_empty) {
             for key in (0..context.goals.len() as u32).map(Key::objective) {
@@ -104,7 +114,8 @@ fn decide(
             }
         }
         if rounds.iter().all(Round::is_empty) {
-            return Some(missed.only_by_spread(study, outcomes));
+            other_times.copy_tests(outcomes);
+            return Some(Missed::new(study, outcomes).only_by_spread(study, outcomes));
         }
     }
     None
@@ -116,7 +127,7 @@ fn imprecise_worst(key: Key, is_missed: bool, outcomes: &[Outcome]) -> Option<us
     const PRECISION: f64 = 0.1;
     let tests =
         outcomes.iter().enumerate().filter_map(|(index, outcome)| Some((index, outcome.drawn.tests.get(&key)?)));
-    let deciding = tests.filter(|(_, test)| !is_missed || test.holds() == Some(false));
+    let deciding = tests.filter(|(_, test)| if is_missed { test.holds() == Some(false) } else { test.trials() > 0 });
     let values = deciding.map(|(index, test)| (index, test, test.quantile()));
     let (index, test, value) = values.max_by(|a, b| a.2.total_cmp(&b.2))?;
     let (low, high) = test.interval()?;
@@ -141,13 +152,20 @@ fn run_reported(study: &FailureStudy, reported: &[u32], outcomes: &mut [Outcome]
     run_round(study, &rounds, reported, outcomes, false);
 }
 
-/// Gives an outcome a test for each objective that covers it, and that its trial with mean times has left open.
-fn set_up_tests(study: &FailureStudy, case: &Case, outcome: &mut Outcome) {
+/// Gives an outcome a test for each objective that covers it, and that its trial with mean times has left open. A single
+/// failure needs none if it cannot affect the subject.
+fn set_up_tests(study: &FailureStudy, case: &Case, reach_of: &dyn Fn(Component) -> Reach, outcome: &mut Outcome) {
     let context = study.context;
+    let is_single = case.loss.is_standard() && !case.loss.is_scripted();
+    let reaches = LazyCell::new(|| case.failures(context.system).map(|(_, own)| reach_of(own)).collect::<Vec<_>>());
+    let has_service = |service| reaches.is_empty() || reaches.iter().any(|reach| reach.has_service(service));
+    let has_users = |group| reaches.is_empty() || reaches.iter().any(|reach| reach.has_users(group));
+
     let mut tests = Vec::new();
     for (number, goal) in (0..).zip(context.goals) {
         let key = Key::objective(number);
-        if outcome.expected.contains_key(&key)
+        if let Some(&mean_times) = outcome.expected.get(&key)
+            && !(is_single && mean_times == 0.0 && goal.is_out_of_reach(&has_service, &has_users))
             && !goal.is_missed_with_mean_times(key, outcome)
             && let Some(test) = goal.test()
         {

@@ -42,6 +42,11 @@ impl Round {
         looks.into_iter().for_each(|(_, look, test)| self.pick(test, look));
     }
 
+    /// Returns this round, and leaves one in which no trial has been planned.
+    pub fn take(&mut self) -> Self {
+        std::mem::replace(self, Self::first(self.seed, 0, [].iter()))
+    }
+
     /// Continues the trials in sequence until there are so many in all.
     pub fn extend_to(&mut self, trials: u32) {
         self.consecutive.end = self.consecutive.end.max(trials);

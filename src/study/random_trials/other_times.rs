@@ -1,0 +1,87 @@
+//! Lets the trials of a failure stand for its other times of the week, as long as none of them reads the calendar.
+//!
+//! A trial that calls nobody with duty hours would take the same course at any time. So at another time, only trials that
+//! violate the objective or make a call can violate it, and without calls the test of those is the test at the first time.
+
+use super::rounds::Round;
+use crate::record::{Goal, Key, Outcome};
+use crate::sim::system::System;
+use crate::study::coverage::exceeds;
+use crate::study::failures::FailureStudy;
+use std::collections::BTreeMap;
+
+pub(super) struct OtherTimes {
+    waiting: Vec<Waiting>,
+}
+
+/// A case without trials of its own so far. Both are indices into the study's cases.
+struct Waiting {
+    case: usize,
+    source: usize,
+    /// What it runs if the source makes a call after all.
+    first_round: Round,
+}
+
+impl OtherTimes {
+    /// Empties the rounds of the cases that can wait for an earlier one. `reported` has their trials for quantiles.
+    pub fn hold_back(study: &FailureStudy, outcomes: &[Outcome], reported: &[u32], rounds: &mut [Round]) -> Self {
+        let mut sources: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        let mut waiting = Vec::new();
+        for (index, (case, outcome)) in study.cases.iter().zip(outcomes).enumerate() {
+            if outcome.drawn.tests.is_empty() || outcome.history.has_called || case.loss.is_scripted() {
+                continue;
+            }
+            let earlier = sources.entry(case.apart_from_time()).or_default();
+            let source = earlier.iter().find(|&&source| stands_for(&outcomes[source], outcome, study));
+            match source.filter(|_| reported[index] == 0) {
+                Some(&source) => waiting.push(Waiting { case: index, source, first_round: rounds[index].take() }),
+                None => earlier.push(index),
+            }
+        }
+        Self { waiting }
+    }
+
+    /// Follows the planning of each round: a case keeps waiting unless a trial of its source has made a call. Returns whether
+    /// any begins its own trials.
+    pub fn release(&mut self, outcomes: &[Outcome], rounds: &mut [Round]) -> bool {
+        let before = self.waiting.len();
+        for Waiting { case, first_round, .. } in
+            self.waiting.extract_if(.., |own| outcomes[own.source].drawn.has_called)
+        {
+            rounds[case] = first_round;
+        }
+        for Waiting { case, .. } in &self.waiting {
+            rounds[*case].take();
+        }
+        self.waiting.len() < before
+    }
+
+    pub fn copy_tests(self, outcomes: &mut [Outcome]) {
+        for Waiting { case, source, .. } in self.waiting {
+            assert!(!outcomes[source].drawn.has_called, "that would have released the case");
+            let mut tests = outcomes[source].drawn.tests.clone();
+            tests.retain(|key, _| outcomes[case].drawn.tests.contains_key(key));
+            outcomes[case].drawn.tests = tests;
+        }
+    }
+}
+
+/// Whether the source has each test of the other, with the same value for mean times.
+fn stands_for(source: &Outcome, other: &Outcome, study: &FailureStudy) -> bool {
+    (0..).zip(study.context.goals).all(|(number, goal)| {
+        let key = Key::objective(number);
+        if !other.drawn.tests.contains_key(&key) {
+            return true;
+        }
+        source.drawn.tests.contains_key(&key)
+            && !follows_demand(goal, study.context.system)
+            && !exceeds(source.expected[&key], other.expected[&key])
+            && !exceeds(other.expected[&key], source.expected[&key])
+    })
+}
+
+/// Whether the value of an objective can depend on the time even without a call.
+fn follows_demand(goal: &Goal, system: &System) -> bool {
+    let depends_on_load = goal.limits_load() || !system.graph.load_dependent.is_empty() || !system.runbooks.is_empty();
+    depends_on_load && !system.graph.profiled.is_empty() || goal.limits_load() && goal.hours().is_some()
+}
