@@ -30,6 +30,7 @@ mod placement;
 mod plan;
 mod products;
 mod reference;
+mod replay;
 mod routing;
 mod runbooks;
 mod sources;

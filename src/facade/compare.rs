@@ -2,6 +2,7 @@
 
 use super::analysis::Analysis;
 use super::concurrent;
+use super::replay;
 use super::session::Session;
 use crate::checkpoint::{Checkpoint, Role, Shard};
 use crate::results::{Comparison, Report};
@@ -30,6 +31,7 @@ pub(super) fn run(session: &mut Session, analysis: &Analysis, matters: f64) -> O
             first.sampling.append(&mut report.sampling);
             first.unsettled.append(&mut report.unsettled);
             first.add_exceeded(report.exceeded_in(&entry.title));
+            replay::add_design(first, &entry.title, &mut report);
             report.drop_timelines();
             report.redistribution = Vec::new();
             report.assumed = Vec::new();

@@ -11,6 +11,7 @@ mod lookup;
 mod model;
 mod optimize;
 mod parameter;
+mod replay;
 mod saved_report;
 mod session;
 mod stress;

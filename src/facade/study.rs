@@ -7,7 +7,7 @@ use super::model::Model;
 use super::parameter::Parameter;
 use super::session::{Event, Options, Part, Session};
 use super::work_dir::{Location, SavedStudy, identity};
-use super::{capacity, compare, optimize, stress};
+use super::{capacity, compare, optimize, replay, stress};
 use crate::checkpoint::{Findings, Shard, Store};
 use crate::fit::FitOptions;
 use crate::phrase::one_line;
@@ -346,6 +346,7 @@ impl<'a> Study<'a> {
         runner.skips_year = skips_year;
         runner.request.replay = replay;
         runner.request.needs_single_points = !matches!(analysis, Analysis::Optimize(_));
+        runner.request.needs_replay = replay::covers_all(analysis, designs);
         let seed = Some(self.common_seed(designs));
         // One thread holds one block at a time, which bounds the memory of a merge.
         let threads = if part == Part::Merge { 1 } else { self.threads };

@@ -8,8 +8,11 @@ mod curve;
 mod disaster;
 mod figures;
 mod goal;
+pub(crate) mod instances;
 mod inventory;
 pub(crate) mod load;
+pub(crate) mod names;
+pub(crate) mod replay;
 mod trial_record;
 
 pub use annual::Counted;

@@ -10,6 +10,7 @@
 use super::cut_set::CutSet;
 use super::exceeded::Exceeded;
 use super::note::Note;
+use super::replay::Replay;
 use super::standing::Standing;
 use super::target::Target;
 use super::timeline::TimelineEntry;
@@ -34,6 +35,8 @@ pub(crate) struct Extension {
     pub(super) exceeded: BTreeMap<String, Exceeded>,
     /// Batch means of the cost of downtime, for paired comparisons. Not saved.
     pub(super) cost_batches: Vec<f64>,
+    /// None in results of earlier releases, and in studies that show no failure.
+    pub replay: Option<Replay>,
     /// Saved only in the scorecard of the design.
     pub standing: Standing,
 }

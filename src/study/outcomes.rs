@@ -8,6 +8,7 @@ use super::options::{Asked, TrialCount};
 use super::{random_trials, timeline};
 use crate::ordering::CollectTree;
 use crate::record::load::{Recorder, mark_transients, summarize};
+use crate::record::replay::{Injection, Trace, Tracer};
 use crate::record::{Figures, Key, Outcome, TrialRecord, acts, figures};
 use crate::results::Redistribution;
 use crate::sim::engine::Chance;
@@ -23,6 +24,9 @@ pub(super) struct Results {
     /// In the order of the cases, like `loads`.
     pub outcomes: Vec<Outcome>,
     pub loads: Vec<Redistribution>,
+    /// Empty unless `has_replay`.
+    pub traces: Vec<Trace>,
+    has_replay: bool,
     /// The objectives that are missed only because repair times vary.
     pub missed_by_spread: BTreeSet<Key>,
 }
@@ -40,7 +44,7 @@ pub(super) fn run(
     let context = study.context;
     let is_sampled = asked.trial.is_none() && asked.trials != Some(0);
     let further = &study.cases[results.cases.len()..];
-    results.append(Results::with_timelines(&FailureStudy { cases: further, ..*study }, asked));
+    results.append(Results::with_timelines(&FailureStudy { cases: further, ..*study }, asked, results.has_replay));
     if context.is_stopped() {
         return results;
     }
@@ -78,30 +82,39 @@ pub(super) fn run(
 }
 
 impl Results {
+    pub fn new(has_replay: bool) -> Self {
+        Self { has_replay, ..Self::default() }
+    }
+
     /// The first trial of each of `study.cases`.
-    pub fn with_timelines(study: &FailureStudy, asked: &Asked) -> Self {
+    pub fn with_timelines(study: &FailureStudy, asked: &Asked, has_replay: bool) -> Self {
         let context = study.context;
         let chance = asked.trial.map_or(Chance::Expected, |trial| Chance::trial(context.seed, trial));
-        let mut results = Self::default();
-        let work = |context: &Context, trial: &mut Trial, case: &Case| {
+        let mut results = Self::new(has_replay);
+        let work = |context: &Context, (trial, tracer): &mut (Trial, Option<Tracer>), case: &Case| {
             let case = case.in_trial(chance, context.system);
-            let result = trial_with_timeline(&FailureStudy { context, ..*study }, &case, chance, trial);
-            result.map(|(outcome, load)| (case, outcome, load))
+            tracer.iter_mut().for_each(|tracer| tracer.begin(injection(&case, context)));
+            let study = &FailureStudy { context, ..*study };
+            let (outcome, load) = trial_with_timeline(study, &case, chance, trial, tracer.as_mut())?;
+            let trace = tracer.as_mut().map(|tracer| tracer.finish(&outcome, context.system));
+            Some((case, outcome, load, trace))
         };
-        let store = |result: Option<(Case, Outcome, Redistribution)>| {
-            if let Some((case, outcome, load)) = result {
+        let store = |result: Option<(Case, Outcome, Redistribution, Option<Trace>)>| {
+            if let Some((case, outcome, load, trace)) = result {
                 results.cases.push(case);
                 results.outcomes.push(outcome);
                 results.loads.push(load);
+                results.traces.extend(trace);
             }
         };
-        context.share(study.cases.iter(), || Trial::new(context.system), work, store);
+        let init = || (Trial::new(context.system), has_replay.then(Tracer::default));
+        context.share(study.cases.iter(), init, work, store);
         results
     }
 
     /// Gives `study.cases` all figures, and adds them with the tests that they have in `tested`.
     fn add_variations(&mut self, study: &FailureStudy, tested: Vec<Outcome>, is_sampled: bool, asked: &Asked) {
-        let mut added = Self::with_timelines(study, asked);
+        let mut added = Self::with_timelines(study, asked, self.has_replay);
         if is_sampled {
             random_trials::add_quantiles(study, &mut added.outcomes, asked);
         }
@@ -115,7 +128,13 @@ impl Results {
         self.cases.append(&mut added.cases);
         self.outcomes.append(&mut added.outcomes);
         self.loads.append(&mut added.loads);
+        self.traces.append(&mut added.traces);
     }
+}
+
+fn injection(case: &Case, context: &Context) -> Injection {
+    let component = case.failures(context.system).next().filter(|_| case.loss.names_component());
+    Injection { at: case.at, last_failure: case.last_failure(), component: component.map(|(_, own)| own) }
 }
 
 /// None if the trial exceeds a limit.
@@ -124,10 +143,11 @@ fn trial_with_timeline(
     case: &Case,
     chance: Chance,
     trial: &mut Trial,
+    tracer: Option<&mut Tracer>,
 ) -> Option<(Outcome, Redistribution)> {
     let system = study.context.system;
     let mut recorder = Recorder::new(case.at);
-    let record = study.simulate(trial, case, chance, Detail::Timeline(&mut recorder));
+    let record = study.simulate(trial, case, chance, Detail::Timeline(&mut recorder, tracer));
     if study.context.exceeded_limit.get().is_some() {
         return None;
     }

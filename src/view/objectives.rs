@@ -118,7 +118,7 @@ fn result_width(outcomes: &[Outcome], label: &str, room: usize) -> usize {
 }
 
 /// `1 of 3 met, 1 inconclusive`.
-fn tally(report: &Report) -> String {
+pub(super) fn tally(report: &Report) -> String {
     if report.objectives.is_empty() {
         return "none defined".into();
     }

@@ -67,7 +67,9 @@ pageTest("the conclusion, a chart and the contents are on the first screen", "tw
 
 pageTest("names stay text", "markup", { javaScriptEnabled: true }, async (page) => {
   assert.equal(await page.title(), "</title><script>document.title = 'ran'</script>");
-  assert.equal(await page.locator("script, img, iframe, a:not(nav a), i, s, u, em, [onerror]").count(), 0);
+  assert.equal(await page.locator("img, iframe, a:not(nav a), i, s, u, em, [onerror]").count(), 0);
+  // The data and the script of the replay.
+  assert.equal(await page.locator("script").count(), 2);
   assertHas(await page.locator("#topology svg").textContent(), '<i>"east"', "<s>|wan|", "<u>staff", '<em>"]&amp;');
   assertHas(await page.locator("body").innerText(), '"><img src=x>', "<iframe>", "<!-- larger", "<a href=x>");
 });

@@ -230,8 +230,11 @@ fn the_html_report_is_self_contained_and_starts_with_the_summary() {
         for target in page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next()) {
             assert!(page.contains(&format!("<section id=\"{target}\"")), "no section {target}");
         }
-        let page = page.replace("href=\"#", "");
-        for outside in ["src=", "href=", "url(", "@import", "://", "<script"] {
+        let mut page = page;
+        for inside in ["href=\"#", "url(#", "<script>", "<script id=", "\"http://www.w3.org/2000/svg\", tag"] {
+            page = page.replace(inside, "");
+        }
+        for outside in ["src=", "href=", "url(", "@import", "://", "<script", "fetch("] {
             assert!(!page.contains(outside), "{outside} in the page of {}", report.title);
         }
     }
@@ -251,7 +254,9 @@ fn names_cannot_inject_html() {
     report.rows.iter_mut().for_each(|row| row.of = evil.into());
     report.courses.iter_mut().flat_map(|course| &mut course.users).for_each(|curve| curve.of = evil.into());
     let page = view::page(&report);
-    assert!(page.contains("&lt;script") && !page.contains("<script") && !page.contains("<img"), "{page}");
+    assert!(page.contains("&lt;script") && !page.contains("<script>x") && !page.contains("<img"), "{page}");
+    // The data and the script of the replay.
+    assert!(page.matches("<script").count() <= 2);
 }
 
 #[test]

@@ -56,7 +56,10 @@ fn replace_between(text: &str, start: &str, end: &str, replacement: &str) -> Str
 
 fn read_html(page: &str) -> Document {
     let mut page = page.replace("<b>", "").replace("</b>", "");
-    // Charts and controls exist only in HTML.
+    // The replay, charts and controls exist only in HTML.
+    for (start, end) in [("<script", "</script>"), ("<style>", "</style>")] {
+        page = replace_between(&page, start, end, "");
+    }
     for (start, end) in [("<head>", "</head>"), ("<nav", "</nav>"), ("<svg", "</svg>"), ("<label", "</label>")] {
         page = replace_between(&page, start, end, "");
     }

@@ -5,6 +5,7 @@ mod entries;
 
 use super::calibration::Calibration;
 use super::extension::Extension;
+use super::replay::Replay;
 use super::stress::Stress;
 use super::topology::Topology;
 use super::{
@@ -66,6 +67,8 @@ struct Saved<'a> {
     stress: Option<Cow<'a, Stress>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     topology: Option<Cow<'a, Topology>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    replay: Option<Cow<'a, Replay>>,
 }
 
 impl<'a> Saved<'a> {
@@ -100,11 +103,12 @@ impl<'a> Saved<'a> {
             calibration: report.calibration.as_ref().map(Borrowed),
             stress: report.stress.as_ref().map(Borrowed),
             topology: report.topology.as_ref().map(Borrowed),
+            replay: report.extension().replay.as_ref().map(Borrowed),
         }
     }
 
     fn into_report(self) -> Report {
-        let mut extension = Extension::default();
+        let mut extension = Extension { replay: self.replay.map(Cow::into_owned), ..Extension::default() };
         for limit in self.exceeded {
             limit.unpack(&mut extension);
         }

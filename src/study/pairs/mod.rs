@@ -42,6 +42,8 @@ pub(crate) struct Request {
     pub replay: Option<String>,
     /// Whether it finds single points of failure even where only verdicts are asked for.
     pub needs_single_points: bool,
+    /// Whether it records a replay even where only verdicts are asked for.
+    pub needs_replay: bool,
 }
 
 /// The case that a name describes; none if it is not a sequence of failures.

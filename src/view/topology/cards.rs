@@ -137,7 +137,7 @@ fn remote_callers(state: &ServiceState, site: &Site) -> Vec<String> {
     listed.chain((remote.len() > LISTED).then(|| plural(remote.len() - LISTED, "more remote caller"))).collect()
 }
 
-pub(super) fn role(role: &Role) -> String {
+pub(in crate::view) fn role(role: &Role) -> String {
     let name = match role {
         Role::Primary => "primary",
         Role::Standby => "standby",
@@ -154,7 +154,7 @@ pub(super) fn role(role: &Role) -> String {
 }
 
 /// With enough digits to tell a slight overload from 100%.
-pub(super) fn utilization(share: f64) -> String {
+pub(in crate::view) fn utilization(share: f64) -> String {
     beside(Metric::Utilization, "1", share, 1.0)
 }
 

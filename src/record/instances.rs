@@ -1,20 +1,31 @@
-//! Groups the instances of a service by place, host, role and load.
+//! Reads the state of a service and of its instances from a trial: place, host, role and load.
 
-use super::dependencies::voters;
 use crate::ordering::SharedSort;
 use crate::results::topology::{InstanceGroup, PartitionList, Role, Status};
 use crate::scenario::model::Writers;
 use crate::sim::Trial;
 use crate::sim::system::graph::PoolId;
-use crate::sim::system::{Component, Group, Instance, Node, NodeId, Replication, Service, System, Who};
+use crate::sim::system::{Component, Group, Instance, Level, Node, NodeId, Replication, Service, Spot, System, Who};
 use crate::sim::traffic::{ClassLoad, InstanceState};
 
 /// A service with more instances does not name the host of each.
-const HOSTS_NAMED: usize = 32;
+pub(super) const HOSTS_NAMED: usize = 32;
 /// A list of numbers with more ranges is abbreviated.
 const RANGES_LISTED: usize = 8;
 
-pub(super) fn groups(id: Service, trial: &Trial) -> Vec<InstanceGroup> {
+/// From the site that it serves best.
+pub(crate) fn service_status(id: Service, trial: &Trial) -> Status {
+    let system = trial.system;
+    match trial.serve.level(id, system.anywhere(), system, &trial.health) {
+        _ if trial.serve.data_stage(id) != Default::default() => Status::Corrupted,
+        Level::Full => Status::Up,
+        Level::Limited => Status::Degraded,
+        Level::Nothing => Status::Down,
+    }
+}
+
+/// Alike instances form one group.
+pub(crate) fn groups(id: Service, trial: &Trial) -> Vec<InstanceGroup> {
     let system = trial.system;
     let service = &trial.system.services[id as usize];
     let classes = trial.traffic.pool_load(id, system, &trial.stages()).classes;
@@ -50,18 +61,8 @@ fn describe(instance: Instance, class: &ClassLoad, trial: &Trial) -> InstanceGro
     let system = trial.system;
     let health = &trial.health;
     let id = system.service_of(instance);
-    let status = match class.state {
-        InstanceState::Down => Status::Down,
-        _ if health.gray(&(instance..instance + 1)).is_empty() => Status::Up,
-        _ => Status::Degraded,
-    };
-    let (load, capacity) = if system.hosts.contains_key(&id) {
-        let guests = health.guests_of(instance).iter().filter(|&&guest| health.up(guest)).count();
-        let slots = system.slots_of(instance);
-        (guests as f64, if slots < usize::MAX { slots as f64 } else { f64::INFINITY })
-    } else {
-        (class.load, class.capacity)
-    };
+    let status = status(instance, class, trial);
+    let (load, capacity) = load_and_capacity(instance, class, trial);
     let host = health.host_of(instance).map(|host| match system.services[id as usize].instances.len() {
         ..=HOSTS_NAMED => system.name_of(Component::Instance(host)),
         _ => system.services[system.service_of(host) as usize].name.clone(),
@@ -77,7 +78,27 @@ fn describe(instance: Instance, class: &ClassLoad, trial: &Trial) -> InstanceGro
     }
 }
 
-fn role(instance: Instance, trial: &Trial) -> Option<Role> {
+pub(super) fn status(instance: Instance, class: &ClassLoad, trial: &Trial) -> Status {
+    match class.state {
+        InstanceState::Down => Status::Down,
+        _ if trial.health.gray(&(instance..instance + 1)).is_empty() => Status::Up,
+        _ => Status::Degraded,
+    }
+}
+
+/// The load of a host is its number of guests.
+pub(super) fn load_and_capacity(instance: Instance, class: &ClassLoad, trial: &Trial) -> (f64, f64) {
+    let system = trial.system;
+    let health = &trial.health;
+    if !system.hosts.contains_key(&system.service_of(instance)) {
+        return (class.load, class.capacity);
+    }
+    let guests = health.guests_of(instance).iter().filter(|&&guest| health.up(guest)).count();
+    let slots = system.slots_of(instance);
+    (guests as f64, if slots < usize::MAX { slots as f64 } else { f64::INFINITY })
+}
+
+pub(super) fn role(instance: Instance, trial: &Trial) -> Option<Role> {
     let system = trial.system;
     let id = system.service_of(instance);
     let service = &system.services[id as usize];
@@ -155,6 +176,29 @@ fn is_witness(id: Service, system: &System) -> bool {
     !has_callers && system.services[id as usize].groups.iter().any(votes_in)
 }
 
+/// The other services that vote in the failover group of a service.
+pub(crate) fn voters(id: Service, system: &System) -> impl Iterator<Item = Service> {
+    let groups = system.partitions_of(id).take(1).map(|group| &system.groups[group as usize]);
+    groups.flat_map(|group| &group.nodes[usize::from(group.members + group.copies)..]).filter_map(|node| {
+        match node.who {
+            Who::Instance(instance) => Some(system.service_of(instance)),
+            Who::Service(service) => Some(service),
+            Who::Managed => None,
+        }
+    })
+}
+
+/// The service that a placement's dependency belongs to: guests inherit those of their hosts.
+pub(crate) fn owner(spot: Spot, target: Service, system: &System) -> Service {
+    let mut placement = &system.spots[spot as usize];
+    while let Some(hosts) = placement.hosts.map(|hosts| &system.spots[hosts as usize])
+        && hosts.needs.iter().any(|need| need.all().any(|to| to == target))
+    {
+        placement = hosts;
+    }
+    placement.service
+}
+
 fn is_disconnected(instance: Instance, group: Group, trial: &Trial) -> bool {
     let system = trial.system;
     let health = &trial.health;
@@ -187,6 +231,6 @@ fn ranges(indices: &[u32], first: u32) -> String {
 }
 
 /// Removes rounding error, so that equal states compare equal.
-pub(super) fn rounded(value: f64) -> f64 {
+pub(crate) fn rounded(value: f64) -> f64 {
     (value * 1e6).round().abs() / 1e6
 }

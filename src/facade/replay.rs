@@ -1,0 +1,23 @@
+//! Keeps the replays of compared designs in the report of the first.
+
+use super::analysis::{Analysis, Designs};
+use crate::results::Report;
+use crate::results::replay::ComparedDesign;
+use crate::view;
+
+/// A study with more designs has a replay only of its first.
+const DESIGNS: usize = 12;
+
+/// Whether every design of a study gets a replay.
+pub(super) fn covers_all(analysis: &Analysis, designs: &Designs) -> bool {
+    let compares = matches!(analysis, Analysis::Run | Analysis::Against(_) | Analysis::Compare(_) | Analysis::Sweep(_));
+    compares && designs.entries.len() <= DESIGNS
+}
+
+/// Moves the replay of `other`, which must still have its timelines, into `first`.
+pub(super) fn add_design(first: &mut Report, title: &str, other: &mut Report) {
+    let Some(own) = other.extension_mut().and_then(|extension| extension.replay.take()) else { return };
+    let Some(replay) = first.extension_mut().and_then(|extension| extension.replay.as_mut()) else { return };
+    let captions = view::replay::captions(other, &own.recording);
+    replay.compared.push(ComparedDesign { title: title.into(), captions, recording: own.recording });
+}

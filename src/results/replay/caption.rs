@@ -1,0 +1,96 @@
+//! The text beside the picture of a replay, as `view::replay` words it.
+
+use crate::event::EventKind;
+use crate::results::Held;
+use crate::results::timeline::TimelineEntry;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Captions {
+    /// `6 of 7 met`.
+    pub tally: String,
+    pub objectives: Vec<ObjectiveCaption>,
+    /// The worst first. Only those that are recorded.
+    pub failures: Vec<FailureCaption>,
+    /// The failures that were simulated, recorded or not.
+    pub simulated: usize,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct ObjectiveCaption {
+    pub name: String,
+    pub verdict: Held,
+    /// `PASS`.
+    pub word: String,
+    /// `8.1 min`.
+    pub value: String,
+    /// `recovery time 8.1 min, target 10 min`.
+    pub result: String,
+    /// The value over the limit, up to 1.
+    pub used: f64,
+    /// The worst case.
+    pub when: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct FailureCaption {
+    pub when: String,
+    /// `primary db/1`.
+    pub label: String,
+    /// `primary db/1 fails`.
+    pub title: String,
+    /// `Down for 4 h`, or empty.
+    pub duration: String,
+    /// `2,600 users down`.
+    pub impact: String,
+    /// `26 s`, or empty if nobody is down.
+    pub recovery: String,
+    pub is_severe: bool,
+    /// The equivalent components that it represents.
+    pub any_of: u32,
+    /// (name, value), as in the table of failure impact.
+    pub figures: Vec<(String, String)>,
+    pub events: Vec<EventCaption>,
+    /// (start, end, name) of what unserved users wait for. It has no end if they never recover.
+    pub phases: Vec<(f64, Option<f64>, String)>,
+    /// (time, objective, verdict) of each RTO.
+    pub deadlines: Vec<(f64, String, Held)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct EventCaption {
+    pub at: f64,
+    pub class: EventClass,
+    pub subject: String,
+    pub text: String,
+}
+
+/// The most notable first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum EventClass {
+    Failure,
+    Operator,
+    Recovery,
+    Change,
+}
+
+impl TimelineEntry {
+    pub fn class(&self) -> EventClass {
+        use EventKind::*;
+        match self.event.kind {
+            Failed | RequestsFail { .. } | Deployed { .. } | Crashed { .. } | StartFailed => EventClass::Failure,
+            DataDestroyed | DataCorrupted | RunbookAborted { .. } | PromotionAborted { .. } => EventClass::Failure,
+            RunbookBegun { .. } | Ordered { .. } | RepairBegun { .. } | MaintenanceBegun => EventClass::Operator,
+            Repaired | RolledBack | Back | Restarted | Replaced | ReplacedElsewhere { .. } => EventClass::Recovery,
+            Started | StartedOnHost { .. } | Promoted { .. } | DataRestored { .. } => EventClass::Recovery,
+            MaintenanceEnded | ServiceRestored | FullServiceRestored => EventClass::Recovery,
+            _ => EventClass::Change,
+        }
+    }
+
+    /// The name of its subject.
+    pub fn subject(&self) -> &str {
+        &self.event.subject.name
+    }
+}

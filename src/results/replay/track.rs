@@ -1,0 +1,104 @@
+//! A quantity over time.
+
+use crate::numerals::magnitude;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Significant digits of a value. Its integer part is never rounded.
+const DIGITS: i32 = 7;
+/// A point that is closer to a line than this share of its value lies on it.
+const ROUNDING: f64 = 1e-9;
+
+/// Times and values in turn. Straight lines connect the points, and two points with the same time are a step. The first
+/// value holds before the failure, and the last one until the end.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Track(Vec<f64>);
+
+/// A position in the tracks of a recording.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct TrackId(pub usize);
+
+/// Stores equal tracks once.
+#[derive(Default)]
+pub(crate) struct TrackTable {
+    pub tracks: Vec<Track>,
+    /// By the bits of a track.
+    known: BTreeMap<Vec<u64>, TrackId>,
+    /// The numbers in all tracks.
+    pub size: usize,
+}
+
+impl Track {
+    /// Keeps only the corners of the line through these [time, value] points.
+    pub fn new(points: &[[f64; 2]]) -> Self {
+        let mut corners: Vec<[f64; 2]> = Vec::new();
+        for &point in points {
+            match corners[..] {
+                [.., last] if last == point => continue,
+                [.., first, middle] if is_between(first, middle, point) => _ = corners.pop(),
+                _ => {}
+            }
+            corners.push(point);
+        }
+        let mut rounded: Vec<[f64; 2]> =
+            corners.iter().map(|&[at, value]| [rounded_time(at), rounded(value)]).collect();
+        rounded.dedup();
+        while let [.., [_, before], [_, last]] = rounded[..]
+            && before == last
+        {
+            rounded.pop();
+        }
+        Self(rounded.concat())
+    }
+
+    #[cfg(feature = "charts")]
+    pub fn values(&self) -> impl Iterator<Item = f64> {
+        self.0.iter().skip(1).step_by(2).copied()
+    }
+
+    /// The time of its last change.
+    pub fn end(&self) -> f64 {
+        self.0.iter().rev().nth(1).copied().unwrap_or(0.0)
+    }
+}
+
+impl TrackTable {
+    pub fn add(&mut self, track: Track) -> TrackId {
+        let bits = track.0.iter().map(|number| number.to_bits()).collect();
+        *self.known.entry(bits).or_insert_with(|| {
+            self.size += track.0.len();
+            self.tracks.push(track);
+            TrackId(self.tracks.len() - 1)
+        })
+    }
+
+    /// Adds the tracks of `source` that `ids` refer to, and makes them refer to this table.
+    pub fn adopt(&mut self, ids: Vec<&mut TrackId>, source: &[Track]) {
+        for id in ids {
+            // A saved result can be damaged.
+            *id = self.add(source.get(id.0).cloned().unwrap_or(Track(Vec::new())));
+        }
+    }
+}
+
+/// To a millisecond. Events are rounded alike, so that they coincide with the steps that they cause.
+pub(crate) fn rounded_time(seconds: f64) -> f64 {
+    (seconds.max(0.0) * 1e3).round() / 1e3
+}
+
+fn rounded(value: f64) -> f64 {
+    if !value.is_normal() || value < ROUNDING {
+        return 0.0;
+    }
+    let scale = 10_f64.powi((DIGITS - 1 - magnitude(value)).max(0));
+    (value * scale).round() / scale
+}
+
+/// Whether the middle point adds nothing: it is on the line between the others, or within one step.
+fn is_between([start, first]: [f64; 2], [at, middle]: [f64; 2], [end, last]: [f64; 2]) -> bool {
+    if start == end {
+        return true;
+    }
+    let on_line = first + (last - first) * (at - start) / (end - start);
+    (on_line - middle).abs() <= ROUNDING * middle.abs()
+}

@@ -1,0 +1,76 @@
+//! The script and the styles of the replay, whose sources are in `player/`.
+//!
+//! The sources are modules, so that their types can be checked. They are joined here into one script, in which all
+//! share one scope, so that a build needs no bundler.
+
+use maud::{Markup, PreEscaped, html};
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+use std::sync::LazyLock;
+
+/// Each after those that it imports.
+const MODULES: &[&str] = &[
+    include_str!("player/dom.js"),
+    include_str!("player/playback.js"),
+    include_str!("player/axis.js"),
+    include_str!("player/layout.js"),
+    include_str!("player/cards.js"),
+    include_str!("player/wires.js"),
+    include_str!("player/diagram.js"),
+    include_str!("player/timeline.js"),
+    include_str!("player/lists.js"),
+    include_str!("player/player.js"),
+];
+const STYLES: &str = include_str!("player/player.css");
+
+static SCRIPT: LazyLock<String> = LazyLock::new(|| bundle(&[MODULES, &[include_str!("player/report.js")]].concat()));
+
+/// The part of a content security policy that lets `embed` run.
+pub(super) fn policy() -> String {
+    allow(&SCRIPT)
+}
+
+/// Fills the element `#replay` with a player of this document.
+pub(super) fn embed(document: &Value) -> Markup {
+    // Within a string of JSON, `<` could end the element.
+    let data = document.to_string().replace('<', "\\u003c");
+    html! {
+        style { (PreEscaped(STYLES)) }
+        script #replay-data type="application/json" { (PreEscaped(data)) }
+        script { (PreEscaped(&*SCRIPT)) }
+    }
+}
+
+fn allow(script: &str) -> String {
+    format!("script-src 'sha256-{}'", base64(&Sha256::digest(script)))
+}
+
+/// Leaves out imports and the comments that begin a line.
+fn bundle(modules: &[&str]) -> String {
+    let mut script = String::from("\"use strict\";\n{\n");
+    let mut is_import = false;
+    for line in modules.iter().flat_map(|module| module.lines()).map(str::trim) {
+        let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
+        is_import |= word == "import";
+        let is_comment =
+            matches!(word, "//" | "*" | "*/") || word == "/**" && (rest.is_empty() || rest.ends_with("*/"));
+        if !is_import && !is_comment && !line.is_empty() {
+            script += if word == "export" { rest } else { line };
+            script.push('\n');
+        }
+        is_import &= !line.ends_with(';');
+    }
+    script + "}\n"
+}
+
+fn base64(bytes: &[u8]) -> String {
+    const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    let mut text = String::new();
+    for chunk in bytes.chunks(3) {
+        let bits = (0..3).fold(0, |bits, index| bits << 8 | usize::from(chunk.get(index).copied().unwrap_or(0)));
+        for index in 0..4 {
+            text.push(if index <= chunk.len() { DIGITS[bits >> (18 - 6 * index) & 63].into() } else { '=' });
+        }
+    }
+    text
+}

@@ -1,0 +1,172 @@
+// The lists beside the picture: failures, objectives and events.
+
+import { button, element, labeled, reveal, setAttribute, setTabStop, setText, shape, useArrowKeys } from "./dom.js";
+import { eventMarker } from "./timeline.js";
+
+/** @import {Design, EventClass, TimelineEvent} from "./types.js" */
+/** @import {Axis} from "./axis.js" */
+
+/** A longer list of failures gets a filter. */
+const UNFILTERED = 12;
+
+/**
+ * @param {string} title
+ * @param {Node | string} aside
+ */
+export function heading(title, aside) {
+  return element("div", "list-head", element("h3", "", title), aside);
+}
+
+export class FailureList {
+  /** @param {(when: string) => void} choose */
+  constructor(choose) {
+    this.choose = choose;
+    this.count = element("span");
+    this.filter = labeled(element("input"), "Filter the failures");
+    this.filter.type = "search";
+    this.filter.placeholder = "Filter";
+    this.filter.hidden = true;
+    this.list = element("div", "scrolling");
+    this.node = element("div", "failures", heading("Failures", this.count), this.filter, this.list);
+    /** @type {Map<string, HTMLElement>} */
+    this.items = new Map();
+    /** @type {Design | undefined} */
+    this.design = undefined;
+    this.when = "";
+    useArrowKeys(this.list);
+    this.filter.addEventListener("input", () => this.fill());
+  }
+
+  /** @param {Design | undefined} design */
+  show(design) {
+    if (design === this.design) return;
+    this.design = design;
+    const { failures = [], simulated = 0 } = design ?? {};
+    const part = failures.length < simulated ? `${failures.length} of ` : "";
+    setText(this.count, `${part}${simulated}, worst first`);
+    this.filter.hidden = failures.length <= UNFILTERED;
+    this.fill();
+  }
+
+  /** @param {string} when */
+  select(when) {
+    this.when = when;
+    for (const [name, node] of this.items) setAttribute(node, "aria-current", String(name === when));
+    const current = this.items.get(when);
+    setTabStop(this.list, current);
+    if (current) reveal(this.list, current);
+  }
+
+  fill() {
+    const words = this.filter.hidden ? [] : this.filter.value.toLowerCase().split(" ");
+    const focused = [...this.items].find(([, node]) => node === document.activeElement)?.[0];
+    this.items.clear();
+    for (const { caption, target } of this.design?.failures ?? []) {
+      const { when, label, recovery, impact, is_severe } = caption;
+      if (!words.every((word) => label.toLowerCase().includes(word))) continue;
+      const time = element("b", is_severe ? "severe" : "", is_severe ? `! ${recovery}` : recovery);
+      const name = target?.instance && label === `instance ${target.instance}` ? target.instance : label;
+      const parts = [element("span", "", name), time, element("small", "", impact)];
+      const node = button("failure", () => this.choose(when), ...parts);
+      this.items.set(when, node);
+    }
+    this.list.replaceChildren(...this.items.values());
+    this.select(this.when);
+    if (focused !== undefined) this.items.get(focused)?.focus();
+  }
+}
+
+export class ObjectiveList {
+  /** @param {(when: string) => void} choose */
+  constructor(choose) {
+    this.choose = choose;
+    this.tally = element("span");
+    this.list = element("div", "scrolling");
+    this.node = element("div", "objectives", heading("Objectives", this.tally), this.list);
+    useArrowKeys(this.list);
+  }
+
+  /**
+   * @param {Design | undefined} design
+   * @param {string[]} doubts
+   */
+  show(design, doubts) {
+    this.node.ariaBusy = "false";
+    setText(this.tally, design?.tally ?? "");
+    const items = (design?.objectives ?? []).map(({ name, verdict, word, value, result, used, when }) => {
+      const level = element("span");
+      level.style.width = `${100 * used}%`;
+      const parts = [
+        element("span", "word", word),
+        element("span", "", name),
+        element("b", "", value),
+        element("span", "used", level),
+      ];
+      const hasReplay = design?.failures.some(({ caption }) => caption.when === when);
+      const classes = `objective ${verdict}`;
+      const node = hasReplay
+        ? button(classes, () => this.choose(when ?? ""), ...parts)
+        : element("div", classes, ...parts);
+      node.title = hasReplay ? `${result}. Click to replay the worst case.` : result;
+      return node;
+    });
+    const notes = doubts.map((text) => element("p", "doubt", text));
+    if (items.length > 0) notes.push(element("p", "", "Bars: the share of each limit that is used."));
+    this.list.replaceChildren(...items, ...notes);
+    setTabStop(this.list);
+  }
+
+  /** Grays out the verdicts, which are those of an earlier design. */
+  expire() {
+    this.node.ariaBusy = "true";
+    setText(this.tally, "simulating…");
+  }
+}
+
+export class EventList {
+  /** @param {(time: number) => void} seek */
+  constructor(seek) {
+    /** @type {EventClass[]} */
+    const kinds = ["failure", "operator", "recovery"];
+    this.seek = seek;
+    this.list = element("div", "scrolling");
+    const keys = element("span", "keys", ...kinds.flatMap((kind) => [eventIcon(kind), kind]));
+    this.node = element("div", "events", heading("Events", keys), this.list);
+    /** @type {{at: number, node: HTMLElement}[]} */
+    this.items = [];
+    /** @type {HTMLElement | undefined} */
+    this.current = undefined;
+    useArrowKeys(this.list);
+  }
+
+  /**
+   * @param {TimelineEvent[]} events
+   * @param {Axis} axis
+   */
+  show(events, axis) {
+    this.items = [...new Set(events.map(({ at }) => at))].map((at) => {
+      const together = events.filter((event) => event.at === at);
+      const lines = together.map((event) => element("span", "line", eventIcon(event.class), event.text));
+      const parts = [element("time", "", axis.clock(at)), element("span", "", ...lines)];
+      return { at, node: button("event", () => this.seek(at), ...parts) };
+    });
+    this.list.replaceChildren(...this.items.map(({ node }) => node));
+    setTabStop(this.list);
+  }
+
+  /** @param {number} time */
+  draw(time) {
+    const current = this.items.findLast(({ at }) => at <= time)?.node;
+    for (const { at, node } of this.items) {
+      node.classList.toggle("past", at <= time);
+      setAttribute(node, "aria-current", String(node === current));
+    }
+    if (current && current !== this.current) reveal(this.list, current);
+    this.current = current;
+  }
+}
+
+/** @param {EventClass} kind */
+function eventIcon(kind) {
+  return shape("svg", { viewBox: "0 0 14 14", class: "icon", "aria-hidden": "true" }, eventMarker(kind, 7, 7));
+}

@@ -1,0 +1,295 @@
+// Reads the state of a design at any time of one failure. It interpolates tracks, and computes no figure.
+
+/** @import {Design, Failure, Instances, ReplayDocument, Target, TrackId, Users} from "./types.js" */
+
+/** Any negative time is before the failure. */
+export const BEFORE = -1;
+
+/** @typedef {{service: string, position: number, name: string}} InstanceAddress */
+
+export class Playback {
+  /**
+   * @param {ReplayDocument} source
+   * @param {Design} design
+   * @param {Failure} failure
+   */
+  constructor(source, design, failure) {
+    const start = design.starts[failure.start] ?? failure.changes;
+    this.source = source;
+    this.design = design;
+    this.failure = failure;
+    this.target = failure.target;
+    this.title = failure.caption.title;
+    this.events = failure.caption.events;
+    this.services = overlay(start.services, failure.changes.services);
+    this.users = overlay(start.users, failure.changes.users);
+    this.totals = overlay(start.totals, failure.changes.totals);
+    this.placesDown = overlay(failure.changes.places_down, {});
+    this.linksDown = overlay(failure.changes.links_down, {});
+    this.counts = new Map(source.counts);
+    this.percents = new Map(source.percents);
+    /** @type {Map<string, Instances[]>} */
+    this.byPosition = new Map();
+  }
+
+  /**
+   * The value after all steps at this time.
+   * @param {TrackId} id
+   * @param {number} time
+   */
+  value(id, time) {
+    return interpolate(this.source.tracks[id] ?? [], time, (at) => at <= time);
+  }
+
+  /**
+   * The value before any step at this time.
+   * @param {TrackId} id
+   * @param {number} time
+   */
+  valueBefore(id, time) {
+    return interpolate(this.source.tracks[id] ?? [], time, (at) => at < time);
+  }
+
+  /** @param {TrackId} id */
+  times(id) {
+    return (this.source.tracks[id] ?? []).filter((_, index) => index % 2 === 0);
+  }
+
+  /** @param {TrackId} id */
+  peak(id) {
+    return (this.source.tracks[id] ?? []).reduce((peak, value, index) => (index % 2 ? Math.max(peak, value) : peak), 0);
+  }
+
+  /** @param {TrackId} id */
+  changes(id) {
+    return (this.source.tracks[id]?.length ?? 0) > 2;
+  }
+
+  /**
+   * @param {Users} users
+   * @param {number} time
+   */
+  shares(users, time) {
+    const served = this.value(users.served, time);
+    const degraded = this.value(users.degraded, time);
+    const down = this.value(users.down, time);
+    return { served, degraded, down, active: served + degraded + down };
+  }
+
+  /**
+   * @param {Target} target A place or a link.
+   * @param {number} time
+   */
+  isDown({ place, link }, time) {
+    const id = place === undefined ? this.linksDown.get(link ?? "") : this.placesDown.get(place);
+    return id !== undefined && this.value(id, time) > 0;
+  }
+
+  /**
+   * The tracks of each instance of a service, by position.
+   * @param {string} service
+   */
+  instances(service) {
+    let all = this.byPosition.get(service);
+    if (!all) {
+      all = [];
+      for (const alike of this.services.get(service)?.instances ?? []) {
+        for (const position of alike.positions) all[position] = alike;
+      }
+      this.byPosition.set(service, all);
+    }
+    return all;
+  }
+
+  /**
+   * Shows the failure on another instance, if the two are interchangeable. Returns whether they are.
+   * @param {string} name
+   */
+  moveTo(name) {
+    const recorded = locate(this.design, this.target?.instance);
+    const wanted = locate(this.design, name);
+    if (!recorded || !wanted || !areInterchangeable(this.design, this.failure, recorded, wanted)) return false;
+    const all = this.instances(recorded.service);
+    const failed = all[recorded.position];
+    const other = all[wanted.position];
+    if (!failed || !other) return false;
+    all[recorded.position] = other;
+    all[wanted.position] = failed;
+
+    const renamed = (/** @type {string} */ text) => text.replace(recorded.name, () => name);
+    this.target = { instance: name };
+    this.title = renamed(this.title);
+    this.events = this.events.map((event) =>
+      event.subject === recorded.name ? { ...event, text: renamed(event.text) } : event,
+    );
+    return true;
+  }
+
+  /** @param {number} value */
+  count(value) {
+    return this.counts.get(value) ?? rounded(value);
+  }
+
+  /** @param {number} share */
+  percent(share) {
+    return this.percents.get(share) ?? `${rounded(100 * share)}%`;
+  }
+
+  /** @param {string | object} role */
+  role(role) {
+    return this.source.roles[JSON.stringify(role)] ?? "";
+  }
+
+  /** A time that shows what the failure does: in the last phase of its first interruption that is not brief. */
+  tellingTime() {
+    const phases = firstInterruption(this.failure);
+    const end = phases.at(-1)?.[1] ?? 0;
+    const last = phases.findLast(([from, to]) => to === null || to - from >= end / 5) ?? phases.at(-1);
+    if (last) return last[1] === null ? last[0] : (last[0] + 2 * last[1]) / 3;
+    const times = this.failure.marks.map(([at]) => at);
+    const pauses = times.map((at, index) => (times[index + 1] ?? at) - at);
+    return times[pauses.indexOf(Math.max(...pauses))] ?? 0;
+  }
+}
+
+/**
+ * @template Value
+ * @param {[number, Value][]} steps
+ * @param {number} time
+ */
+export function stepAt(steps, time) {
+  return (steps.findLast(([at]) => at <= time) ?? steps[0])?.[1];
+}
+
+/**
+ * The phases until all users are served again.
+ * @param {Failure} failure
+ */
+export function firstInterruption({ caption: { phases } }) {
+  return phases.slice(0, 1 + phases.findIndex(([, to], index) => phases[index + 1]?.[0] !== to));
+}
+
+/**
+ * The recorded failure of exactly this component.
+ * @param {Design} design
+ * @param {Target} target
+ */
+export function failureOf(design, target) {
+  const all = design.failures.filter((failure) => targetKey(failure.target) === targetKey(target));
+  // The names of further modes and times are longer.
+  return all.toSorted((a, b) => a.caption.when.length - b.caption.when.length)[0];
+}
+
+/**
+ * The recorded failure that best represents an instance without one of its own.
+ * @param {Design} design
+ * @param {string} name
+ */
+export function representativeOf(design, name) {
+  const wanted = locate(design, name);
+  if (!wanted) return undefined;
+  let best;
+  let highest = 0;
+  for (const failure of design.failures.filter(({ caption }) => caption.any_of > 1)) {
+    const recorded = locate(design, failure.target?.instance);
+    if (recorded?.service !== wanted.service || failure !== failureOf(design, { instance: recorded.name })) continue;
+    const [own, other] = [recorded, wanted].map((one) => initially(design, failure, one)?.conditions[0]?.[1]);
+    const hasRole = JSON.stringify(own?.role) === JSON.stringify(other?.role);
+    const likeness = 1 + 2 * Number(hasRole) + Number(own?.place === other?.place);
+    if (other && likeness > highest) {
+      best = failure;
+      highest = likeness;
+    }
+  }
+  return best;
+}
+
+/** @param {Target | null} target */
+export function targetKey(target) {
+  return JSON.stringify(target);
+}
+
+/** @param {Target} target */
+export function targetName({ instance, place, link }) {
+  return instance ?? place ?? link ?? "";
+}
+
+/**
+ * @param {Design} design
+ * @param {string | undefined} name
+ * @returns {InstanceAddress | undefined}
+ */
+export function locate(design, name) {
+  if (name === undefined) return undefined;
+  for (const [service, names] of Object.entries(design.instances)) {
+    const position = names.indexOf(name);
+    if (position >= 0) return { service, position, name };
+  }
+  return undefined;
+}
+
+/**
+ * Both are plain servers of a pool, and equal in place, host and load. The failure stands for all that are.
+ * @param {Design} design
+ * @param {Failure} failure
+ * @param {InstanceAddress} recorded
+ * @param {InstanceAddress} wanted
+ */
+function areInterchangeable(design, failure, recorded, wanted) {
+  const alike = initially(design, failure, recorded);
+  return (
+    recorded.service === wanted.service &&
+    alike?.positions.includes(wanted.position) &&
+    alike.positions.length <= failure.caption.any_of &&
+    alike.conditions[0]?.[1]?.role === undefined
+  );
+}
+
+/**
+ * @param {Design} design
+ * @param {Failure} failure
+ * @param {InstanceAddress} instance
+ */
+function initially(design, failure, { service, position }) {
+  return design.starts[failure.start]?.services[service]?.instances.find((own) => own.positions.includes(position));
+}
+
+/**
+ * A map, in which no name can be mistaken for a member of `Object`.
+ * @template Value
+ * @param {Record<string, Value>} start
+ * @param {Record<string, Value>} changes
+ */
+function overlay(start, changes) {
+  return new Map([...Object.entries(start), ...Object.entries(changes)]);
+}
+
+/**
+ * @param {number[]} track
+ * @param {number} time
+ * @param {(at: number) => boolean} isPast
+ */
+function interpolate(track, time, isPast) {
+  let past = 0;
+  let future = track.length / 2;
+  while (past < future) {
+    const middle = (past + future) >> 1;
+    if (isPast(track[2 * middle] ?? 0)) past = middle + 1;
+    else future = middle;
+  }
+  if (past === 0) return track[1] ?? 0;
+  const [from = 0, first = 0, to, last] = track.slice(2 * past - 2, 2 * past + 2);
+  if (to === undefined || last === undefined) return first;
+  return first + ((last - first) * (time - from)) / (to - from);
+}
+
+const WHOLE = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
+const TWO_DIGITS = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 2 });
+
+/**
+ * For a value between two points of a track.
+ * @param {number} value
+ */
+function rounded(value) {
+  return (value < 10 ? TWO_DIGITS : WHOLE).format(value);
+}

@@ -1,0 +1,100 @@
+// The replay in a saved report, which holds all that it shows.
+
+import { element } from "./dom.js";
+import { BEFORE, failureOf, Playback, representativeOf, targetName } from "./playback.js";
+import { Player } from "./player.js";
+
+/** @import {Design, Failure, ReplayDocument, Target} from "./types.js" */
+
+class ReportHost {
+  /**
+   * @param {HTMLElement} root
+   * @param {ReplayDocument} source
+   * @param {Design} design
+   */
+  constructor(root, source, design) {
+    this.source = source;
+    this.design = design;
+    this.player = new Player(root, this);
+    this.player.title.textContent = source.title || "Replay";
+    this.selectDesign(0);
+  }
+
+  /**
+   * Stays at the same failure and time, so that designs can be compared.
+   * @param {number} index
+   */
+  selectDesign(index) {
+    const { player, source } = this;
+    const design = source.designs[index] ?? this.design;
+    this.design = design;
+    const tabs = source.designs.map(({ title, objectives }) => {
+      const met = objectives.filter(({ verdict }) => verdict === "met");
+      return { title, tally: /** @type {[number, number]} */ ([met.length, objectives.length]) };
+    });
+    player.showTabs(tabs, index);
+    player.failures.show(design);
+    player.objectives.show(design, []);
+
+    const earlier = player.playback?.failure;
+    const same = earlier && (this.named(earlier.caption.when) ?? (earlier.target && failureOf(design, earlier.target)));
+    this.show(same || design.failures[0], same ? player.time : undefined);
+    if (earlier && !same)
+      player.say(`This design has no replay of ${earlier.caption.label}, so its worst failure is shown.`);
+  }
+
+  /** @param {string} when */
+  choose(when) {
+    this.show(this.named(when));
+  }
+
+  /** @param {Target} target */
+  pick(target) {
+    const { design, player } = this;
+    const { instance } = target;
+    const own = failureOf(design, target);
+    const failure = own ?? (instance === undefined ? undefined : representativeOf(design, instance));
+    if (!failure) {
+      const isPartial = design.failures.length < design.simulated;
+      const reason = isPartial
+        ? "this report has no room for its failure, but hadr serve replays any"
+        : "it was not failed in this study";
+      player.say(`No replay of ${targetName(target)}: ${reason}.`);
+      return;
+    }
+    const playback = new Playback(this.source, design, failure);
+    const isExact = own !== undefined || playback.moveTo(instance ?? "");
+    player.show(playback);
+    if (!isExact) player.say(`This failure stands for ${failure.caption.any_of} instances with equal figures.`);
+    player.autoplay(BEFORE);
+  }
+
+  /** @param {string} when */
+  named(when) {
+    return this.design.failures.find(({ caption }) => caption.when === when);
+  }
+
+  /**
+   * @param {Failure | undefined} failure
+   * @param {number} [time]
+   */
+  show(failure, time) {
+    if (failure) this.player.show(new Playback(this.source, this.design, failure), time);
+  }
+}
+
+function startReport() {
+  const root = document.getElementById("replay");
+  /** @type {ReplayDocument | null} */
+  const source = JSON.parse(document.getElementById("replay-data")?.textContent ?? "null");
+  const first = source?.designs[0];
+  if (!root || !source || !first) return;
+  root.hidden = false;
+  new ReportHost(root, source, first);
+
+  const link = element("a", "", "▶ Watch the replay");
+  link.href = "#replay";
+  document.querySelector("#summary nav")?.append(element("p", "replay-link", link));
+}
+
+startReport();

@@ -1,0 +1,413 @@
+// The chart below the topology: events, phases, users, features and utilization over time. It is also the slider.
+
+import { Axis } from "./axis.js";
+import { element, labeled, setAttribute, setText, shape } from "./dom.js";
+
+/** @import {EventClass, Total, TrackId} from "./types.js" */
+/** @import {Playback} from "./playback.js" */
+
+/** In pixels. */
+const GUTTER = 96;
+const RIGHT_MARGIN = 12;
+const FLAG_HEIGHT = 19;
+const LETTER = 6;
+/** The most lanes or lines of each kind. */
+const UNITS = 2;
+const FEATURES = 3;
+const POOLS = 3;
+/** @type {EventClass[]} */
+const MOST_NOTABLE_FIRST = ["failure", "operator", "recovery", "change"];
+
+export class Timeline {
+  /** @param {(time: number) => void} seek */
+  constructor(seek) {
+    this.chart = shape("svg", { "aria-hidden": "true" });
+    this.node = labeled(element("div", "slider", this.chart), "Time since the failure");
+    this.node.role = "slider";
+    this.node.tabIndex = 0;
+    this.node.ariaValueMin = "0";
+    this.flag = shape("text", { y: 13, class: "middle" });
+    this.playhead = shape("g", { class: "playhead" });
+    /** @type {Playback | undefined} */
+    this.playback = undefined;
+    /** @type {Axis | undefined} */
+    this.axis = undefined;
+    this.width = 0;
+    this.time = 0;
+
+    const drag = (/** @type {PointerEvent} */ event) => {
+      if (!this.axis || !this.node.hasPointerCapture(event.pointerId)) return;
+      const x = event.clientX - this.node.getBoundingClientRect().left;
+      const near = this.axis.times.find((at) => Math.abs(this.x(at) - x) < 3);
+      seek(near ?? this.axis.time((x - GUTTER) / this.span()));
+    };
+    this.node.addEventListener("pointerdown", (event) => {
+      this.node.setPointerCapture(event.pointerId);
+      drag(event);
+    });
+    this.node.addEventListener("pointermove", drag);
+    new ResizeObserver(() => {
+      if (this.node.clientWidth !== this.width) requestAnimationFrame(() => this.plot());
+    }).observe(this.node);
+  }
+
+  /** @param {Playback} playback */
+  show(playback) {
+    this.playback = playback;
+    this.axis = new Axis(playback.failure);
+    this.node.ariaValueMax = String(this.axis.end);
+    this.plot();
+    return this.axis;
+  }
+
+  /** @param {number} time */
+  draw(time) {
+    this.time = time;
+    const clock = this.axis?.clock(time) ?? "";
+    setAttribute(this.playhead, "transform", `translate(${this.x(time).toFixed(1)})`);
+    setText(this.flag, clock);
+    setAttribute(this.node, "aria-valuenow", String(Math.max(time, 0)));
+    setAttribute(this.node, "aria-valuetext", clock);
+  }
+
+  span() {
+    return Math.max(this.width - GUTTER - RIGHT_MARGIN, 1);
+  }
+
+  /** @param {number} time */
+  x(time) {
+    return GUTTER + this.span() * (this.axis?.position(time) ?? 0);
+  }
+
+  plot() {
+    const { playback, axis } = this;
+    this.width = this.node.clientWidth;
+    if (!playback || !axis) return;
+    this.chart.replaceChildren(patterns());
+    const top = this.events(playback, FLAG_HEIGHT);
+    let y = this.phases(playback, top);
+    const harm = (/** @type {Total} */ { users }) => playback.peak(users.down) + playback.peak(users.degraded);
+    const totals = [...playback.totals].sort((a, b) => harm(b[1]) - harm(a[1])).slice(0, UNITS);
+    const usersTop = y;
+    for (const [unit, total] of totals) y = this.users(playback, unit, total, y, totals.length > 1 ? 36 : 56);
+    const usersBottom = y - 3;
+    y = this.features(playback, y);
+    const poolsTop = y;
+    y = this.utilization(playback, y);
+    this.folds(axis, usersTop, y, (usersTop + usersBottom) / 2);
+    this.poolNames(playback, poolsTop, y);
+    this.deadlines(playback, axis, usersTop, usersBottom);
+    this.ticks(playback, y);
+
+    const flagWidth = 14 + 6.5 * axis.clock(axis.end).length;
+    this.playhead.replaceChildren(
+      shape("line", { y1: FLAG_HEIGHT - 2, y2: y + 2 }),
+      shape("rect", { x: -flagWidth / 2, width: flagWidth, height: FLAG_HEIGHT - 1, rx: 9 }),
+      this.flag,
+    );
+    this.chart.append(this.playhead);
+    this.chart.setAttribute("height", String(y + 20));
+    this.draw(this.time);
+  }
+
+  /**
+   * Each lane takes the height at which it begins, and returns that at which it ends.
+   * @param {Playback} playback
+   * @param {number} top
+   */
+  events({ events }, top) {
+    const y = top + 9;
+    this.title("Events", y);
+    this.chart.append(shape("line", { x1: GUTTER, x2: GUTTER + this.span(), y1: y, y2: y, class: "rule" }));
+    for (const kind of MOST_NOTABLE_FIRST.toReversed()) {
+      for (const at of new Set(events.filter((event) => event.class === kind).map((event) => event.at))) {
+        const together = events.filter((event) => event.at === at);
+        const notable = MOST_NOTABLE_FIRST.find((own) => together.some((event) => event.class === own));
+        if (notable !== kind) continue;
+        const marker = eventMarker(kind, this.x(at), y);
+        marker.append(shape("title", {}, together.map(({ text }) => text).join("\n")));
+        this.chart.append(marker);
+      }
+    }
+    return top + 19;
+  }
+
+  /**
+   * @param {Playback} playback
+   * @param {number} top
+   */
+  phases({ failure }, top) {
+    if (failure.caption.phases.length === 0) return top;
+    this.title("Waiting for", top + 8);
+    const ends = failure.caption.phases.map(([from, to]) => [this.x(from), this.x(to ?? Infinity)]);
+    for (const [index, [, , name]] of failure.caption.phases.entries()) {
+      const [left = 0, right = 0] = ends[index] ?? [];
+      const box = { x: left, y: top, width: Math.max(right - left - 1, 1), height: 15, rx: 3, class: "phase" };
+      this.chart.append(shape("rect", box, shape("title", {}, name)));
+      const needed = (LETTER - 0.6) * name.length;
+      const room = (ends[index + 1]?.[0] ?? this.width) - right;
+      if (right - left >= needed) this.text(name, (left + right) / 2, top + 11, "middle strong");
+      else if (room >= needed + 4) this.text(name, right + 3, top + 11, "strong");
+    }
+    return top + 18;
+  }
+
+  /**
+   * @param {Playback} playback
+   * @param {string} unit
+   * @param {Total} total
+   * @param {number} top
+   * @param {number} height
+   */
+  users(playback, unit, { users }, top, height) {
+    const layers = /** @type {const} */ (["served", "degraded", "down"]);
+    const all = this.line(playback, [users.served, users.degraded, users.down]);
+    const most = all.reduce((peak, [, value]) => Math.max(peak, value), 0);
+    this.title(unit === "users" ? "Users" : unit, top + height / 2 + 3);
+    this.text(playback.count(most), GUTTER - 5, top + 9, "end");
+    for (const layer of layers.toReversed()) {
+      const stacked = layers.slice(0, layers.indexOf(layer) + 1).map((own) => users[own]);
+      const outline = areaPath(this.line(playback, stacked), top + height, height / (most || 1));
+      this.chart.append(shape("path", { d: outline, class: `area ${layer}` }));
+    }
+    return top + height + 3;
+  }
+
+  /**
+   * Only the features that users can lack while they are served.
+   * @param {Playback} playback
+   * @param {number} top
+   */
+  features(playback, top) {
+    /** @type {Map<TrackId, {names: string[], active: number}>} */
+    const lanes = new Map();
+    for (const { users, lacking } of playback.totals.values()) {
+      for (const [name, id] of Object.entries(lacking)) {
+        if (id === users.down || playback.peak(id) === 0) continue;
+        const active = Math.max(playback.shares(users, -1).active, playback.peak(id));
+        lanes.set(id, { names: [...(lanes.get(id)?.names ?? []), name], active });
+      }
+    }
+    const ranked = [...lanes].sort(([a], [b]) => playback.peak(b) - playback.peak(a)).slice(0, FEATURES);
+    let y = top;
+    for (const [id, { names, active }] of ranked) {
+      if (y === top) this.title("Features", y + 6);
+      const lane = shape("rect", { x: GUTTER, y, width: this.span(), height: 13, class: "lane" });
+      const line = this.line(playback, [id]).map(([x, users]) =>
+        point(x, users > 0 ? Math.max(users / active, 0.2) : 0),
+      );
+      this.chart.append(lane, shape("path", { d: areaPath(line, y + 13, 13), class: "area lacking" }));
+      const first = line.find(([, share]) => share > 0)?.[0] ?? GUTTER;
+      this.text(`no ${names.join(", ")}`, Math.min(first, this.width / 2) + 4, y + 10, "strong haloed");
+      y += 16;
+    }
+    return y;
+  }
+
+  /**
+   * @param {Playback} playback
+   * @param {number} top
+   */
+  utilization(playback, top) {
+    const pools = busiestPools(playback);
+    if (pools.length === 0) return top - 3;
+    const height = 44;
+    const bottom = top + 4 + height;
+    const scale = height / Math.max(1, ...pools.map(({ id }) => playback.peak(id)));
+    const full = bottom - scale;
+    this.title("Utilization", bottom - full > height / 2 ? bottom - 8 : top + 10);
+    this.text("100%", GUTTER - 5, full + 4, "end");
+    for (const [rank, { id }] of [...pools.entries()].reverse()) {
+      const line = this.line(playback, [id]);
+      if (rank === 0) this.chart.append(shape("path", { d: areaPath(line, bottom, scale), class: "area load" }));
+      this.chart.append(shape("path", { d: linePath(line, bottom, scale), class: `pool rank-${rank}` }));
+    }
+    this.chart.append(shape("line", { x1: GUTTER, x2: GUTTER + this.span(), y1: full, y2: full, class: "limit" }));
+    return bottom;
+  }
+
+  /**
+   * @param {Playback} playback
+   * @param {number} top
+   * @param {number} bottom
+   */
+  poolNames(playback, top, bottom) {
+    let x = GUTTER + 6;
+    for (const [rank, { name, id }] of bottom > top ? busiestPools(playback).entries() : []) {
+      const text = `${name}, up to ${playback.percent(playback.peak(id))}`;
+      if (x + 22 + LETTER * text.length > this.width && rank > 0) break;
+      this.chart.append(shape("path", { d: `M${x} ${bottom - 7}h16`, class: `pool rank-${rank}` }));
+      this.text(text, x + 20, bottom - 3, "haloed");
+      x += 30 + LETTER * text.length;
+    }
+  }
+
+  /**
+   * @param {Axis} axis
+   * @param {number} top
+   * @param {number} bottom
+   * @param {number} middle
+   */
+  folds(axis, top, bottom, middle) {
+    for (const { from, to, fold } of axis.stretches.filter((stretch) => stretch.fold)) {
+      const width = this.x(to) - this.x(from);
+      const inset = Math.min(3, width / 4);
+      const box = {
+        x: this.x(from) + inset,
+        y: top,
+        width: width - 2 * inset,
+        height: bottom - top + 1,
+        class: "fold",
+      };
+      this.chart.append(shape("rect", box, shape("title", {}, `${fold} without an event`)));
+      if (width > 4.4 * fold.length) this.text(fold, this.x(from) + width / 2, middle + 4, "middle pause");
+    }
+  }
+
+  /**
+   * @param {Playback} playback
+   * @param {Axis} axis
+   * @param {number} top
+   * @param {number} bottom
+   */
+  deadlines({ failure }, axis, top, bottom) {
+    const within = failure.caption.deadlines.filter(([at]) => at <= axis.end).sort((a, b) => a[0] - b[0]);
+    const rows = [bottom - 4, bottom - 17, bottom - 30].map((y) => ({ y, free: GUTTER }));
+    for (const [at, objective, verdict] of within) {
+      const x = this.x(at);
+      const text = `RTO: ${objective}${verdict === "missed" ? " ✕" : ""}`;
+      const width = LETTER * text.length;
+      const left = x + 4 + width > this.width ? x - 4 - width : x + 4;
+      const line = { x1: x, x2: x, y1: top, y2: bottom, class: "deadline" };
+      this.chart.append(shape("line", line, shape("title", {}, text)));
+      const row = rows.find(({ y, free }) => free <= left && y > top + 8);
+      if (!row) continue;
+      if (left < x) this.text(text, x - 4, row.y, "end strong haloed");
+      else this.text(text, left, row.y, "strong haloed");
+      row.free = left + width;
+    }
+  }
+
+  /**
+   * @param {Playback} playback
+   * @param {number} top
+   */
+  ticks({ failure }, top) {
+    let free = 0;
+    let previous = "";
+    for (const [at, text] of failure.marks) {
+      const x = this.x(at);
+      const half = (LETTER * text.length) / 2;
+      if (x - half < free || text === previous) continue;
+      this.chart.append(shape("line", { x1: x, x2: x, y1: top, y2: top + 4, class: "tick" }));
+      this.text(text, x, top + 15, "middle");
+      free = x + half + 10;
+      previous = text;
+    }
+  }
+
+  /**
+   * The sum of some tracks from edge to edge, as [x, value].
+   * @param {Playback} playback
+   * @param {TrackId[]} ids
+   */
+  line(playback, ids) {
+    const end = this.axis?.end ?? 0;
+    const times = new Set([...(this.axis?.times ?? []), ...ids.flatMap((id) => playback.times(id))]);
+    const before = (/** @type {number} */ at) => ids.reduce((sum, id) => sum + playback.valueBefore(id, at), 0);
+    const after = (/** @type {number} */ at) => ids.reduce((sum, id) => sum + playback.value(id, at), 0);
+    const points = [point(GUTTER, before(0))];
+    for (const at of [...times].filter((own) => own <= end).sort((a, b) => a - b)) {
+      points.push(point(this.x(at), before(at)), point(this.x(at), after(at)));
+    }
+    return [...points, point(GUTTER + this.span(), after(end))];
+  }
+
+  /**
+   * @param {string} text
+   * @param {number} middle
+   */
+  title(text, middle) {
+    const letters = [...text];
+    const short = letters.length > 15 ? `${letters.slice(0, 14).join("")}…` : text;
+    this.text(short, 0, middle + 4, "lane-title").append(shape("title", {}, text));
+  }
+
+  /**
+   * @param {string} text
+   * @param {number} x
+   * @param {number} y
+   * @param {string} classes
+   */
+  text(text, x, y, classes) {
+    return this.chart.appendChild(shape("text", { x, y, class: classes }, text));
+  }
+}
+
+/**
+ * @param {EventClass} kind
+ * @param {number} x
+ * @param {number} y
+ */
+export function eventMarker(kind, x, y) {
+  const outlines = {
+    failure: "m-4.5 -4.5h9v9h-9z",
+    operator: "m0 -6l6 6l-6 6l-6 -6z",
+    recovery: "m0 -5.5l5.5 10h-11z",
+    change: "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0",
+  };
+  return shape("path", { d: `M${x} ${y}${outlines[kind]}`, class: `marker ${kind}` });
+}
+
+/**
+ * The pools whose utilization a failure changes, the highest first; without any, the busiest.
+ * @param {Playback} playback
+ */
+function busiestPools(playback) {
+  const all = [...playback.services].flatMap(([name, { utilization: id }]) => (id === null ? [] : [{ name, id }]));
+  const rises = (/** @type {TrackId} */ id) => Number(playback.peak(id) > playback.value(id, -1));
+  const ranked = all.sort((a, b) => rises(b.id) - rises(a.id) || playback.peak(b.id) - playback.peak(a.id));
+  const distinct = ranked.filter(({ id }, index) => index === ranked.findIndex((other) => other.id === id));
+  return distinct.filter(({ id }, index) => index === 0 || rises(id)).slice(0, POOLS);
+}
+
+/**
+ * @param {number} x
+ * @param {number} value
+ * @returns {[number, number]}
+ */
+function point(x, value) {
+  return [x, value];
+}
+
+/**
+ * @param {[number, number][]} line
+ * @param {number} bottom
+ * @param {number} scale Pixels for a value of 1.
+ */
+function linePath(line, bottom, scale) {
+  return `M${line.map(([x, value]) => `${x.toFixed(1)} ${(bottom - scale * value).toFixed(1)}`).join("L")}`;
+}
+
+/**
+ * @param {[number, number][]} line
+ * @param {number} bottom
+ * @param {number} scale
+ */
+function areaPath(line, bottom, scale) {
+  return `${linePath(line, bottom, scale)}V${bottom}H${GUTTER}z`;
+}
+
+/** Stripes for users who are down, and dots for degraded ones. */
+function patterns() {
+  const tile = { width: 6, height: 6, patternUnits: "userSpaceOnUse" };
+  const ground = () => shape("rect", { width: 6, height: 6, class: "ground" });
+  const stripe = shape("rect", { width: 2, height: 6 });
+  const dot = shape("circle", { cx: 3, cy: 3, r: 0.9 });
+  return shape(
+    "defs",
+    {},
+    shape("pattern", { ...tile, id: "replay-down", patternTransform: "rotate(45)" }, ground(), stripe),
+    shape("pattern", { ...tile, id: "replay-degraded" }, ground(), dot),
+  );
+}

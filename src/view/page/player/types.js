@@ -1,0 +1,139 @@
+// The JSON that Rust writes: `view/replay/document.rs`, `results/replay/` and `cli/serve/routes.rs`.
+// Times are in seconds since the failure. This file has only types, and is not part of a page.
+
+/**
+ * @typedef {object} ReplayDocument
+ * @property {string} title
+ * @property {Design[]} designs
+ * @property {number[][]} tracks Times and values in turn.
+ * @property {[number, string][]} counts The text of each value in a track.
+ * @property {[number, string][]} percents The text of each utilization.
+ * @property {Record<string, string>} roles By the JSON of a role.
+ */
+
+/**
+ * @typedef {object} Design
+ * @property {string} title
+ * @property {string} tally
+ * @property {Objective[]} objectives
+ * @property {number} simulated
+ * @property {string} trial
+ * @property {Structure} structure
+ * @property {Record<string, string[]>} instances
+ * @property {Scene[]} starts
+ * @property {Failure[]} failures
+ */
+
+/** @typedef {"met" | "missed" | "undecided" | "untested"} Verdict */
+
+/**
+ * @typedef {object} Objective
+ * @property {string} name
+ * @property {Verdict} verdict
+ * @property {string} word
+ * @property {string} value
+ * @property {string} result
+ * @property {number} used
+ * @property {string | null} when
+ */
+
+/**
+ * @typedef {object} Structure
+ * @property {Site[]} sites
+ * @property {Link[]} links
+ * @property {UserGroup[]} users
+ * @property {Service[]} services
+ * @property {Dependency[]} dependencies
+ */
+
+/** @typedef {{name: string, zones: string[], external?: boolean}} Site */
+/** @typedef {{name: string, between: [string, string], implied: boolean}} Link */
+/** @typedef {{name: string, count: number, unit: string, place: string | null}} UserGroup */
+/** @typedef {{name: string, tier: number, site: string, unit: string, managed?: boolean}} Service */
+/** @typedef {{users?: string, service?: string}} Caller */
+/** @typedef {{from: Caller, kind: string | {feature: string}, to: string[]}} Dependency */
+/** @typedef {{instance?: string, place?: string, link?: string}} Target */
+
+/**
+ * @typedef {object} Failure
+ * @property {Caption} caption
+ * @property {Target | null} target
+ * @property {string} opening Its name as the first part of a sequence.
+ * @property {number} last_failure
+ * @property {boolean} is_cut_short
+ * @property {Mark[]} marks
+ * @property {number} start
+ * @property {Scene} changes
+ */
+
+/** @typedef {[at: number, text: string, pause: string]} Mark */
+
+/**
+ * @typedef {object} Caption
+ * @property {string} when
+ * @property {string} label
+ * @property {string} title
+ * @property {string} duration
+ * @property {string} impact
+ * @property {string} recovery
+ * @property {boolean} is_severe
+ * @property {number} any_of
+ * @property {[name: string, value: string][]} figures
+ * @property {TimelineEvent[]} events
+ * @property {[from: number, to: number | null, name: string][]} phases
+ * @property {[at: number, objective: string, verdict: Verdict][]} deadlines
+ */
+
+/** @typedef {"failure" | "operator" | "recovery" | "change"} EventClass */
+/** @typedef {{at: number, class: EventClass, subject: string, text: string}} TimelineEvent */
+
+/** @typedef {number} TrackId */
+/** @typedef {"up" | "degraded" | "corrupted" | "down"} Status */
+
+/**
+ * @typedef {object} Scene
+ * @property {Record<string, ServiceScene>} services
+ * @property {Record<string, Users>} users
+ * @property {Record<string, Total>} totals
+ * @property {Record<string, TrackId>} places_down
+ * @property {Record<string, TrackId>} links_down
+ */
+
+/**
+ * @typedef {object} ServiceScene
+ * @property {[number, Status][]} status
+ * @property {TrackId | null} utilization
+ * @property {Record<string, TrackId>} loads
+ * @property {Instances[]} instances
+ * @property {Flow[]} inbound
+ */
+
+/**
+ * @typedef {object} Instances
+ * @property {number[]} positions
+ * @property {[number, Condition | null][]} conditions
+ * @property {TrackId} load
+ * @property {TrackId | null} utilization
+ */
+
+/** @typedef {{status: Status, place: string, role?: string | object, host?: string}} Condition */
+/** @typedef {{from: Caller, from_site: string | null, to_site: string | null, load: TrackId}} Flow */
+/** @typedef {{served: TrackId, degraded: TrackId, down: TrackId}} Users */
+/** @typedef {{users: Users, lacking: Record<string, TrackId>}} Total */
+
+/** @typedef {{file: string, version: number, problem: string | null, finished: number}} ServerStatus */
+/** @typedef {{doubts: string[], document: ReplayDocument}} ReplayAnswer */
+/** @typedef {{about: About, document: ReplayDocument | null}} StudyAnswer */
+/** @typedef {{group: string, path: string, value: string, values: string[]}} Control */
+
+/**
+ * @typedef {object} About
+ * @property {string | null} title
+ * @property {string} warnings
+ * @property {{variant: string, tally: [met: number, all: number] | null}[]} tabs
+ * @property {boolean} is_listed
+ * @property {boolean} is_judged
+ * @property {string[]} doubts
+ */
+
+export {};

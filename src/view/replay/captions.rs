@@ -1,0 +1,150 @@
+//! Words the figures, events and verdicts beside a replay. They are those of the report's tables.
+
+use crate::ordering::{CollectTree, SharedSort};
+use crate::phrase::plural;
+use crate::results::amount::{beside, data, lasting, time};
+use crate::results::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
+use crate::results::replay::{Recording, rounded_time};
+use crate::results::timeline::TimelineEntry;
+use crate::results::{Held, Redistribution, Report, Timeline, Verdict};
+use crate::view::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
+use crate::view::topology::cards::utilization;
+use crate::view::{objectives, terms};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most events of one instant, and roughly of one failure.
+const SIMULTANEOUS_EVENTS: usize = 8;
+const EVENTS: usize = 300;
+
+pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
+    let recorded: BTreeSet<&str> = recording.failures.iter().map(|failure| &*failure.when).collect_tree();
+    let timelines: BTreeMap<&str, &Timeline> = report.timelines.iter().map(|own| (&*own.when, own)).collect_tree();
+    let loads: BTreeMap<&str, &Redistribution> =
+        report.redistribution.iter().map(|own| (&*own.when, own)).collect_tree();
+
+    let mut failures = Vec::new();
+    for summary in summarize_failures(report).iter().filter(|own| recorded.contains(&*own.failure.name)) {
+        let when = &*summary.failure.name;
+        let mut caption = failure(summary);
+        if let Some(timeline) = timelines.get(when) {
+            caption.events = events(&report.events(timeline));
+        }
+        if let Some(load) = loads.get(when) {
+            add_phases(&mut caption, load);
+        }
+        failures.push(caption);
+    }
+
+    let mut verdicts: Vec<ObjectiveCaption> = report.objectives.iter().map(|own| objective(own, report)).collect();
+    verdicts.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(b.used.total_cmp(&a.used)));
+    Captions { tally: objectives::tally(report), objectives: verdicts, failures, simulated: report.losses.len() }
+}
+
+fn objective(verdict: &Verdict, report: &Report) -> ObjectiveCaption {
+    let is_measured = verdict.verdict != Held::Untested;
+    let value = beside(verdict.metric, &verdict.unit, verdict.value, verdict.limit);
+    // An estimate of zero is only a bound, which the result states.
+    let is_bound = verdict.value == 0.0 && verdict.interval.is_some_and(|(_, high)| high > 0.0);
+    let used = if verdict.value > 0.0 { (verdict.value / verdict.limit).min(1.0) } else { 0.0 };
+    ObjectiveCaption {
+        name: verdict.name.clone(),
+        verdict: verdict.verdict,
+        word: terms::verdict(verdict.verdict).0.into(),
+        value: if is_measured && !is_bound { value } else { String::new() },
+        result: objectives::result(report, verdict),
+        used: (used * 1e3).round() / 1e3,
+        when: verdict.when.clone(),
+    }
+}
+
+/// Without events, phases and deadlines.
+fn failure(summary: &FailureSummary) -> FailureCaption {
+    let failure = summary.failure;
+    let recovery = match summary.recovery_time {
+        f64::INFINITY => "never".into(),
+        ..=0.0 => String::new(),
+        seconds => time(seconds),
+    };
+    let duration = match failure.lasts {
+        _ if failure.is_sequence() || failure.lasts <= 0.0 => String::new(),
+        seconds if failure.names_component() => format!("Down {}", lasting(seconds)),
+        seconds => format!("Lasts {}", lasting(seconds)),
+    };
+    let affected = if summary.affected.is_empty() { "0".into() } else { summary.affected_cell() };
+    let figures = [
+        ("affected", Some(affected)),
+        ("recovery", Some(recovery.clone()).filter(|text| !text.is_empty())),
+        ("degraded", (summary.time_degraded > 0.0).then(|| time(summary.time_degraded))),
+        ("data loss", summary.loses_data().then(|| data(summary.data_loss))),
+        ("peak utilization", (summary.utilization > 0.0).then(|| utilization(summary.utilization))),
+    ];
+    FailureCaption {
+        when: failure.name.clone(),
+        label: failure.label(),
+        title: failure.sentence(),
+        duration,
+        impact: impact(summary),
+        recovery,
+        is_severe: summary.is_severe,
+        any_of: failure.any_of,
+        figures: figures.into_iter().filter_map(|(name, value)| Some((name.into(), value?))).collect(),
+        events: Vec::new(),
+        phases: Vec::new(),
+        deadlines: Vec::new(),
+    }
+}
+
+/// The main effect, in a few words.
+fn impact(summary: &FailureSummary) -> String {
+    match summary.reason.as_deref() {
+        _ if summary.recovery_time > 0.0 => format!("{} affected", summary.affected_text()),
+        Some(DEGRADED) => format!("degraded {}", lasting(summary.time_degraded)),
+        Some(feature) => format!("{feature} {}", lasting(summary.time_degraded)),
+        None if summary.loses_data() => format!("data loss: {}", data(summary.data_loss)),
+        None if summary.is_overloaded() => format!("{} at {}", summary.pool, utilization(summary.utilization)),
+        None if summary.has_impact() => "users are affected in some random trials".into(),
+        None => "no impact".into(),
+    }
+}
+
+fn events(entries: &[&TimelineEntry]) -> Vec<EventCaption> {
+    let rest = |at: f64, count: usize, noun: &str| EventCaption {
+        at,
+        class: EventClass::Change,
+        subject: String::new(),
+        text: format!("and {}", plural(count, noun)),
+    };
+    let mut captions = Vec::new();
+    let mut left = entries.len();
+    for instant in entries.chunk_by(|a, b| a.at == b.at) {
+        let at = rounded_time(instant[0].at);
+        if captions.len() >= EVENTS {
+            captions.push(rest(at, left, "later event"));
+            break;
+        }
+        left -= instant.len();
+        let shown = if instant.len() > SIMULTANEOUS_EVENTS { SIMULTANEOUS_EVENTS - 1 } else { instant.len() };
+        let mut notable: Vec<usize> = (0..instant.len()).collect();
+        notable.shared_sort_by_key(|&position| instant[position].class());
+        notable.truncate(shown);
+        notable.shared_sort();
+        for entry in notable.into_iter().map(|position| instant[position]) {
+            let subject = entry.subject().into();
+            captions.push(EventCaption { at, class: entry.class(), subject, text: entry.text.clone() });
+        }
+        if shown < instant.len() {
+            captions.push(rest(at, instant.len() - shown, "more event"));
+        }
+    }
+    captions
+}
+
+fn add_phases(caption: &mut FailureCaption, load: &Redistribution) {
+    for phase in load.phases.iter().take(EVENTS) {
+        let end = phase.to.is_finite().then(|| rounded_time(phase.to));
+        caption.phases.push((rounded_time(phase.from), end, terms::phase(&phase.reason).into()));
+    }
+    for mark in load.rto.iter().filter(|mark| mark.limit.is_finite()) {
+        caption.deadlines.push((rounded_time(mark.from + mark.limit), mark.objective.clone(), mark.verdict));
+    }
+}

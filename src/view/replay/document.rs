@@ -1,0 +1,143 @@
+//! The replays of all designs of a report, as one JSON document. `page/player/types.js` describes it for the script.
+//!
+//! It has the text of every value at a point of a track, so the script formats only what it interpolates.
+
+use super::captions::captions;
+use crate::ordering::SharedSort;
+use crate::results::Report;
+use crate::results::amount::{count, moment, time};
+use crate::results::label::{at_time, split_variation};
+use crate::results::replay::caption::{Captions, FailureCaption};
+use crate::results::replay::{RecordedFailure, Recording, Scene, TrackId, TrackTable};
+use crate::view::terms;
+use crate::view::topology::cards;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Failures are left out of compared designs once the document has roughly so many bytes.
+const BYTES: usize = 4_000_000;
+
+/// None if the report has no replay of any failure.
+pub(crate) fn document(report: &Report) -> Option<Value> {
+    let replay = report.extension().replay.as_ref()?;
+    let own = captions(report, &replay.recording);
+    if own.failures.is_empty() {
+        return None;
+    }
+    // The baseline of a comparison is not always the design of the report.
+    let is_own = |title: &&str| replay.compared.iter().all(|design| design.title != *title);
+    let mut titles = report.comparison.iter().flat_map(|comparison| &comparison.designs).map(|design| &*design.title);
+    let title = titles.find(is_own).filter(|_| !replay.compared.is_empty()).or(report.variant.as_deref());
+
+    let mut writer = Writer::default();
+    let mut designs = vec![writer.design(title.unwrap_or("baseline"), &own, &replay.recording, usize::MAX)];
+    for design in replay.compared.iter().filter(|design| !design.captions.failures.is_empty()) {
+        designs.push(writer.design(&design.title, &design.captions, &design.recording, BYTES / replay.compared.len()));
+    }
+    Some(json!({
+        "title": report.title,
+        "designs": designs,
+        "counts": writer.texts(false, count),
+        "percents": writer.texts(true, cards::utilization),
+        "roles": writer.roles,
+        "tracks": writer.table.tracks,
+    }))
+}
+
+/// What the designs of a document share.
+#[derive(Default)]
+struct Writer {
+    table: TrackTable,
+    /// (whether it is a utilization, position) of each track.
+    uses: BTreeSet<(bool, usize)>,
+    /// By the JSON of a role: its name.
+    roles: BTreeMap<String, String>,
+}
+
+impl Writer {
+    /// It has the worst failure, and others up to about `room` bytes.
+    fn design(&mut self, title: &str, captions: &Captions, recording: &Recording, room: usize) -> Value {
+        /// With its text.
+        const NUMBER_BYTES: usize = 10;
+        let earlier = self.table.size;
+        let mut bytes = 0;
+        let mut failures = Vec::new();
+        for caption in &captions.failures {
+            let recorded = recording.failures.iter().find(|own| own.when == caption.when);
+            let Some(recorded) = recorded.filter(|own| own.start < recording.starts.len()) else { continue };
+            let failure = self.failure(caption, recorded, recording);
+            bytes += failure.to_string().len();
+            failures.push(failure);
+            if bytes + NUMBER_BYTES * (self.table.size - earlier) > room {
+                break;
+            }
+        }
+        let starts: Vec<Value> = recording.starts.iter().map(|scene| self.scene(scene, recording)).collect();
+        let trial = recording.trial.map_or("the trial with mean times".into(), |number| format!("trial {number}"));
+        json!({
+            "title": terms::design(title),
+            "tally": captions.tally,
+            "objectives": captions.objectives,
+            "simulated": captions.simulated,
+            "trial": trial,
+            "structure": recording.structure,
+            "instances": recording.instances,
+            "starts": starts,
+            "failures": failures,
+        })
+    }
+
+    fn failure(&mut self, caption: &FailureCaption, recorded: &RecordedFailure, recording: &Recording) -> Value {
+        // Without its time, a sequence would begin at the worst time of the week.
+        let (usual, _) = split_variation(&caption.label);
+        let opening = if recorded.target.is_some() { at_time(usual, recorded.starts_at) } else { caption.when.clone() };
+        json!({
+            "caption": caption,
+            "target": recorded.target,
+            "opening": opening,
+            "last_failure": recorded.last_failure,
+            "is_cut_short": recorded.is_cut_short,
+            "marks": marks(caption, recorded),
+            "start": recorded.start,
+            "changes": self.scene(&recorded.changes, recording),
+        })
+    }
+
+    fn scene(&mut self, scene: &Scene, recording: &Recording) -> Value {
+        let mut scene = scene.clone();
+        self.table.adopt(scene.tracks_mut(), &recording.tracks);
+        self.uses.extend(scene.tracks_mut().into_iter().map(|id| (false, id.0)));
+        for service in scene.services.values() {
+            let utilizations = service.instances.iter().map(|own| own.utilization).chain([service.utilization]);
+            self.uses.extend(utilizations.flatten().map(|TrackId(position)| (true, position)));
+            let conditions = service.instances.iter().flat_map(|own| &own.conditions);
+            for role in conditions.filter_map(|(_, condition)| condition.as_ref()?.role.as_ref()) {
+                self.roles.insert(json!(role).to_string(), cards::role(role));
+            }
+        }
+        json!(scene)
+    }
+
+    /// (value, text) for all points of the utilizations, or of the other tracks.
+    fn texts(&self, of_utilization: bool, format: fn(f64) -> String) -> Vec<(f64, String)> {
+        let mut values = Vec::new();
+        for &(_, position) in self.uses.iter().filter(|(is_utilization, _)| *is_utilization == of_utilization) {
+            values.extend(self.table.tracks[position].values());
+        }
+        values.shared_sort_by(f64::total_cmp);
+        values.dedup();
+        values.into_iter().map(|value| (value, format(value))).collect()
+    }
+}
+
+/// (time, its text, the time until the next one) of the start, each event, each phase and the end.
+fn marks(caption: &FailureCaption, recorded: &RecordedFailure) -> Vec<(f64, String, String)> {
+    let mut times = vec![0.0, recorded.end];
+    times.extend(caption.events.iter().map(|event| event.at));
+    times.extend(caption.phases.iter().flat_map(|&(from, to, _)| [from, to.unwrap_or(from)]));
+    times.retain(|&at| !recorded.is_cut_short || at <= recorded.end);
+    times.shared_sort_by(f64::total_cmp);
+    times.dedup();
+    let pause = |position: usize| times.get(position + 1).map(|next| time(next - times[position]));
+    times.iter().enumerate().map(|(position, &at)| (at, moment(at), pause(position).unwrap_or_default())).collect()
+}

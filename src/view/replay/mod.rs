@@ -1,0 +1,9 @@
+//! The content of a replay: its captions, and the document that the player in `page/player` shows.
+
+mod captions;
+#[cfg(feature = "charts")]
+mod document;
+
+pub(crate) use captions::captions;
+#[cfg(feature = "charts")]
+pub(crate) use document::document;

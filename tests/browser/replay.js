@@ -1,0 +1,177 @@
+// The replay in the HTML report.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { drag, HADR, PAGES, part, shows, withPage } from "./support.js";
+
+/** @import {Page} from "playwright-core" */
+
+const FLAGSHIP = "lync-paired-datacenters";
+
+/** @param {string} name */
+function address(name) {
+  return pathToFileURL(`${PAGES}/${name}.html`).href;
+}
+
+/** @param {Page} page */
+function boxes(page) {
+  return page.locator("#replay .stage").evaluate((stage) => {
+    const origin = stage.getBoundingClientRect();
+    return [...stage.querySelectorAll(".site, .card, .tile")].map((node) => {
+      const { x, y, width, height } = node.getBoundingClientRect();
+      return [x - origin.x, y - origin.y, width, height].map(Math.round);
+    });
+  });
+}
+
+test("every failure of every design of every shipped scenario can be stepped through", async () => {
+  const names = readdirSync("scenarios").flatMap((file) => (file.endsWith(".yaml") ? [file.slice(0, -5)] : []));
+  assert.ok(names.length > 40);
+  // One tab for all, since each new one takes a second.
+  await withPage(address("one-pool"), async (page) => {
+    for (const name of names) {
+      await page.goto(address(name));
+      const { replayed, faults } = await page.locator("#replay").evaluate(stepThroughAll);
+      assert.ok(replayed > 0, name);
+      assert.deepEqual(faults, [], name);
+    }
+  });
+});
+
+/**
+ * Runs in the page.
+ * @param {HTMLElement} root
+ */
+function stepThroughAll(root) {
+  const buttons = (/** @type {string} */ selector) =>
+    /** @type {HTMLElement[]} */ ([...root.querySelectorAll(selector)]);
+  const faults = [];
+  let replayed = 0;
+  for (let design = 0; design < buttons(".tabs button").length; design++) {
+    buttons(".tabs button")[design]?.click();
+    for (const failure of buttons("button.failure")) {
+      failure.click();
+      const stage = root.querySelector(".stage");
+      if (stage && stage.scrollWidth > stage.clientWidth + 1) faults.push(`too wide: ${failure.textContent}`);
+      const events = buttons("button.event");
+      for (const event of new Set([events[0], events[events.length >> 1], events.at(-1)])) event?.click();
+      const markup = root.querySelector(".main")?.innerHTML ?? "";
+      if (/NaN|undefined|Infinity/.test(markup)) faults.push(`no number: ${failure.textContent}`);
+      replayed += 1;
+    }
+  }
+  return { replayed, faults };
+}
+
+test("a click on a site replays its failure, with the figures of `show --when`", async () => {
+  const file = `scenarios/${FLAGSHIP}.yaml`;
+  const printed = execFileSync(HADR, ["show", file, "--when", "site porto"], { encoding: "utf8" });
+  const loads = [...printed.matchAll(/^ {2}(\S+@lisbon\/1)-\d +\d+ +lisbon +(\S+ \w+ \(\d+%\))$/gm)];
+  assert.equal(loads.length, 5);
+  await withPage(address(FLAGSHIP), async (page) => {
+    await page.getByRole("link", { name: "Watch the replay" }).click();
+    await part(page, "porto").click();
+    await shows(page.locator(".headline"), "site porto fails");
+    await page.locator("button.event", { hasText: "full service restored" }).first().click();
+    for (const [, name = "", load = ""] of loads) {
+      assert.ok((await part(page, name).getAttribute("aria-label"))?.includes(load), `${name}: ${load}`);
+    }
+    // A server that is down has a mark as well as a color.
+    await shows(part(page, "sql@porto/1"), "✕");
+    await shows(part(page, "configuration/1"), "primary");
+    await shows(page.locator(".status"), /^50,000 served$/);
+  });
+});
+
+test("a click on a server fails that server, and plays", async () => {
+  const check = async (/** @type {Page} */ page) => {
+    await part(page, "front-end@porto/5").click();
+    await shows(page.locator(".headline"), "front-end@porto/5 fails");
+    await shows(part(page, "front-end@porto/5"), "✕");
+    await page.getByRole("button", { name: "Pause" }).click();
+    assert.doesNotMatch((await part(page, "front-end@porto/1").getAttribute("aria-label")) ?? "", /down/);
+    await shows(page.locator("button.event"), "front-end@porto/5 fails");
+  };
+  await withPage(address(FLAGSHIP), check, { reducedMotion: "no-preference" });
+});
+
+test("a drag moves the time and no box, and long pauses are folded", async () => {
+  await withPage(address(FLAGSHIP), async (page) => {
+    await page.locator("button.failure", { hasText: "site lisbon" }).first().click();
+    await drag(page, 0.5, 0.05);
+    await shows(page.locator(".clock"), "before");
+    const before = await boxes(page);
+    // The first 37 minutes of 17 hours take more than half of the axis.
+    const time = await drag(page, 0.2, 0.55);
+    assert.ok(time > 900 && time < 2230, String(time));
+    await shows(page.locator(".status"), "25,000 served · 25,000 degraded");
+    assert.deepEqual(await boxes(page), before);
+    await shows(page.locator(".slider .pause"), "13 h");
+    await shows(page.locator(".slider text"), "RTO: calls within 10 min");
+  });
+});
+
+test("another design is shown at the same failure and time, and a lost feature is visible", async () => {
+  await withPage(address(FLAGSHIP), async (page) => {
+    await page.locator("button.failure", { hasText: "site lisbon" }).first().click();
+    await drag(page, 0.2, 0.55);
+    await page.getByRole("button", { name: "no pairing" }).click();
+    await shows(page.locator(".headline"), "site lisbon fails");
+    await shows(page.locator(".status"), "25,000 down");
+    await shows(page.locator(".objective.missed"), "calls within 10 min");
+    await page.locator("button.failure", { hasText: "files@lisbon/1" }).click();
+    await shows(page.locator(".slider text"), "no conferences");
+  });
+});
+
+test("the keyboard reaches servers and time", async () => {
+  await withPage(address(FLAGSHIP), async (page) => {
+    await page.locator("button.failure").first().focus();
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("End");
+    await page.keyboard.press("Enter");
+    await shows(page.locator(".headline"), "link lisbon to porto fails");
+    await page.keyboard.press("Home");
+    await page.keyboard.press("Enter");
+    await shows(page.locator(".headline"), "site lisbon fails");
+    for (const key of ["Tab", "Tab", "Tab", "Tab", "Home", "ArrowRight", "ArrowRight"]) await page.keyboard.press(key);
+    await shows(page.locator(".clock"), "0:01:19");
+    await page.keyboard.press("Space");
+    await page.getByRole("button", { name: "Pause" }).waitFor();
+  });
+});
+
+test("40 branches are grouped, and the one that fails is drawn in full", async () => {
+  await withPage(address("branches"), async (page) => {
+    assert.ok((await page.locator(".chip").count()) >= 38);
+    await page.locator(".chip", { hasText: "branch-27" }).click();
+    await shows(page.locator(".headline"), "site branch-27 fails");
+    await shows(page.locator(".columns button.name[data-state=down]"), "branch-27");
+    const fits = (/** @type {HTMLElement} */ view) =>
+      (view.firstElementChild?.getBoundingClientRect().height ?? 0) <= view.clientHeight + 1;
+    assert.ok(await page.locator(".viewport").evaluate(fits));
+  });
+});
+
+test("names stay text", async () => {
+  await withPage(address("markup"), async (page) => {
+    await page.locator("#replay").evaluate(stepThroughAll);
+    assert.equal(await page.locator("#replay :is(script, img, iframe, a, i, s, u, em, [onerror])").count(), 0);
+    for (const name of ['<i>"east"', "<u>staff", "<script>"]) await shows(page.locator("#replay"), name);
+  });
+});
+
+test("it is absent in print and without scripts", async () => {
+  const isAbsent = async (/** @type {Page} */ page) => {
+    assert.equal(await page.locator("#replay:visible, .replay-link:visible").count(), 0);
+    await shows(page.locator("article:visible"), "TIME");
+  };
+  await withPage(address("two-sites"), isAbsent, { javaScriptEnabled: false });
+  await withPage(address("two-sites"), async (page) => {
+    await page.emulateMedia({ media: "print" });
+    await isAbsent(page);
+  });
+});

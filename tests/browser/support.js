@@ -1,0 +1,83 @@
+// Drives pages in Chromium. `.ci/report` writes them, and sets the variables that are read here.
+
+import assert from "node:assert/strict";
+import { after } from "node:test";
+import { chromium } from "playwright-core";
+
+/** @import {BrowserContextOptions, Locator, Page} from "playwright-core" */
+
+export const { HADR = "hadr", PAGES = "." } = process.env;
+
+const browser = chromium.launch({
+  executablePath: process.env.CHROMIUM,
+  args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update"],
+});
+after(async () => (await browser).close());
+
+/**
+ * Runs `check` on a page of 1280 pixels, which must log no error and make no request outside its address.
+ * @param {string} address
+ * @param {(page: Page) => Promise<void>} check
+ * @param {BrowserContextOptions & {expectedErrors?: RegExp}} [options]
+ */
+export async function withPage(address, check, { expectedErrors, ...options } = {}) {
+  const viewport = { width: 1280, height: 800 };
+  const page = await (await browser).newPage({ viewport, reducedMotion: "reduce", ...options });
+  /** @type {string[]} */
+  const faults = [];
+  page.on("pageerror", (error) => faults.push(error.stack ?? error.message));
+  page.on("console", (message) => {
+    if (message.type() === "error" && !expectedErrors?.test(message.text())) faults.push(message.text());
+  });
+  page.on("request", (request) => {
+    if (!request.isNavigationRequest() && !request.url().startsWith(address))
+      faults.push(`request to ${request.url()}`);
+  });
+  try {
+    await page.goto(address);
+    await check(page);
+  } finally {
+    await page.close();
+    assert.deepEqual(faults, []);
+  }
+}
+
+/**
+ * Waits until an element has these words.
+ * @param {Locator} locator
+ * @param {string | RegExp} words
+ */
+export async function shows(locator, words) {
+  try {
+    await locator.filter({ hasText: words }).first().waitFor();
+  } catch {
+    assert.fail(`no "${words}" in: ${await locator.allTextContents()}`);
+  }
+}
+
+/**
+ * The button of a server, place or link.
+ * @param {Page} page
+ * @param {string} name
+ */
+export function part(page, name) {
+  return page.locator(`#replay .stage button[aria-label^="${name} ·"]`).first();
+}
+
+/**
+ * Drags the playhead between two shares of the chart's width.
+ * @param {Page} page
+ * @param {number} from
+ * @param {number} to
+ */
+export async function drag(page, from, to) {
+  const slider = page.getByRole("slider", { name: "Time since the failure" });
+  await slider.scrollIntoViewIfNeeded();
+  const box = await slider.boundingBox();
+  assert.ok(box);
+  await page.mouse.move(box.x + from * box.width, box.y + 60);
+  await page.mouse.down();
+  await page.mouse.move(box.x + to * box.width, box.y + 60, { steps: 4 });
+  await page.mouse.up();
+  return Number(await slider.getAttribute("aria-valuenow"));
+}
