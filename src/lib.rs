@@ -78,6 +78,9 @@ pub mod view;
 mod wait_reason;
 
 pub use checkpoint::{Damage, Defect, Shard};
+#[cfg(feature = "charts")]
+#[doc(hidden)]
+pub use facade::Live;
 pub use facade::{
     Analysis, Error, Event, FailureImpact, Fitted, Merged, Model, Parameter, SavedStudy, Study, read_report,
 };

@@ -33,6 +33,8 @@ mod reference;
 mod replay;
 mod routing;
 mod runbooks;
+#[cfg(feature = "charts")]
+mod serve;
 mod sources;
 mod stress;
 mod studies;

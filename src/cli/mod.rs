@@ -32,6 +32,8 @@ mod resume;
 mod run;
 mod schema;
 mod sensitivity;
+#[cfg(feature = "charts")]
+mod serve;
 mod shard;
 mod show;
 mod stress;
@@ -70,6 +72,8 @@ enum Verb {
     Chart(chart::Chart),
     #[cfg(feature = "charts")]
     Report(report::Report),
+    #[cfg(feature = "charts")]
+    Serve(serve::Serve),
     Batch(batch::Batch),
     Resume(resume::Resume),
     Merge(merge::Merge),
@@ -96,6 +100,8 @@ fn run() -> Result<end::End, end::Failure> {
         Verb::Chart(chart) => chart.run(),
         #[cfg(feature = "charts")]
         Verb::Report(report) => report.run(),
+        #[cfg(feature = "charts")]
+        Verb::Serve(serve) => serve.run(),
     }
 }
 

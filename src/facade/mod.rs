@@ -7,6 +7,8 @@ mod compare;
 mod concurrent;
 mod error;
 mod fit;
+#[cfg(feature = "charts")]
+mod live;
 mod lookup;
 mod model;
 mod optimize;
@@ -22,6 +24,8 @@ mod work_dir;
 pub use analysis::Analysis;
 pub use error::Error;
 pub use fit::Fitted;
+#[cfg(feature = "charts")]
+pub use live::Live;
 pub use lookup::FailureImpact;
 pub use model::Model;
 pub use parameter::Parameter;

@@ -41,6 +41,12 @@ fn leading<'t, T: serde::Deserialize<'t>>(text: &'t str) -> Option<(T, &'t str)>
     Some((values.next()?.ok()?, text[values.byte_offset()..].trim_start()))
 }
 
+/// Whether a text is marked as a file of 0.1, of any kind.
+#[cfg(feature = "charts")]
+pub(crate) fn is_marked(text: &str) -> bool {
+    schema(text).is_some()
+}
+
 /// Whether a text is marked as a saved result in the manner of 0.1, even if it is damaged.
 pub fn is_result(text: &str) -> bool {
     schema(text).is_some_and(|schema| schema.matches('/').count() > 1)

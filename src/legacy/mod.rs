@@ -11,6 +11,8 @@ mod scenario;
 mod units;
 
 pub use arguments::{Arguments, translate_arguments};
+#[cfg(feature = "charts")]
+pub(crate) use format::is_marked;
 pub use format::{Error, is_result};
 pub(crate) use reader::Current;
 pub(crate) use result::convert_result;

@@ -3,7 +3,7 @@
 //! The sources are modules, so that their types can be checked. They are joined here into one script, in which all
 //! share one scope, so that a build needs no bundler.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{DOCTYPE, Markup, PreEscaped, html};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::sync::LazyLock;
@@ -39,6 +39,30 @@ pub(super) fn embed(document: &Value) -> Markup {
         script #replay-data type="application/json" { (PreEscaped(data)) }
         script { (PreEscaped(&*SCRIPT)) }
     }
+}
+
+/// The page of `hadr serve`, which asks the server for all that it shows, and its content security policy.
+pub(crate) fn live_page() -> (String, String) {
+    let script = bundle(&[MODULES, &[include_str!("player/trying.js"), include_str!("player/live.js")]].concat());
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width";
+                link rel="icon" href="data:,";
+                title { "hadr" }
+                style { (PreEscaped(STYLES)) }
+            }
+            body.live {
+                div #replay {}
+                noscript { "This page needs scripts. `hadr report` writes one that does not." }
+                script { (PreEscaped(&script)) }
+            }
+        }
+    };
+    let policy = format!("style-src 'unsafe-inline'; img-src data:; connect-src 'self'; {}", allow(&script));
+    (page.into_string(), policy)
 }
 
 fn allow(script: &str) -> String {

@@ -1,0 +1,186 @@
+//! As much of HTTP/1.1 as the page needs: one request without a body for each connection, within fixed limits.
+
+use std::io::{self, ErrorKind, Read, Write};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::sync::Arc;
+use std::thread;
+use std::time::{Duration, Instant};
+
+const CONNECTIONS: usize = 32;
+/// The request line and the headers, which include the cookies of all other local servers.
+const HEAD_BYTES: usize = 32 * 1024;
+const HEADERS: usize = 64;
+/// For a whole request to arrive, and for a whole response or event to be taken.
+const READ_TIME: Duration = Duration::from_secs(5);
+const WRITE_TIME: Duration = Duration::from_secs(30);
+/// For a client to read a refusal, before the rest of its request makes the system reset the connection.
+const LINGER_TIME: Duration = Duration::from_millis(200);
+
+pub struct Request {
+    pub method: String,
+    /// The path and the query.
+    pub target: String,
+    headers: Vec<(String, String)>,
+}
+
+#[derive(Clone, Copy)]
+pub enum Status {
+    Ok = 200,
+    BadRequest = 400,
+    Forbidden = 403,
+    NotFound = 404,
+    MethodNotAllowed = 405,
+    Timeout = 408,
+    /// A later request or an edit has ended the work.
+    Conflict = 409,
+    TooLarge = 413,
+    /// The scenario cannot be simulated in this way.
+    Unprocessable = 422,
+    HeadTooLarge = 431,
+    Unavailable = 503,
+}
+
+pub struct Response {
+    pub status: Status,
+    pub content_type: &'static str,
+    /// What the content security policy allows, beyond nothing.
+    pub allowed: String,
+    pub body: Body,
+}
+
+pub enum Body {
+    Text(String),
+    /// It is sent piece by piece, until the client leaves.
+    Stream(Box<dyn FnMut() -> String>),
+}
+
+pub trait Handler: Send + Sync {
+    fn answer(&self, request: &Request) -> Response;
+}
+
+impl Request {
+    /// All values of a header.
+    pub fn header(&self, name: &str) -> Vec<&str> {
+        self.headers.iter().filter(|(own, _)| own.eq_ignore_ascii_case(name)).map(|(_, value)| &**value).collect()
+    }
+}
+
+impl Response {
+    pub fn new(content_type: &'static str, body: Body) -> Self {
+        Self { status: Status::Ok, content_type, allowed: String::new(), body }
+    }
+
+    /// `reason` is for people.
+    pub fn error(status: Status, reason: impl Into<String>) -> Self {
+        Self { status, ..Self::new("text/plain", Body::Text(reason.into())) }
+    }
+
+    fn send(self, stream: &mut TcpStream) -> io::Result<()> {
+        let Self { status, content_type, allowed, body } = self;
+        let head = format!(
+            "HTTP/1.1 {} \r\n\
+             Content-Type: {content_type}; charset=utf-8\r\n\
+             Content-Security-Policy: default-src 'none'; frame-ancestors 'none'; base-uri 'none'; \
+             form-action 'none'; {allowed}\r\n\
+             Cache-Control: no-store\r\n\
+             Referrer-Policy: no-referrer\r\n\
+             X-Content-Type-Options: nosniff\r\n\
+             Cross-Origin-Resource-Policy: same-origin\r\n\
+             Connection: close\r\n",
+            status as u16
+        );
+        match body {
+            Body::Text(text) => write(stream, &format!("{head}Content-Length: {}\r\n\r\n{text}", text.len())),
+            Body::Stream(mut next) => {
+                write(stream, &format!("{head}\r\n"))?;
+                loop {
+                    write(stream, &next())?;
+                }
+            }
+        }
+    }
+}
+
+/// Gives each connection a thread.
+pub fn serve(listener: &TcpListener, handler: Arc<dyn Handler>) {
+    for stream in listener.incoming() {
+        let Ok(mut stream) = stream else {
+            // The process may be out of file descriptors for a while.
+            thread::sleep(LINGER_TIME);
+            continue;
+        };
+        // Each open connection holds one reference, and so does this function.
+        if Arc::strong_count(&handler) > CONNECTIONS {
+            _ = Response::error(Status::Unavailable, "too many connections: close some tabs").send(&mut stream);
+            continue;
+        }
+        let handler = Arc::clone(&handler);
+        // Without a thread, the connection is closed. A client that has left needs no answer.
+        _ = thread::Builder::new().spawn(move || _ = converse(stream, &*handler));
+    }
+}
+
+fn converse(mut stream: TcpStream, handler: &dyn Handler) -> io::Result<()> {
+    stream.set_nodelay(true)?;
+    let response = match read_request(&mut stream) {
+        Ok(request) => handler.answer(&request),
+        Err(refusal) => refusal,
+    };
+    response.send(&mut stream)?;
+    stream.shutdown(Shutdown::Write)?;
+    let deadline = Instant::now() + LINGER_TIME;
+    while read(&mut stream, &mut [0; 4096], deadline)? > 0 {}
+    Ok(())
+}
+
+fn read_request(stream: &mut TcpStream) -> Result<Request, Response> {
+    let too_large = || Response::error(Status::HeadTooLarge, "the request is too large");
+    let deadline = Instant::now() + READ_TIME;
+    let mut bytes = vec![0; HEAD_BYTES];
+    let mut length = 0;
+    while length < HEAD_BYTES {
+        match read(stream, &mut bytes[length..], deadline) {
+            Ok(0) => return Err(Response::error(Status::BadRequest, "the request is incomplete")),
+            Ok(count) => length += count,
+            Err(_) => return Err(Response::error(Status::Timeout, "the request took too long")),
+        }
+        let mut headers = [httparse::EMPTY_HEADER; HEADERS];
+        let mut parsed = httparse::Request::new(&mut headers);
+        match parsed.parse(&bytes[..length]) {
+            Ok(httparse::Status::Complete(_)) => return Ok(owned(&parsed)),
+            Ok(httparse::Status::Partial) => {}
+            Err(httparse::Error::TooManyHeaders) => return Err(too_large()),
+            Err(error) => return Err(Response::error(Status::BadRequest, format!("this is not HTTP: {error}"))),
+        }
+    }
+    Err(too_large())
+}
+
+fn owned(parsed: &httparse::Request) -> Request {
+    let header = |own: &httparse::Header| (own.name.into(), String::from_utf8_lossy(own.value).into());
+    Request {
+        method: parsed.method.unwrap_or_default().into(),
+        target: parsed.path.unwrap_or_default().into(),
+        headers: parsed.headers.iter().map(header).collect(),
+    }
+}
+
+fn read(stream: &mut TcpStream, bytes: &mut [u8], deadline: Instant) -> io::Result<usize> {
+    stream.set_read_timeout(Some(time_until(deadline)?))?;
+    stream.read(bytes)
+}
+
+fn write(stream: &mut TcpStream, text: &str) -> io::Result<()> {
+    let deadline = Instant::now() + WRITE_TIME;
+    let mut rest = text.as_bytes();
+    while !rest.is_empty() {
+        stream.set_write_timeout(Some(time_until(deadline)?))?;
+        rest = &rest[stream.write(rest)?..];
+    }
+    Ok(())
+}
+
+fn time_until(deadline: Instant) -> io::Result<Duration> {
+    let time = deadline.saturating_duration_since(Instant::now());
+    if time.is_zero() { Err(ErrorKind::TimedOut.into()) } else { Ok(time) }
+}

@@ -1,0 +1,101 @@
+//! `hadr serve`: a local page that follows a scenario file.
+//!
+//! `watch.rs` reads the file, `workspace.rs` simulates it, and `routes.rs` answers the page. `http.rs` and `guard.rs`
+//! decide which requests get that far.
+
+mod guard;
+mod http;
+mod routes;
+mod watch;
+mod workspace;
+
+use super::end::{End, Failure};
+use super::interrupt;
+use super::options::Threads;
+use super::output::say;
+use clap::Args;
+use guard::Guard;
+use hadr::phrase::one_line;
+use routes::Routes;
+use std::io::{self, ErrorKind, IsTerminal, Write};
+use std::net::{Ipv4Addr, TcpListener};
+use std::process::{Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::SeqCst;
+use std::thread;
+use watch::Watcher;
+use workspace::Workspace;
+
+/// Replay failures in a browser, try changes, and follow the scenario as you edit it
+#[derive(Args)]
+pub struct Serve {
+    /// The scenario, in YAML or JSON
+    file: String,
+    /// The port on 127.0.0.1; a free one by default
+    #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
+    port: u16,
+    /// Only print the address, without opening a browser
+    #[arg(long)]
+    no_open: bool,
+    #[command(flatten)]
+    threads: Threads,
+}
+
+impl Serve {
+    pub fn run(&self) -> Result<End, Failure> {
+        if self.file == "-" {
+            return Err(Failure::usage("the standard input cannot be watched: name a file"));
+        }
+        let workspace = Arc::new(Workspace::new(&self.file, self.threads.count()));
+        let mut watcher = Watcher::new(&self.file, &workspace)?;
+        let listener = self.listen()?;
+        let port = listener.local_addr().map_err(|error| cannot_listen(self.port, &error))?.port();
+        let guard = Guard::new(port)?;
+        let address = guard.address();
+
+        let routes = Routes::new(guard, Arc::clone(&workspace));
+        thread::spawn(move || http::serve(&listener, Arc::new(routes)));
+        let worker = Arc::clone(&workspace);
+        thread::spawn(move || worker.run_studies());
+
+        interrupt::simulating(|stop| {
+            // Nobody may be reading the output, which is no reason to stop serving.
+            _ = writeln!(io::stdout(), "{address}");
+            say(&format!("Watching `{}`. Open the address above; Ctrl-C stops the server.", one_line(&self.file)));
+            if !self.no_open && io::stdout().is_terminal() {
+                open_browser(address);
+            }
+            while !stop.load(SeqCst) {
+                thread::sleep(watch::INTERVAL);
+                watcher.check(&workspace);
+                workspace.end_slow_replay();
+            }
+        });
+        say("Stopped. The page no longer follows the file.");
+        Ok(End::Fine)
+    }
+
+    fn listen(&self) -> Result<TcpListener, Failure> {
+        TcpListener::bind((Ipv4Addr::LOCALHOST, self.port)).map_err(|error| cannot_listen(self.port, &error))
+    }
+}
+
+fn cannot_listen(port: u16, error: &io::Error) -> Failure {
+    let problem = match error.kind() {
+        ErrorKind::AddrInUse => format!("port {port} is in use"),
+        _ => format!("cannot listen on port {port} of 127.0.0.1: {error}"),
+    };
+    Failure::input_output(format!("{problem}: choose another with `--port`, or leave that out for a free one"))
+}
+
+/// Without a browser, the printed address is enough.
+fn open_browser(address: String) {
+    let program = match std::env::consts::OS {
+        "macos" => "open",
+        "windows" => "explorer",
+        _ => "xdg-open",
+    };
+    let mut command = Command::new(program);
+    command.arg(address).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    thread::spawn(move || command.status());
+}

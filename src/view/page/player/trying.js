@@ -1,0 +1,147 @@
+// Sliders and a field for values to try. They are those of `-P`, and never change the file.
+
+import { button, element, labeled, setText } from "./dom.js";
+import { heading } from "./lists.js";
+
+/** @import {Control} from "./types.js" */
+
+/** A slider that is dragged reports its value after this pause. */
+const DRAG_MILLISECONDS = 120;
+
+export class TrialPanel {
+  /** @param {() => void} onChange */
+  constructor(onChange) {
+    this.onChange = onChange;
+    /** @type {Control[]} */
+    this.controls = [];
+    /** @type {Map<string, string>} By path. */
+    this.values = new Map();
+    /** @type {Set<string>} The paths whose sliders the user has added. */
+    this.added = new Set();
+    this.timer = 0;
+
+    this.reset = button("plain", () => this.change(() => this.values.clear()), "reset");
+    this.reset.hidden = true;
+    this.sliders = element("div", "scrolling");
+    this.more = labeled(element("select"), "Add a slider");
+    this.more.addEventListener("change", () => {
+      this.added.add(this.more.value);
+      this.fill();
+    });
+    this.field = labeled(element("input"), "Try any value, as PATH=VALUE");
+    this.field.placeholder = "or type PATH=VALUE";
+    this.field.spellcheck = false;
+    this.field.addEventListener("keydown", ({ key }) => {
+      if (key === "Enter") this.submit();
+    });
+    this.field.addEventListener("input", () => this.field.setCustomValidity(""));
+    this.node = element("div", "trying", heading("Try a change", this.reset), this.sliders, this.more, this.field);
+  }
+
+  /**
+   * Switches to the values that are being tried on another design.
+   * @param {Map<string, string>} values
+   */
+  use(values) {
+    this.values = values;
+    this.fill();
+  }
+
+  /** @param {Control[]} controls */
+  offer(controls) {
+    this.controls = controls;
+    this.fill();
+  }
+
+  settings() {
+    return [...this.values].map(([path, value]) => `${path}=${value}`);
+  }
+
+  submit() {
+    const [path = "", ...rest] = this.field.value.split("=");
+    if (rest.length === 0) {
+      this.field.setCustomValidity("Write it like services.web.instances=5");
+      this.field.reportValidity();
+      return;
+    }
+    this.field.value = "";
+    this.change(() => this.values.set(path.trim(), rest.join("=").trim()));
+  }
+
+  /** @param {() => void} edit */
+  change(edit) {
+    edit();
+    this.fill();
+    this.onChange();
+  }
+
+  fill() {
+    const { controls, values } = this;
+    const suggested = suggestions(controls);
+    const shown = controls.filter((own) => suggested.includes(own) || this.added.has(own.path) || values.has(own.path));
+    const typed = [...values].filter(([path]) => !shown.some((own) => own.path === path));
+    this.sliders.replaceChildren(...shown.map((own) => this.slider(own)), ...typed.map((own) => this.typed(own)));
+    this.reset.hidden = values.size === 0;
+
+    const groups = [...new Set(controls.map(({ group }) => group))].map((label) => {
+      const options = controls.filter((own) => own.group === label && !shown.includes(own));
+      const node = element("optgroup", "", ...options.map(({ path }) => new Option(path, path)));
+      node.label = label;
+      return node;
+    });
+    this.more.replaceChildren(new Option("Add a slider…", ""), ...groups);
+  }
+
+  /** @param {Control} control */
+  slider({ path, value, values }) {
+    const tried = this.values.get(path);
+    const shown = element("b", tried === undefined ? "" : "tried", tried ?? value);
+    const input = labeled(element("input"), path);
+    input.type = "range";
+    input.max = String(values.length - 1);
+    input.value = String(values.indexOf(tried !== undefined && values.includes(tried) ? tried : value));
+    input.ariaValueText = tried ?? value;
+    input.addEventListener("input", () => {
+      const chosen = values[input.valueAsNumber] ?? value;
+      if (chosen === value) this.values.delete(path);
+      else this.values.set(path, chosen);
+      setText(shown, chosen);
+      shown.className = chosen === value ? "" : "tried";
+      input.ariaValueText = chosen;
+      this.reset.hidden = this.values.size === 0;
+      clearTimeout(this.timer);
+      this.timer = window.setTimeout(this.onChange, DRAG_MILLISECONDS);
+    });
+    const node = element("label", "setting", element("span", "", readablePath(path)), shown, input);
+    node.title = `${path}, which is ${value} in the file`;
+    return node;
+  }
+
+  /** @param {[string, string]} setting */
+  typed([path, value]) {
+    const remove = button("plain", () => this.change(() => this.values.delete(path)), `${value} ✕`);
+    return element("div", "setting", element("span", "", readablePath(path)), labeled(remove, `Remove ${path}`));
+  }
+}
+
+/**
+ * The size of the largest pool, another of its values, and how long people take.
+ * @param {Control[]} controls
+ */
+function suggestions(controls) {
+  const [first, ...others] = controls;
+  const owner = first?.path.replace(/\w+$/, "") ?? "";
+  const related = others.find(({ path }) => path.startsWith(owner));
+  const human = others.find(({ path }) => path.startsWith("people.") && path.endsWith(".decide"));
+  return [first, related, human ?? others.find(({ path }) => path.startsWith("users."))];
+}
+
+/**
+ * `web capacity each` for `services.web.capacity_each`.
+ * @param {string} path
+ */
+function readablePath(path) {
+  const [section, ...rest] = path.split(".");
+  const isNamed = ["services", "users", "people", "assume"].includes(section ?? "");
+  return (isNamed ? rest : [section, ...rest]).join(" ").replaceAll("_", " ");
+}

@@ -1,0 +1,129 @@
+// The page of `hadr serve`. `../serve.rs` tests the rules of the server.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { createInterface } from "node:readline";
+import { test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { drag, HADR, part, shows, withPage } from "./support.js";
+
+/** @import {Page} from "playwright-core" */
+/** @typedef {{directory: string, file: string, stop: () => void}} Served */
+
+const SHOP = `hadr: 1
+title: A shop
+services:
+  web: {instances: 4, capacity_each: 1000 users, needs: database}
+  database: {instances: 2, failover: patroni}
+users:
+  customers: {count: 1800, enter: web}
+objectives:
+  headroom: {utilization: 80%}
+study: {year: {trials: 2}, incidents: {trials: 2}}
+what_if:
+  small: {services: {web: {instances: 3}}}
+`;
+
+/**
+ * @param {string} title
+ * @param {string} scenario
+ * @param {(page: Page, served: Served) => Promise<void>} check
+ */
+function serverTest(title, scenario, check) {
+  test(title, async () => {
+    const directory = mkdtempSync(`${tmpdir()}/hadr-`);
+    const file = `${directory}/shop.yaml`;
+    writeFileSync(file, scenario);
+    const server = spawn(HADR, ["serve", "shop.yaml"], { cwd: directory, stdio: ["ignore", "pipe", "ignore"] });
+    try {
+      const [address] = await once(createInterface(server.stdout), "line");
+      const served = { directory, file, stop: () => server.kill("SIGINT") };
+      // The browser logs each request that is refused or superseded.
+      await withPage(address, (page) => check(page, served), { expectedErrors: /status of (409|422)|net::ERR_/ });
+    } finally {
+      server.kill();
+      rmSync(directory, { recursive: true });
+    }
+  });
+}
+
+/** @param {Page} page */
+function verdicts(page) {
+  return page.locator('.objectives[aria-busy="false"]');
+}
+
+serverTest("a save updates the picture, and an invalid one keeps it", SHOP, async (page, { file, stop }) => {
+  await part(page, "web/3").click();
+  await shows(page.locator(".headline"), "web/3 fails");
+  await shows(page.locator(".figures"), "60%");
+  await shows(verdicts(page), "PASS");
+
+  // Many editors save to another file, and rename that.
+  writeFileSync(`${file}.new`, SHOP.replace("1800", "2700"));
+  renameSync(`${file}.new`, file);
+  await shows(page.locator(".figures"), "90%");
+  await shows(page.locator(".headline"), "web/3 fails");
+  await shows(verdicts(page), "FAIL");
+
+  writeFileSync(file, SHOP.replace("enter: web", "enter: wbe"));
+  await shows(page.getByRole("alert"), /shop\.yaml:7:[\s\S]*did you mean `web`/);
+  await shows(page.locator(".figures"), "90%");
+  assert.ok(await part(page, "web/3").isVisible());
+
+  writeFileSync(file, SHOP.replace("instances: 4", "instances: 2"));
+  await shows(page.locator(".notice"), "has no failure instance web/3");
+  assert.ok(await page.getByRole("alert").isHidden());
+  stop();
+  await shows(page.getByRole("alert"), "The server does not answer");
+});
+
+serverTest("a second failure is added at the playhead", SHOP, async (page) => {
+  await part(page, "web/1").click();
+  await shows(page.locator(".headline"), "web/1 fails");
+  const time = await drag(page, 0.2, 0.4);
+  assert.ok(time > 0);
+  await page.getByRole("button", { name: "Second failure" }).click();
+  await part(page, "web/4").click();
+  await shows(page.locator(".headline"), /web\/1.*, then web\/4 after/);
+  await shows(page.locator(".figures"), "90%");
+  for (const name of ["web/1", "web/4"]) await shows(part(page, name), "✕");
+  const shown = await page.getByRole("slider", { name: "Time" }).getAttribute("aria-valuenow");
+  assert.ok(Math.abs(Number(shown) - time) <= 0.5, `${shown} for ${time}`);
+  await shows(page.locator(".command"), /^hadr run shop\.yaml --timeline ".*, then web\/4 after [\d.]+ s"$/);
+});
+
+serverTest("values are tried without a change to the file, and saved in a report", SHOP, async (page, served) => {
+  await part(page, "web/1").click();
+  await page.getByRole("button", { name: "small" }).click();
+  await shows(verdicts(page), "FAIL");
+  await shows(page.locator(".setting"), "web instances3");
+  await page.getByRole("slider", { name: "services.web.instances" }).press("End");
+  await shows(page.locator(".command"), "--variant small -P services.web.instances=11 --timeline");
+  await shows(verdicts(page), "PASS");
+
+  const field = page.getByPlaceholder("PATH=VALUE");
+  await field.fill("services.web.instances=many");
+  await field.press("Enter");
+  await shows(page.getByRole("alert"), "many");
+  await field.fill("services.web.instances=7");
+  await field.press("Enter");
+  await shows(page.locator(".figures"), "30%");
+
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save report").click()]);
+  const report = `${served.directory}/${download.suggestedFilename()}`;
+  await download.saveAs(report);
+  await withPage(pathToFileURL(report).href, (saved) => part(saved, "web/7").waitFor());
+  assert.equal(readFileSync(served.file, "utf8"), SHOP);
+});
+
+serverTest("names stay text", readFileSync("tests/topology/markup.yaml", "utf8"), async (page, { file }) => {
+  await shows(page.locator(".stage"), "<u>staff");
+  await page.locator(".tile").last().click();
+  await shows(page.locator(".command"), "--timeline");
+  writeFileSync(file, 'hadr: 1\n"<img src=x>": 1\n');
+  await shows(page.getByRole("alert"), "<img src=x>");
+  assert.equal(await page.locator("#replay :is(script, img, iframe, a, i, s, u, em, [onerror])").count(), 0);
+});
