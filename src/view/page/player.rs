@@ -91,9 +91,9 @@ fn base64(bytes: &[u8]) -> String {
     const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     let mut text = String::new();
     for chunk in bytes.chunks(3) {
-        let bits = (0..3).fold(0, |bits, index| bits << 8 | usize::from(chunk.get(index).copied().unwrap_or(0)));
+        let bits = (0..3).fold(0, |bits, index| (bits << 8) | usize::from(chunk.get(index).copied().unwrap_or(0)));
         for index in 0..4 {
-            text.push(if index <= chunk.len() { DIGITS[bits >> (18 - 6 * index) & 63].into() } else { '=' });
+            text.push(if index <= chunk.len() { DIGITS[(bits >> (18 - 6 * index)) & 63].into() } else { '=' });
         }
     }
     text

@@ -180,7 +180,8 @@ function tile(block, { service, positions }, context) {
     setAttribute(node, "aria-label", `${name} · ${worst.detail}`);
     if (positions.length > LARGE_TILES) return;
     const isPartlyFilled = worst.state === "busy" && worst.level < 1;
-    setAttribute(node, "data-text", isPartlyFilled ? (worst.level < 0.45 ? "high" : "low") : "middle");
+    const side = worst.level < 0.45 ? "high" : "low";
+    setAttribute(node, "data-text", isPartlyFilled ? (worst.lines.length > 1 ? "across" : side) : "middle");
     for (const layer of layers) setText(layer, worst.lines.join("\n"));
     setText(zone, worst.zone);
   };

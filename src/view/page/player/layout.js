@@ -170,7 +170,11 @@ export class Layout {
     }
     const reach = (/** @type {SitePlan} */ plan) => dependents.get(plan.site.name)?.size ?? 0;
     const size = (/** @type {SitePlan} */ plan) => plan.rows.flat().flatMap((card) => card.positions).length;
-    const first = this.sites.toSorted((a, b) => reach(b) - reach(a) || size(b) - size(a)).slice(0, CENTRAL_SITES);
+    const ranked = this.sites.toSorted((a, b) => reach(b) - reach(a) || size(b) - size(a));
+    const typical = ranked[ranked.length >> 1];
+    const standsOut = (/** @type {SitePlan} */ plan) =>
+      typical && (reach(plan) > reach(typical) || size(plan) > size(typical));
+    const first = ranked.slice(0, CENTRAL_SITES).filter((plan, rank) => rank === 0 || standsOut(plan));
     return this.sites.filter((plan) => first.includes(plan));
   }
 }
