@@ -101,13 +101,13 @@ impl<'a> Equivalence<'a> {
         let users: Vec<u64> = system.kinds.iter().map(|own| label("users", &own.name)).collect();
         let services: Vec<u64> = system.services.iter().map(|own| label("services", &own.name)).collect();
         let features = system.features.iter().map(|own| label("features", &own.name)).collect();
-        // The runbooks of one trigger keep their order.
-        let runbooks = system.runbooks.iter().map(|runbook| match runbook.when {
+        let triggers = system.runbooks.iter().map(|runbook| match runbook.when {
             When::Lost(service) | When::Back(service) | When::Bad(service) => services[service as usize],
             When::Leaderless(group, _) | When::Apart(group) => services[system.groups[group as usize].service as usize],
             When::Misled(group) => users[group as usize],
         });
-        let runbooks = runbooks.collect();
+        let stated = |runbook| system.runbook_subject(runbook).map_or(0, |subject| label("runbooks", &subject.name));
+        let runbooks = (0..).zip(triggers).map(|(runbook, trigger)| combine(stated(runbook), trigger)).collect();
 
         let subjects = [users, services, features, runbooks].map(|labels: Vec<u64>| {
             let mut subjects: Vec<(u64, u32)> = labels.into_iter().zip(0..).collect();

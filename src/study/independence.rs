@@ -119,6 +119,10 @@ impl Influence {
         for &group in &spec.groups {
             self.add(own, Element::Service(system.groups[group as usize].service));
         }
+        // A spare that fails to start is down for all its callers.
+        for &member in spec.members.iter().filter(|&&member| system.services[member as usize].fails_to_start > 0.0) {
+            self.add(own, Element::Service(member));
+        }
         for peer in peers(service, system) {
             self.add(own, Element::Service(peer));
             self.add(Element::Service(peer), own);

@@ -352,3 +352,19 @@ fn a_failure_reaches_what_its_runbooks_order() {
     assert_eq!(study_mean_times(&model(scenario)).objectives[0].verdict, Held::Met);
     assert_eq!(assert_missed_at_random(scenario).when.as_deref(), Some("instance web/1"));
 }
+
+/// The generator fails to start in 30% of the failures of the mains, and the lab then waits for its repair.
+#[test]
+fn a_failure_reaches_the_callers_of_its_cold_spare() {
+    let scenario = "
+        hadr: 1
+        services:
+          mains: {mtbf: 1 year, mttr: 4 h}
+          generator: {mtbf: 1 year, mttr: {uniform: [1 h, 1 h]}, start: 10 s, fails_to_start: 30%}
+          power: {members: [mains, generator]}
+          lab: {needs: generator, failures: {}}
+        users: {techs: {count: 10, enter: lab}}
+        objectives: {back: {rto: {at_most: 30 s, of: techs, after: instance}}}";
+    let verdict = assert_missed_at_random(scenario);
+    assert!(verdict.failures.iter().any(|own| own.when == "instance mains/1" && own.verdict == Held::Missed));
+}

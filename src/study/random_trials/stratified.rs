@@ -185,6 +185,9 @@ fn are_quantiles_known(values: &[f64], size: usize) -> bool {
     let count = sorted.len() as f64;
     let quantile = |share: f64| sorted[(share * count).ceil().clamp(1.0, count) as usize - 1];
 
+    // If service often never returns, the other quantiles need a finite scale.
+    let scale = QUANTILES.into_iter().map(quantile).rfind(|value| value.is_finite()).unwrap_or(0.0);
+
     QUANTILES.into_iter().all(|share| {
         let value = quantile(share);
         let crossings = |is_below: &dyn Fn(f64) -> bool| {
@@ -198,6 +201,6 @@ fn are_quantiles_known(values: &[f64], size: usize) -> bool {
         let margin = 1.96 * variance.sqrt();
         let low = quantile(share - margin);
         let high = quantile(share + margin);
-        variance <= of_independent_trials || low == high || high - low <= 2.0 * TOLERANCE * quantile(0.95)
+        variance <= of_independent_trials || low == high || high - low <= 2.0 * TOLERANCE * scale
     })
 }
