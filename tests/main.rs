@@ -7,6 +7,7 @@ mod annual;
 mod answers;
 mod cli;
 mod coverage;
+mod crash_loop;
 mod data;
 mod dependencies;
 mod designs;

@@ -24,6 +24,11 @@ pub(crate) enum EventKind {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         other: Option<String>,
     },
+    /// Each instance of the subject that restarts crashes again at once. The timeline leaves out these cycles.
+    CrashLoop {
+        cycles: u64,
+        duration: f64,
+    },
     StartFailed,
     FailureDetected,
     RepairBegun {

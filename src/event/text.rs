@@ -26,6 +26,9 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         Crashed { instances: 1, .. } => format!("{it} crashes from overload"),
         Crashed { other: Some(other), .. } => format!("{it} and {other} crash from overload"),
         Crashed { instances, .. } => format!("{instances} instances of {it} crash from overload"),
+        CrashLoop { cycles, .. } => {
+            format!("{it} is in a crash loop: {} more cycles are not listed", count(*cycles as f64))
+        }
         StartFailed => format!("{it} fails to start"),
         FailureDetected => format!("the failure of {it} is detected"),
         RepairBegun { by } => format!("{by} starts repairing {it}"),

@@ -121,6 +121,8 @@ pub struct TrialRecord {
     /// From this time on, demand keeps its level.
     pub(crate) demand_until: f64,
     pub(crate) events: u64,
+    /// The services that have been in a crash loop.
+    pub(crate) crash_loops: Vec<Service>,
     /// The probability that any of its promotions, cold starts and runbook steps fails.
     pub(crate) attempt_risk: f64,
     /// Whether it has needed someone with duty hours.
@@ -225,6 +227,7 @@ impl TrialRecord {
         let system = trial.system;
         self.end = trial.at.now;
         self.events = trial.events.total;
+        self.crash_loops = trial.crash_loops.services(system);
         self.attempt_risk = trial.at.attempts.risk();
         self.has_called = !trial.at.calls.is_empty();
         self.demand_until = trial.traffic.demand_until();

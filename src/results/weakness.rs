@@ -44,6 +44,10 @@ pub(crate) enum WeaknessKind {
         load: f64,
         unit: String,
     },
+    /// Without `when`, only the annual estimate has met it.
+    CrashLoop {
+        when: Option<String>,
+    },
     UndrainedMaintenance {
         when: String,
         #[serde(deserialize_with = "endless")]
@@ -153,6 +157,11 @@ impl Weakness {
                 label::occasion(report, when),
                 count(*load),
                 count(load / utilization)
+            ),
+            CrashLoop { when } => format!(
+                "{}: {it} is in a crash loop, as each instance that returns is overloaded again; add capacity, or set \
+                 `overload: refuse`",
+                when.as_deref().map_or_else(|| "in the annual estimate".into(), failure)
             ),
             UndrainedMaintenance { when, downtime } => format!(
                 "{when}: users are down for {} in each round; set `drain` to move them before each shutdown",

@@ -29,10 +29,12 @@ pub(super) struct Context<'a> {
     pub unsettled: Mutex<BTreeSet<String>>,
     /// Why the first trial that exceeded a limit did so. It ends the study of the design.
     pub exceeded_limit: OnceLock<RunawayTrial>,
+    /// The services that the survey of the annual estimate has seen in a crash loop.
+    pub crash_loops: Mutex<BTreeSet<Service>>,
 }
 
-/// What has gone wrong in a part of the work: `Context::unsettled` and `Context::exceeded_limit`.
-type Problems = (BTreeSet<String>, Option<RunawayTrial>);
+/// What has gone wrong in a part of the work: `unsettled`, `exceeded_limit` and `crash_loops` of a `Context`.
+type Problems = (BTreeSet<String>, Option<RunawayTrial>, BTreeSet<Service>);
 
 impl Context<'_> {
     pub fn is_interrupted(&self) -> bool {
@@ -45,13 +47,26 @@ impl Context<'_> {
 
     /// Does a part of the work in a context of its own.
     fn isolated<T>(&self, checkpoint: Option<Checkpoint>, compute: impl FnOnce(&Context) -> T) -> (T, Problems) {
-        let own = Context { unsettled: Mutex::default(), exceeded_limit: OnceLock::new(), checkpoint, ..*self };
-        (compute(&own), (own.unsettled.into_inner().unwrap_or_default(), own.exceeded_limit.into_inner()))
+        let own = Context {
+            unsettled: Mutex::default(),
+            exceeded_limit: OnceLock::new(),
+            crash_loops: Mutex::default(),
+            checkpoint,
+            ..*self
+        };
+        let result = compute(&own);
+        let unsettled = own.unsettled.into_inner().unwrap_or_default();
+        (result, (unsettled, own.exceeded_limit.into_inner(), own.crash_loops.into_inner().unwrap_or_default()))
     }
 
-    fn add_problems(&self, (mut unsettled, exceeded_limit): Problems) {
+    fn add_problems(&self, (mut unsettled, exceeded_limit, mut crash_loops): Problems) {
         self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);
         exceeded_limit.into_iter().for_each(|trial| _ = self.exceeded_limit.set(trial));
+        self.crash_loops.lock().unwrap_or_else(PoisonError::into_inner).append(&mut crash_loops);
+    }
+
+    pub fn note_crash_loops(&self, trial: &Trial) {
+        self.crash_loops.lock().unwrap_or_else(PoisonError::into_inner).extend(trial.crash_loops.services(self.system));
     }
 
     /// `work::share`, up to the first task in which a trial exceeds a limit. Which one that is does not depend on the
@@ -98,7 +113,9 @@ impl Context<'_> {
         let Some((memo, key)) = self.memo.zip(key) else { return compute() };
         memo.get(key, || {
             let result = compute();
-            (result, !self.is_stopped() && self.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty()))
+            let is_settled = self.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty());
+            let has_no_loop = self.crash_loops.lock().is_ok_and(|services| services.is_empty());
+            (result, !self.is_stopped() && is_settled && has_no_loop)
         })
     }
 

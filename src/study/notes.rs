@@ -1,5 +1,5 @@
-//! Findings about what a scenario orders: actions without effect, failures whose duration is assumed, and guests that
-//! are assumed to restart in another site.
+//! Findings that only the trials can give: crash loops, actions without effect, failures whose duration is assumed, and
+//! guests that are assumed to restart in another site.
 
 use super::script::assumed_repair;
 use crate::event::{Subject, SubjectKind, TimelineEvent};
@@ -8,14 +8,15 @@ use crate::results::weakness::{Weakness, WeaknessKind};
 use crate::results::{Kind, Loss, Report, findings};
 use crate::scenario::{Design, Scenario};
 use crate::sim::NoEffect;
-use crate::sim::system::System;
+use crate::sim::system::{Service, System};
+use std::collections::BTreeSet;
 
 /// How many of these findings come right after the most severe one. They can mean that a verdict is too optimistic.
 const PROMINENT: usize = 2;
 const SERVER_MTTR: &str = "assume.server.mttr";
 
 pub(super) fn collect(outcomes: &[Outcome], scenario: &Scenario, system: &System) -> Vec<Weakness> {
-    let mut all = Vec::new();
+    let mut all = crash_loops(outcomes, system);
     for Outcome { loss, history, .. } in outcomes.iter().filter(|outcome| outcome.loss.is_scripted()) {
         for logged in &history.no_effects {
             let kind = WeaknessKind::NoEffect { when: loss.name.clone(), event: logged.event.clone() };
@@ -28,6 +29,33 @@ pub(super) fn collect(outcomes: &[Outcome], scenario: &Scenario, system: &System
         all.extend(failed_steps(outcomes));
     }
     all
+}
+
+/// For each service, the first failure that puts it into a crash loop.
+fn crash_loops(outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
+    let mut seen = BTreeSet::new();
+    let mut all = Vec::new();
+    for Outcome { loss, history, .. } in outcomes {
+        for &service in history.crash_loops.iter().filter(|&&service| seen.insert(service)) {
+            all.push(crash_loop(service, Some(loss.name.clone()), system));
+        }
+    }
+    all
+}
+
+/// Adds the crash loops that the annual estimate has met, unless a listed failure has them too.
+pub(super) fn add_crash_loops(services: &BTreeSet<Service>, system: &System, report: &mut Report) {
+    for weakness in services.iter().map(|&service| crash_loop(service, None, system)) {
+        if report.findings.iter().all(|known| known.path != weakness.path) {
+            let finding = report.new_finding(weakness);
+            report.findings.push(finding);
+        }
+    }
+}
+
+fn crash_loop(service: Service, when: Option<String>, system: &System) -> Weakness {
+    let name = &system.services[service as usize].name;
+    WeaknessKind::CrashLoop { when }.of(Subject::service(name), format!("services.{name}.overload"))
 }
 
 /// The first guest that an incident fails without saying for how long.

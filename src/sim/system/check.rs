@@ -1,6 +1,6 @@
 //! Health checks, and how long they take to notice a change.
 
-use crate::sim::engine::{Chance, Law};
+use crate::sim::engine::{Chance, Distribution, Law};
 
 /// A periodic health check.
 #[derive(Clone, Debug)]
@@ -38,5 +38,13 @@ impl CheckSpec {
             (false, true, from_end) => (self.unhealthy, if from_end { self.unhealthy } else { 1 }),
         };
         (chance.phase(key, now) + f64::from(checks) - 1.0) * self.every + f64::from(timeouts) * self.timeout
+    }
+
+    /// A quantile of the time to detect a failure that times out.
+    pub(crate) fn detection_quantile(&self, share: f64) -> f64 {
+        match &self.after {
+            Some(distribution) => Distribution::from(distribution).quantile(share),
+            None => self.until(false, Chance::Expected, 0, 0.0, true) + (share - 0.5) * self.every,
+        }
     }
 }

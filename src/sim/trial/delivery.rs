@@ -107,7 +107,10 @@ impl Trial<'_> {
                 Order::Destroy(component, timing) => self.serve.destroy(component, timing, at, system, health),
                 Order::Relaunch(instance, spot) if health.spot_of(instance, system) == spot => {}
                 Order::Relaunch(instance, spot) => health.replace(instance, spot, at, system),
-                Order::Stop(instance) => health.stop(instance, at, system),
+                Order::Stop(instance) => {
+                    self.crash_loops.note_stop(instance);
+                    health.stop(instance, at, system);
+                }
                 Order::Provision(instance, state) => health.provision(instance, state, at, system),
                 Order::RunOn(guest, host) => health.run_on(guest, host, at, system),
                 Order::Maintenance(instance, state) => health.work(instance, state, at, system),

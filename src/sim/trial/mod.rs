@@ -8,6 +8,7 @@ macro_rules! stages {
     };
 }
 
+mod crash_loop;
 mod delivery;
 mod options;
 
@@ -23,6 +24,7 @@ use super::storage::DataStage;
 use super::system::{Component, NodeSet, Service, System, Who};
 use super::traffic::{Lacks, Stages, Traffic, Window};
 use super::watch::Watch;
+use crash_loop::CrashLoops;
 pub use options::{ScriptAction, TrialOptions};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -61,6 +63,7 @@ pub struct Trial<'s> {
     /// Whether `project` runs after each instant.
     is_projected: bool,
     pub(crate) events: EventCount,
+    pub(crate) crash_loops: CrashLoops,
     /// The start of the last trial, if the next one may begin from it.
     settled: Option<Arc<Settled>>,
     has_started: bool,
@@ -88,6 +91,7 @@ impl<'s> Trial<'s> {
             autoscaling: Autoscaling::default(),
             is_projected: false,
             events: EventCount::default(),
+            crash_loops: CrashLoops::default(),
             settled: None,
             has_started: false,
         }
@@ -108,6 +112,7 @@ impl<'s> Trial<'s> {
             autoscaling,
             is_projected,
             events,
+            crash_loops,
             settled: _,
             has_started: _,
         } = source;
@@ -123,6 +128,7 @@ impl<'s> Trial<'s> {
         self.people.clone_from(people);
         self.autoscaling.clone_from(autoscaling);
         self.events.clone_from(events);
+        self.crash_loops.clone_from(crash_loops);
     }
 
     /// Whether all events of this instant are results of health checks, and no ramp is under way.
@@ -215,6 +221,9 @@ impl<'s> Trial<'s> {
             if !self.at.ramps.active.is_empty() {
                 self.traffic.schedule_ramps(&mut self.at, self.system, &stages!(self));
             }
+            if self.crash_loops.is_possible() {
+                self.follow_crashes(until);
+            }
             observer.after(self);
             if let Some(service) = self.lead.stalled(self.system).find(|&service| !self.is_attended(service)) {
                 return Err(vec![service]);
@@ -259,9 +268,11 @@ impl<'s> Trial<'s> {
         at.events.clear();
         at.calls.clear();
         at.admissions_until = f64::NEG_INFINITY;
+        at.checks_until = f64::NEG_INFINITY;
         at.attempts.reset(options.chance, !options.failures);
         at.ramps.reset();
         self.events = EventCount::default();
+        self.crash_loops = CrashLoops::default();
         at.now = options.start;
         at.chance = options.chance;
         at.story = options.story.then(Vec::new);

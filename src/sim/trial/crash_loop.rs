@@ -1,0 +1,268 @@
+//! Recognizes a crash loop whose cycles change nothing, and skips them up to the next event from outside.
+//!
+//! An instant is *idle* if it has only timers of recoveries and health checks, and leaves everything as it was: each
+//! instance that came up has crashed again at once. Observers see the same state after each one, so they lose nothing
+//! if the timers of the crashed instances are postponed by whole cycles. The last cycles are simulated again.
+//!
+//! A loop in which instances stay up for a while is simulated in full, because any of its cycles may be the last.
+
+use super::Trial;
+use crate::event::EventKind;
+use crate::sim::engine::{Chance, Distribution, Law, mix, on_grid};
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::{Instance, Service, Spot, System, View};
+use std::collections::BTreeMap;
+
+/// An instance that has crashed so many times is in a loop.
+const CYCLES: u32 = 4;
+/// For the loops of several services, whose restarts may coincide only now and then.
+const JOINT_CYCLES: u32 = 32;
+/// The cycles before the next event from outside that are simulated. They start the health checks again.
+const LAST_CYCLES: f64 = 2.0;
+/// A time that a distribution exceeds with this probability counts as its bound.
+const TAIL: f64 = 1e-12;
+/// Amounts that differ by less than this fraction are equal.
+const ROUNDING: f64 = 1e-9;
+/// Keys the random numbers for the phase at which a loop goes on.
+const PHASE_STREAM: u64 = 0x4C4F_4F50;
+
+#[derive(Clone, Default)]
+pub(crate) struct CrashLoops {
+    /// The instances that were ordered to stop in this instant.
+    stopped: Vec<Instance>,
+    /// How often each instance has crashed from overload in this trial.
+    crashes: BTreeMap<Instance, u32>,
+    streak: Option<Streak>,
+}
+
+/// A crash, and the idle instants that have followed it.
+#[derive(Clone)]
+struct Streak {
+    /// See `Trial::loop_state`.
+    state: Vec<f64>,
+    /// Those in the idle instants.
+    crashes: BTreeMap<Instance, u32>,
+    /// In seconds. A health check that is due later was started by an idle instant.
+    earlier_checks_until: f64,
+}
+
+impl CrashLoops {
+    pub(super) fn note_stop(&mut self, instance: Instance) {
+        self.stopped.push(instance);
+    }
+
+    /// Whether this instant may begin, continue or end a streak.
+    #[inline]
+    pub(super) fn is_possible(&self) -> bool {
+        !self.stopped.is_empty() || self.streak.is_some()
+    }
+
+    /// The services that have been in a loop, whether it was skipped or not.
+    pub fn services(&self, system: &System) -> Vec<Service> {
+        let looping = self.crashes.iter().filter(|(_, crashes)| **crashes >= CYCLES);
+        let mut services: Vec<Service> = looping.map(|(&instance, _)| system.service_of(instance)).collect();
+        services.dedup();
+        services
+    }
+}
+
+impl Streak {
+    fn has_state(&self, state: &[f64]) -> bool {
+        self.state.iter().zip(state).all(|(before, now)| (before - now).abs() <= ROUNDING * before.abs().max(1.0))
+    }
+
+    /// Whether it has shown that its cycles repeat.
+    fn is_long(&self, now: f64, system: &System) -> bool {
+        let (Some(&first), Some(&last)) = (self.crashes.keys().next(), self.crashes.keys().next_back()) else {
+            return false;
+        };
+        let cycles = if system.service_of(first) == system.service_of(last) { CYCLES } else { JOINT_CYCLES };
+        now > self.earlier_checks_until && self.crashes.values().all(|&crashes| crashes >= cycles)
+    }
+}
+
+impl Trial<'_> {
+    /// Ends an instant with or after a crash. Nothing is skipped beyond `until`, where the caller may intervene.
+    #[cold]
+    pub(super) fn follow_crashes(&mut self, until: f64) {
+        let system = self.system;
+        let mut crashed = std::mem::take(&mut self.crash_loops.stopped);
+        // A spare that does not start is stopped too.
+        crashed.retain(|&instance| self.traffic.crashes().any(|(service, _)| service == system.service_of(instance)));
+        for &instance in &crashed {
+            *self.crash_loops.crashes.entry(instance).or_default() += 1;
+        }
+
+        let state = self.loop_state();
+        let streak = self.crash_loops.streak.take();
+        let Some(mut streak) = streak.filter(|streak| self.may_be_idle() && streak.has_state(&state)) else {
+            let streak = Streak { state, crashes: BTreeMap::new(), earlier_checks_until: self.at.checks_until };
+            self.crash_loops.streak = (!crashed.is_empty()).then_some(streak);
+            return;
+        };
+        for &instance in &crashed {
+            *streak.crashes.entry(instance).or_default() += 1;
+        }
+        if streak.is_long(self.at.now, system) {
+            self.skip_cycles(streak.crashes.into_keys(), until.min(self.traffic.next_demand_step()));
+        } else {
+            self.crash_loops.streak = Some(streak);
+        }
+    }
+
+    /// What an idle instant leaves as it was: the users of each flow, what is up and healthy, and the attempts so far.
+    fn loop_state(&self) -> Vec<f64> {
+        let system = self.system;
+        let mut state: Vec<f64> = self.traffic.users_by_flow().flatten().collect();
+        state.extend((0..system.spots.len() as Spot).map(|spot| f64::from(self.health.up_at(spot))));
+        state.extend((0..system.graph.views.len() as View).map(|view| f64::from(self.watch.checks.healthy(view))));
+        state.push(self.at.attempts.count() as f64);
+        state
+    }
+
+    fn may_be_idle(&self) -> bool {
+        self.due.iter().all(|&event| recovering(event).is_some() || is_check(event, self.system))
+            && self.health.changed().iter().all(|&instance| !self.health.up(instance))
+            && self.serve.updates().is_empty()
+            && !self.traffic.flows()
+            && self.at.ramps.active.is_empty()
+    }
+
+    /// Postpones the next recovery of each of these instances, unless too little time is left or a check could end.
+    fn skip_cycles(&mut self, instances: impl Iterator<Item = Instance>, until: f64) {
+        let system = self.system;
+        let cycles: BTreeMap<Instance, Cycle> =
+            instances.map(|instance| (instance, Cycle::of(instance, &self.at, system))).collect();
+        if self.at.chance != Chance::Expected && self.may_be_detected(&cycles) {
+            return;
+        }
+        let events = self.at.calendar.events();
+        let Some(skips) = plan(&cycles, &events, until, &self.at, system) else { return };
+
+        self.at.calendar.clear();
+        for (time, event) in events.into_iter().filter(|&(_, event)| !is_check(event, system)) {
+            let skip = recovering(event).and_then(|instance| skips.get(&instance));
+            self.at.calendar.push(time + skip.map_or(0.0, |skip| skip.seconds), event);
+        }
+        self.health.postpone_recoveries(|instance| skips.get(&instance).map(|skip| skip.seconds));
+        // A restart would have canceled each of these.
+        self.watch.checks.cancel_detections();
+        self.watch.entries.cancel_detections();
+        self.traffic.cancel_detections();
+
+        let mut logged = None;
+        for (&instance, &Skip { cycles, seconds }) in &skips {
+            let service = system.service_of(instance);
+            if logged.replace(service) != Some(service) {
+                let kind = EventKind::CrashLoop { cycles: cycles as u64, duration: seconds };
+                self.at.log_event(|| kind.of(system.service_subject(service)));
+            }
+        }
+    }
+
+    /// Whether, with random times, a health check that is under way could end before the restart that cancels it.
+    fn may_be_detected(&self, cycles: &BTreeMap<Instance, Cycle>) -> bool {
+        let system = self.system;
+        let longest_cycle = cycles.values().map(Cycle::longest).fold(0.0, f64::max);
+        let of_instances = self.watch.checks.detecting(system);
+        let mut checks = of_instances.chain(self.watch.entries.detecting(system)).chain(self.traffic.detecting(system));
+        checks.any(|check| check.detection_quantile(TAIL) <= longest_cycle)
+    }
+}
+
+/// The instance whose next step toward being up is this event.
+fn recovering(event: Event) -> Option<Instance> {
+    match event {
+        Event::RecoveryTimer(instance) | Event::Repaired(instance) | Event::Started(instance) => Some(instance),
+        _ => None,
+    }
+}
+
+/// Whether it is the timer of a health check on an instance, an entry or a whole pool.
+fn is_check(event: Event, system: &System) -> bool {
+    match event {
+        Event::HealthCheck(_) | Event::EntryCheck(_) => true,
+        Event::PrimaryDiscovered(service) => {
+            let spec = &system.services[service as usize];
+            spec.partitions.is_empty() && spec.check.is_some()
+        }
+        _ => false,
+    }
+}
+
+/// What is left out of the loop of one instance.
+#[derive(Clone, Copy)]
+struct Skip {
+    cycles: f64,
+    seconds: f64,
+}
+
+/// None if some instance has too few cycles left before `until`, or before the first of the `events` from outside.
+fn plan(
+    cycles: &BTreeMap<Instance, Cycle>,
+    events: &[(f64, Event)],
+    until: f64,
+    at: &Moment,
+    system: &System,
+) -> Option<BTreeMap<Instance, Skip>> {
+    let mut end = until;
+    let mut timers: BTreeMap<Instance, f64> = BTreeMap::new();
+    for &(time, event) in events.iter().filter(|&&(_, event)| !is_check(event, system)) {
+        let earliest = match recovering(event).filter(|instance| cycles.contains_key(instance)) {
+            Some(instance) => timers.entry(instance).or_insert(time),
+            None => &mut end,
+        };
+        *earliest = earliest.min(time);
+    }
+
+    let mut skips = BTreeMap::new();
+    for (&instance, cycle) in cycles {
+        let count = ((end - timers.get(&instance)?) / cycle.mean()).floor() - LAST_CYCLES;
+        if !count.is_finite() || count < f64::from(CYCLES) {
+            return None;
+        }
+        let drift = cycle.drift(count, system.key_of(instance) ^ PHASE_STREAM, at);
+        skips.insert(instance, Skip { cycles: count, seconds: count * cycle.mean() + drift });
+    }
+    Some(skips)
+}
+
+/// The time from one crash of an instance to the next.
+struct Cycle {
+    /// Of its restart, replacement and repair, the one that is fastest on average.
+    recovery: Law,
+    start: Law,
+    /// The probability that one of the others comes first.
+    early_share: f64,
+}
+
+impl Cycle {
+    fn of(instance: Instance, at: &Moment, system: &System) -> Self {
+        let mut recoveries = system.recoveries_from_crash(instance, at.has_mean_repairs);
+        recoveries.sort_by(|a, b| a.mean().total_cmp(&b.mean()));
+        let recovery = recoveries.first().copied().unwrap_or(Law::Fixed(f64::INFINITY));
+        let is_earlier = |other: &Law| 1.0 - Distribution::from(other).survival(recovery.mean());
+        let early_share = recoveries.iter().skip(1).map(is_earlier).fold(0.0, f64::max);
+        Self { recovery, start: *system.start_of(instance), early_share }
+    }
+
+    fn mean(&self) -> f64 {
+        on_grid(self.recovery.mean()) + on_grid(self.start.mean())
+    }
+
+    fn longest(&self) -> f64 {
+        [self.recovery, self.start].iter().map(|law| Distribution::from(law).quantile(1.0 - TAIL)).sum()
+    }
+
+    /// By how much so many cycles move the phase, in seconds. It ends the lockstep of instances that crashed together.
+    fn drift(&self, count: f64, key: u64, at: &Moment) -> f64 {
+        let is_ever_early = at.chance.phase(key, at.now) >= (1.0 - self.early_share).powf(count);
+        if at.chance != Chance::Expected && is_ever_early {
+            return on_grid(at.chance.phase(mix(key), at.now) * self.mean());
+        }
+        // One deviation, scaled to the variance of the sum of all.
+        let deviation = |law: &Law, key| at.sample(law, key) - law.mean();
+        let one = deviation(&self.recovery, mix(key ^ 1)) + deviation(&self.start, mix(key ^ 2));
+        on_grid((count.sqrt() * one) % self.mean())
+    }
+}
