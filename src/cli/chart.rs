@@ -47,7 +47,9 @@ impl Chart {
             self.output.iter().map(|path| Ok((format(path)?, Output::new(Some(path), &[&self.file], self.overwrite)?)));
         let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
         let bytes = read(&self.file)?;
-        let (report, end) = match saved_result(&self.file, &bytes)? {
+        let saved = saved_result(&self.file, &bytes)?;
+        let or_limit = if saved.is_some() { Failure::or_saved_limit } else { Failure::or_limit };
+        let (report, end) = match saved {
             Some(_) if self.selection.variant.is_some() || !self.selection.settings.is_empty() => {
                 return Err(Failure::usage("`-P` and `--variant` cannot change a saved result: name its scenario"));
             }
@@ -61,7 +63,9 @@ impl Chart {
         let kind = self.chart.unwrap_or(Kind::default_for(&report));
         for (format, output) in outputs {
             let chart = chart::Chart::new(&report, format).title(self.title.as_deref()).of(self.of.as_deref());
-            output.write_result(&report, &kind.draw(chart, self.when.as_deref(), self.full)?)?;
+            let when = self.when.as_deref();
+            let picture = kind.draw(chart, when, self.full).map_err(|failure| or_limit(failure, &report, when))?;
+            output.write_result(&report, &picture)?;
         }
         Ok(end)
     }

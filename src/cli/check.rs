@@ -1,6 +1,6 @@
 use super::end::{End, Failure};
 use super::input::read;
-use super::output::{Output, say};
+use super::output::Output;
 use clap::{Args, ValueEnum};
 use hadr::phrase::plural;
 use hadr::scenario::Problems;
@@ -34,7 +34,7 @@ impl Check {
             let bytes = match read(file) {
                 Ok(bytes) => bytes,
                 Err(failure) => {
-                    say(&failure.render(false));
+                    failure.say(false);
                     end = failure.end;
                     continue;
                 }

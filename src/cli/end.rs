@@ -1,8 +1,9 @@
 //! Exit codes, and the errors that end a command.
 
+use super::output::say;
 use hadr::results::{Capacity, Held, Optimization, Report};
 use hadr::scenario::Problems;
-use hadr::{Analysis, Error};
+use hadr::{Analysis, Error, view};
 use std::process::ExitCode;
 
 /// The exit code of the program. `CODES` explains each value.
@@ -43,6 +44,8 @@ pub struct Failure {
 pub enum Reason {
     Message(String),
     Scenario(Box<Problems>),
+    /// The limit that a study has exceeded, whose message is printed already.
+    Limit,
 }
 
 impl From<Error> for Failure {
@@ -65,7 +68,35 @@ impl Failure {
         match &self.reason {
             Reason::Message(message) => format!("error: {message}"),
             Reason::Scenario(problems) => problems.render(color),
+            Reason::Limit => "error: a trial exceeds a limit".into(),
         }
+    }
+
+    /// Prints the error, unless that has been done.
+    pub fn say(&self, color: bool) {
+        if !matches!(self.reason, Reason::Limit) {
+            say(&self.render(color));
+        }
+    }
+
+    /// This error of a view of a report, or else the limit that has kept the study from computing what the view shows.
+    /// `when` is the failure that was asked for.
+    pub fn or_limit(self, report: &Report, when: Option<&str>) -> Self {
+        let is_misnamed = when.is_some() && !report.losses.is_empty() && view::which(report, when).is_err();
+        if report.exceeded_limits.is_empty() || is_misnamed {
+            self
+        } else {
+            Self { end: End::Invalid, reason: Reason::Limit }
+        }
+    }
+
+    /// `or_limit` for a saved result, whose limits no study has announced.
+    pub fn or_saved_limit(self, report: &Report, when: Option<&str>) -> Self {
+        let failure = self.or_limit(report, when);
+        if matches!(failure.reason, Reason::Limit) {
+            say_limits(report);
+        }
+        failure
     }
 
     pub fn usage(reason: impl Into<String>) -> Self {
@@ -75,6 +106,10 @@ impl Failure {
     pub fn input_output(reason: impl Into<String>) -> Self {
         Self { end: End::InputOutput, reason: Reason::Message(reason.into()) }
     }
+}
+
+pub fn say_limits(report: &Report) {
+    report.exceeded_limits.iter().for_each(|message| say(&format!("error: {message}")));
 }
 
 impl End {

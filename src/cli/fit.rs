@@ -125,7 +125,8 @@ impl Fit {
                 #[cfg(feature = "charts")]
                 Content::Chart(format) => {
                     let chart = view::chart::Chart::new(report, format);
-                    output.write(&super::picture::Kind::Backtest.draw(chart, None, false)?)?;
+                    let picture = super::picture::Kind::Backtest.draw(chart, None, false);
+                    output.write(&picture.map_err(|failure| failure.or_limit(report, None))?)?;
                 }
             }
         }

@@ -109,7 +109,7 @@ pub fn main() -> ExitCode {
     interrupt::listen();
     run()
         .unwrap_or_else(|failure| {
-            output::say(&failure.render(output::color(&std::io::stderr())));
+            failure.say(output::color(&std::io::stderr()));
             failure.end
         })
         .into()

@@ -53,8 +53,10 @@ impl Plan {
         let study = || self.sampling.study(&model).without_annual_estimate();
         // Mean times identify the failure. Only that one gets random trials.
         let mut report = analyze(study().trials(0).replay(self.when.as_deref()), &Analysis::Run)?;
-        let when = view::which(&report, self.when.as_deref()).map_err(Failure::usage)?.to_owned();
-        if !report.interrupted {
+        let asked = self.when.as_deref();
+        let when =
+            view::which(&report, asked).map_err(|error| Failure::usage(error).or_limit(&report, asked))?.to_owned();
+        if !report.interrupted && report.exceeded_limits.is_empty() {
             report = analyze(study().only(&when), &Analysis::Run)?;
         }
         for (format, output) in outputs {
@@ -62,7 +64,8 @@ impl Plan {
                 Format::Plan => view::plan(&report, Some(&when), &drill),
                 Format::DrillSheet => view::drill(&report, Some(&when)).map(|sheet| self.csv.encode(sheet)),
             };
-            output.write_result(&report, text.map_err(Failure::usage)?.as_bytes())?;
+            let text = text.map_err(|error| Failure::usage(error).or_limit(&report, None))?;
+            output.write_result(&report, text.as_bytes())?;
         }
         Ok(End::without_verdict(&report))
     }

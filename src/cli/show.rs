@@ -40,7 +40,9 @@ impl Show {
         let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
         let bytes = read(&self.file)?;
         let when = self.when.as_deref();
-        let (end, report) = match saved_result(&self.file, &bytes)? {
+        let saved = saved_result(&self.file, &bytes)?;
+        let or_limit = if saved.is_some() { Failure::or_saved_limit } else { Failure::or_limit };
+        let (end, report) = match saved {
             Some(_) if self.selection.variant.is_some() || !self.selection.settings.is_empty() => {
                 return Err(Failure::usage("`-P` and `--variant` cannot change a saved result: name its scenario"));
             }
@@ -63,7 +65,7 @@ impl Show {
                     view::chart::warning(picture).iter().for_each(|text| say(&format!("warning: {text}")));
                 }),
             };
-            output.write(&content.map_err(|error| Failure::usage(error.to_string()))?)?;
+            output.write(&content.map_err(|error| or_limit(Failure::usage(error.to_string()), &report, when))?)?;
         }
         Ok(end)
     }
@@ -73,7 +75,7 @@ impl Show {
         let model = self.selection.load_one(&self.file, bytes)?;
         let study = || Study::new(&model).threads(self.threads.count()).trials(0).without_annual_estimate();
         let report = analyze(study().replay(self.when.as_deref()), &Analysis::Run)?;
-        if self.when.is_none() || report.interrupted {
+        if self.when.is_none() || report.interrupted || !report.exceeded_limits.is_empty() {
             return Ok(report);
         }
         // The report of a large system does not store the state of every failure.

@@ -1,6 +1,6 @@
 //! Runs studies with a progress bar, warnings and Ctrl-C handling.
 
-use super::end::{End, Failure};
+use super::end::{End, Failure, say_limits};
 use super::input::warn;
 use super::interrupt;
 use super::output::{quoted, say};
@@ -45,7 +45,7 @@ pub fn analyze(study: Study, analysis: &Analysis) -> Result<Report, Failure> {
 }
 
 pub fn warn_unstable(report: &Report) {
-    report.exceeded_limits.iter().for_each(|message| say(&format!("error: {message}")));
+    say_limits(report);
     for what in &report.unsettled {
         say(&format!(
             "warning: do not trust these figures: a trial did not stabilize or stalled without a primary in {what}"

@@ -107,8 +107,10 @@ impl Sinks {
 
     /// A format that fails does not keep the others from being written.
     pub fn write(&self, report: &Report, analysis: &Analysis) -> Result<(), Failure> {
+        let when = if let Screen::Timeline(when) = &self.screen { when.as_deref() } else { None };
         let write = |(format, output): &(Format, Output)| {
-            let bytes = self.render(*format, report, analysis, output.color())?;
+            let bytes =
+                self.render(*format, report, analysis, output.color()).map_err(|own| own.or_limit(report, when))?;
             output.write_result(report, bytes.strip_prefix(self.printed.as_bytes()).unwrap_or(&bytes))
         };
         let written = self.outputs.iter().map(write).collect::<Vec<_>>();
