@@ -1,6 +1,6 @@
 //! Every trial is bounded in events and memory, and large graphs take time in proportion to their size.
 
-use crate::support::{assert_says, baseline, model, run_mean_times};
+use crate::support::{assert_says, baseline, hadr_in, model, run_mean_times, study_mean_times, temp_dir};
 use hadr::results::{Held, Metric, Report};
 use hadr::{Study, view};
 
@@ -32,14 +32,53 @@ fn a_very_long_failure_with_a_demand_profile_is_an_error_at_any_thread_count() {
     assert!(run_mean_times(baseline(&text.replace("000 years", " years"))).exceeded_limits.is_empty());
 }
 
+#[test]
+fn a_limit_gives_one_message_and_exit_code_3_in_every_command() {
+    let text = "
+        hadr: 1
+        services: {api: {instances: 3}}
+        users: {staff: {count: 100, enter: api, demand: {base: 50%, periods: [{hours: 08:00-12:00, level: 100%}]}}}
+        incidents: {long: {crash: api/1, for: 5000 years}}";
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("long.yaml"), text).unwrap();
+    let mut commands =
+        vec!["run long.yaml --timeline long -o - -o long.json", "show long.yaml --when long", "show long.json"];
+    commands.extend(cfg!(feature = "charts").then_some("chart long.json timeline -o long.svg"));
+    for command in commands {
+        let outcome = hadr_in(directory.path(), command).exits(3);
+        assert_eq!(outcome.stderr.matches("error:").count(), 1, "{command}: {}", outcome.stderr);
+        assert_says(&outcome.stderr, &["error: a trial of long exceeds the limit of"]);
+    }
+}
+
+/// A record of every server in each state of the round would exceed the limit on memory.
+#[test]
+fn the_maintenance_of_a_large_pool_is_within_the_limits() {
+    let text = "
+        hadr: 1
+        places: {east: {zones: 3}}
+        services: {web: {instances: 6000, capacity_each: 1000 users}}
+        users: {customers: {count: 3000000, enter: web}}
+        maintenance: {patch: {of: web, every: 1 month, duration: 5 min, max_unavailable: 2}}";
+    let report = study_mean_times(&model(text));
+    assert!(report.exceeded_limits.is_empty());
+    let load = report.redistribution.iter().find(|load| load.when == "maintenance patch").unwrap();
+    let pool = &load.pools[0];
+    assert_eq!([pool.stages.fewest_up, pool.stages.after.unwrap().servers_up], [5998, 6000]);
+    assert!(pool.stages.peak.load_per_server >= 3e6 / 5998.0 - 1e-6);
+    assert_eq!(pool.instances.iter().map(|own| own.stages.before.servers_up).sum::<u32>(), 6000);
+}
+
 /// After two failures, each server that restarts alone is overloaded again. No single failure starts that loop.
+/// Servers are up while they await their check, so no cycle is skipped.
 #[test]
 fn the_failures_remain_if_the_annual_estimate_exceeds_a_limit() {
     let text = "
         hadr: 1
         places: {hall: {failures: {}}}
         services:
-          api: {instances: 3, capacity_each: 70 users, overload: crash, restart: 50 ms, health_check: {noticed_after: 0 s}}
+          api: {instances: 3, capacity_each: 70 users, overload: crash, restart: 50 ms,
+                health_check: {noticed_after: 10 ms, fail_open: false}}
         users: {staff: {count: 100, enter: api}}";
     let report = run(text, 1);
     assert_says(&report.exceeded_limits[0], &["an average year", "api is in a crash loop", "`overload: refuse`"]);

@@ -31,7 +31,7 @@ pub(crate) fn groups(id: Service, trial: &Trial) -> Vec<InstanceGroup> {
     let classes = trial.traffic.pool_load(id, system, &trial.stages()).classes;
     let mut groups: Vec<(InstanceGroup, Vec<Instance>)> = Vec::new();
     for class in classes.iter().filter(|class| class.state != InstanceState::NotProvisioned) {
-        for &instance in &class.instances {
+        for instance in class.instances.iter() {
             let group = describe(instance, class, trial);
             // Copies have names instead of numbers.
             let is_numbered = |instance: &Instance| service.instances.contains(instance);

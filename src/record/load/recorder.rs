@@ -1,8 +1,9 @@
 //! Records the load of every pool, and what users wait for, through one trial.
 
+use crate::ordering::SharedSort;
 use crate::sim::system::graph::PoolId;
-use crate::sim::system::{Kind, KindIs, Service, System};
-use crate::sim::traffic::{ClassLoad, InstanceState, MIN_LEVEL, PoolLoad};
+use crate::sim::system::{Instance, Kind, KindIs, Service, System};
+use crate::sim::traffic::{ClassLoad, InstanceSet, InstanceState, MIN_LEVEL, PoolLoad};
 use crate::sim::{Observer, Phases, Trial, WaitReason};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -87,13 +88,24 @@ impl Recorder {
         match samples.last().cloned() {
             Some((_, last)) if *last == load => {}
             Some((at, last)) if self.now >= 0.0 => {
-                let classes = load.classes.iter().map(|class| size_of_val(class) + size_of_val(&class.instances[..]));
+                let classes = load.classes.iter().map(|class| size_of_val(class) + size_of_val(class.instances.runs()));
                 self.bytes += SAMPLE_BYTES + classes.sum::<usize>() + size_of_val(&load.groups[..]);
                 samples.extend((at < since).then_some((since, last)));
                 samples.push((self.now, Rc::new(load)));
             }
             _ => *samples = vec![(0.0, Rc::new(load))],
         }
+    }
+
+    /// The instances that may not be serving: those that did not in the last sample, and those that have just changed.
+    fn exceptions(&self, pool: PoolId, trial: &Trial) -> Vec<Instance> {
+        let last = self.pools.get(&pool).and_then(|samples| samples.last());
+        let classes = last.iter().flat_map(|(_, load)| &load.classes).filter(|own| own.state != InstanceState::Serving);
+        let mut all: Vec<Instance> = classes.flat_map(|class| class.instances.iter()).collect();
+        all.extend(trial.health.changed().iter().filter(|own| trial.system.graph.pools[pool].instances.contains(own)));
+        all.shared_sort();
+        all.dedup();
+        all
     }
 
     fn record_reason(&mut self, trial: &Trial) {
@@ -119,7 +131,7 @@ impl Observer for Recorder {
         let filling =
             self.pools.iter().filter(|(_, samples)| samples.last().is_some_and(|(_, last)| last.load < last.demand));
         for pool in filling.map(|(&pool, _)| pool).collect::<Vec<_>>() {
-            self.record(pool, since, snapshot(pool.0, trial));
+            self.record(pool, since, snapshot(pool.0, &self.exceptions(pool, trial), trial));
         }
     }
 
@@ -141,7 +153,8 @@ impl Observer for Recorder {
             .chain(system.hosts.keys().copied())
             .filter(|&service| system.services[service as usize].members.is_empty())
         {
-            self.record(PoolId(service), self.now, snapshot(service, trial));
+            let pool = PoolId(service);
+            self.record(pool, self.now, snapshot(service, &self.exceptions(pool, trial), trial));
         }
         let sizes = system.graph.profiled.iter().map(|group| trial.traffic.active_users(group.0, system)).collect();
         if self.now <= 0.0 {
@@ -155,18 +168,18 @@ impl Observer for Recorder {
 }
 
 /// The load of a host is its number of guests.
-fn snapshot(service: Service, trial: &Trial) -> PoolLoad {
+fn snapshot(service: Service, exceptions: &[Instance], trial: &Trial) -> PoolLoad {
     let system = trial.system;
-    let mut pool = trial.traffic.pool_load(service, system, &trial.stages());
+    let mut pool = trial.traffic.pool_load_with(service, exceptions, system, &trial.stages());
     // A profile at zero is simulated with a token demand.
     if pool.groups.iter().all(|&(group, _)| trial.traffic.active_users(group, system) == 0.0) {
         pool.classes.iter_mut().for_each(|class| class.load = 0.0);
     }
     if system.hosts.contains_key(&service) {
-        let mut hosts: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut hosts: BTreeMap<_, InstanceSet> = BTreeMap::new();
         for host in system.services[service as usize].instances.clone() {
             let guests = trial.health.guests_of(host).iter().filter(|&&guest| trial.health.up(guest)).count();
-            hosts.entry((trial.health.up(host), guests, system.slots_of(host))).or_default().push(host);
+            hosts.entry((trial.health.up(host), guests, system.slots_of(host))).or_default().push(host..host + 1);
         }
         let classes = hosts.into_iter().map(|((is_up, guests, slots), instances)| ClassLoad {
             instances,

@@ -4,13 +4,17 @@ use super::recorder::Sample;
 use crate::ordering::SharedSort;
 use crate::results::LoadPoint;
 use crate::sim::system::{Component, Instance, System};
-use crate::sim::traffic::{ClassLoad, InstanceState};
+use crate::sim::traffic::{ClassLoad, InstanceSet, InstanceState};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Loads that differ by less than this fraction are equal.
 pub(super) const ROUNDING: f64 = 1e-6;
 
-/// Instances that are alike in all samples.
+/// Up to so many runs of instances are told apart by their whole history.
+const DETAILED: usize = 100;
+
+/// Instances that are alike.
 pub(super) struct Servers {
     pub instances: Vec<Instance>,
     /// One point for each sample.
@@ -35,35 +39,50 @@ pub(super) fn point<'a>(at: f64, classes: impl Iterator<Item = (&'a ClassLoad, u
     point
 }
 
-/// Leaves out autoscaling slots that are never used.
-pub(super) fn alike(samples: &[Sample]) -> Vec<Servers> {
+/// The instances that are alike in all samples. If those are many groups, as after the maintenance of a large pool, only
+/// the samples with the `reported` indices count. Leaves out autoscaling slots that are never used.
+pub(super) fn alike(samples: &[Sample], reported: &[usize]) -> Vec<Servers> {
+    let mut compared: Vec<&Sample> = samples.iter().collect();
+    let mut runs = undivided_runs(&compared);
+    if runs.len() > DETAILED {
+        compared = reported.iter().map(|&index| &samples[index]).collect();
+        runs = undivided_runs(&compared);
+    }
+
     // By their class in each sample.
-    let mut by_history: BTreeMap<Vec<usize>, Vec<Instance>> = BTreeMap::new();
-    let (_, initial) = &samples[0];
-    for class in &initial.classes {
-        for &instance in &class.instances {
-            let history = samples.iter().map(|(_, load)| class_of(instance, &load.classes)).collect();
-            by_history.entry(history).or_default().push(instance);
-        }
+    let mut by_history: BTreeMap<Vec<usize>, InstanceSet> = BTreeMap::new();
+    for run in runs {
+        let history = compared.iter().map(|(_, load)| class_of(&run, &load.classes)).collect();
+        by_history.entry(history).or_default().push(run);
     }
 
     let mut all = Vec::new();
-    for (history, instances) in by_history {
-        debug_assert!(instances.is_sorted());
+    for instances in by_history.into_values() {
         let mut series = Vec::with_capacity(samples.len());
-        for ((at, load), class) in samples.iter().zip(history) {
-            series.push(point(*at, std::iter::once((&load.classes[class], instances.len()))));
+        for (at, load) in samples {
+            let shares = load.classes.iter().map(|class| (class, class.instances.count_shared(&instances)));
+            series.push(point(*at, shares.filter(|(_, count)| *count > 0)));
         }
         if series.iter().any(|point| point.servers_up > 0) {
-            all.push(Servers { instances, series });
+            all.push(Servers { instances: instances.iter().collect(), series });
         }
     }
     all.shared_sort_by_key(|servers| servers.instances[0]);
     all
 }
 
-fn class_of(instance: Instance, classes: &[ClassLoad]) -> usize {
-    let position = classes.iter().position(|class| class.instances.binary_search(&instance).is_ok());
+/// The longest runs of instances that are in one class in each of these samples.
+fn undivided_runs(samples: &[&Sample]) -> Vec<Range<Instance>> {
+    let classes = samples.iter().flat_map(|(_, load)| &load.classes);
+    let mut ends: Vec<Instance> =
+        classes.flat_map(|class| class.instances.runs()).flat_map(|run| [run.start, run.end]).collect();
+    ends.shared_sort();
+    ends.dedup();
+    ends.windows(2).map(|ends| ends[0]..ends[1]).collect()
+}
+
+fn class_of(run: &Range<Instance>, classes: &[ClassLoad]) -> usize {
+    let position = classes.iter().position(|class| class.instances.count_within(run) > 0);
     position.expect("each instance is in a class")
 }
 

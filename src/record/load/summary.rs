@@ -22,7 +22,9 @@ pub(crate) fn summarize(recorder: &Recorder, failure: &Loss, down: &[(f64, f64)]
 
     let mut pools = Vec::new();
     for (pool, samples) in recorder.changed_pools() {
-        let alike = servers::alike(samples);
+        let times = periods.steps.iter().flatten().copied().chain([0.0, periods.during, f64::INFINITY]);
+        let reported: Vec<usize> = times.map(|time| index_before(samples, time)).collect();
+        let alike = servers::alike(samples, &reported);
         let has_move = moves.iter().any(|moved| moved.pools.contains(&pool));
         if !has_move && !alike.iter().any(|servers| is_affected(servers, recorder)) {
             continue;

@@ -67,7 +67,7 @@ impl ServiceSample {
         let mut class_of = vec![0; all.len()];
         for equal_load in &pool.classes {
             let first = classes.len();
-            for &instance in &equal_load.instances {
+            for instance in equal_load.instances.iter() {
                 let mut class = Class::new(instance, equal_load, all.len() <= HOSTS_NAMED, trial);
                 if is_idle {
                     class.load = 0.0;

@@ -57,30 +57,21 @@ impl Windows {
         context: &Context,
         trial: &mut Trial,
     ) -> Self {
-        let mut tracer = Tracer {
-            candidates,
-            start: case.last_failure(),
-            script: &case.script,
-            is_maintenance: case.loss.sequence.last().is_some_and(|step| step.is_maintenance),
-            before_round: Vec::new(),
-            changed: BTreeSet::new(),
-            subject: Subject::default(),
-            lines: 0,
-            open: None,
-            known: BTreeMap::new(),
-            windows: Self { all: Vec::new(), is_complete: true },
-        };
-
         let end = case.end(&case.script, scenario);
         let options = TrialOptions { story: true, ..TrialOptions::mean_times(&case.script, context.stop) };
-        trial.at.ramps.is_enabled = false;
-        let result = trial.simulate(&options, end, &mut tracer);
-        context.check_result(result, trial, &case.loss.name);
-        // The last state is normal operation, unless a repair is still due.
-        if tracer.windows.is_complete && tracer.open.as_ref().is_some_and(|open| open.state.is_down) {
-            tracer.close(end, false);
-        }
-        tracer.windows
+        let mut trace = |needed| {
+            let mut tracer = Tracer::new(case, candidates, needed);
+            trial.at.ramps.is_enabled = false;
+            let result = trial.simulate(&options, end, &mut tracer);
+            context.check_result(result, trial, &case.loss.name);
+            // The last state is normal operation, unless a repair is still due.
+            if tracer.windows.is_complete && tracer.open.as_ref().is_some_and(|open| open.state.is_down) {
+                tracer.close(end, false);
+            }
+            tracer
+        };
+        let tracer = trace(BTreeSet::new());
+        if tracer.needed.is_empty() { tracer.windows } else { trace(tracer.needed).windows }
     }
 
     /// Also tries the first and the last second of each window, and that before each of these times. An objective needs
@@ -122,7 +113,10 @@ struct Open {
     /// Whether the window before it had a component down.
     follows_outage: bool,
     subject: Subject,
-    candidates: Vec<Candidate>,
+    /// Counts the windows that were opened.
+    number: usize,
+    /// None if it is expected to repeat an earlier window. Listing them takes time in proportion to the system.
+    candidates: Option<Vec<Candidate>>,
 }
 
 struct Tracer<'a> {
@@ -139,10 +133,34 @@ struct Tracer<'a> {
     open: Option<Open>,
     /// The position of each window of a maintenance, by its subject and its rounded length.
     known: BTreeMap<(Subject, u32), usize>,
+    /// The subjects of the windows of a maintenance that were opened.
+    seen: BTreeSet<Subject>,
+    opened: usize,
+    /// The numbers of the windows that have a known subject, but repeat no other. They need a second trace.
+    needed: BTreeSet<usize>,
     windows: Windows,
 }
 
-impl Tracer<'_> {
+impl<'a> Tracer<'a> {
+    fn new(case: &'a Case, candidates: &'a Candidates<'a>, needed: BTreeSet<usize>) -> Self {
+        Self {
+            candidates,
+            start: case.last_failure(),
+            script: &case.script,
+            is_maintenance: case.loss.sequence.last().is_some_and(|step| step.is_maintenance),
+            before_round: Vec::new(),
+            changed: BTreeSet::new(),
+            subject: Subject::default(),
+            lines: 0,
+            open: None,
+            known: BTreeMap::new(),
+            seen: BTreeSet::new(),
+            opened: 0,
+            needed,
+            windows: Windows { all: Vec::new(), is_complete: true },
+        }
+    }
+
     /// Ends the open window. `is_down` is the state after it.
     fn close(&mut self, end: f64, is_down: bool) {
         let Some(open) = self.open.take() else { return };
@@ -169,7 +187,8 @@ impl Tracer<'_> {
         if length > LONG {
             delays.push(roundest(to - 2.0 * margin, to - margin / 2.0));
         }
-        all.push(Window { phase, span: from..to, delays, length, candidates: open.candidates });
+        self.needed.extend(open.candidates.is_none().then_some(open.number));
+        all.push(Window { phase, span: from..to, delays, length, candidates: open.candidates.unwrap_or_default() });
     }
 
     /// `is_down_after` is the state that follows the window.
@@ -213,10 +232,14 @@ impl Tracer<'_> {
             self.subject = Subject { instances: changed.iter().map(describe).collect(), windows: 0 };
         }
 
-        let candidates = self.candidates.all(&self.changed, trial);
+        self.opened += 1;
+        let number = self.opened;
+        let is_new = !self.is_maintenance || self.seen.insert(self.subject.clone()) || self.needed.contains(&number);
+        let candidates = is_new.then(|| self.candidates.all(&self.changed, trial));
         let follows_outage = match &self.open {
             None => {
                 debug_assert!(self.windows.all.is_empty());
+                let candidates = candidates.as_ref().expect("the first window is new");
                 let mut at_once = std::mem::take(&mut self.before_round);
                 at_once.retain(|own| candidates.iter().all(|other| other.key() != own.key()));
                 at_once.splice(..0, candidates.iter().copied());
@@ -231,7 +254,7 @@ impl Tracer<'_> {
                 was_down
             }
         };
-        self.open = Some(Open { start: now, state, follows_outage, subject: self.subject.clone(), candidates });
+        self.open = Some(Open { start: now, state, follows_outage, subject: self.subject.clone(), number, candidates });
     }
 }
 

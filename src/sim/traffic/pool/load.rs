@@ -1,11 +1,12 @@
 //! Load per pool, per class and per instance, derived from the sessions.
 
 use super::sign_in::resolution;
-use super::{Cell, Pools};
-use crate::sim::system::graph::{FlowId, Graph, PoolId, PoolSpec};
+use super::{Cell, InstanceSet, Pools};
+use crate::sim::system::graph::{FlowId, Graph, PoolId, PoolSpec, ViewId, ViewSpec};
 use crate::sim::system::{Instance, Kind};
 use crate::sim::traffic::context::Context;
 use crate::sim::traffic::view::Views;
+use std::ops::Range;
 
 /// Loads that differ by less than this fraction are equal.
 const ROUNDING: f64 = 1e-9;
@@ -26,7 +27,7 @@ pub(crate) struct PoolLoad {
 /// Instances with the same state, load and capacity.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ClassLoad {
-    pub instances: Vec<Instance>,
+    pub instances: InstanceSet,
     pub state: InstanceState,
     /// Per instance.
     pub load: f64,
@@ -77,25 +78,76 @@ impl Pools {
 
     /// Each instance with its load in users, or None if it serves no view.
     fn instance_loads(&self, id: PoolId, views: &Views, cx: &Context) -> Vec<(Instance, Option<f64>)> {
+        self.loads_of(id, cx.graph.pools[id].instances.clone(), views, cx)
+    }
+
+    /// `instance_loads` for some instances.
+    fn loads_of(
+        &self,
+        id: PoolId,
+        instances: impl Iterator<Item = Instance>,
+        views: &Views,
+        cx: &Context,
+    ) -> Vec<(Instance, Option<f64>)> {
         let pool = &cx.graph.pools[id];
-        let mut loads: Vec<_> = pool.instances.clone().map(|instance| (instance, None)).collect();
-        let classes: Vec<usize> = pool.instances.clone().map(|instance| cx.class_of(id, instance)).collect();
-        let mut by_class = vec![0.0; pool.classes.len()];
+        let mut loads: Vec<_> = instances.map(|instance| (instance, None)).collect();
+        let classes: Vec<usize> = loads.iter().map(|&(instance, _)| cx.class_of(id, instance)).collect();
+        let mut by_class = Vec::with_capacity(pool.classes.len());
         for (view, spec) in pool.views.iter().zip(&cx.graph.views[pool.views]) {
-            for (class, (load, target)) in by_class.iter_mut().zip(&views.targets[spec.targets]).enumerate() {
-                let of_flow =
-                    |flow: FlowId| self.cells[cx.graph.flows[flow].cells.at(class)].sessions * self.flows[flow].weight;
-                *load = spec.flows.iter().map(of_flow).sum::<f64>() / f64::from(target.serving.max(1));
-            }
-            let targets = &views.targets[spec.targets];
-            let open = cx.watch.checks.open_instances(view.0, cx.system);
-            for (((_, load), &class), is_open) in loads.iter_mut().zip(&classes).zip(open) {
-                if targets[class].serving > 0 && (pool.per_instance || is_open) {
-                    *load.get_or_insert(0.0) += by_class[class];
+            by_class.clear();
+            by_class.extend(self.loads_by_class(spec, views, cx.graph));
+            for ((instance, load), &class) in loads.iter_mut().zip(&classes) {
+                if spec.instances.contains(instance)
+                    && let Some(own) = by_class[class]
+                    && (pool.per_instance || cx.watch.checks.is_open(view.0, *instance, cx.system))
+                {
+                    *load.get_or_insert(0.0) += own;
                 }
             }
         }
         loads
+    }
+
+    /// The users that a view puts on an instance of each class; none if no instance of the class serves it.
+    fn loads_by_class(&self, view: &ViewSpec, views: &Views, graph: &Graph) -> impl Iterator<Item = Option<f64>> {
+        views.targets[view.targets].iter().enumerate().map(move |(class, target)| {
+            let of_flow =
+                |flow: FlowId| self.cells[graph.flows[flow].cells.at(class)].sessions * self.flows[flow].weight;
+            (target.serving > 0).then(|| view.flows.iter().map(of_flow).sum::<f64>() / f64::from(target.serving))
+        })
+    }
+
+    /// Divides a pool into runs of instances with the same state and load. Each of the `exceptions` is one.
+    fn alike_runs(&self, id: PoolId, exceptions: &[Instance], views: &Views, cx: &Context) -> Vec<Range<Instance>> {
+        let pool = &cx.graph.pools[id];
+        let is_even = |view| self.is_even(view, exceptions, views, cx);
+        if pool.per_instance || pool.views.iter().next().is_none() || !pool.views.iter().all(is_even) {
+            return pool.instances.clone().map(|instance| instance..instance + 1).collect();
+        }
+        let mut runs = Vec::new();
+        let mut start = pool.instances.start;
+        for &exception in exceptions {
+            runs.extend([start..exception, exception..exception + 1]);
+            start = exception + 1;
+        }
+        runs.push(start..pool.instances.end);
+        runs.retain(|run| !run.is_empty());
+        runs
+    }
+
+    /// Whether all instances but the `exceptions` serve a view, with the same load.
+    fn is_even(&self, view: ViewId, exceptions: &[Instance], views: &Views, cx: &Context) -> bool {
+        let spec = &cx.graph.views[view];
+        let checks = &cx.watch.checks;
+        if spec.instances != cx.graph.pools[spec.pool].instances {
+            return false;
+        }
+        let closed = exceptions.iter().filter(|&&instance| !checks.is_open(view.0, instance, cx.system)).count();
+        let serving: u32 = views.targets[spec.targets].iter().map(|target| target.serving).sum();
+        let mut loads = self.loads_by_class(spec, views, cx.graph).flatten();
+        serving == checks.open(view.0)
+            && serving as usize + closed == spec.instances.len()
+            && loads.next().is_some_and(|first| loads.all(|load| (load - first).abs() <= first * ROUNDING))
     }
 
     /// The highest load per unit of instance size, in users.
@@ -123,11 +175,14 @@ impl Pools {
         loads.filter_map(|(instance, load)| (load? > limit(cx.class_of(id, instance))).then_some(instance)).collect()
     }
 
-    pub fn snapshot(&self, id: PoolId, views: &Views, cx: &Context) -> PoolLoad {
+    /// See `Traffic::pool_load_with` for the `exceptions`.
+    pub fn snapshot(&self, id: PoolId, exceptions: &[Instance], views: &Views, cx: &Context) -> PoolLoad {
         let pool = &cx.graph.pools[id];
         let unit = cx.system.load(id.0, 1.0);
         let mut classes: Vec<ClassLoad> = Vec::new();
-        for (instance, load) in self.instance_loads(id, views, cx) {
+        let runs = self.alike_runs(id, exceptions, views, cx);
+        let loads = self.loads_of(id, runs.iter().map(|run| run.start), views, cx);
+        for (run, (instance, load)) in runs.into_iter().zip(loads) {
             let state = match cx.health.up(instance) {
                 true if load.is_some() => InstanceState::Serving,
                 true => InstanceState::Idle,
@@ -140,8 +195,8 @@ impl Pools {
                 class.state == state && class.capacity == capacity && (class.load - load).abs() <= load * ROUNDING
             };
             match classes.iter_mut().find(is_equal) {
-                Some(class) => class.instances.push(instance),
-                None => classes.push(ClassLoad { instances: vec![instance], state, load, capacity }),
+                Some(class) => class.instances.push(run),
+                None => classes.push(ClassLoad { instances: run.into(), state, load, capacity }),
             }
         }
         let flows = cx.graph.flows[pool.flows].iter().zip(&self.flows[pool.flows]);
