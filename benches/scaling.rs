@@ -7,7 +7,7 @@
 
 mod support;
 
-use hadr::{Error, Model, Study};
+use hadr::{Error, Model, Report, Study};
 use std::process::ExitCode;
 use support::cpu_seconds;
 
@@ -16,16 +16,29 @@ struct Axis {
     usual: u32,
     /// The scenario of a size, without its first line.
     scenario: fn(u32) -> String,
+    analysis: Analysis,
 }
 
-const SWEEP: &str = "sweep values";
-const AXES: [Axis; 6] = [
-    Axis { name: "services", usual: 20, scenario: services },
-    Axis { name: "sites", usual: 3, scenario: sites },
-    Axis { name: "servers", usual: 30, scenario: servers },
-    Axis { name: "partitions", usual: 100, scenario: partitions },
-    Axis { name: "user groups", usual: 5, scenario: user_groups },
-    Axis { name: SWEEP, usual: 5, scenario: |_| servers(6) },
+#[derive(Clone, Copy)]
+enum Analysis {
+    Run,
+    /// Of as many values as the size.
+    Sweep,
+    Stress,
+    Capacity,
+}
+
+const AXES: [Axis; 10] = [
+    Axis { name: "services", usual: 20, scenario: services, analysis: Analysis::Run },
+    Axis { name: "sites", usual: 3, scenario: sites, analysis: Analysis::Run },
+    Axis { name: "servers", usual: 30, scenario: servers, analysis: Analysis::Run },
+    Axis { name: "partitions", usual: 100, scenario: partitions, analysis: Analysis::Run },
+    Axis { name: "user groups", usual: 5, scenario: user_groups, analysis: Analysis::Run },
+    Axis { name: "sweep values", usual: 5, scenario: |_| servers(6), analysis: Analysis::Sweep },
+    Axis { name: "restarts per minute in a crash loop", usual: 6, scenario: crash_loop, analysis: Analysis::Run },
+    Axis { name: "maintained servers, stress", usual: 400, scenario: fleet, analysis: Analysis::Stress },
+    Axis { name: "maintained servers, capacity", usual: 400, scenario: fleet, analysis: Analysis::Capacity },
+    Axis { name: "servers with pairs, capacity", usual: 6, scenario: judged_pairs, analysis: Analysis::Capacity },
 ];
 const ZONES: &str = "places: {east: {zones: 3}}\n";
 const USERS: &str = "users: {all: {count: 1000, enter: web}}\n";
@@ -53,10 +66,13 @@ fn run(axis: &Axis, size: u32) -> Result<(f64, f64), Error> {
     let start = cpu_seconds();
     let model = Model::parse("model.yaml", format!("hadr: 1\n{}", (axis.scenario)(size)))?;
     let study = Study::new(&model).threads(1);
-    let (report, designs) = match axis.name {
-        SWEEP => (study.sweep("users.all.count", (1..=size).map(|value| 100 * value))?, size),
-        _ => (study.run()?, 1),
+    let (report, designs): (Report, u32) = match axis.analysis {
+        Analysis::Run => (study.run()?, 1),
+        Analysis::Sweep => (study.sweep("users.all.count", (1..=size).map(|value| 100 * value))?, size),
+        Analysis::Stress => (study.stress()?, 1),
+        Analysis::Capacity => (study.capacity(0.2, 3)?, 1),
     };
+    assert!(report.exceeded_limits.is_empty(), "{:?}", report.exceeded_limits);
     Ok((cpu_seconds() - start, f64::from(designs) * report.losses.len() as f64))
 }
 
@@ -89,4 +105,29 @@ fn partitions(count: u32) -> String {
 fn user_groups(count: u32) -> String {
     let groups: String = (0..count).map(|number| format!("  group-{number}: {{count: 100, enter: web}}\n")).collect();
     servers(6).replace(USERS, &format!("users:\n{groups}"))
+}
+
+/// Three of its four servers are too few.
+fn crash_loop(restarts_per_minute: u32) -> String {
+    let restart = 60.0 / f64::from(restarts_per_minute);
+    format!(
+        "{USERS}services: {{web: {{instances: 4, capacity_each: 300 users, overload: crash, restart: {restart} s}}}}"
+    )
+}
+
+/// A pool at half its capacity.
+fn half_used(count: u32) -> String {
+    let users = 500 * count;
+    format!(
+        "services: {{web: {{instances: {count}, capacity_each: 1000 users}}}}\n\
+         users: {{all: {{count: {users}, enter: web}}}}\n"
+    )
+}
+
+fn fleet(count: u32) -> String {
+    half_used(count) + "maintenance: {patch: {of: web, every: 1 month, duration: 5 min}}"
+}
+
+fn judged_pairs(count: u32) -> String {
+    half_used(count) + ZONES + "objectives: {n2: {utilization: {at_most: 90%, after: zone, then: instance}}}"
 }

@@ -206,6 +206,50 @@ fn the_result_is_the_same_at_any_thread_count_and_reads_back() {
 }
 
 #[test]
+fn shards_divide_the_search_and_merge_to_the_same_bytes() {
+    use hadr::{Analysis, Error, Event, Shard};
+    use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+    let model = model(&two_sites("objectives: {n2: {rto: {at_most: 1 h, after: instance, then: instance}}}"));
+    let alone = view::json(&Study::new(&model).trials(0).threads(1).stress().unwrap());
+    let directory = crate::support::temp_dir();
+    let saved = AtomicU64::new(0);
+    let count = |event: Event| {
+        if let Event::Saved { computed, .. } = event {
+            saved.store(computed, Relaxed);
+        }
+    };
+    let study = || Study::new(&model).trials(0).threads(2).on_event(count);
+    for index in [2, 0, 1] {
+        assert!(index == 2 || matches!(study().merge(directory.path()), Err(Error::Incomplete { .. })));
+        study().run_shard(&Analysis::Stress, directory.path(), Shard::new(index, 3).unwrap(), 1).unwrap();
+        assert!(saved.load(Relaxed) > 0, "shard {index} has no work");
+    }
+    assert!(view::json(&study().merge(directory.path()).unwrap().report) == alone);
+    assert!(view::json(&study().work_dir(directory.path()).stress().unwrap()) == alone);
+    assert_eq!(saved.load(Relaxed), 0);
+}
+
+/// The sizes follow from the servers that remain after the largest zone and one more server have failed.
+#[test]
+fn capacity_finds_the_fewest_servers_for_an_objective_on_pairs() {
+    let text = "
+        hadr: 1
+        places: {east: {zones: 3}}
+        services: {web: {instances: 6, capacity_each: 100 users}}
+        users: {staff: {count: 250, enter: web}}
+        objectives: {n2: {utilization: {at_most: 100%, after: zone, then: instance}}}";
+    let capacity = Study::new(&model(text)).trials(0).capacity(0.5, 3).unwrap().capacity.unwrap();
+    let fewest = |year| {
+        let remaining = |servers: &u32| f64::from(servers - servers.div_ceil(3) - 1);
+        (6..).find(|servers| 100.0 * remaining(servers) >= 250.0 * 1.5_f64.powi(year)).unwrap()
+    };
+    let web = &capacity.pools[0];
+    assert_eq!(web.plan.iter().map(|size| size.instances).collect::<Vec<_>>(), [0, 1, 2, 3].map(fewest));
+    assert!((web.headroom.as_ref().unwrap().margin.unwrap() - 0.2).abs() < 1e-4);
+}
+
+#[test]
 fn a_design_without_instances_has_no_pairs() {
     for text in ["{hadr: 1, services: {}}", "{hadr: 1, places: [a, b]}"] {
         let stress = search(text);

@@ -60,6 +60,7 @@ fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler
         on_progress: &|_| {},
         unsettled: Default::default(),
         exceeded_limit: Default::default(),
+        crash_loops: Default::default(),
     };
     let window = Window { from: YEAR / 100.0, to: YEAR / 10.0 };
     let classes = Classes::new(&system, window.to);

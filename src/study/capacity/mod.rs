@@ -19,7 +19,7 @@ use crate::scenario::{Design, Setting};
 use crate::sim::system::System;
 use plan::{Plan, Planner};
 use probe::{Demand, Gauge, Probe};
-use reading::Reading;
+use reading::{Accuracy, Reading};
 use root::{Crossing, Shape, is_over};
 use sizes::{Derive, Pool, Pools};
 use std::collections::BTreeMap;
@@ -143,10 +143,10 @@ impl<'a> CapacityStudy<'a> {
     }
 
     fn headroom(&self, gauge: Gauge<'a>) -> Step<Headroom> {
-        let at_factor = |factor| self.ratio(gauge, (factor, 0.0));
+        let at_factor = |factor, accuracy| self.ratio(gauge, (factor, 0.0), accuracy);
         let crossing = root::crossing(&at_factor, 1.0 + self.result.max_margin, self.probe.shape(gauge))?;
         let month = self.month_of_limit(gauge, crossing.as_ref())?;
-        let today = self.read(gauge, TODAY)?;
+        let today = self.read(gauge, TODAY, Accuracy::Exact)?;
 
         // The failure that first exceeds the limit need not be today's worst.
         let mut when = today.when;
@@ -154,7 +154,7 @@ impl<'a> CapacityStudy<'a> {
             && crossing.above > 1.0
             && !matches!(gauge, Gauge::Slots(_))
         {
-            when = self.read(gauge, (crossing.above, 0.0))?.when.or(when);
+            when = self.read(gauge, (crossing.above, 0.0), Accuracy::Estimate)?.when.or(when);
         }
 
         let curve = if let Gauge::Load(_) = gauge { self.curve(gauge, today.limit, month)? } else { Vec::new() };
@@ -164,7 +164,7 @@ impl<'a> CapacityStudy<'a> {
 
     /// The month in which today's design reaches a limit. `crossing` is the factor on all demand at which it does.
     fn month_of_limit(&self, gauge: Gauge<'a>, crossing: Option<&Crossing>) -> Step<Option<f64>> {
-        if is_over(self.ratio(gauge, TODAY)?) {
+        if is_over(self.ratio(gauge, TODAY, Accuracy::Exact)?) {
             return Ok(Some(0.0));
         }
         if self.fastest == 0.0 {
@@ -178,7 +178,8 @@ impl<'a> CapacityStudy<'a> {
             return Ok(crossing.map(month));
         }
         let end = (1.0 + self.fastest).powf(self.result.months() / 12.0);
-        let in_time = root::crossing(&|grown| self.ratio(gauge, (1.0, years(grown))), end, self.probe.shape(gauge))?;
+        let at_growth = |grown, accuracy| self.ratio(gauge, (1.0, years(grown)), accuracy);
+        let in_time = root::crossing(&at_growth, end, self.probe.shape(gauge))?;
         Ok(in_time.as_ref().map(month))
     }
 
@@ -189,10 +190,11 @@ impl<'a> CapacityStudy<'a> {
             Shape::Rising => SMOOTH_SEGMENTS,
             Shape::Sawtooth => SAWTOOTH_SEGMENTS,
         };
+        let accuracy = if self.keeps_worst_case(gauge)? { Accuracy::Estimate } else { Accuracy::Exact };
         let mut curve = Vec::new();
         for step in 0..=segments {
             let month = months * f64::from(step) / f64::from(segments);
-            curve.push((month, self.ratio(gauge, (1.0, month / 12.0))? * limit));
+            curve.push((month, self.ratio(gauge, (1.0, month / 12.0), accuracy)? * limit));
         }
         if let Some(month) = month_of_limit
             && 0.0 < month
@@ -204,16 +206,27 @@ impl<'a> CapacityStudy<'a> {
         Ok(curve)
     }
 
+    /// Whether the load of a pool follows the demand from today to the last year, so that its worst case stays the same.
+    fn keeps_worst_case(&self, gauge: Gauge<'a>) -> Step<bool> {
+        let Some(growth) = self.result.common_growth().filter(|_| self.probe.shape(gauge) == Shape::Rising) else {
+            return Ok(false);
+        };
+        let years = self.result.months() / 12.0;
+        let today = self.ratio(gauge, TODAY, Accuracy::Exact)?;
+        let last = self.ratio(gauge, (1.0, years), Accuracy::Exact)?;
+        Ok(root::is_proportional(today, last / (1.0 + growth).powf(years)))
+    }
+
     /// A gauge of today's design.
-    fn read(&self, gauge: Gauge<'a>, demand: Demand) -> Step<Reading> {
-        self.probe.read(gauge, &self.probe.pools.today, demand)
+    fn read(&self, gauge: Gauge<'a>, demand: Demand, accuracy: Accuracy) -> Step<Reading> {
+        self.probe.read(gauge, &self.probe.pools.today, demand, accuracy)
     }
 
     /// A gauge of today's design, over its limit.
-    fn ratio(&self, gauge: Gauge<'a>, demand: Demand) -> Step<f64> {
+    fn ratio(&self, gauge: Gauge<'a>, demand: Demand, accuracy: Accuracy) -> Step<f64> {
         match gauge {
             Gauge::Slots(_) => self.slots_ratio(gauge, demand),
-            Gauge::Load(_) | Gauge::Recovery(_) => Ok(self.read(gauge, demand)?.ratio()),
+            Gauge::Load(_) | Gauge::Recovery(_) => Ok(self.read(gauge, demand, accuracy)?.ratio()),
         }
     }
 
@@ -224,7 +237,7 @@ impl<'a> CapacityStudy<'a> {
         let sizes = planner.extend(&today)?.sizes;
         let levers = gauge.pool().map_or_else(Vec::new, |pool| self.probe.pools.levers(pool));
         let is_full = levers.iter().any(|&pool| sizes[pool] != today.sizes[pool])
-            || is_over(self.probe.read(gauge, &sizes, demand)?.ratio());
+            || is_over(self.probe.read(gauge, &sizes, demand, Accuracy::Exact)?.ratio());
         Ok(if is_full { f64::INFINITY } else { 0.0 })
     }
 
@@ -262,6 +275,13 @@ impl<'a> CapacityStudy<'a> {
     }
 
     fn planner(&self, demand: Demand) -> Planner<'_, 'a> {
-        Planner { probe: &self.probe, demand, year_growth: None, adds_slots: true, spill_order: &self.spill_order }
+        Planner {
+            probe: &self.probe,
+            demand,
+            accuracy: Accuracy::Exact,
+            year_growth: None,
+            adds_slots: true,
+            spill_order: &self.spill_order,
+        }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::Step;
 use super::probe::{Demand, Gauge, Probe};
+use super::reading::Accuracy;
 use super::root::{self, Shape, is_over};
 use super::search::{AMPLE, Search};
 use super::sizes::{Key, Pool, Sizes};
@@ -14,6 +15,8 @@ use std::collections::BTreeMap;
 const MEMBERS: u32 = 48;
 /// The most members that are added to a failover group to move its majority out of one place.
 const REBALANCING: u32 = 3;
+/// How many plans are made from estimates, before one is made from exact readings.
+const ESTIMATED_PLANS: u32 = 3;
 
 #[derive(Clone)]
 pub(super) struct Plan<'a> {
@@ -26,6 +29,7 @@ pub(super) struct Plan<'a> {
 pub(super) struct Planner<'p, 'a> {
     pub probe: &'p Probe<'a>,
     pub demand: Demand,
+    pub accuracy: Accuracy,
     /// The growth of the fastest user group, if the limits must hold throughout the year that ends with `demand`.
     pub year_growth: Option<f64>,
     /// Without it, hosts are added only for the initial placement.
@@ -42,8 +46,22 @@ struct Excess<'a> {
 }
 
 impl<'a> Planner<'_, 'a> {
-    /// Enlarges a plan for the demand.
+    /// Enlarges a plan for the demand. Estimates reject the sizes that are too small, and exact readings confirm the result.
+    /// Where they refute it, the next estimates include the pair that did.
     pub fn extend(self, before: &Plan<'a>) -> Step<Plan<'a>> {
+        let estimating = Self { accuracy: Accuracy::Estimate, ..self };
+        let has_estimate = |gauge| !matches!(gauge, Gauge::Slots(_));
+        for _ in (0..ESTIMATED_PLANS).take_while(|_| self.probe.has_estimates()) {
+            let plan = estimating.search(before)?;
+            let expected = estimating.exceeded(&plan, has_estimate)?.len();
+            if self.exceeded(&plan, has_estimate)?.len() == expected {
+                return Ok(plan);
+            }
+        }
+        self.search(before)
+    }
+
+    fn search(self, before: &Plan<'a>) -> Step<Plan<'a>> {
         let pools = &self.probe.pools;
         let mut plan = self.meet_utilization(before.clone())?;
         let with_hosts =
@@ -143,7 +161,7 @@ impl<'a> Planner<'_, 'a> {
 
     /// At the end of the year; or earlier, if an autoscaled pool exceeds its limit just before it scales out.
     fn ratio(self, gauge: Gauge<'a>, sizes: &Sizes) -> Step<f64> {
-        let ratio_at = |demand| Ok(self.probe.read(gauge, sizes, demand)?.ratio());
+        let ratio_at = |demand| Ok(self.probe.read(gauge, sizes, demand, self.accuracy)?.ratio());
         let at_end = ratio_at(self.demand)?;
         let growth = self.year_growth.unwrap_or(0.0);
         if is_over(at_end) || growth <= 0.0 || self.probe.shape(gauge) != Shape::Sawtooth {

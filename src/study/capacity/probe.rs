@@ -1,8 +1,11 @@
 //! Measures a design of some size under some demand, with one mean-time trial of each failure.
 //!
 //! Each limit of each pool becomes an objective of its own, so the ordinary verdicts decide which failures count.
+//!
+//! The search for double failures takes nearly all the time of a run that has one. An *estimate* tries only the pairs
+//! that were worst in earlier runs. It is a lower bound: it can show that a limit is exceeded, but not that it holds.
 
-use super::reading::Reading;
+use super::reading::{Accuracy, Reading};
 use super::root::Shape;
 use super::sizes::{Pool, Pools, Sizes};
 use super::{Step, Stopped, slots};
@@ -12,10 +15,10 @@ use crate::results::exceeded::{Exceeded, ExceededKind};
 use crate::results::label::split_variation;
 use crate::results::note::Note;
 use crate::results::{Held, Loss, Report, Verdict};
-use crate::scenario::model::{AnyName, Objective};
+use crate::scenario::model::{AnyName, Coverage, Objective};
 use crate::scenario::{self, Design};
 use crate::sim::system::System;
-use crate::study::{Asked, Phase, Progress, Runner};
+use crate::study::{Asked, Focus, Phase, Progress, Request, Runner};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,6 +71,11 @@ pub(super) struct Probe<'a> {
     /// A forecast for the progress report, and the number so far.
     runs: (u64, Cell<u64>),
     known: RefCell<BTreeMap<Run, Readings<'a>>>,
+    estimates: RefCell<BTreeMap<Run, Readings<'a>>>,
+    /// The worst pairs so far. A mode without an entry has no estimates.
+    worst_pairs: RefCell<BTreeMap<Mode, Focus>>,
+    /// Whether a pool has turned out to need its default limit, although objectives cover it.
+    needs_all_defaults: Cell<bool>,
     latest: RefCell<Option<(Sizes, Design)>>,
 }
 
@@ -89,6 +97,9 @@ impl<'a> Probe<'a> {
             asked: Asked { trials: Some(0), verdicts_only: true, ..asked.clone() },
             runs: (expected_runs, Cell::new(0)),
             known: RefCell::default(),
+            estimates: RefCell::default(),
+            worst_pairs: RefCell::default(),
+            needs_all_defaults: Cell::new(false),
             latest: RefCell::default(),
             pools,
         }
@@ -113,26 +124,31 @@ impl<'a> Probe<'a> {
     /// Discards the readings, after `allowances` has changed.
     pub fn forget(&mut self) {
         self.known.get_mut().clear();
+        self.estimates.get_mut().clear();
+    }
+
+    /// Whether an estimate can differ from the exact reading.
+    pub fn has_estimates(&self) -> bool {
+        !self.worst_pairs.borrow().is_empty()
     }
 
     /// An invalid design exceeds every limit.
-    pub fn read(&self, gauge: Gauge<'a>, sizes: &Sizes, demand: Demand) -> Step<Reading> {
-        let mode = match gauge {
-            Gauge::Slots(_) => Mode::Slots,
-            Gauge::Recovery(_) if self.has_refusals => Mode::Actual,
-            Gauge::Load(_) | Gauge::Recovery(_) => Mode::Offered,
-        };
+    pub fn read(&self, gauge: Gauge<'a>, sizes: &Sizes, demand: Demand, accuracy: Accuracy) -> Step<Reading> {
+        let mode = self.mode_of(gauge);
         let key = (sizes.clone(), [demand.0, demand.1].map(f64::to_bits), mode);
-        if !self.known.borrow().contains_key(&key) {
-            let readings = self.measure(sizes, demand, mode)?;
-            self.known.borrow_mut().insert(key.clone(), readings);
+        let may_estimate = accuracy == Accuracy::Estimate && !self.known.borrow().contains_key(&key);
+        let focus = self.worst_pairs.borrow().get(&mode).filter(|_| may_estimate).cloned();
+        let cache = if focus.is_some() { &self.estimates } else { &self.known };
+        if !cache.borrow().contains_key(&key) {
+            let readings = self.measure(sizes, demand, mode, focus)?;
+            cache.borrow_mut().insert(key.clone(), readings);
         }
-        let reading = self.known.borrow()[&key].get(&gauge).cloned();
+        let reading = cache.borrow()[&key].get(&gauge).cloned();
         Ok(reading.unwrap_or(Reading { value: f64::INFINITY, limit: 1.0, when: None }))
     }
 
     /// An invalid design has no readings.
-    fn measure(&self, sizes: &Sizes, demand: Demand, mode: Mode) -> Step<Readings<'a>> {
+    fn measure(&self, sizes: &Sizes, demand: Demand, mode: Mode, focus: Option<Focus>) -> Step<Readings<'a>> {
         let mut readings = Readings::new();
         if self.check(sizes).is_err() {
             return Ok(readings);
@@ -144,25 +160,77 @@ impl<'a> Probe<'a> {
             design.scenario.serve_all_users();
         }
 
-        let report = self.run(&design, mode)?;
-        let verdicts: Verdicts = report.objectives.iter().map(|verdict| (&*verdict.name, verdict)).collect_tree();
         if mode == Mode::Slots {
-            return self.measure_slots(&design, &report, &verdicts);
+            return self.measure_slots(&design);
         }
-        for &gauge in &self.gauges {
+
+        let gauges: Vec<Gauge> = self.gauges.iter().copied().filter(|&gauge| self.mode_of(gauge) == mode).collect();
+        let wanted: BTreeSet<&str> = gauges.iter().flat_map(|&gauge| self.objectives_of(gauge)).collect_tree();
+        design.scenario.objectives.retain(|name, _| wanted.contains(name.as_str()));
+        let report =
+            self.run(&design, mode, Request { is_covered_only: true, focus: focus.clone(), ..Request::default() })?;
+        let verdicts = by_name(&report);
+        for gauge in gauges {
             let reading = match gauge {
-                Gauge::Load(pool) => self.load(pool, &verdicts),
-                Gauge::Recovery(name) => self.recovery(verdicts[name], &report),
-                Gauge::Slots(_) => continue,
+                Gauge::Recovery(name) => Some(self.recovery(verdicts[name], &report)),
+                Gauge::Load(pool) | Gauge::Slots(pool) => self.load(pool, &verdicts),
+            };
+            let Some(reading) = reading else {
+                assert!(!self.needs_all_defaults.replace(true), "a default limit is always in force");
+                return self.measure(sizes, demand, mode, focus);
             };
             readings.insert(gauge, reading);
+        }
+        if focus.is_none() {
+            self.note_worst_pairs(mode, &design, &report);
         }
         Ok(readings)
     }
 
-    /// `report` and `verdicts` are those of `design`.
-    fn measure_slots(&self, design: &Design, report: &Report, verdicts: &Verdicts) -> Step<Readings<'a>> {
-        let with_free_slots = &self.run(&slots::with_free_slots(design), Mode::Slots)?;
+    fn mode_of(&self, gauge: Gauge) -> Mode {
+        match gauge {
+            Gauge::Slots(_) => Mode::Slots,
+            Gauge::Recovery(_) if self.has_refusals => Mode::Actual,
+            Gauge::Load(_) | Gauge::Recovery(_) => Mode::Offered,
+        }
+    }
+
+    /// The names of the objectives that a gauge reads. A default limit covers every failure, so it is left out if it can be.
+    fn objectives_of(&self, gauge: Gauge<'a>) -> Vec<&str> {
+        match gauge {
+            Gauge::Recovery(name) => vec![name],
+            Gauge::Load(pool) | Gauge::Slots(pool) => {
+                let limits = &self.limits[pool];
+                let skips_default = limits.len() > 1 && !self.needs_all_defaults.get();
+                limits.iter().skip(usize::from(skips_default)).map(|(name, _)| name.as_str()).collect()
+            }
+        }
+    }
+
+    /// Learns from a run with all pairs. Estimates need an objective on pairs, and are wrong for one that has none.
+    fn note_worst_pairs(&self, mode: Mode, design: &Design, report: &Report) {
+        let covers_pairs = |own: &&Verdict| design.scenario.objectives[&own.name].coverage() != Coverage::Single;
+        let verdicts: Vec<&Verdict> = report.objectives.iter().filter(covers_pairs).collect();
+        let mut worst_pairs = self.worst_pairs.borrow_mut();
+        if verdicts.is_empty() || verdicts.iter().any(|own| own.verdict == Held::Untested) {
+            worst_pairs.remove(&mode);
+            return;
+        }
+        let focus = worst_pairs.entry(mode).or_default();
+        for failure in &report.losses {
+            if let [first, second] = &failure.sequence[..]
+                && verdicts.iter().any(|own| own.when.as_ref() == Some(&failure.name))
+                && focus.add(first, second)
+            {
+                self.estimates.borrow_mut().clear();
+            }
+        }
+    }
+
+    fn measure_slots(&self, design: &Design) -> Step<Readings<'a>> {
+        let report = &self.run(design, Mode::Slots, Request::default())?;
+        let verdicts = &by_name(report);
+        let with_free_slots = &self.run(&slots::with_free_slots(design), Mode::Slots, Request::default())?;
         let goals = Goal::all(&design.scenario, &System::new(&design.scenario));
         let covers = |guest: Pool, failure: &Loss| {
             for verdict in self.limits_in_force(guest, verdicts) {
@@ -179,22 +247,21 @@ impl<'a> Probe<'a> {
         Ok(readings.into_iter().map(|(pool, reading)| (Gauge::Slots(pool), reading)).collect_tree())
     }
 
-    /// The verdicts on the stated limits of a pool that were tested, or else that on its default limit.
+    /// The verdicts on the stated limits of a pool that were tested, or else that on its default limit, if any.
     fn limits_in_force<'v>(&self, pool: Pool, verdicts: &Verdicts<'v>) -> Vec<&'v Verdict> {
         let ((default, _), stated) = self.limits[pool].split_first().expect("each pool has the default limit");
         let mut in_force: Vec<&Verdict> = stated.iter().map(|(name, _)| verdicts[name.as_str()]).collect();
         in_force.retain(|verdict| verdict.verdict != Held::Untested);
         if in_force.is_empty() {
-            in_force.push(verdicts[default.as_str()]);
+            in_force.extend(verdicts.get(default.as_str()));
         }
         in_force
     }
 
     /// The load of a pool, against the first of the limits that it is closest to or furthest above.
-    fn load(&self, pool: Pool, verdicts: &Verdicts) -> Reading {
+    fn load(&self, pool: Pool, verdicts: &Verdicts) -> Option<Reading> {
         let readings = self.limits_in_force(pool, verdicts).into_iter().map(Reading::of);
-        let worst = readings.reduce(|worst, next| if next.ratio() > worst.ratio() { next } else { worst });
-        worst.expect("some limit is in force")
+        readings.reduce(|worst, next| if next.ratio() > worst.ratio() { next } else { worst })
     }
 
     fn recovery(&self, verdict: &Verdict, report: &Report) -> Reading {
@@ -211,8 +278,8 @@ impl<'a> Probe<'a> {
         allowed.filter(|allowed| allowed.value > mean_times.value).unwrap_or(mean_times)
     }
 
-    fn run(&self, design: &Design, mode: Mode) -> Step<Report> {
-        let report = Runner { skips_year: true, ..Runner::new(self.runner.stop) }.run(design, &self.asked);
+    fn run(&self, design: &Design, mode: Mode, request: Request) -> Step<Report> {
+        let report = Runner { skips_year: true, request, ..Runner::new(self.runner.stop) }.run(design, &self.asked);
         let expected = self.runs.0;
         let done = self.runs.1.get() + 1;
         let trials = report.losses.len() as u64;
@@ -230,6 +297,10 @@ impl<'a> Probe<'a> {
         }
         if report.interrupted || !self.exceeded_limits.borrow().is_empty() { Err(Stopped) } else { Ok(report) }
     }
+}
+
+fn by_name(report: &Report) -> Verdicts<'_> {
+    report.objectives.iter().map(|verdict| (&*verdict.name, verdict)).collect_tree()
 }
 
 /// For each pool, the default limit and a copy of each utilization objective that covers it.

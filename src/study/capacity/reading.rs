@@ -2,6 +2,13 @@
 
 use crate::results::Verdict;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Accuracy {
+    Exact,
+    /// A lower bound, from the pairs of failures that have been worst so far.
+    Estimate,
+}
+
 /// The value of a gauge in its worst covered failure.
 #[derive(Clone, Default)]
 pub(super) struct Reading {

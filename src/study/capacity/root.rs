@@ -1,6 +1,7 @@
 //! Finds the demand at which a figure first exceeds its limit. Figures are given as ratios to their limit.
 
 use super::Step;
+use super::reading::Accuracy;
 use std::ops::Range;
 
 /// The relative error of a demand.
@@ -25,6 +26,7 @@ impl Point {
 }
 
 /// Two demands, of which the higher one is above the limit.
+#[derive(Clone, Copy)]
 pub(super) struct Bracket {
     low: Point,
     pub high: Point,
@@ -48,10 +50,24 @@ pub(super) fn is_over(ratio: f64) -> bool {
 }
 
 /// The first crossing from demand 1 up to `end`; or below 1, if the limit is exceeded there.
-pub(super) fn crossing(ratio: Ratio, end: f64, shape: Shape) -> Step<Option<Crossing>> {
-    let start = Point::at(1.0, ratio)?;
-    let found = if is_over(start.ratio) { bracket_below(ratio, start)? } else { bracket(ratio, 1.0..end, shape)? };
-    found.map(|bracket| refine(ratio, bracket)).transpose()
+pub(super) fn crossing(ratio: &dyn Fn(f64, Accuracy) -> Step<f64>, end: f64, shape: Shape) -> Step<Option<Crossing>> {
+    let exact = &|demand| ratio(demand, Accuracy::Exact);
+    let start = Point::at(1.0, exact)?;
+    let found = if is_over(start.ratio) { bracket_below(exact, start)? } else { bracket(exact, 1.0..end, shape)? };
+    let Some(Bracket { low, high }) = found else { return Ok(None) };
+    if is_proportional(low.ratio / low.demand, high.ratio / high.demand) {
+        return Ok(Some(Crossing { within: low.demand / low.ratio, above: high.demand }));
+    }
+
+    // An estimate is a lower bound, so only the demand that it finds within the limit needs to be confirmed.
+    let estimated = refine(&|demand| ratio(demand, Accuracy::Estimate), Bracket { low, high })?;
+    let tested = Point::at(estimated.within, exact)?;
+    if is_over(tested.ratio) { refine(exact, Bracket { low, high: tested }).map(Some) } else { Ok(Some(estimated)) }
+}
+
+/// Whether two figures per unit of demand are equal.
+pub(super) fn is_proportional(first: f64, second: f64) -> bool {
+    (first / second - 1.0).abs() < 1e-6
 }
 
 /// Halves a demand that is above the limit until it is within.
@@ -89,11 +105,6 @@ pub(super) fn bracket(ratio: Ratio, demands: Range<f64>, shape: Shape) -> Step<O
 fn refine(ratio: Ratio, Bracket { mut low, mut high }: Bracket) -> Step<Crossing> {
     assert!(low.demand < high.demand);
     assert!(is_over(high.ratio));
-    let is_proportional = (low.ratio / low.demand / (high.ratio / high.demand) - 1.0).abs() < 1e-6;
-    if is_proportional {
-        return Ok(Crossing { within: low.demand / low.ratio, above: high.demand });
-    }
-
     // Each step stays this factor away from both ends, so that the bracket shrinks.
     let nudge = 1.0 + PRECISION / 3.0;
     let mut round = 0;

@@ -1,6 +1,6 @@
 //! Which failures get a row of their own.
 
-use super::exceeds;
+use super::{exceeds, is_covered};
 use crate::ordering::CollectTree;
 use crate::record::{Key, figures};
 use crate::results::ALWAYS;
@@ -29,8 +29,18 @@ type Figures = Vec<(Key, f64)>;
 
 impl Listing {
     pub fn new(study: &FailureStudy) -> Self {
+        Self::of(study, |_| true)
+    }
+
+    /// Only the failures that an objective covers.
+    pub fn covered(study: &FailureStudy) -> Self {
+        Self::of(study, |case| is_covered(case, study))
+    }
+
+    fn of(study: &FailureStudy, is_wanted: impl Fn(&Case) -> bool) -> Self {
         let system = study.context.system;
-        let singles = Singles::new(system).all(study.scenario.judges_disasters());
+        let mut singles = Singles::new(system).all(study.scenario.judges_disasters());
+        singles.retain(|single| is_wanted(&single.case));
         let figures = figures_of_rivals(&singles, study);
 
         let mut listing = Self { listed: Vec::new(), unlisted: Vec::new() };
@@ -48,6 +58,8 @@ impl Listing {
             listing.listed.push(case);
         }
         listing.add_events(study);
+        // Only events can go, and no index refers to those.
+        listing.listed.retain(is_wanted);
         listing
     }
 

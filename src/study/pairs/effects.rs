@@ -2,7 +2,8 @@
 
 use crate::ordering::SharedSort;
 use crate::results::Metric;
-use crate::results::stress::{Effect, rank};
+use crate::results::stress::{Effect, Phase, rank};
+use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
 /// An effect joins a worse one of its kind if it has at least this share of that one's harm.
@@ -10,13 +11,31 @@ pub(super) const SIMILAR: f64 = 0.25;
 const SIMILAR_OVERLOAD: f64 = 0.9;
 
 /// An effect in one trial of a pair.
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct TrialEffect {
+    #[serde(with = "BinaryEffect")]
     pub effect: Effect,
     /// The number of the window in which the second failure came.
     pub window: usize,
     /// In seconds.
     pub window_length: f64,
+}
+
+/// The form of an effect in a block. That in a result reads an infinite value in a way that only JSON allows.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Effect")]
+struct BinaryEffect {
+    metric: Metric,
+    of: String,
+    feature: Option<String>,
+    value: f64,
+    alone: f64,
+    share: f64,
+    other_groups: u32,
+    delay: f64,
+    phases: Vec<Phase>,
+    per_year: f64,
+    harm: f64,
 }
 
 /// A much smaller effect of the same kind stays apart, so that a rare disaster does not get the frequency of a common
@@ -41,7 +60,7 @@ pub(super) fn merge(mut trials: Vec<TrialEffect>) -> Vec<Effect> {
 }
 
 /// Orders the trials of a pair by a figure. Of equal ones, that in the longest window is the typical case.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Severity {
     /// The bits of a float that is not negative have its order. Single precision hides rounding error.
     figure: u32,

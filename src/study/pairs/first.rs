@@ -1,6 +1,7 @@
 //! The failures and rounds of maintenance that a second failure can follow, each with its trial alone.
 
 use super::candidate::{Candidate, Candidates, begin_with};
+use super::focus::Focus;
 use super::harm::Harm;
 use super::windows::Windows;
 use crate::record::Goal;
@@ -56,7 +57,7 @@ pub(super) struct Firsts {
 }
 
 impl Firsts {
-    pub fn new(study: &FailureStudy, candidates: &Candidates, is_sampled: bool) -> Self {
+    pub fn new(study: &FailureStudy, candidates: &Candidates, focus: Option<&Focus>, is_sampled: bool) -> Self {
         let context = study.context;
         let system = context.system;
         let peaks = Peaks::new(system);
@@ -65,7 +66,8 @@ impl Firsts {
         let positions = class_positions(&failures, candidates, &healthy);
 
         let mut planned = at_peaks(&failures, candidates, &peaks, system);
-        planned.extend(at_other_times(&planned, study));
+        let shifted = at_other_times(&planned, study).into_iter();
+        planned.extend(shifted.filter(|first| focus.is_none_or(|focus| focus.has_first(first.step()))));
 
         let normal = Harm::of(&study.normal_operation(), system);
         let mut all = Vec::new();

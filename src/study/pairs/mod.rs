@@ -1,9 +1,11 @@
 //! Double failures: the search for them, and those that join the cases of the failure study.
 
+mod block;
 mod candidate;
 mod effects;
 mod extent;
 mod first;
+mod focus;
 mod harm;
 mod pair;
 mod parts;
@@ -23,6 +25,7 @@ use crate::results::stress::{Step, Stress};
 use crate::results::{Held, Verdict};
 use crate::sim::system::Service;
 use candidate::Candidates;
+pub(crate) use focus::Focus;
 use pair::{Pair, Worst};
 use search::Search;
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,6 +47,10 @@ pub(crate) struct Request {
     pub needs_single_points: bool,
     /// Whether it records a replay even where only verdicts are asked for.
     pub needs_replay: bool,
+    /// Whether it leaves out the failures that no objective covers.
+    pub is_covered_only: bool,
+    /// The only pairs to try.
+    pub focus: Option<Focus>,
 }
 
 /// The case that a name describes; none if it is not a sequence of failures.
@@ -76,22 +83,30 @@ enum Coverage {
 }
 
 impl Pairs {
-    pub fn search(study: &FailureStudy, is_stress: bool, is_sampled: bool) -> Self {
+    pub fn search(study: &FailureStudy, request: &Request, is_sampled: bool) -> Self {
         let context = study.context;
         let mut pairs = Self { is_sampled, ..Self::default() };
-        if !is_stress && !context.goals.iter().any(Goal::covers_pairs) {
+        if !request.is_stress && !context.goals.iter().any(Goal::covers_pairs) {
             return pairs;
         }
         let candidates = &Candidates::new(study.scenario, context.system);
-        let search = Search::run(study, candidates, is_stress, is_sampled);
+        let search = Search::run(study, candidates, request, is_sampled);
+        // A shard has seen only its own blocks.
+        if request.is_stress && context.is_stripe() {
+            return pairs;
+        }
         let builder = CaseBuilder { study, candidates, search: &search };
         for (number, goal) in context.goals.iter().enumerate() {
             if goal.covers_pairs() {
-                let coverage = pairs.add_for_objective(number, goal, &builder);
+                let coverage = match pairs.add_for_objective(number, goal, &builder) {
+                    // Its single failures still give a lower bound.
+                    Coverage::NoPairs if request.focus.is_some() => Coverage::Complete,
+                    coverage => coverage,
+                };
                 pairs.coverage.insert(number, if search.is_complete() { coverage } else { Coverage::CutShort });
             }
         }
-        if is_stress {
+        if request.is_stress {
             pairs.add_stress(&builder);
         }
         pairs

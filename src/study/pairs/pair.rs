@@ -5,6 +5,7 @@ use super::effects::{Severity, TrialEffect};
 use super::windows::Window;
 use crate::results::stress::Phase;
 use crate::sim::system::Service;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The trials of one ordered pair.
@@ -43,8 +44,29 @@ impl Pair {
     }
 }
 
+/// What a work directory holds of a pair. Its block says which pair it is.
+#[derive(Serialize, Deserialize)]
+pub(super) struct SavedPair {
+    effects: Vec<TrialEffect>,
+    values: BTreeMap<(usize, Course), Worst>,
+    pools: BTreeMap<Service, Worst>,
+}
+
+impl From<Pair> for SavedPair {
+    fn from(Pair { effects, values, pools, .. }: Pair) -> Self {
+        Self { effects, values, pools }
+    }
+}
+
+impl SavedPair {
+    pub fn restore(self, first: usize, second: Candidate) -> Pair {
+        let Self { effects, values, pools } = self;
+        Pair { first, second, effects, values, pools }
+    }
+}
+
 /// The trial of a pair in which a figure is highest.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Serialize, Deserialize)]
 pub(super) struct Worst {
     pub value: f64,
     /// Seconds from the first failure to the second.
@@ -60,7 +82,7 @@ pub(super) struct Worst {
 
 /// Equal for the trials of a pair that random times treat alike. Another value can have another cause, and the same
 /// value can rest on more attempts or on a longer overlap.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Course {
     value: u32,
     attempt_risk: u32,

@@ -1,9 +1,10 @@
 //! Decides which double failures need trials, runs them, and ranks those that are worse than their parts.
 
+use super::block::Block;
 use super::candidate::{Candidate, Candidates, representative};
 use super::first::{First, Firsts};
 use super::pair::Pair;
-use super::{effects, trials};
+use super::{Focus, Request, effects, trials};
 use crate::ordering::SharedSort;
 use crate::record::Goal;
 use crate::results::stress::{DoubleFailure, Step, Stress, rank};
@@ -36,14 +37,14 @@ struct Harmful {
 }
 
 impl Search {
-    /// `is_exhaustive` asks for all pairs, and not only for those that an objective covers.
-    pub fn run(study: &FailureStudy, candidates: &Candidates, is_exhaustive: bool, is_sampled: bool) -> Self {
+    /// Only the search of `stress` is saved in blocks: any other is saved with its report.
+    pub fn run(study: &FailureStudy, candidates: &Candidates, request: &Request, is_sampled: bool) -> Self {
         let context = study.context;
         let is_sampled = is_sampled && context.goals.iter().any(Goal::covers_pairs);
-        let mut firsts = Firsts::new(study, candidates, is_sampled);
+        let mut firsts = Firsts::new(study, candidates, request.focus.as_ref(), is_sampled);
         let mut summary = Stress::default();
 
-        let pruner = Pruner::new(context, candidates, &firsts, is_exhaustive);
+        let pruner = Pruner::new(context, candidates, &firsts, request);
         for first in &mut firsts.all {
             let independent = pruner.prune(first);
             if !first.is_shifted {
@@ -53,27 +54,32 @@ impl Search {
 
         let chosen = within_limit(&firsts.all, study.scenario.study.max_pair_trials.unwrap_or(MAX_TRIALS));
         let expected: u64 = chosen.iter().map(|&index| firsts.all[index].trials()).sum();
-        let mut is_finished = vec![false; firsts.all.len()];
+        let mut trials_done = vec![0; firsts.all.len()];
         let mut pairs = Vec::new();
-        let work = |context: &Context, trial: &mut Trial, index: usize| {
-            (index, trials::run(index, &firsts, &FailureStudy { context, ..*study }, candidates, is_exhaustive, trial))
+        let work = |context: &Context, trial: &mut Trial, (number, block): (u32, Block)| {
+            let mut run = |context: &Context| {
+                trials::run(&block, &firsts, &FailureStudy { context, ..*study }, candidates, request.is_stress, trial)
+            };
+            let found =
+                if request.is_stress { block.run_or_read(number, is_sampled, context, run) } else { run(context) };
+            (block, found)
         };
-        let take = |(index, found): (usize, Option<Vec<Pair>>)| {
+        let take = |(block, found): (Block, Option<Vec<Pair>>)| {
             let Some(found) = found else { return };
-            let first = &firsts.all[index];
-            summary.trials += first.trials();
-            if !first.is_shifted {
+            summary.trials += block.trials;
+            if !firsts.all[block.first].is_shifted {
                 summary.tried += found.len() as u64;
             }
             pairs.extend(found.into_iter().filter(Pair::is_relevant));
-            is_finished[index] = first.windows.is_complete;
+            trials_done[block.first] += block.trials;
             context.report(Progress::new(Phase::Pairs, summary.trials, expected));
         };
-        context.share(chosen.into_iter(), || Trial::new(context.system), work, take);
+        let blocks = chosen.into_iter().flat_map(|index| Block::all(index, &firsts.all[index]));
+        context.share((0..).zip(blocks), || Trial::new(context.system), work, take);
         assert!(summary.trials <= expected, "each first failure is searched at most once");
 
-        for (first, is_finished) in firsts.all.iter().zip(is_finished) {
-            if first.trials() > 0 && !is_finished {
+        for (first, done) in firsts.all.iter().zip(trials_done) {
+            if first.trials() > 0 && (done < first.trials() || !first.windows.is_complete) {
                 summary.incomplete.push(first.case.loss.name.clone());
             }
         }
@@ -166,7 +172,7 @@ struct Pruner<'a> {
     footprints: BTreeMap<Component, Footprint>,
     /// `Alone::risks` of each failure that has any.
     risks: BTreeMap<Failure, Vec<f64>>,
-    is_exhaustive: bool,
+    request: &'a Request,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -174,14 +180,14 @@ enum Decision {
     Try,
     /// The two failures cannot interact, so that any one delay will do, but their chances of missing an objective add up.
     TryOnce,
-    /// No objective covers the pair.
+    /// No objective covers the pair, or it is outside the focus.
     Unwanted,
     /// The two failures cannot interact.
     Independent,
 }
 
 impl<'a> Pruner<'a> {
-    fn new(context: &'a Context<'a>, candidates: &'a Candidates<'a>, firsts: &Firsts, is_exhaustive: bool) -> Self {
+    fn new(context: &'a Context<'a>, candidates: &'a Candidates<'a>, firsts: &Firsts, request: &'a Request) -> Self {
         let system = context.system;
         let influence = Influence::new(system);
         let mut footprints = BTreeMap::new();
@@ -195,7 +201,7 @@ impl<'a> Pruner<'a> {
             let alone = firsts.alone(failure).filter(|alone| alone.risks.iter().any(|risk| *risk > 0.0));
             risks.extend(alone.map(|alone| (failure, alone.risks.clone())));
         }
-        Self { context, candidates, footprints, risks, is_exhaustive }
+        Self { context, candidates, footprints, risks, request }
     }
 
     /// Returns how many of the removed second failures are independent of the first.
@@ -219,8 +225,9 @@ impl<'a> Pruner<'a> {
     fn decide(&self, first: &First, second: Candidate, judged: &mut BTreeSet<usize>) -> Decision {
         let objectives = self.covering_objectives(first.step(), second);
         let is_stated = |own: Candidate| own.failure.is_stated(self.context.system);
-        let is_listed = self.is_exhaustive && is_stated(second) && first.candidate.is_none_or(is_stated);
-        if objectives.is_empty() && !is_listed {
+        let is_listed = self.request.is_stress && is_stated(second) && first.candidate.is_none_or(is_stated);
+        let is_left_out = |focus: &Focus| !focus.has_pair(first.step(), &self.candidates.step(second));
+        if objectives.is_empty() && !is_listed || self.request.focus.as_ref().is_some_and(is_left_out) {
             return Decision::Unwanted;
         }
 

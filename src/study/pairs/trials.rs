@@ -1,5 +1,6 @@
-//! The trials of all pairs that begin with one failure: every second failure at every delay, with mean times.
+//! The trials of pairs that begin with one failure: every second failure at every delay, with mean times.
 
+use super::block::Block;
 use super::candidate::{Candidate, Candidates};
 use super::effects::TrialEffect;
 use super::extent::{self, Probe};
@@ -20,30 +21,26 @@ use std::collections::BTreeMap;
 /// A smaller rise of an objective's value is rounding error.
 const TOLERANCE: f64 = 1e-6;
 
-/// All pairs that begin with the failure at `index` of `firsts`; none if the study has stopped. Their effects have
-/// their frequencies only if it `needs_frequencies`.
+/// The pairs of a block, in its order; none if the study has stopped. Their effects have their frequencies only if it
+/// `needs_frequencies`.
 pub(super) fn run(
-    index: usize,
+    block: &Block,
     firsts: &Firsts,
     study: &FailureStudy,
     candidates: &Candidates,
     needs_frequencies: bool,
     trial: &mut Trial,
 ) -> Option<Vec<Pair>> {
-    let first = &firsts.all[index];
+    let first = &firsts.all[block.first];
     let first_record = study.mean_times(trial, &first.case, None);
     let runner = PairRunner { study, candidates, first, first_record: &first_record };
 
-    let mut pairs: Vec<Pair> = Vec::new();
-    let mut positions = BTreeMap::new();
+    let mut pairs: Vec<Pair> = block.seconds.iter().map(|&second| Pair::new(block.first, second)).collect();
     for (number, window) in first.windows.all.iter().enumerate() {
         for &second in &window.candidates {
-            let position = *positions.entry(second.key()).or_insert(pairs.len());
-            if position == pairs.len() {
-                pairs.push(Pair::new(index, second));
-            }
+            let Some(pair) = pairs.iter_mut().find(|pair| pair.second.key() == second.key()) else { continue };
             let alone = second_alone(second, firsts, candidates);
-            runner.try_window(&mut pairs[position], number, second, &alone, trial);
+            runner.try_window(pair, number, second, &alone, trial);
             if study.context.is_stopped() {
                 return None;
             }

@@ -1,0 +1,25 @@
+//! A few kinds of double failure, to which a search is restricted.
+//!
+//! Such a search runs a part of the trials of the full one. Its figures are therefore lower bounds, and no verdicts.
+
+use crate::results::stress::Step;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The classes of the second failures, by that of the first. Unlike names, classes hold for a pool of any size.
+#[derive(Clone, Default, serde::Serialize)]
+pub(crate) struct Focus(BTreeMap<String, BTreeSet<String>>);
+
+impl Focus {
+    /// Returns whether the pair is new.
+    pub fn add(&mut self, first: &Step, second: &Step) -> bool {
+        self.0.entry(first.class.clone()).or_default().insert(second.class.clone())
+    }
+
+    pub(super) fn has_first(&self, first: &Step) -> bool {
+        self.0.contains_key(&first.class)
+    }
+
+    pub(super) fn has_pair(&self, first: &Step, second: &Step) -> bool {
+        self.0.get(&first.class).is_some_and(|seconds| seconds.contains(&second.class))
+    }
+}
