@@ -83,6 +83,11 @@ impl Mean {
         self.squares += delta * weight * (value - self.mean);
     }
 
+    /// The number of values.
+    pub(crate) fn count(&self) -> f64 {
+        self.count
+    }
+
     /// The sum of the weights.
     pub(crate) fn weight(&self) -> f64 {
         self.weight
@@ -104,11 +109,6 @@ impl Mean {
         } else {
             0.0
         }
-    }
-
-    /// The half-width over the mean, or 0 for a mean of 0.
-    pub(crate) fn precision(&self) -> f64 {
-        if self.mean > 0.0 { self.half_width() / self.mean } else { 0.0 }
     }
 
     /// The relative half-width of the ratio of two means over the same trials, given the mean of their product.
@@ -194,7 +194,7 @@ pub(crate) fn student(degrees_of_freedom: f64) -> f64 {
 }
 
 /// An upper quantile of Student's t. Infinite without a degree of freedom.
-pub(super) fn student_quantile(probability: f64, degrees_of_freedom: f64) -> f64 {
+pub(crate) fn student_quantile(probability: f64, degrees_of_freedom: f64) -> f64 {
     // Above this, `statrs` loses accuracy: it is 7 % too low at 1e7, and does not return at 3e7.
     const MAX_EXACT: f64 = 10_000.0;
     if degrees_of_freedom > MAX_EXACT {

@@ -50,6 +50,13 @@ impl Reach {
     }
 }
 
+/// The services and the user groups whose state can affect one user group. Places and links can affect any.
+#[derive(Default)]
+pub(super) struct Causes {
+    pub services: BTreeSet<Service>,
+    pub users: Vec<Kind>,
+}
+
 /// For each element, those that it affects directly.
 #[derive(Default)]
 pub(super) struct Influence(BTreeMap<Element, BTreeSet<Element>>);
@@ -95,6 +102,33 @@ impl Influence {
         let Footprint(mut reached) = self.closure(reached);
         reached.retain(|&own| own != Element::Everything || orders_everything);
         Reach(Footprint(reached))
+    }
+
+    /// By user group; none if anything can affect it.
+    pub fn causes(&self, system: &System) -> Vec<Option<Causes>> {
+        let mut reversed = Self::default();
+        for (&cause, all) in &self.0 {
+            for &affected in all {
+                reversed.add(affected, cause);
+                // What uses a shared resource also depends on its other users.
+                if matches!(affected, Element::Staff | Element::Network) {
+                    reversed.add(cause, affected);
+                }
+            }
+        }
+        let causes_of = |users: Kind| {
+            let mut causes = Causes::default();
+            for element in reversed.closure(BTreeSet::from([Element::Users(users)])).0 {
+                match element {
+                    Element::Service(service) => _ = causes.services.insert(service),
+                    Element::Users(users) => causes.users.push(users),
+                    _ => {}
+                }
+            }
+            causes
+        };
+        let is_bounded = !reversed.0.contains_key(&Element::Everything);
+        (0..system.kinds.len() as Kind).map(|users| is_bounded.then(|| causes_of(users))).collect()
     }
 
     /// These elements, and all that they affect.

@@ -19,6 +19,7 @@ pub fn share<S, P, T: Send>(
     work: impl Fn(&mut S, P) -> T + Sync,
     consume: impl FnMut(T) + Send,
 ) {
+    let threads = tasks.size_hint().1.map_or(threads, |count| threads.min(count));
     let tasks = Mutex::new(tasks.enumerate());
     let next = || tasks.lock().unwrap_or_else(PoisonError::into_inner).next().filter(|_| !stop.load(Relaxed));
     let done = Mutex::new((0, BTreeMap::new(), consume));

@@ -2,6 +2,7 @@
 
 mod delayed;
 mod generated;
+mod large;
 mod placement;
 mod planned;
 mod solved;
@@ -34,8 +35,7 @@ fn cut_sets<'a>(report: &'a Report, of: &str, feature: Option<&str>) -> Vec<(&'a
         .collect()
 }
 
-/// Of 42 correct 95% intervals, more than 7 miss in about 0.1 % of all runs. The benchmark has 200 seeds for each
-/// model.
+/// Of 80 correct 95% intervals, 4 miss on average. The benchmark has 200 seeds for each model.
 #[test]
 fn intervals_cover_the_exact_values() {
     let mut missed = 0;

@@ -127,3 +127,16 @@ study: {year: {trials: 2, horizon: 1 year}}";
     let total = totals(&report, Metric::Unavailability)[0].value;
     assert!(total > 0.002 && planned(&report) > 0.999 * total, "{} of {total}", planned(&report));
 }
+
+/// Plain trials would need centuries for one such outage. The exact values are those of the model without q² and q³.
+#[test]
+fn failures_during_each_schedule_are_forced() {
+    let report = run(&model("three-schedules"), 1, &[]);
+    let rows = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);
+    let planned: Vec<_> = rows.filter(|row| row.because.as_deref() == Some(PLANNED)).collect();
+    assert_eq!(planned.len(), 3);
+    for (row, exact) in planned.into_iter().zip([2.738e-8, 5.072e-8, 2.4e-10]) {
+        super::assert_estimates(row, exact);
+    }
+    assert!(report.sampling[0].trials < 100, "{:?}", report.sampling);
+}

@@ -64,9 +64,9 @@ pub fn coverage(name: &str, seeds: RangeInclusive<u64>) -> Coverage {
         }
         let expected = |limit| if exact[0] <= limit { Held::Met } else { Held::Missed };
         sums.wrong_verdicts += report.objectives.iter().filter(|own| own.verdict != expected(own.limit)).count();
-        // Components that age from new, and data without a copy, do make the figure depend on the horizon. Any other
-        // caveat is a false alarm.
-        let drifts = text.contains("mtbf: {weibull") || name == "total-loss";
+        // Components that age from new, data without a copy and primaries that stay away do make the figure depend on
+        // the horizon. Any other caveat is a false alarm.
+        let drifts = text.contains("mtbf: {weibull") || ["total-loss", "moved-primaries"].contains(&name);
         let is_right = |caveat: &Caveat| caveat.kind == CaveatKind::DependsOnHorizon && drifts;
         sums.runs_with_caveats += u32::from(!report.sampling[0].caveats.iter().all(is_right));
     }

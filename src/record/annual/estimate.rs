@@ -46,6 +46,20 @@ pub(crate) struct Estimate {
     batches: Vec<(f64, f64)>,
     /// The unavailability that untried failure combinations could add.
     pub untried: f64,
+    /// Replaces its own uncertainty if other user groups are equal.
+    #[serde(skip)]
+    pub(super) pooled: Option<Uncertainty>,
+}
+
+/// The sampling error of an estimate.
+#[derive(Clone, Copy)]
+pub(super) struct Uncertainty {
+    /// The half-widths of the 95 % intervals. That of the mean duration is relative.
+    pub unavailability: f64,
+    pub frequency: f64,
+    pub duration: f64,
+    /// The share of the estimate that comes from a single outage.
+    pub largest_share: f64,
 }
 
 impl Estimate {
@@ -88,6 +102,7 @@ impl Estimate {
     }
 
     fn merge(&mut self, other: Self) {
+        self.pooled = None;
         self.unavailability.merge(other.unavailability);
         self.frequency.merge(other.frequency);
         self.product.merge(other.product);
@@ -128,9 +143,19 @@ impl Estimate {
         self.unavailability.mean.min(1.0)
     }
 
+    pub(super) fn uncertainty(&self) -> Uncertainty {
+        let Self { unavailability, frequency, product, .. } = self;
+        self.pooled.unwrap_or_else(|| Uncertainty {
+            unavailability: if self.downtime > 0.0 { unavailability.half_width() } else { 0.0 },
+            frequency: frequency.half_width(),
+            duration: if frequency.mean > 0.0 { unavailability.ratio_precision(frequency, product) } else { 0.0 },
+            largest_share: if self.downtime > 0.0 { self.largest / self.downtime } else { 0.0 },
+        })
+    }
+
     /// The 95 % interval of the unavailability, widened by what is untried.
     pub fn interval(&self) -> (f64, f64) {
-        let half = if self.downtime > 0.0 { self.unavailability.half_width() } else { 0.0 };
+        let half = self.uncertainty().unavailability;
         (
             (self.value() - half).max(0.0),
             (self.value() + half + self.skew_allowance() * self.value() + self.untried).min(1.0),
@@ -140,27 +165,40 @@ impl Estimate {
     /// Downtime is skewed: a sample that lacks its largest outages is both too low and too narrow. So the upper limit
     /// allows for one more outage like the largest one seen. This is its share of the estimate.
     fn skew_allowance(&self) -> f64 {
-        self.largest_share().min(self.unavailability.precision())
+        self.largest_share().min(self.unavailability_precision())
+    }
+
+    fn unavailability_precision(&self) -> f64 {
+        relative(self.uncertainty().unavailability, &self.unavailability)
+    }
+
+    /// The relative half-width of the frequency.
+    pub fn frequency_precision(&self) -> f64 {
+        relative(self.uncertainty().frequency, &self.frequency)
     }
 
     /// The mean duration of an outage in seconds, and its relative half-width by the delta method.
     pub fn duration(&self) -> Option<(f64, f64)> {
-        let Self { unavailability, frequency, product, .. } = self;
-        (frequency.mean > 0.0)
-            .then(|| (unavailability.mean * YEAR / frequency.mean, unavailability.ratio_precision(frequency, product)))
+        let frequency = self.frequency.mean;
+        (frequency > 0.0).then(|| (self.unavailability.mean * YEAR / frequency, self.uncertainty().duration))
     }
 
     /// The widest relative half-width among the reported means. It is 0 if no downtime was seen.
     pub fn precision(&self) -> f64 {
         let duration = self.duration().filter(|_| self.measure.is_total());
-        let others = duration.map_or(0.0, |(_, precision)| precision.max(self.frequency.precision()));
-        (self.unavailability.precision() + self.skew_allowance() / 2.0).max(others)
+        let others = duration.map_or(0.0, |(_, precision)| precision.max(self.frequency_precision()));
+        (self.unavailability_precision() + self.skew_allowance() / 2.0).max(others)
     }
 
     /// The share of the estimate that comes from a single outage.
     pub fn largest_share(&self) -> f64 {
-        if self.downtime > 0.0 { self.largest / self.downtime } else { 0.0 }
+        self.uncertainty().largest_share
     }
+}
+
+/// A half-width over its mean, or 0 for a mean of 0.
+fn relative(half_width: f64, mean: &Mean) -> f64 {
+    if mean.mean > 0.0 { half_width / mean.mean } else { 0.0 }
 }
 
 /// The estimates of all measures, from one block of trials or from several.

@@ -8,6 +8,7 @@ mod estimate;
 mod ledger;
 mod measure;
 mod planned;
+mod pooling;
 mod rows;
 mod survival;
 mod tally;

@@ -106,7 +106,7 @@ fn outages(estimate: &Estimate, system: &System) -> Vec<Row> {
         row(estimate, metric, value, interval, system)
     };
     let mut rows = vec![
-        mean(Metric::OutagesPerYear, estimate.frequency.mean, estimate.frequency.precision()),
+        mean(Metric::OutagesPerYear, estimate.frequency.mean, estimate.frequency_precision()),
         mean(Metric::MeanOutageDuration, duration, precision),
     ];
     let has_whole_years = estimate.exceedance[0].proportion().is_some();

@@ -96,6 +96,7 @@ impl Stratum {
     }
 }
 
+#[derive(Clone)]
 pub(super) struct Allocation {
     /// The branches per trial, in the order of the strata.
     pub counts: Vec<f64>,

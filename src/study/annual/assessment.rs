@@ -13,6 +13,8 @@ use std::collections::BTreeSet;
 
 /// Student's interval is unreliable if one outage makes up more of an estimate.
 const LARGEST_SHARE: f64 = 0.05;
+/// Above this unavailability, no outage can be much larger than the usual ones.
+const MOSTLY_DOWN: f64 = 0.5;
 /// Covers the sampling error of the half-width in a forecast of the trials needed.
 const MARGIN: f64 = 1.15;
 /// A figure depends on the horizon if the halves of a trial differ by this share of it, at this significance level over
@@ -27,6 +29,7 @@ const UNKNOWN_GROWTH: f64 = 32.0;
 /// Widens the intervals by the bound on failure combinations that were not sampled, and lists the caveats. `target` is a
 /// relative half-width.
 pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, target: f64) -> SamplingSummary {
+    total.estimates.pool(&strategy.survey.equal);
     let unsampled = strategy.unsampled(sampler, total.estimates.simulated);
     bound_untried(&mut total.estimates, sampler, strategy, &unsampled);
     let estimates = &total.estimates;
@@ -126,12 +129,14 @@ impl Assessor<'_> {
         let level = TREND_LEVEL / self.estimates.all.len() as f64;
         let stretch = (USUAL_HORIZON / self.sampler.window.to).max(1.0);
         let guessed = self.strategy.survey.growth[total_of(estimate, self.sampler)] * stretch;
+        // The probes know nothing of maintenance.
+        let is_exposed = estimate.downtime > 0.0 && estimate.measure.planned != Some(true);
         let after_data_loss = self.data_loss(estimate).map_or(0.0, |(_, share)| share);
         let value = if observed > TREND && estimate.trend.is_significant(level) {
             observed
         } else if after_data_loss > TREND {
             after_data_loss
-        } else if estimate.downtime > 0.0 && guessed > TREND * estimate.value() {
+        } else if is_exposed && guessed > TREND * estimate.value() {
             guessed / estimate.value()
         } else {
             return None;
@@ -175,7 +180,7 @@ impl Assessor<'_> {
 fn few_outages(estimate: &Estimate) -> Option<Doubt> {
     let share = estimate.largest_share();
     let doubt = Doubt { kind: CaveatKind::FewOutages, value: share, growth: share / LARGEST_SHARE };
-    (share > LARGEST_SHARE && estimate.precision() > 0.0).then_some(doubt)
+    (share > LARGEST_SHARE && estimate.precision() > 0.0 && estimate.value() <= MOSTLY_DOWN).then_some(doubt)
 }
 
 /// Sorts the caveats, and keeps the gravest of each kind and label: an objective's measure has the label of its column.

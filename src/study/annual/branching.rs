@@ -11,7 +11,7 @@ use crate::sim::system::System;
 use crate::sim::{Action, Trial, TrialOptions};
 use crate::study::context::Context;
 use rand::RngExt;
-use std::cell::RefCell;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The label in the message about a trial that does not stabilize, or exceeds a limit.
 pub(super) const WHEN: &str = "an average year";
@@ -36,17 +36,21 @@ pub(super) struct Path<'a> {
 
 /// Trials whose memory can be used again.
 #[derive(Default)]
-pub(super) struct Spares<'a>(RefCell<Vec<Trial<'a>>>);
+pub(super) struct Spares<'a>(Mutex<Vec<Trial<'a>>>);
 
 impl<'a> Spares<'a> {
     pub fn copy(&self, source: &Trial<'a>) -> Trial<'a> {
-        let Some(mut trial) = self.0.borrow_mut().pop() else { return source.clone() };
+        let Some(mut trial) = self.trials().pop() else { return source.clone() };
         trial.copy_from(source);
         trial
     }
 
     pub fn give_back(&self, trial: Trial<'a>) {
-        self.0.borrow_mut().push(trial);
+        self.trials().push(trial);
+    }
+
+    fn trials(&self) -> MutexGuard<'_, Vec<Trial<'a>>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A copy that counts nothing yet.
@@ -59,6 +63,8 @@ impl<'a> Spares<'a> {
 #[derive(Clone, Copy)]
 pub(super) enum Origin<'a> {
     Episode(&'a Proposal),
+    /// An episode within a lasting one.
+    Nested(&'a Proposal),
     /// None after another failed attempt.
     Split(Option<Action>),
 }
@@ -142,19 +148,21 @@ impl<'a> Branching<'a, '_> {
         let mut random = Draw(start.seed);
         // The candidates should cost less than the copy.
         let candidates = copy_work(self.context.system).min(MAX_CANDIDATES) as usize;
-        let failures = start.draw(self.classes, candidates, &mut random);
-        if !failures.iter().all(|failure| failure.at < self.end) {
-            return (self.on_branch)(Branch { origin: Origin::Episode(proposal), work: 1.0, downtime: &[] });
+        let failures = start.draw(self.classes, candidates, self.options.chance, &mut random);
+        let origin = if parent.observer.is_episode() { Origin::Nested(proposal) } else { Origin::Episode(proposal) };
+        let last = failures.last().expect("a set has a failure").at;
+        if last >= self.end {
+            return (self.on_branch)(Branch { origin, work: 1.0, downtime: &[] });
         }
         let stream = random.random();
         let spares = self.spares;
         let create = || {
-            let mut path = Path { starts: parent.starts.nested(proposal.shape, stream), ..spares.fork(parent) };
+            let mut path = Path { starts: parent.starts.nested(proposal, last, stream), ..spares.fork(parent) };
             path.trial.health.force(&failures, &mut path.trial.at);
             path.observer.expect_episode(proposal, failures.clone(), seed);
             path
         };
-        self.branch(Origin::Episode(proposal), &create, tallies);
+        self.branch(origin, &create, tallies);
     }
 
     fn branch(&mut self, origin: Origin, create: &dyn Fn() -> Path<'a>, tallies: &mut Vec<Tally>) {

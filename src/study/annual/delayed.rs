@@ -5,7 +5,7 @@
 
 use super::aged::{Ages, WHOLE_WAIT};
 use super::classes::{ClassId, Classes, FailureSet, NEGLIGIBLE, Process};
-use super::plan::{Plan, Proposal};
+use super::plan::{Candidate, Plan, Proposal};
 use super::probe::Prober;
 use super::rises::Rise;
 use super::sampler::Sampler;
@@ -46,15 +46,6 @@ struct Odds {
     probability: f64,
     /// How often that begins, per second.
     rate: f64,
-}
-
-/// One kind of episode for delayed harm.
-pub(super) struct Candidate {
-    pub proposal: Proposal,
-    /// The largest share of a measure that it could have.
-    pub share: f64,
-    /// The unavailability that it surely has.
-    pub guesses: BTreeMap<MeasureId, f64>,
 }
 
 /// The delayed harm of a set.
@@ -200,7 +191,7 @@ impl Delayed {
     fn episode_rate(&self, wait: u32, plan: &Plan) -> f64 {
         let covers = |ages: &Ages| ages.wait >= wait && ages.with_wait(0) == self.ages;
         let mut own = plan.rates().iter().filter(|(proposal, _)| proposal.set == self.set);
-        own.find(|(proposal, _)| proposal.ages.as_ref().is_some_and(covers)).map_or(0.0, |(_, rate)| *rate)
+        own.find(|(proposal, _)| proposal.ages().is_some_and(covers)).map_or(0.0, |(_, rate)| *rate)
     }
 }
 

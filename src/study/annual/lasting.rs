@@ -1,26 +1,57 @@
 //! Rare failures that leave the system in a worse state for good, such as a primary behind a WAN link.
 //!
-//! The downtime comes long after the failure, so the episodes have to run to the end of the trial. Each costs half a
-//! trial, too much for the pilot to measure its worth: probes decide instead.
+//! The downtime comes long after the failure, so the episodes have to run for years. Probes find the changes that
+//! matter, and the pilot divides the work between episodes that run to the end of the trial and those that are cut off.
 
-use super::classes::{ClassId, FailureSet};
-use super::plan::Proposal;
+use super::classes::{ClassId, Classes, FailureSet};
+use super::plan::{Candidate, Plan, Proposal};
 use super::probe::Prober;
 use super::sampler::Sampler;
 use super::shape::Shape;
-use crate::ordering::SharedSort;
+use crate::ordering::{CollectTree, SharedSort};
+use crate::record::annual::MeasureId;
 use crate::sim::Failure;
+use std::collections::BTreeMap;
 
-/// Episodes per trial for a change that occurs less than half as often by itself.
-const PER_TRIAL: f64 = 1.0;
-/// The most episodes per trial for all of them.
-const MAX_EPISODES: f64 = 3.0;
+/// A change that occurs more often in a trial needs no episodes.
+const MAX_PER_TRIAL: f64 = 0.5;
+/// The share of the trial for which the shorter episodes run.
+const CUTOFF: f64 = 0.25;
 /// The most changes that are examined. Each is probed with the likeliest single failures, and pairs of the first few.
 const CHANGES: usize = 8;
 const SINGLES: usize = 48;
 const PAIRED: usize = 6;
 /// A change matters if it adds this share to some measure.
 const MATTERS: f64 = 0.005;
+
+/// A set that leaves a primary or a guest elsewhere after its repair, where it is more exposed.
+#[derive(Clone, serde::Serialize, serde::Deserialize)]
+pub(super) struct Change {
+    set: FailureSet,
+    /// The guessed unavailability that it adds, if it is never undone.
+    pub added: BTreeMap<MeasureId, f64>,
+}
+
+impl Change {
+    /// Probes cannot tell whether the harm fades, so each length is guessed to have half of it. Only the full length
+    /// has a share, which keeps some of its episodes whatever the pilot sees. `totals` is by measure.
+    pub fn candidates(&self, totals: &[f64], sampler: Sampler) -> [Candidate; 2] {
+        let share_of = |(measure, added): (&MeasureId, &f64)| added / (totals[measure.0] + added);
+        let share = self.added.iter().map(share_of).fold(0.0, f64::max);
+        let halves = || self.added.iter().map(|(&measure, added)| (measure, added / 2.0)).collect_tree();
+        let cut_off = Proposal::cut_off(self.set.clone(), CUTOFF * sampler.window.to);
+        [
+            Candidate { proposal: Proposal::new(self.set.clone(), Shape::Lasting), share, guesses: halves() },
+            Candidate { proposal: cut_off, share: 0.0, guesses: halves() },
+        ]
+    }
+
+    /// How often per simulated second it occurs and is followed to the end, by itself or by force.
+    pub fn rate(&self, plan: &Plan, classes: &Classes) -> f64 {
+        let natural = classes.probability(&self.set) / classes.overlap(&self.set);
+        natural + plan.rate(&Proposal::new(self.set.clone(), Shape::Lasting))
+    }
+}
 
 fn natural_per_trial(set: &FailureSet, sampler: Sampler) -> f64 {
     sampler.window.to * sampler.classes.probability(set) / sampler.classes.overlap(set)
@@ -32,9 +63,9 @@ pub(super) fn harmful(
     mut relocating: Vec<(FailureSet, Vec<Failure>)>,
     totals: &[f64],
     sampler: Sampler,
-    prober: &mut Prober,
-) -> (Vec<FailureSet>, Vec<f64>) {
-    relocating.retain(|(set, _)| natural_per_trial(set, sampler) < PER_TRIAL / 2.0);
+    prober: &Prober,
+) -> (Vec<Change>, Vec<f64>) {
+    relocating.retain(|(set, _)| natural_per_trial(set, sampler) < MAX_PER_TRIAL);
     relocating.shared_sort_by(|(a, _), (b, _)| natural_per_trial(b, sampler).total_cmp(&natural_per_trial(a, sampler)));
     relocating.truncate(CHANGES);
 
@@ -48,39 +79,36 @@ pub(super) fn harmful(
     for (set, failures) in relocating {
         // On average, half of the trial follows the change.
         let share_of_time = natural_per_trial(&set, sampler) / 2.0;
-        let changed = risk(&mut prober.after(&failures), sampler);
-        let mut matters = false;
-        for (measure, total) in totals.iter().enumerate() {
+        let changed = risk(&prober.after(&failures), sampler);
+        let mut change = Change { set, added: BTreeMap::new() };
+        for measure in (0..totals.len()).filter(|&measure| changed[measure] > usual[measure]) {
             let added = share_of_time * (changed[measure] - usual[measure]);
-            growth[measure] += added.max(0.0);
-            matters |= added > MATTERS * total;
+            growth[measure] += added;
+            change.added.insert(MeasureId(measure), added);
         }
-        if matters {
-            harmful.push(set);
+        if change.added.iter().any(|(measure, &added)| added > MATTERS * totals[measure.0]) {
+            harmful.push(change);
         }
     }
     (harmful, growth)
 }
 
 /// A rough unavailability by measure, from the likeliest failures.
-fn risk(prober: &mut Prober, sampler: Sampler) -> Vec<f64> {
+fn risk(prober: &Prober, sampler: Sampler) -> Vec<f64> {
     let classes = sampler.classes;
-    let mut risk = vec![0.0; sampler.measures.len()];
     let likeliest: Vec<ClassId> = classes.likeliest(SINGLES);
+    let mut sequences = Vec::new();
     for (rank, &first) in likeliest.iter().enumerate() {
         let seconds = likeliest[..=rank].iter().filter(|_| rank < PAIRED).copied().map(Some);
-        for second in seconds.chain([None]) {
-            let set: FailureSet = second.into_iter().chain([first]).collect();
-            for (measure, effect) in prober.sequence(first, second).effects {
-                risk[measure.0] += classes.probability(&set) * (effect.total / classes.overlap(&set)).min(1.0);
-            }
+        sequences.extend(seconds.chain([None]).map(|second| (first, second)));
+    }
+
+    let mut risk = vec![0.0; sampler.measures.len()];
+    for (&(first, second), impact) in sequences.iter().zip(prober.sequences(&sequences)) {
+        let set: FailureSet = second.into_iter().chain([first]).collect();
+        for (measure, effect) in impact.effects {
+            risk[measure.0] += classes.probability(&set) * (effect.total / classes.overlap(&set)).min(1.0);
         }
     }
     risk
-}
-
-/// Episodes per simulated second for these sets.
-pub(super) fn rates(sets: &[FailureSet], sampler: Sampler) -> impl Iterator<Item = (Proposal, f64)> {
-    let rate = (MAX_EPISODES / sets.len() as f64).min(PER_TRIAL) / sampler.window.to;
-    sets.iter().map(move |set| (Proposal::new(set.clone(), Shape::Lasting), rate))
 }

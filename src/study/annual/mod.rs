@@ -9,11 +9,16 @@ mod assessment;
 mod attempts;
 mod branching;
 mod classes;
+mod cone;
 mod cut_search;
 mod delayed;
 mod detection;
+mod during;
+mod equality;
 mod lasting;
+mod maintenance;
 mod pilot;
+mod placement;
 mod plan;
 mod probe;
 mod rises;
@@ -81,7 +86,7 @@ pub(super) fn run(context: &Context, settings: &Year, baseline: Option<&Baseline
             && !strategy.survey.has_delayed_harm(&classes)
     });
     let strategy = match baseline {
-        Some(baseline) => baseline.strategy.clone(),
+        Some(baseline) => baseline.strategy.for_other_rates(),
         None if settings.trials == Some(1) => Strategy::unplanned(sampler),
         None => context.saved(&Unit { name: "plan".into(), number: None, basis: "" }, |context| {
             Strategy::new(Sampler { context, ..sampler }, settings.sampling)

@@ -5,16 +5,16 @@
 use super::allocation::{Allocation, Source, Stratum, allocate};
 use super::branching::{Origin, copy_work};
 use super::classes::{ClassId, Classes, FailureSet, MAX_COUNT, NEGLIGIBLE};
-use super::delayed::Candidate;
-use super::lasting;
-use super::plan::{Plan, Proposal};
+use super::during;
+use super::maintenance::DrawnAt;
+use super::plan::{Candidate, Plan, Proposal};
 use super::sampler::{MIN_TRIALS, MIN_WORK, Sample, Sampler};
 use super::shape::Shape;
 use super::survey::Survey;
 use super::weights::COOLDOWN;
 use crate::ordering::CollectTree;
 use crate::record::annual::{Estimates, Window};
-use crate::sim::engine::Draw;
+use crate::sim::engine::{Chance, Draw};
 use crate::sim::system::Component;
 use crate::study::context::Context;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,9 +23,26 @@ use std::collections::{BTreeMap, BTreeSet};
 const FIRST_ROUND: f64 = 10_000.0;
 const MIN_ROUNDS: u32 = 2;
 const ROUND_TRIALS: f64 = 4.0;
+/// A round with enough work is divided among more threads: the least work of a trial, and the most trials. None is
+/// shorter than so many times the longest failure.
+const TASK_WORK: f64 = 20_000.0;
+const MAX_TASKS: f64 = 16.0;
+const TASK_FAILURES: f64 = 50.0;
 /// The pilot's share of the work of the estimate, and its most work unless its first rounds take more.
 const SHARE: f64 = 0.2;
 const MAX_PILOT: f64 = 400_000.0;
+/// Its most work with lasting episodes, which only trials of full length can measure.
+const MAX_LASTING_PILOT: f64 = 1_000_000.0;
+/// The choices for the work of the lasting episodes without their own episodes, over that of the trials.
+/// The least is one episode of full length, because a small pilot can miss their harm.
+const LASTING_RATIOS: [f64; 9] = [0.5, 0.75, 1.0, 1.5, 2.0, 3.0, 4.0, 6.0, 8.0];
+/// In the rounds that measure them: that ratio, the most other branches, and the fewest trials. With few lasting
+/// episodes, their harm would pass for variance of the trials themselves, which no branch reduces.
+const MEASURING_LASTING: f64 = 3.0;
+const MEASURING_BRANCHES: f64 = 1.0;
+const MEASURING_TRIALS: f64 = 2.0;
+/// How many times its mean the variance of lasting episodes can be in so few trials.
+const LASTING_MARGIN: f64 = 4.0;
 /// The least and the greatest work of the branches, over that of the trials themselves.
 const MIN_BRANCHES: f64 = 0.25;
 const MAX_BRANCHES: f64 = 3.0;
@@ -47,13 +64,43 @@ pub(super) struct Choice {
     pub plain_is_faster: bool,
 }
 
-/// The branches of one kind in one round. Their moments are in weighted seconds.
-type Yields = BTreeMap<Source, Stratum>;
+/// The branches of some trials.
+#[derive(Default)]
+struct Yields {
+    /// Their moments are in weighted seconds.
+    strata: BTreeMap<Source, Stratum>,
+    /// How many episodes the trials themselves had, and how many their lasting episodes.
+    episodes: f64,
+    nested: f64,
+}
+
+impl Yields {
+    fn add(&mut self, other: Self) {
+        for (source, stratum) in other.strata {
+            self.strata.entry(source).or_default().add(&stratum, 1.0);
+        }
+        self.episodes += other.episodes;
+        self.nested += other.nested;
+    }
+
+    /// By measure: the sum of the squared contributions of the lasting episodes.
+    fn lasting_squares(&self, measures: usize) -> Vec<f64> {
+        let mut squares = vec![0.0; measures];
+        for (source, stratum) in &self.strata {
+            if matches!(source, Source::Episodes(proposal) if proposal.lasts().is_some()) {
+                stratum.moments.iter().for_each(|(&measure, own)| squares[measure] += own.squares);
+            }
+        }
+        squares
+    }
+}
 
 struct Pilot<'a> {
     sampler: Sampler<'a>,
     survey: &'a Survey,
     strata: BTreeMap<Source, Stratum>,
+    /// The lasting episodes have their own budget, because they multiply the work of all the others.
+    lasting: BTreeMap<Source, Stratum>,
     /// The work of a plain trial.
     trial_work: f64,
     /// By action: the splits in a trial if all of its attempts are split.
@@ -72,6 +119,8 @@ struct Pilot<'a> {
 /// A plan, and what is expected of it.
 struct Forecast {
     plan: Plan,
+    /// `Budget::ratio`.
+    ratio: f64,
     branch_work: f64,
     /// By measure: the relative variance that branches add to a trial.
     variances: Vec<f64>,
@@ -81,9 +130,12 @@ struct Forecast {
 
 /// One way to divide the work between the trials and their branches.
 struct Budget {
-    /// The work of the branches over that of the trials.
+    /// The work of the branches that are not lasting, over that of the trials and the lasting episodes.
     ratio: f64,
     allocation: Allocation,
+    /// One of `LASTING_RATIOS`, or 0.
+    lasting_ratio: f64,
+    lasting: Allocation,
     /// The greatest relative variance of a trial.
     widest: f64,
     /// The work of the whole estimate.
@@ -99,6 +151,7 @@ pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choi
         sampler,
         survey,
         strata: BTreeMap::new(),
+        lasting: BTreeMap::new(),
         trial_work,
         attempts: BTreeMap::new(),
         trials: 0,
@@ -120,9 +173,14 @@ pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choi
         }
     }
     for candidate in survey.delayed.iter().flat_map(|delayed| delayed.candidates(classes)) {
-        pilot.admit_delayed(candidate);
+        pilot.admit_candidate(candidate);
     }
-    let mut forecast = pilot.forecast(MAX_BRANCHES);
+    during::candidates(survey, sampler).into_iter().for_each(|candidate| pilot.admit_candidate(candidate));
+    for candidate in survey.lasting.iter().flat_map(|change| change.candidates(&survey.totals, sampler)) {
+        pilot.admit_candidate(candidate);
+    }
+    let most_work = if survey.lasting.is_empty() { MAX_PILOT } else { MAX_LASTING_PILOT };
+    let mut forecast = pilot.forecast(MAX_BRANCHES, LASTING_RATIOS[0]);
     let mut round_work = FIRST_ROUND.max(trial_work / 4.0);
     for round in 1.. {
         pilot.run(&forecast, round_work);
@@ -131,12 +189,12 @@ pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choi
         let expected = trials * (trial_work + forecast.branch_work);
         round_work *= 2.0;
         if sampler.context.is_stopped()
-            || round >= MIN_ROUNDS && pilot.work + round_work > MAX_PILOT.min(SHARE * expected)
+            || round >= MIN_ROUNDS && pilot.work + round_work > most_work.min(SHARE * expected)
         {
             break;
         }
-        // The pilot learns from branches, so it takes more of them than the estimate may need.
-        forecast = pilot.forecast((2.0 * forecast.branch_work / trial_work).min(MAX_BRANCHES));
+        forecast = pilot.next_forecast(&forecast);
+        round_work = round_work.max(pilot.measuring_work(&forecast).unwrap_or(0.0));
     }
     let plain_is_faster = pilot.is_plain_faster(&forecast);
     Choice { plan: forecast.plan, overhead: 1.0 + forecast.branch_work / trial_work, plain_is_faster }
@@ -185,10 +243,11 @@ impl Pilot<'_> {
         }
     }
 
-    fn admit_delayed(&mut self, Candidate { proposal, share, guesses }: Candidate) {
+    fn admit_candidate(&mut self, Candidate { proposal, share, guesses }: Candidate) {
         let guesses = guesses.into_iter().map(|(measure, guess)| (measure.0, guess));
         let stratum = Stratum { prior: share.sqrt(), ..Stratum::guessed(self.guess_work(&proposal), guesses) };
-        self.strata.insert(Source::Episodes(proposal), stratum);
+        let strata = if proposal.lasts().is_some() { &mut self.lasting } else { &mut self.strata };
+        strata.insert(Source::Episodes(proposal), stratum);
     }
 
     /// An episode costs a copy, its own failures, and everything that happens naturally while it lasts.
@@ -198,22 +257,37 @@ impl Pilot<'_> {
         let horizon = self.sampler.window.to;
         let mut random = Draw(0);
         let lengths = (0..DRAWS).map(|draw| {
-            let failures = proposal.draw(0.0, f64::from(draw) / f64::from(DRAWS), classes, &mut random);
+            let choice = f64::from(draw) / f64::from(DRAWS);
+            let failures =
+                proposal.draw(DrawnAt { start: 0.0, choice, chance: Chance::Expected }, classes, &mut random);
             let length = failures.iter().map(|failure| failure.at + failure.repair).fold(0.0, f64::max);
             (1.25 * length + COOLDOWN).min(horizon / 2.0)
         });
-        let natural = self.trial_work / horizon * lengths.sum::<f64>() / f64::from(DRAWS);
+        let mut natural = self.trial_work / horizon * lengths.sum::<f64>() / f64::from(DRAWS);
+        if let Some(window) = proposal.round_window() {
+            // Most of the work in a period can be that of its round.
+            natural += self.trial_work * (window.every() / horizon).min(1.0) / 2.0;
+        } else if let Some(length) = proposal.lasts() {
+            // The trial ends before some of them do.
+            let share = (length / horizon).min(1.0);
+            natural = self.trial_work * share * (1.0 - share / 2.0);
+        }
         let own: f64 = proposal.set.members().filter_map(|class| self.survey.work.get(class.0)).sum();
         copy_work(self.sampler.context.system) + own + natural
     }
 
     /// The unavailability by measure. A short pilot can miss the largest parts, which the survey has guessed.
     fn totals(&self) -> Vec<f64> {
-        let mut totals = vec![0.0; self.downtime.len()];
-        for stratum in self.strata.values() {
-            stratum.moments.iter().for_each(|(&measure, own)| totals[measure] += own.sum / stratum.count);
+        let mut totals: Vec<f64> = self.downtime.iter().map(|downtime| downtime / self.simulated).collect();
+        // The downtime in a nested episode belongs to two strata, so their sums are not added.
+        for strata in [&self.strata, &self.lasting] {
+            let mut sums = vec![0.0; totals.len()];
+            for stratum in strata.values() {
+                stratum.moments.iter().for_each(|(&measure, own)| sums[measure] += own.sum / stratum.count);
+            }
+            totals.iter_mut().zip(sums).for_each(|(total, sum)| *total = total.max(sum));
         }
-        totals.iter().zip(&self.downtime).map(|(total, downtime)| total.max(downtime / self.simulated)).collect()
+        totals
     }
 
     /// By measure: the relative variance of a full trial, from a sum of squared seconds in the pilot.
@@ -223,9 +297,23 @@ impl Pilot<'_> {
         squares.iter().zip(totals).map(relative).collect()
     }
 
-    /// The best plan for this ratio of the branches' work to that of the trials.
-    fn forecast(&self, ratio: f64) -> Forecast {
-        self.cheapest(&[ratio])
+    /// The best plan for these ratios of a `Budget`.
+    fn forecast(&self, ratio: f64, lasting_ratio: f64) -> Forecast {
+        self.cheapest(&[ratio], &[lasting_ratio])
+    }
+
+    /// The pilot learns from branches, so it takes more of them than the `best` plan so far.
+    fn next_forecast(&self, best: &Forecast) -> Forecast {
+        let measuring =
+            (!self.lasting.is_empty()).then(|| self.forecast(best.ratio.min(MEASURING_BRANCHES), MEASURING_LASTING));
+        let measuring = measuring.filter(|forecast| self.measuring_work(forecast).is_some());
+        measuring.unwrap_or_else(|| self.forecast((2.0 * best.ratio).min(MAX_BRANCHES), LASTING_RATIOS[0]))
+    }
+
+    /// The least work of a round that measures lasting episodes; none if there are none, or if it is too much.
+    fn measuring_work(&self, forecast: &Forecast) -> Option<f64> {
+        let work = MEASURING_TRIALS * (self.trial_work + forecast.branch_work);
+        (!self.lasting.is_empty() && work <= MAX_LASTING_PILOT).then_some(work)
     }
 
     fn best_forecast(&self) -> Forecast {
@@ -235,42 +323,69 @@ impl Pilot<'_> {
             ratios.push(ratio);
             ratio *= 1.5;
         }
-        self.cheapest(&ratios)
+        self.cheapest(&ratios, &LASTING_RATIOS)
     }
 
     /// The plan that reaches the precision with the least work, given the ratios to choose from.
-    fn cheapest(&self, ratios: &[f64]) -> Forecast {
+    fn cheapest(&self, ratios: &[f64], lasting_ratios: &[f64]) -> Forecast {
+        let lasting_ratios = if self.lasting.is_empty() { &[0.0] } else { lasting_ratios };
         let totals = self.totals();
         let natural = self.per_trial(&self.own_squares, &totals);
-        let budgets = ratios.iter().map(|&ratio| self.budget(ratio, &totals, &natural));
-        let cheapest = budgets
-            .min_by(|a, b| a.total_work.total_cmp(&b.total_work).then(a.work_variance.total_cmp(&b.work_variance)));
-        let Budget { ratio, allocation, widest, .. } = cheapest.expect("there are ratios");
-        let plan = self.plan(&allocation.counts);
-        Forecast { plan, branch_work: ratio * self.trial_work, variances: allocation.variances, widest }
-    }
-
-    /// `totals` is the unavailability, and `natural` the relative variance of a trial itself, by measure.
-    fn budget(&self, ratio: f64, totals: &[f64], natural: &[f64]) -> Budget {
-        let allocation = allocate(&self.strata, ratio * self.trial_work, totals, natural);
-        let mut widest = 0.0_f64;
-        for (from_branches, own) in allocation.variances.iter().zip(natural) {
-            widest = widest.max(from_branches + own);
+        let mut budgets = Vec::new();
+        let work = |_: &Context, (): &mut (), &ratio: &f64| self.budgets(ratio, lasting_ratios, &totals, &natural);
+        self.sampler.context.share(ratios.iter(), || (), work, |own| budgets.extend(own));
+        if budgets.is_empty() {
+            debug_assert!(self.sampler.context.is_stopped());
+            budgets = self.budgets(ratios[0], lasting_ratios, &totals, &natural);
         }
-
-        // A run has a least size, so more branches than that needs are wasted.
-        let work = (1.0 + ratio) * self.trial_work;
-        let least = (f64::from(MIN_TRIALS) * work).max(MIN_WORK);
-        let total_work = (TRIALS_PER_VARIANCE * widest * work).max(least);
-        Budget { ratio, allocation, widest, total_work, work_variance: widest * work }
+        let cheapest = budgets
+            .into_iter()
+            .min_by(|a, b| a.total_work.total_cmp(&b.total_work).then(a.work_variance.total_cmp(&b.work_variance)));
+        let Budget { ratio, allocation, lasting_ratio, lasting, widest, .. } = cheapest.expect("there are ratios");
+        Forecast {
+            plan: self.plan(&allocation.counts, &lasting.counts),
+            ratio,
+            branch_work: (ratio + lasting_ratio * (1.0 + ratio)) * self.trial_work,
+            variances: sum(&allocation.variances, &lasting.variances),
+            widest,
+        }
     }
 
-    /// `counts` are the branches of each stratum in a trial.
-    fn plan(&self, counts: &[f64]) -> Plan {
+    /// One for each number of lasting episodes. `totals` is the unavailability, and `natural` the relative variance of a
+    /// trial itself, by measure.
+    fn budgets(&self, ratio: f64, lasting_ratios: &[f64], totals: &[f64], natural: &[f64]) -> Vec<Budget> {
+        let allocation = allocate(&self.strata, ratio * self.trial_work, totals, natural);
+        let others = sum(&allocation.variances, natural);
+        let budget = |&lasting_ratio: &f64| {
+            let lasting = allocate(&self.lasting, lasting_ratio * self.trial_work, totals, &others);
+            let widest = self.widest(sum(&others, &lasting.variances));
+
+            // A run has a least size, so more branches than that needs are wasted.
+            let work = (1.0 + ratio) * (1.0 + lasting_ratio) * self.trial_work;
+            let least = (f64::from(MIN_TRIALS) * work).max(MIN_WORK);
+            let total_work = (TRIALS_PER_VARIANCE * widest * work).max(least);
+            let allocation = allocation.clone();
+            Budget { ratio, allocation, lasting_ratio, lasting, widest, total_work, work_variance: widest * work }
+        };
+        lasting_ratios.iter().map(budget).collect()
+    }
+
+    /// The greatest of the variances by measure, where equal measures have their mean.
+    fn widest(&self, mut variances: Vec<f64>) -> f64 {
+        for equal in &self.survey.equal {
+            let mean = equal.iter().map(|measure| variances[measure.0]).sum::<f64>() / equal.len() as f64;
+            equal.iter().for_each(|measure| variances[measure.0] = mean);
+        }
+        variances.into_iter().fold(0.0, f64::max)
+    }
+
+    /// `counts` and `lasting_counts` are the branches of each stratum in a trial.
+    fn plan(&self, counts: &[f64], lasting_counts: &[f64]) -> Plan {
         assert_eq!(counts.len(), self.strata.len());
+        assert_eq!(lasting_counts.len(), self.lasting.len());
         let mut rates = Vec::new();
         let mut shares = BTreeMap::new();
-        for (source, count) in self.strata.keys().zip(counts) {
+        for (source, count) in self.strata.keys().zip(counts).chain(self.lasting.keys().zip(lasting_counts)) {
             match source {
                 Source::Episodes(proposal) => rates.push((proposal.clone(), count / self.sampler.window.to)),
                 Source::Splits(action) => {
@@ -278,7 +393,7 @@ impl Pilot<'_> {
                 }
             }
         }
-        let rates = rates.into_iter().chain(lasting::rates(&self.survey.lasting, self.sampler)).collect_tree();
+        let rates = rates.into_iter().collect_tree();
         Plan::new(rates, self.sampler.classes).with_splits(shares, self.sampler.context.system)
     }
 
@@ -287,16 +402,16 @@ impl Pilot<'_> {
         let plan = &forecast.plan;
         let full = self.sampler.window;
         let trials = work / (self.trial_work + forecast.branch_work);
-        let window =
-            if trials < ROUND_TRIALS { Window { from: 0.0, to: full.to * trials / ROUND_TRIALS } } else { full };
+        let tasks = self.tasks(work, trials);
+        let window = if trials < tasks { Window { from: 0.0, to: full.to * trials / tasks } } else { full };
         let sampler = Sampler { window, ..self.sampler };
         let mut estimates = Estimates::new(self.sampler.measures);
-        let mut yields = Yields::new();
+        let mut yields = Yields::default();
         let mut own_squares = vec![0.0; self.downtime.len()];
-        let numbers = self.trials..self.trials + trials.max(ROUND_TRIALS) as u32;
+        let numbers = self.trials..self.trials + trials.max(tasks) as u32;
         let take = |(Sample { tallies, work, .. }, own): (Sample, Yields)| {
-            self.work += work + own.values().map(|stratum| stratum.work).sum::<f64>();
-            own.into_iter().for_each(|(source, stratum)| yields.entry(source).or_default().add(&stratum, 1.0));
+            self.work += work + own.strata.values().map(|stratum| stratum.work).sum::<f64>();
+            yields.add(own);
             for (measure, tally) in tallies.iter().enumerate() {
                 own_squares[measure] += tally.own_squares;
                 self.plain_squares[measure] += tally.squares;
@@ -312,15 +427,17 @@ impl Pilot<'_> {
         self.trials += estimates.trials;
         self.simulated += estimates.simulated;
 
+        let lasting_squares = yields.lasting_squares(self.downtime.len());
         if window.to < full.to {
-            yields.retain(|source, _| fits_into(source, window));
+            yields.strata.retain(|source, _| fits_into(source, window));
         }
         self.learn(plan, yields, window.to * f64::from(estimates.trials));
         for (measure, estimate) in estimates.all.iter().enumerate() {
             // Trials also differ in lasting states. That shows only as variance which nothing else explains.
             let expected = forecast.variances[measure] * full.length() / estimates.simulated;
             let unexplained = estimate.unavailability.relative_variance() - 2.0 * expected;
-            self.own_squares[measure] += own_squares[measure].max(unexplained * estimate.downtime.powi(2));
+            let squares = unexplained * estimate.downtime.powi(2) - LASTING_MARGIN * lasting_squares[measure];
+            self.own_squares[measure] += own_squares[measure].max(squares);
             self.downtime[measure] += estimate.downtime;
             // Cut sets that the survey missed and the pilot met.
             for (components, downtime) in estimate.causes.iter().filter(|(_, own)| *own > 0.01 * estimate.downtime) {
@@ -329,18 +446,40 @@ impl Pilot<'_> {
         }
     }
 
+    /// The fewest trials for a round with this work, which is that of so many full trials. Harm that takes long to come
+    /// needs long trials.
+    fn tasks(&self, work: f64, trials: f64) -> f64 {
+        if !self.lasting.is_empty() {
+            return if trials >= MEASURING_TRIALS { MEASURING_TRIALS } else { ROUND_TRIALS };
+        }
+        if self.survey.has_delayed_harm(self.sampler.classes) {
+            return ROUND_TRIALS;
+        }
+        let most = trials * self.sampler.window.to / (TASK_FAILURES * self.sampler.classes.longest_duration());
+        (work / TASK_WORK).min(most).floor().clamp(ROUND_TRIALS, MAX_TASKS)
+    }
+
     /// Adds the branches of a round that took so many simulated seconds.
     fn learn(&mut self, plan: &Plan, yields: Yields, seconds: f64) {
-        for (source, observed) in yields {
+        // A rate applies to the lasting episodes too, so one episode of the trial stands for several.
+        let own_share =
+            if yields.nested > 0.0 { yields.episodes.max(1.0) / (yields.episodes + yields.nested) } else { 1.0 };
+        for (source, mut observed) in yields.strata {
             let rate = match &source {
-                Source::Episodes(Proposal { shape: Shape::Lasting, .. }) => continue,
+                Source::Episodes(proposal) if proposal.lasts().is_some() => {
+                    let rate = plan.rate(proposal);
+                    self.lasting.entry(source).or_default().add(&observed, rate);
+                    continue;
+                }
                 Source::Episodes(proposal) => plan.rate(proposal),
                 Source::Splits(action) => {
-                    let per_trial = observed.count * self.sampler.window.to / seconds;
+                    let per_trial = own_share * observed.count * self.sampler.window.to / seconds;
                     self.attempts.insert(source.clone(), per_trial / plan.split_share(*action));
-                    observed.count / seconds
+                    own_share * observed.count / seconds
                 }
             };
+            observed.count *= own_share;
+            observed.work *= own_share;
             self.strata.entry(source).or_default().add(&observed, rate);
         }
     }
@@ -359,9 +498,16 @@ impl Pilot<'_> {
 /// Whether a shortened trial shows what a branch contributes. It cuts off harm that takes a tenth of it to begin.
 fn fits_into(source: &Source, window: Window) -> bool {
     match source {
-        Source::Episodes(Proposal { ages: Some(ages), .. }) => ages.oldest() < window.to / 10.0,
-        Source::Episodes(_) | Source::Splits(_) => true,
+        Source::Episodes(proposal) => {
+            proposal.lasts().is_none() && proposal.ages().is_none_or(|ages| ages.oldest() < window.to / 10.0)
+        }
+        Source::Splits(_) => true,
     }
+}
+
+/// Adds two lists by measure.
+fn sum(first: &[f64], second: &[f64]) -> Vec<f64> {
+    first.iter().zip(second).map(|(first, second)| first + second).collect()
 }
 
 /// The shapes in which a set is forced, each with its relative weight before the pilot.
@@ -404,16 +550,23 @@ fn site_pairs(sampler: Sampler) -> BTreeSet<[ClassId; 2]> {
 }
 
 fn trial(sampler: Sampler, plan: &Plan, number: u32) -> (Sample, Yields) {
-    let mut yields = Yields::new();
+    let mut yields = Yields::default();
     let mut nested_work = 0.0;
     let sample = sampler.trial(plan, number, |branch| {
         // A split after another failed attempt is part of the one that it branches off from, which ends later.
         let (source, nested) = match branch.origin {
-            Origin::Episode(proposal) => (Source::Episodes(proposal.clone()), 0.0),
+            Origin::Episode(proposal) => {
+                yields.episodes += 1.0;
+                (Source::Episodes(proposal.clone()), 0.0)
+            }
+            Origin::Nested(proposal) => {
+                yields.nested += 1.0;
+                (Source::Episodes(proposal.clone()), 0.0)
+            }
             Origin::Split(Some(action)) => (Source::Splits(action), std::mem::take(&mut nested_work)),
             Origin::Split(None) => return nested_work += branch.work,
         };
-        let stratum = yields.entry(source).or_default();
+        let stratum = yields.strata.entry(source).or_default();
         stratum.count += 1.0;
         stratum.work = stratum.work + branch.work + nested;
         for (measure, downtime) in branch.downtime.iter().enumerate().filter(|(_, downtime)| **downtime > 0.0) {

@@ -4,9 +4,11 @@
 
 use super::aged::Ages;
 use super::classes::{ClassId, Classes, FailureSet};
+use super::maintenance::{DrawnAt, RoundWindow};
 use super::shape::{Failures, Observed, Shape};
+use crate::record::annual::MeasureId;
 use crate::sim::Action;
-use crate::sim::engine::Draw;
+use crate::sim::engine::{Chance, Draw, mix};
 use crate::sim::system::System;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -16,51 +18,104 @@ use std::ops::Range;
 pub(super) struct Proposal {
     pub set: FailureSet,
     pub shape: Shape,
-    /// Only with `Shape::Overlap`: how long the failures must have lasted.
-    pub ages: Option<Ages>,
+    refinement: Option<Refinement>,
+}
+
+/// How a proposal differs from the plain one of its shape.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+enum Refinement {
+    /// Of `Shape::Overlap`: how long the failures must have lasted.
+    Aged(Ages),
+    /// Of `Shape::Trigger`: the failures start around a round of maintenance.
+    InRound(RoundWindow),
+    /// Of `Shape::Lasting`: it is followed for at most so many seconds.
+    CutOff(u64),
 }
 
 impl Proposal {
     pub fn new(set: FailureSet, shape: Shape) -> Self {
-        Self { set, shape, ages: None }
+        Self { set, shape, refinement: None }
     }
 
     pub fn aged(set: FailureSet, ages: Ages) -> Self {
-        Self { set, shape: Shape::Overlap, ages: Some(ages) }
+        Self { set, shape: Shape::Overlap, refinement: Some(Refinement::Aged(ages)) }
     }
 
-    /// See `Shape::draw`.
-    pub fn draw(&self, start: f64, choice: f64, classes: &Classes, random: &mut Draw) -> Failures {
-        match &self.ages {
-            None => self.shape.draw(&self.set, start, choice, classes, random),
-            Some(ages) => ages.draw(&self.set, start, choice, classes, random),
+    pub fn in_round(set: FailureSet, window: RoundWindow) -> Self {
+        Self { set, shape: Shape::Trigger, refinement: Some(Refinement::InRound(window)) }
+    }
+
+    pub fn cut_off(set: FailureSet, seconds: f64) -> Self {
+        Self { set, shape: Shape::Lasting, refinement: Some(Refinement::CutOff(seconds as u64)) }
+    }
+
+    pub fn ages(&self) -> Option<&Ages> {
+        if let Some(Refinement::Aged(ages)) = &self.refinement { Some(ages) } else { None }
+    }
+
+    pub fn round_window(&self) -> Option<RoundWindow> {
+        if let Some(Refinement::InRound(window)) = self.refinement { Some(window) } else { None }
+    }
+
+    /// If it is lasting: the most seconds for which it is followed after its last failure, which can be infinite.
+    pub fn lasts(&self) -> Option<f64> {
+        match self.refinement {
+            Some(Refinement::CutOff(seconds)) => Some(seconds as f64),
+            _ => (self.shape == Shape::Lasting).then_some(f64::INFINITY),
         }
     }
 
-    /// See `Shape::likelihood_ratio`.
-    pub fn likelihood_ratio(&self, last: &Observed, earlier: &[Observed]) -> f64 {
-        match &self.ages {
-            None => self.shape.likelihood_ratio(&self.set, last, earlier),
-            Some(ages) => ages.likelihood_ratio(&self.set, last, earlier),
+    /// See `Shape::draw`.
+    pub fn draw(&self, at: DrawnAt, classes: &Classes, random: &mut Draw) -> Failures {
+        match &self.refinement {
+            None | Some(Refinement::CutOff(_)) => self.shape.draw(&self.set, at.start, at.choice, classes, random),
+            Some(Refinement::Aged(ages)) => ages.draw(&self.set, at.start, at.choice, classes, random),
+            Some(Refinement::InRound(window)) => window.draw(&self.set, at, classes, random),
+        }
+    }
+
+    /// See `Shape::likelihood_ratio`. `chance` is the random source of the trial.
+    pub fn likelihood_ratio(&self, last: &Observed, earlier: &[Observed], chance: Chance) -> f64 {
+        match &self.refinement {
+            None | Some(Refinement::CutOff(_)) => self.shape.likelihood_ratio(&self.set, last, earlier),
+            Some(Refinement::Aged(ages)) => ages.likelihood_ratio(&self.set, last, earlier),
+            Some(Refinement::InRound(window)) => window.likelihood_ratio(&self.set, last, earlier, chance),
         }
     }
 
     /// Whether it can force a failure together with a later one at this time.
     pub fn can_join(&self, observed: &Observed, time: f64) -> bool {
-        let shape = if self.ages.is_some() { Shape::WIDEST } else { self.shape };
-        // In a queue, only the head has to reach the last failure.
-        shape == Shape::Queue || observed.reaches(shape) > time
+        match self.refinement {
+            // In a queue, only the head has to reach the last failure.
+            None | Some(Refinement::CutOff(_)) => self.shape == Shape::Queue || observed.reaches(self.shape) > time,
+            Some(Refinement::Aged(_)) => observed.reaches(Shape::WIDEST) > time,
+            Some(Refinement::InRound(window)) => observed.failure.at + window.width() > time,
+        }
     }
 
     /// Separates its random numbers from those of the other proposals of its set.
     pub fn key(&self) -> u64 {
-        self.ages.as_ref().map_or(self.shape as u64, Ages::key)
+        match &self.refinement {
+            None => self.shape as u64,
+            Some(Refinement::Aged(ages)) => ages.key(),
+            Some(Refinement::InRound(window)) => window.key(),
+            Some(Refinement::CutOff(seconds)) => mix(!seconds),
+        }
     }
 
     /// Whether both weight the same stretch of a trial.
     pub fn shares_cluster(&self, other: &Self) -> bool {
-        self.set == other.set && (self.shape == Shape::Lasting) == (other.shape == Shape::Lasting)
+        self.set == other.set && self.lasts() == other.lasts()
     }
+}
+
+/// A proposal for the pilot to try.
+pub(super) struct Candidate {
+    pub proposal: Proposal,
+    /// The largest share of a measure that it could have.
+    pub share: f64,
+    /// The unavailability that it probably has.
+    pub guesses: BTreeMap<MeasureId, f64>,
 }
 
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
@@ -111,6 +166,10 @@ impl Plan {
         &self.rates
     }
 
+    pub fn has_lasting(&self) -> bool {
+        self.rates.iter().any(|(proposal, _)| proposal.lasts().is_some())
+    }
+
     /// The proposals that involve a class, grouped by cluster.
     pub fn involving(&self, class: ClassId) -> impl Iterator<Item = &[(Proposal, f64)]> {
         self.by_class[class.0].iter().map(|run| &self.rates[run.clone()])
@@ -121,9 +180,10 @@ impl Plan {
         self.rates.binary_search_by(|(own, _)| own.cmp(proposal)).map_or(0.0, |at| self.rates[at].1)
     }
 
-    /// Episodes per simulated second that force a set.
+    /// Episodes per simulated second that force a set at any time.
     pub fn rate_of(&self, set: &FailureSet) -> f64 {
         let rest = &self.rates[self.rates.partition_point(|(proposal, _)| proposal.set < *set)..];
-        rest.iter().take_while(|(proposal, _)| proposal.set == *set).map(|(_, rate)| rate).sum()
+        let own = rest.iter().take_while(|(proposal, _)| proposal.set == *set);
+        own.filter(|(proposal, _)| proposal.round_window().is_none()).map(|(_, rate)| rate).sum()
     }
 }

@@ -5,12 +5,14 @@
 //! share no random numbers, so the estimate stays unbiased and its interval valid.
 
 use super::classes::{Classes, FailureSet};
+use super::maintenance::DrawnAt;
 use super::plan::{Plan, Proposal};
-use super::shape::{Failures, Shape};
+use super::shape::Failures;
 use crate::results::amount::YEAR;
-use crate::sim::engine::{Draw, mix};
+use crate::sim::engine::{Chance, Draw, mix};
 use rand::RngExt;
 use smallvec::SmallVec;
+use std::ops::Range;
 use std::rc::Rc;
 
 /// Episodes are scheduled for this long at a time, so that memory does not grow with the horizon.
@@ -19,6 +21,7 @@ const SLICE: f64 = 20.0 * YEAR;
 /// Irrational steps, whose multiples spread evenly over [0, 1), alone and in pairs.
 const TIME_STEP: f64 = 0.618_033_988_749_894_9;
 const COMPONENT_STEP: f64 = std::f64::consts::SQRT_2;
+const POSITION_STEP: f64 = 1.732_050_807_568_877_2;
 
 /// A scheduled episode.
 #[derive(Clone, Copy)]
@@ -37,11 +40,12 @@ pub(super) struct Start<'a> {
 impl Start<'_> {
     /// Draws up to `most` candidates, and takes the one with the episode's rank by how long all its failures overlap
     /// (ranked set sampling: McIntyre, 1952). That stratifies repair times of any distribution.
-    pub fn draw(&self, classes: &Classes, most: usize, random: &mut Draw) -> Failures {
+    pub fn draw(&self, classes: &Classes, most: usize, chance: Chance, random: &mut Draw) -> Failures {
         debug_assert!(self.count > 0, "it is one of its proposal's episodes");
         let candidates = (3 * self.count - 2).min(most);
         let candidate = |_| {
-            let failures = self.proposal.draw(self.at, self.component, classes, random);
+            let failures =
+                self.proposal.draw(DrawnAt { start: self.at, choice: self.component, chance }, classes, random);
             let end = failures.iter().map(|failure| failure.at + failure.repair).fold(f64::INFINITY, f64::min);
             (end - failures[failures.len() - 1].at, failures)
         };
@@ -58,8 +62,10 @@ pub(super) struct Schedule<'a> {
     plan: &'a Plan,
     classes: &'a Classes,
     stream: u64,
+    /// The random source of the trial.
+    chance: Chance,
     /// In seconds.
-    end: f64,
+    times: Range<f64>,
     /// Whether it belongs to a lasting episode, and so has none of those.
     is_nested: bool,
     next_slice: u32,
@@ -68,18 +74,19 @@ pub(super) struct Schedule<'a> {
 }
 
 impl<'a> Schedule<'a> {
-    pub fn new(plan: &'a Plan, classes: &'a Classes, stream: u64, end: f64) -> Self {
-        Self { plan, classes, stream, end, is_nested: false, next_slice: 0, starts: Rc::new([]), position: 0 }
+    pub fn new(plan: &'a Plan, classes: &'a Classes, stream: u64, chance: Chance, end: f64) -> Self {
+        let times = 0.0..end;
+        Self { plan, classes, stream, chance, times, is_nested: false, next_slice: 0, starts: Rc::new([]), position: 0 }
     }
 
-    /// The episodes within an episode.
-    pub fn nested(&self, shape: Shape, stream: u64) -> Self {
-        let end = if shape == Shape::Lasting { self.end } else { 0.0 };
-        Self { stream, end, is_nested: true, next_slice: 0, position: self.starts.len(), ..self.clone() }
+    /// The episodes within an episode whose last failure is at `from`. Only a lasting one has any.
+    pub fn nested(&self, proposal: &Proposal, from: f64, stream: u64) -> Self {
+        let times = from..self.times.end.min(from + proposal.lasts().unwrap_or(0.0));
+        Self { stream, times, is_nested: true, next_slice: 0, position: self.starts.len(), ..self.clone() }
     }
 
     pub fn peek(&mut self) -> Option<Start<'a>> {
-        while self.position == self.starts.len() && f64::from(self.next_slice) * SLICE < self.end {
+        while self.position == self.starts.len() && self.slice_start(self.next_slice) < self.times.end {
             self.starts = self.slice(self.next_slice).into();
             self.position = 0;
             self.next_slice += 1;
@@ -91,26 +98,32 @@ impl<'a> Schedule<'a> {
         self.position += 1;
     }
 
+    fn slice_start(&self, number: u32) -> f64 {
+        self.times.start + f64::from(number) * SLICE
+    }
+
     /// The episodes of the slice with this number, in order of time.
     fn slice(&self, number: u32) -> Vec<Start<'a>> {
-        let from = f64::from(number) * SLICE;
-        debug_assert!(from < self.end);
-        let length = SLICE.min(self.end - from);
+        let slice = self.slice_start(number)..self.slice_start(number + 1).min(self.times.end);
+        debug_assert!(!slice.is_empty());
         let mut starts = Vec::new();
         for proposals in self.plan.rates().chunk_by(|(a, _), (b, _)| a.set == b.set) {
             let key = self.key(&proposals[0].0.set, number);
             // Systematic sampling: the proposals of a set share one random rounding.
             let mut remainder: f64 = Draw(mix(!key)).random();
             for (proposal, rate) in proposals {
-                if self.is_nested && proposal.shape == Shape::Lasting {
+                if self.is_nested && proposal.lasts().is_some() {
                     continue;
                 }
-                let due = remainder + rate * length;
+                let times = proposal.round_window().map_or(slice.clone(), |window| window.periods(&slice, self.chance));
+                let due = remainder + rate * (times.end - times.start);
                 remainder = due.fract();
                 let random = Draw(mix(key ^ proposal.key()));
-                spread(proposal, due as usize, from, length, random, &mut starts);
+                spread(proposal, due as usize, times, random, &mut starts);
             }
         }
+        // The periods of maintenance reach beyond the slice.
+        starts.retain(|start| slice.contains(&start.at));
         starts.sort_by(|a, b| a.at.total_cmp(&b.at));
         starts
     }
@@ -125,21 +138,18 @@ impl<'a> Schedule<'a> {
     }
 }
 
-/// Adds `count` episodes that evenly cover `length` seconds after `from`, the components and the repair times.
-fn spread<'a>(
-    proposal: &'a Proposal,
-    count: usize,
-    from: f64,
-    length: f64,
-    mut random: Draw,
-    starts: &mut Vec<Start<'a>>,
-) {
+/// Adds `count` episodes that evenly cover these times, the components and the repair times.
+fn spread<'a>(proposal: &'a Proposal, count: usize, times: Range<f64>, mut random: Draw, starts: &mut Vec<Start<'a>>) {
     let time_shift: f64 = random.random();
     let component_shift: f64 = random.random();
+    let window = proposal.round_window().map(|window| (window, random.random::<f64>()));
     starts.reserve(count);
     for index in 0..count {
         let index = index as f64;
-        let at = from + (time_shift + index * TIME_STEP).fract() * length;
+        let mut at = times.start + (time_shift + index * TIME_STEP).fract() * (times.end - times.start);
+        if let Some((window, position_shift)) = window {
+            at = window.first_failure(&proposal.set, times.start, at, (position_shift + index * POSITION_STEP).fract());
+        }
         let component = (component_shift + index * COMPONENT_STEP).fract();
         let quantile = (index + random.random::<f64>()) / count as f64;
         starts.push(Start { at, proposal, seed: random.random(), count, quantile, component });

@@ -26,7 +26,7 @@ pub(super) enum Shape {
     Queue,
     /// Like `Trigger`, with wide gaps: bounds the weight of whatever keeps a component away for longer than expected.
     Spaced,
-    /// Like `Trigger`, followed to the end of the trial: a primary that never fails back.
+    /// Like `Trigger`, followed for years: a primary that never fails back.
     Lasting,
 }
 

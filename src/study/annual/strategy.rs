@@ -6,7 +6,7 @@
 use super::pilot;
 use super::plan::Plan;
 use super::sampler::Sampler;
-use super::survey::Survey;
+use super::survey::{Budget, Survey};
 use crate::record::annual::Window;
 use crate::scenario::model::Sampling;
 use crate::sim::engine::mix;
@@ -15,6 +15,8 @@ use std::ops::Range;
 
 /// The work for the search for cut sets.
 const SURVEY_WORK: f64 = 400_000.0;
+/// The same within the dependency cones of a large system, in plain trials.
+const CONE_TRIALS: f64 = 3.0;
 /// Enough work for a block that merging it costs little.
 const BLOCK_WORK: f64 = 5_000.0;
 /// A few seconds: what a killed process loses on each thread.
@@ -54,7 +56,7 @@ impl Strategy {
         let sample = calibration.trial(&Plan::default(), 0, |_| {});
         let work_rate = sample.work / length;
         let trial_work = work_rate * sampler.window.to;
-        let survey = Survey::new(sampler, SURVEY_WORK);
+        let survey = Survey::new(sampler, Budget { shared: SURVEY_WORK, cones: CONE_TRIALS * trial_work });
         let plain = Self {
             survey,
             trial_work,
@@ -75,6 +77,13 @@ impl Strategy {
             return Self { plan: plan.plain(), ..plain };
         }
         Self { plan, trial_work: trial_work * overhead, ..plain }
+    }
+
+    /// For a design with other rates or times, in which user groups that were equal may differ.
+    pub fn for_other_rates(&self) -> Self {
+        let mut strategy = self.clone();
+        strategy.survey.equal.clear();
+        strategy
     }
 
     /// The trials in the block that holds this trial. Blocks double in size as a run gets longer, so that a saved
@@ -104,6 +113,11 @@ impl Strategy {
             let rate = classes.probability(set) / classes.overlap(set) + self.plan.rate_of(set);
             if rate * simulated < TRIED {
                 guesses.iter().for_each(|(measure, guess)| unsampled[measure.0] += guess);
+            }
+        }
+        for change in &self.survey.lasting {
+            if change.rate(&self.plan, classes) * simulated < TRIED {
+                change.added.iter().for_each(|(measure, guess)| unsampled[measure.0] += guess);
             }
         }
         for delayed in &self.survey.delayed {

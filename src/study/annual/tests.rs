@@ -88,7 +88,7 @@ fn every_shape_is_unbiased() {
         with_plan(shapes, order, |sampler, plan| {
             let mean = sampler.block(plan, 0..400).estimates.all[0].unavailability;
             assert!((mean.mean - exact).abs() < 2.0 * mean.half_width(), "{shapes:?}: {mean:?}, exact {exact}");
-            assert!(mean.precision() < 0.1, "{shapes:?}: {mean:?}");
+            assert!(mean.half_width() < 0.1 * mean.mean, "{shapes:?}: {mean:?}");
         });
     }
 }
@@ -106,7 +106,7 @@ fn episodes_with_ages_are_unbiased() {
             let plan = Plan::new([(proposal, 40.0 / sampler.window.to)].into(), sampler.classes);
             let mean = sampler.block(&plan, 0..400).estimates.all[0].unavailability;
             assert!((mean.mean - exact).abs() < 2.0 * mean.half_width(), "{order}: {mean:?}, exact {exact}");
-            assert!(mean.precision() < 0.15, "{order}: {mean:?}");
+            assert!(mean.half_width() < 0.15 * mean.mean, "{order}: {mean:?}");
         });
     }
 }

@@ -6,7 +6,8 @@
 //! balance heuristic of multiple importance sampling (Veach and Guibas, 1995).
 //!
 //! A lasting episode has episodes of its own. So a cluster that lies wholly after a lasting one can also be produced by
-//! both together, and its exposure grows by that factor.
+//! both together, and its exposure grows by that factor. A lasting cluster closes at its cutoff, or once every primary
+//! and guest is back in its initial place. Later downtime then counts more in the trial and in the longer episodes.
 //!
 //! A failed attempt opens a cluster too. Any copy of the trial can be split at it, so it multiplies the weight by
 //! `1 / (1 + its exposure)`.
@@ -15,12 +16,14 @@
 
 use super::attempts::{Split, Splitter};
 use super::classes::{Classes, HOUR};
+use super::placement::Placement;
 use super::plan::{Plan, Proposal};
 use super::shape::{Failures, Observed, Shape};
 use crate::record::annual::Ledger;
-use crate::sim::engine::TICK;
+use crate::sim::engine::{Chance, TICK};
 use crate::sim::{AttemptId, Failure, Observer, Occurrence, Source, Trial};
 use smallvec::SmallVec;
+use std::rc::Rc;
 
 /// A cluster outlasts its repairs by this time and a quarter of its length, to cover catch-up and failback.
 pub(super) const COOLDOWN: f64 = 6.0 * HOUR;
@@ -30,6 +33,8 @@ const MIN_EXPOSURE: f64 = 0.02;
 const MAX_WAIT: f64 = 72.0 * HOUR;
 /// An outage that began this long before a failed attempt can be the one that it prolongs.
 const LOOKBACK: f64 = 7.0 * 24.0 * HOUR;
+/// The least time between two looks at whether a lasting change has been undone.
+const REVIEW_INTERVAL: f64 = 7.0 * 24.0 * HOUR;
 
 /// The recent failures that can share a cluster with the latest one, sorted by component.
 type Companions<'a> = SmallVec<[Observed<'a>; 8]>;
@@ -43,11 +48,25 @@ struct Cluster {
     cooled_at: f64,
     is_forced: bool,
     is_attempt: bool,
-    /// When it opened if it is lasting, and otherwise infinite.
-    lasts_from: f64,
+    lasting: Option<Lasting>,
+}
+
+/// What only a lasting cluster has. No repair closes it.
+#[derive(Clone, Copy)]
+struct Lasting {
+    opened_at: f64,
+    /// From when on the next change of health closes it, if it finds the initial placement.
+    review_at: f64,
+    /// Whether the episode that this one branches off from has forced it.
+    is_parent: bool,
 }
 
 impl Cluster {
+    /// Whether it is lasting, and could have had an episode with failures between these times.
+    fn encloses(&self, from: f64, to: f64) -> bool {
+        self.lasting.is_some_and(|lasting| lasting.opened_at < from && to < self.cooled_at)
+    }
+
     /// When it closes unless something else happens. An outage that began during the cluster keeps it open.
     fn end(&self, ledger: &Ledger) -> f64 {
         let is_held = ledger.outage_starts().any(|start| (self.began..=self.cooled_at).contains(&start));
@@ -71,8 +90,10 @@ pub(super) struct Weighted<'a> {
     forced_attempts: usize,
     /// The trial is paused once `work` reaches this.
     pause_at: f64,
-    /// In an episode of a lasting episode: when the lasting cluster opened.
-    nested_after: f64,
+    /// Whether this is an episode of a lasting episode.
+    is_nested: bool,
+    /// The placement at the start of the trial, if the plan has lasting episodes.
+    initial: Option<Rc<Placement>>,
     now: f64,
 }
 
@@ -89,9 +110,15 @@ impl<'a> Weighted<'a> {
             splitter: Splitter { seed, ..Splitter::default() },
             forced_attempts: 0,
             pause_at: f64::INFINITY,
-            nested_after: f64::NEG_INFINITY,
+            is_nested: false,
+            initial: None,
             now: 0.0,
         }
+    }
+
+    /// Notes the state at the start of the trial.
+    pub fn begin(&mut self, trial: &Trial) {
+        self.initial = self.plan.has_lasting().then(|| Rc::new(Placement::of(trial)));
     }
 
     /// The observer of a copy of the trial. Its ledger has no tallies, and the weight 0.
@@ -105,6 +132,7 @@ impl<'a> Weighted<'a> {
             clusters,
             episode,
             splitter: self.splitter.clone(),
+            initial: self.initial.clone(),
             work: 0.0,
             ..*self
         }
@@ -112,8 +140,13 @@ impl<'a> Weighted<'a> {
 
     /// Makes it the observer of an episode that forces these failures.
     pub fn expect_episode(&mut self, proposal: &'a Proposal, failures: Failures, seed: u64) {
-        self.nested_after = self.forced().map_or(f64::NEG_INFINITY, |cluster| cluster.lasts_from);
-        self.clusters.iter_mut().for_each(|cluster| cluster.is_forced &= cluster.is_attempt);
+        self.is_nested = self.is_episode();
+        for cluster in &mut self.clusters {
+            if let Some(lasting) = &mut cluster.lasting {
+                lasting.is_parent = cluster.is_forced;
+            }
+            cluster.is_forced &= cluster.is_attempt;
+        }
         self.episode = Some((proposal, failures));
         self.splitter.seed = seed;
     }
@@ -122,6 +155,10 @@ impl<'a> Weighted<'a> {
     pub fn expect_failure(&mut self, attempt: AttemptId) {
         self.splitter.pending.push(attempt);
         self.forced_attempts += 1;
+    }
+
+    pub fn is_episode(&self) -> bool {
+        self.episode.is_some()
     }
 
     pub fn may_split(&self) -> bool {
@@ -218,7 +255,27 @@ impl<'a> Weighted<'a> {
             if cluster.unrepaired.iter().any(|&source| !trial.health.has_failed(source, system)) {
                 cluster.unrepaired.retain(|source| trial.health.has_failed(*source, system));
                 if cluster.unrepaired.is_empty() {
-                    cluster.cooled_at = now + COOLDOWN + (now - cluster.began) / 4.0;
+                    let cooled_at = now + COOLDOWN + (now - cluster.began) / 4.0;
+                    match &mut cluster.lasting {
+                        Some(lasting) => lasting.review_at = cooled_at,
+                        None => cluster.cooled_at = cooled_at,
+                    }
+                }
+            }
+        }
+        // Other instants can be those of superseded events, which depend on what was forced.
+        if self.initial.is_some() && !trial.health.changed().is_empty() {
+            self.review_lasting(trial);
+        }
+    }
+
+    /// Closes the lasting clusters whose change has been undone.
+    fn review_lasting(&mut self, trial: &Trial) {
+        for cluster in &mut self.clusters {
+            if let Some(lasting) = cluster.lasting.as_mut().filter(|lasting| lasting.review_at <= self.now) {
+                lasting.review_at = self.now + REVIEW_INTERVAL;
+                if self.initial.as_ref().is_some_and(|initial| initial.holds_in(trial)) {
+                    cluster.cooled_at = cluster.cooled_at.min(self.now);
                 }
             }
         }
@@ -240,7 +297,7 @@ impl<'a> Weighted<'a> {
                         + (3.0 * self.classes.longest_duration()).min(MAX_WAIT),
                     is_forced: self.splitter.pending.extract_if(.., |id| *id == attempt.id).count() > 0,
                     is_attempt: true,
-                    lasts_from: f64::INFINITY,
+                    lasting: None,
                 });
                 self.reweigh();
             }
@@ -271,10 +328,10 @@ impl<'a> Weighted<'a> {
             }
             self.work += 0.1 * (first.set.order() * failures) as f64;
 
-            let exposure = self.exposure(proposals, &last, &earlier);
+            let exposure = self.exposure(proposals, &last, &earlier, trial.at.chance);
             if exposure > MIN_EXPOSURE {
                 let completes_episode = completed.is_some_and(|proposal| proposal.shares_cluster(first));
-                let cluster = self.cluster(exposure, first.shape, completes_episode, &last, &earlier, trial);
+                let cluster = self.cluster(exposure, first.lasts(), completes_episode, &last, &earlier, trial);
                 self.clusters.push(cluster);
             }
         }
@@ -316,17 +373,17 @@ impl<'a> Weighted<'a> {
     }
 
     /// How many times more often than nature these proposals, each at its rate, produce the failures.
-    fn exposure(&self, proposals: &[(Proposal, f64)], last: &Observed, earlier: &[Observed]) -> f64 {
+    fn exposure(&self, proposals: &[(Proposal, f64)], last: &Observed, earlier: &[Observed], chance: Chance) -> f64 {
         let set = &proposals[0].0.set;
-        let ratios = proposals.iter().map(|(proposal, rate)| rate * proposal.likelihood_ratio(last, earlier));
+        let ratios = proposals.iter().map(|(proposal, rate)| rate * proposal.likelihood_ratio(last, earlier, chance));
         ratios.sum::<f64>() / self.classes.choices(set)
     }
 
-    /// The cluster that `last` opens with the `earlier` failures.
+    /// The cluster that `last` opens with the `earlier` failures. `lasts` is `Proposal::lasts`.
     fn cluster(
         &self,
         exposure: f64,
-        shape: Shape,
+        lasts: Option<f64>,
         completes_episode: bool,
         last: &Observed,
         earlier: &[Observed],
@@ -344,22 +401,22 @@ impl<'a> Weighted<'a> {
         }
         unrepaired.push(last.failure.source);
 
+        let enclosing = || self.clusters.iter().filter(|cluster| cluster.encloses(oldest, self.now));
+        let is_in_parent = || enclosing().any(|cluster| cluster.lasting.is_some_and(|lasting| lasting.is_parent));
         let mut cluster = Cluster {
             exposure,
             began,
             unrepaired,
             cooled_at: f64::INFINITY,
-            is_forced: completes_episode && self.nested_after < oldest,
+            is_forced: completes_episode && (!self.is_nested || is_in_parent()),
             is_attempt: false,
-            lasts_from: f64::INFINITY,
+            lasting: None,
         };
-        if shape == Shape::Lasting {
-            // No repair closes it.
-            cluster.unrepaired.clear();
-            cluster.lasts_from = self.now;
+        if let Some(length) = lasts {
+            cluster.cooled_at = self.now + length;
+            cluster.lasting = Some(Lasting { opened_at: self.now, review_at: f64::INFINITY, is_parent: false });
         } else {
-            let enclosing = self.clusters.iter().filter(|lasting| lasting.lasts_from < oldest);
-            cluster.exposure *= 1.0 + enclosing.map(|lasting| lasting.exposure).sum::<f64>();
+            cluster.exposure *= 1.0 + enclosing().map(|lasting| lasting.exposure).sum::<f64>();
         }
         cluster
     }

@@ -4,14 +4,14 @@ use crate::ordering::SharedSort;
 use crate::scenario::model::Demand;
 use crate::scenario::value::{Hours, WEEK};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Profile {
     /// They cover the week, in order.
     segments: Vec<Segment>,
     mean: f64,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 struct Segment {
     start: f64,
     end: f64,

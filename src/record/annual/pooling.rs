@@ -1,0 +1,93 @@
+//! One variance for the estimates of equal user groups.
+//!
+//! From a few trials, each variance is so uncertain that the widest of many intervals is twice as wide as it should be.
+//! Equal groups have the same variance, so their mean estimates it with far more degrees of freedom. Each group keeps
+//! its own value, and a group that the trials show to differ keeps its own interval too.
+
+use super::estimate::{Estimate, Estimates, Uncertainty};
+use super::measure::MeasureId;
+use crate::results::spread::{student, student_quantile};
+
+/// The significance level of the test of equality, over all estimates (Bonferroni).
+const LEVEL: f64 = 0.01;
+/// The estimate of the degrees of freedom needs so many trials.
+const MIN_TRIALS: u32 = 4;
+
+impl Estimates {
+    /// Pools the variance within each list of measures, until more trials are merged.
+    pub(crate) fn pool(&mut self, families: &[Vec<MeasureId>]) {
+        self.all.iter_mut().for_each(|estimate| estimate.pooled = None);
+        if self.trials < MIN_TRIALS {
+            return;
+        }
+        let level = LEVEL / families.iter().map(Vec::len).sum::<usize>() as f64;
+        for family in families {
+            let has_downtime = |measure: &MeasureId| self.all[measure.0].downtime > 0.0;
+            if !family.iter().all(has_downtime) {
+                continue;
+            }
+            let pool = Pool::new(family.iter().map(|measure| &self.all[measure.0]).collect());
+            let limit = student_quantile(1.0 - level / 2.0, pool.degrees_of_freedom) * pool.standard_error;
+            let Pool { mean, uncertainty, .. } = pool;
+            for measure in family {
+                let estimate = &mut self.all[measure.0];
+                let is_equal = (estimate.unavailability.mean - mean).abs() <= limit;
+                estimate.pooled = is_equal.then_some(uncertainty);
+            }
+        }
+    }
+}
+
+struct Pool {
+    /// The mean unavailability of the members, and the standard error of each one's.
+    mean: f64,
+    standard_error: f64,
+    degrees_of_freedom: f64,
+    uncertainty: Uncertainty,
+}
+
+impl Pool {
+    fn new(members: Vec<&Estimate>) -> Self {
+        let count = members.len() as f64;
+        let batches: Vec<Vec<f64>> = members.iter().map(|member| member.batch_means()).collect();
+        let own_degrees = members[0].unavailability.count() - 1.0;
+        let degrees_of_freedom = own_degrees * independent_members(&batches);
+
+        let own: Vec<Uncertainty> = members.iter().map(|member| member.uncertainty()).collect();
+        let standard_error = |half_width: fn(&Uncertainty) -> f64| {
+            (own.iter().map(|own| half_width(own).powi(2)).sum::<f64>() / count).sqrt() / student(own_degrees)
+        };
+        let quantile = student(degrees_of_freedom);
+        Self {
+            mean: members.iter().map(|member| member.unavailability.mean).sum::<f64>() / count,
+            standard_error: standard_error(|own| own.unavailability),
+            degrees_of_freedom,
+            uncertainty: Uncertainty {
+                unavailability: quantile * standard_error(|own| own.unavailability),
+                frequency: quantile * standard_error(|own| own.frequency),
+                duration: quantile * standard_error(|own| own.duration),
+                largest_share: own.iter().map(|own| own.largest_share).sum::<f64>() / count,
+            },
+        }
+    }
+}
+
+/// How many independent members would estimate the variance as well as these, which share outages: tr(Σ)² / tr(Σ²) for
+/// their covariance matrix Σ, without the bias of a small sample (Huynh and Feldt, 1976).
+fn independent_members(batches: &[Vec<f64>]) -> f64 {
+    let size = batches[0].len();
+    // The products of the batches' deviations have the traces of the far larger covariance matrix.
+    let mut products = vec![0.0; size * size];
+    for member in batches {
+        let mean = member.iter().sum::<f64>() / size as f64;
+        for (row, first) in products.chunks_mut(size).zip(member) {
+            row.iter_mut().zip(member).for_each(|(product, second)| *product += (first - mean) * (second - mean));
+        }
+    }
+    let trace: f64 = products.iter().step_by(size + 1).sum();
+    let trace_of_square: f64 = products.iter().map(|product| product * product).sum();
+    let ratio = trace * trace / trace_of_square;
+    let degrees = size as f64 - 1.0;
+    let unbiased = ((degrees + 1.0) * ratio - 2.0) / (degrees - ratio).max(f64::MIN_POSITIVE);
+    if unbiased.is_nan() { 1.0 } else { unbiased.clamp(1.0, batches.len() as f64) }
+}

@@ -1,0 +1,213 @@
+//! The dependency cone of a user group: the failures that can affect it in a large system.
+//!
+//! Services outside it are independent of the group. A site is *near* if it holds anything of the cone. Other sites, and
+//! their links, matter only by connecting near sites, which a graph tells without a probe.
+
+use super::classes::{ClassId, Classes, FailureSet};
+use crate::sim::Source;
+use crate::sim::system::{Component, Link, Site, System};
+use crate::study::independence::Causes;
+use std::collections::BTreeMap;
+
+/// How the failure of a class can affect the user group.
+#[derive(Clone, Copy, PartialEq)]
+enum Path {
+    None,
+    Direct,
+    /// Only by cutting the routes between near sites.
+    Transit,
+}
+
+pub(super) struct Cone<'a> {
+    system: &'a System,
+    classes: &'a Classes,
+    /// By class; empty if the cone is the whole system.
+    paths: Vec<Path>,
+    /// By site.
+    is_near: Vec<bool>,
+    /// By the direct failures and the connections among near sites: the first reduced set with these.
+    known: BTreeMap<(FailureSet, Vec<Site>), FailureSet>,
+}
+
+impl<'a> Cone<'a> {
+    /// `causes` is none if anything can affect the group. A cone with most of the services gains nothing over the whole
+    /// system, whose probes all groups share.
+    pub fn new(causes: Option<&Causes>, classes: &'a Classes, system: &'a System) -> Self {
+        let mut cone = Self { system, classes, paths: Vec::new(), is_near: Vec::new(), known: BTreeMap::new() };
+        if let Some(causes) = causes.filter(|causes| 2 * causes.services.len() < system.services.len()) {
+            cone.is_near = near_sites(causes, system);
+            cone.paths = classes.ids().map(|class| cone.path(class, causes)).collect();
+        }
+        cone
+    }
+
+    pub fn is_narrow(&self) -> bool {
+        !self.paths.is_empty()
+    }
+
+    pub fn contains(&self, class: ClassId) -> bool {
+        self.paths.get(class.0) != Some(&Path::None)
+    }
+
+    /// A smaller set with the same effect on the user group.
+    pub fn reduce(&mut self, set: &FailureSet) -> FailureSet {
+        if !self.is_narrow() {
+            return set.clone();
+        }
+        let direct = set.filtered(|class| self.paths[class.0] == Path::Direct);
+        if direct == *set {
+            return direct;
+        }
+        let mut network = Network::new(self, set);
+        let key = (direct, network.connections());
+        if let Some(known) = self.known.get(&key) {
+            return known.clone();
+        }
+
+        // Sites come before links, and cost more to probe.
+        let mut reduced = key.0.clone();
+        for (class, count) in set.iter().filter(|(class, _)| self.paths[class.0] == Path::Transit) {
+            if !network.restore(self.classes[class].first_component) {
+                reduced = reduced.with(class, count);
+            }
+        }
+        self.known.insert(key, reduced.clone());
+        reduced
+    }
+
+    fn path(&self, class: ClassId, causes: &Causes) -> Path {
+        let system = self.system;
+        let is_near = |site: Site| self.is_near.get(site as usize).is_none_or(|&is_near| is_near);
+        match self.classes[class].first_component {
+            Component::Instance(instance) if !causes.services.contains(&system.service_of(instance)) => Path::None,
+            _ if self.is_gray(class) => Path::Direct,
+            Component::Place(place) => match &system.places[place as usize] {
+                spec if is_near(spec.site) => Path::Direct,
+                spec if spec.is_zone => Path::None,
+                _ => Path::Transit,
+            },
+            Component::Link(link) => match &system.links[link as usize] {
+                spec if spec.ends.into_iter().all(is_near) => Path::Direct,
+                spec if spec.transit => Path::Transit,
+                _ => Path::None,
+            },
+            Component::Instance(_) | Component::Work(_) | Component::Release(_) => Path::Direct,
+        }
+    }
+
+    fn is_gray(&self, class: ClassId) -> bool {
+        let source = self.classes[class].components[0][0].source;
+        matches!(source, Source::Part(part) if self.system.mode_of(part).gray.is_some())
+    }
+}
+
+/// By site: whether it has any of these services or users, a vote of their clusters, or backups.
+fn near_sites(causes: &Causes, system: &System) -> Vec<bool> {
+    let mut sites: Vec<Site> = system.places.iter().filter(|place| place.keeps).map(|place| place.site).collect();
+    sites.extend(causes.users.iter().map(|&users| system.kinds[users as usize].site));
+    for &service in &causes.services {
+        sites.extend(system.services[service as usize].spots.clone().map(|spot| system.spots[spot as usize].site));
+        for group in system.partitions_of(service) {
+            sites.extend(system.groups[group as usize].nodes.iter().map(|node| node.home));
+        }
+    }
+    (0..system.anywhere()).map(|site| sites.contains(&site)).collect()
+}
+
+/// The sites that working transit links connect, as disjoint sets.
+struct Network<'a> {
+    system: &'a System,
+    is_near: &'a [bool],
+    is_site_down: Vec<bool>,
+    is_link_down: Vec<bool>,
+    /// By site. A set with a near site has its first one as the root.
+    parents: Vec<Site>,
+}
+
+impl<'a> Network<'a> {
+    fn new(cone: &'a Cone, failed: &FailureSet) -> Self {
+        let system = cone.system;
+        let mut network = Self {
+            system,
+            is_near: &cone.is_near,
+            is_site_down: vec![false; system.sites.len()],
+            is_link_down: vec![false; system.links.len()],
+            parents: (0..system.anywhere()).collect(),
+        };
+        for (class, _) in failed.iter().filter(|&(class, _)| !cone.is_gray(class)) {
+            match cone.classes[class].first_component {
+                Component::Link(link) => network.is_link_down[link as usize] = true,
+                Component::Place(place) if !system.places[place as usize].is_zone => {
+                    let site = system.places[place as usize].site as usize;
+                    network.is_site_down.get_mut(site).into_iter().for_each(|is_down| *is_down = true);
+                }
+                _ => {}
+            }
+        }
+        for (link, spec) in (0..).zip(&system.links) {
+            if network.forwards(link) {
+                network.join(spec.ends);
+            }
+        }
+        network
+    }
+
+    /// For each near site, the first one that it is connected with.
+    fn connections(&self) -> Vec<Site> {
+        (0..self.system.anywhere()).filter(|&site| self.is_near[site as usize]).map(|site| self.root(site)).collect()
+    }
+
+    /// Repairs a far site or link, unless that would connect near sites. Returns whether it did.
+    fn restore(&mut self, component: Component) -> bool {
+        let system = self.system;
+        self.set_down(component, false);
+        let mut links = Vec::new();
+        for (link, spec) in (0..).zip(&system.links) {
+            let is_affected = match component {
+                Component::Place(place) => spec.ends.contains(&system.places[place as usize].site),
+                _ => component == Component::Link(link),
+            };
+            if is_affected && self.forwards(link) {
+                links.push(spec.ends);
+            }
+        }
+        let roots = links.iter().flatten().map(|&site| self.root(site));
+        let near: Vec<Site> = roots.filter(|&root| self.is_near[root as usize]).collect();
+        let is_harmless = near.iter().all(|&root| root == near[0]);
+        if is_harmless {
+            links.into_iter().for_each(|ends| self.join(ends));
+        } else {
+            self.set_down(component, true);
+        }
+        is_harmless
+    }
+
+    fn set_down(&mut self, component: Component, is_down: bool) {
+        match component {
+            Component::Link(link) => self.is_link_down[link as usize] = is_down,
+            Component::Place(place) => self.is_site_down[self.system.places[place as usize].site as usize] = is_down,
+            _ => unreachable!("only sites and links carry transit"),
+        }
+    }
+
+    fn forwards(&self, link: Link) -> bool {
+        let spec = &self.system.links[link as usize];
+        spec.transit
+            && !self.is_link_down[link as usize]
+            && spec.ends.iter().all(|&site| !self.is_site_down[site as usize])
+    }
+
+    fn join(&mut self, ends: [Site; 2]) {
+        let [a, b] = ends.map(|site| self.root(site));
+        let rank = |site: Site| (!self.is_near[site as usize], site);
+        let [root, child] = if rank(a) < rank(b) { [a, b] } else { [b, a] };
+        self.parents[child as usize] = root;
+    }
+
+    fn root(&self, mut site: Site) -> Site {
+        while self.parents[site as usize] != site {
+            site = self.parents[site as usize];
+        }
+        site
+    }
+}

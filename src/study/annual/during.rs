@@ -1,0 +1,153 @@
+//! Which failures are worth forcing around the rounds of each maintenance schedule.
+//!
+//! An instance under maintenance is down as if it had failed. So what remains of a harmful set without one such instance
+//! is a candidate. So is any single failure that can interact with the schedule, since its instances may never fail.
+
+use super::classes::{ClassId, FailureSet};
+use super::maintenance::RoundWindow;
+use super::plan::{Candidate, Proposal};
+use super::sampler::Sampler;
+use super::survey::Survey;
+use crate::ordering::{CollectTree, SharedSort};
+use crate::record::annual::{Counted, MeasureId};
+use crate::sim::system::{Component, MaintenanceSpec};
+use crate::study::independence::Influence;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// For each schedule: the most remainders of harmful sets, and the most other single failures.
+const REMAINDERS: usize = 16;
+const SINGLES: usize = 8;
+/// The share of the planned downtime below which a remainder is left out, and that which a single failure is given.
+const SMALL_SHARE: f64 = 1e-3;
+/// These episodes are a supplement, so their shares count less than those of the harmful sets.
+const DISCOUNT: f64 = 0.1;
+
+/// The guessed unavailability by measure.
+type Guesses = BTreeMap<MeasureId, f64>;
+
+pub(super) fn candidates(survey: &Survey, sampler: Sampler) -> Vec<Candidate> {
+    let system = sampler.context.system;
+    let classes = sampler.classes;
+    let schedules: Vec<_> = system.maintenance.iter().filter(|spec| spec.every.is_finite()).collect();
+    if schedules.is_empty() {
+        return Vec::new();
+    }
+    let remainders: Vec<_> = schedules.iter().map(|spec| remainders(spec, survey, sampler)).collect();
+    let mut totals = vec![0.0; survey.totals.len()];
+    for (measure, guess) in remainders.iter().flat_map(BTreeMap::values).flatten() {
+        totals[measure.0] += guess;
+    }
+    let influence = Influence::new(system);
+
+    let mut candidates = Vec::new();
+    for (spec, remainders) in schedules.into_iter().zip(remainders) {
+        let mut sets = largest(remainders, &totals);
+        for class in interacting(spec, &influence, sampler) {
+            sets.entry(FailureSet::from_iter([class])).or_insert((SMALL_SHARE, Guesses::new()));
+        }
+        for (set, (share, guesses)) in sets {
+            let share = DISCOUNT * share;
+            let starting = share_starting(spec, &set, sampler);
+            if let Some(window) = RoundWindow::around(spec, &set, classes, system) {
+                let proposal = Proposal::in_round(set.clone(), window);
+                candidates.push(Candidate { proposal, share, guesses: part_of(&guesses, 1.0 - starting, sampler) });
+            }
+            if let Some(window) = RoundWindow::during(spec, system) {
+                let guesses = part_of(&guesses, starting, sampler);
+                candidates.push(Candidate { proposal: Proposal::in_round(set, window), share, guesses });
+            }
+        }
+    }
+    candidates
+}
+
+/// The harmful sets without one instance of the schedule.
+fn remainders(spec: &MaintenanceSpec, survey: &Survey, sampler: Sampler) -> BTreeMap<FailureSet, Guesses> {
+    let classes = sampler.classes;
+    let maintained = first_instances(spec, sampler);
+    let duration = spec.duration.mean();
+    let mut remainders: BTreeMap<FailureSet, Guesses> = BTreeMap::new();
+    for (set, guesses) in survey.harmful.iter().filter(|(set, _)| set.order() > 1) {
+        for (id, count) in set.iter().filter(|&(id, _)| maintained.contains(&classes[id].first_component)) {
+            let remainder = set.clone().with(id, count - 1);
+            let class = &classes[id];
+            let share_failed = class.rate * class.duration / class.size() as f64;
+            let share_met =
+                if postpones(spec, &remainder, sampler) { share_under_way(spec, &remainder, sampler) } else { 1.0 };
+            let factor = count as f64 * duration / spec.every / share_failed * share_met;
+            let known = remainders.entry(remainder).or_default();
+            for (&measure, guess) in guesses.iter().filter(|_| factor.is_normal()) {
+                let known = known.entry(measure).or_default();
+                *known = known.max((guess * factor).min(1.0));
+            }
+        }
+    }
+    remainders
+}
+
+/// Whether a round waits for the repair of a set.
+fn postpones(spec: &MaintenanceSpec, set: &FailureSet, sampler: Sampler) -> bool {
+    let system = sampler.context.system;
+    let is_maintained = |class: ClassId| match sampler.classes[class].first_component {
+        Component::Instance(first) => {
+            spec.instances.iter().any(|&own| system.service_of(own) == system.service_of(first))
+        }
+        _ => false,
+    };
+    !spec.always && set.members().any(is_maintained)
+}
+
+/// Of the time in which a set is down together with a maintained instance: the share in which it has failed second, if
+/// no round waits for it.
+fn share_under_way(spec: &MaintenanceSpec, set: &FailureSet, sampler: Sampler) -> f64 {
+    let duration = spec.duration.mean();
+    duration / (duration + sampler.classes.overlap(set))
+}
+
+/// The share of a set's harm that comes from failures that start during a round.
+fn share_starting(spec: &MaintenanceSpec, set: &FailureSet, sampler: Sampler) -> f64 {
+    if postpones(spec, set, sampler) { 1.0 } else { share_under_way(spec, set, sampler) }
+}
+
+/// The remainders that matter most, each with its largest share of `totals`.
+fn largest(remainders: BTreeMap<FailureSet, Guesses>, totals: &[f64]) -> BTreeMap<FailureSet, (f64, Guesses)> {
+    let mut ranked = Vec::new();
+    for (set, guesses) in remainders {
+        let share = guesses.iter().map(|(measure, guess)| guess / totals[measure.0]).fold(0.0, f64::max);
+        if share > SMALL_SHARE {
+            ranked.push((set, (share, guesses)));
+        }
+    }
+    ranked.shared_sort_by(|(_, (a, _)), (_, (b, _))| b.total_cmp(a));
+    ranked.into_iter().take(REMAINDERS).collect_tree()
+}
+
+/// The likeliest classes whose failure can interact with a schedule.
+fn interacting(spec: &MaintenanceSpec, influence: &Influence, sampler: Sampler) -> Vec<ClassId> {
+    let system = sampler.context.system;
+    let classes = sampler.classes;
+    let footprint = influence.footprint(first_instances(spec, sampler), system);
+    let interacts =
+        |&class: &ClassId| !influence.footprint([classes[class].first_component], system).is_independent_of(&footprint);
+    classes.likeliest(usize::MAX).into_iter().filter(interacts).take(SINGLES).collect()
+}
+
+/// The first instance of each service that a schedule maintains.
+fn first_instances(spec: &MaintenanceSpec, sampler: Sampler) -> BTreeSet<Component> {
+    let system = sampler.context.system;
+    let first = |&instance| Component::Instance(system.services[system.service_of(instance) as usize].instances.start);
+    spec.instances.iter().map(first).collect_tree()
+}
+
+/// A share of the guesses, also for the planned part of each user group's downtime, of which the survey knows nothing.
+fn part_of(all: &Guesses, share: f64, sampler: Sampler) -> Guesses {
+    let mut guesses: Guesses = all.iter().map(|(&measure, guess)| (measure, share * guess)).collect_tree();
+    for (position, (group, measure)) in sampler.measures.iter().enumerate() {
+        if let Counted { planned: Some(true), column, .. } = *measure
+            && let Some(&guess) = guesses.get(&sampler.measures.total(group, column))
+        {
+            guesses.insert(MeasureId(position), guess);
+        }
+    }
+    guesses
+}

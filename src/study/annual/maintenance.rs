@@ -1,0 +1,138 @@
+//! The proposal for failures that do harm only around a round of maintenance.
+//!
+//! Rounds are due at known times, and fill a tiny share of a trial. Each failure of the set starts at a uniformly random
+//! time in the same window around one round. `RoundWindow::draw`, `first_failure` and `likelihood_ratio` must describe
+//! the same distribution. A round that is late or slow leaves its window, which costs precision but causes no bias.
+
+use super::classes::{Classes, FailureSet};
+use super::shape::{Failures, Observed, completions, pick, start_at};
+use crate::sim::Failure;
+use crate::sim::engine::{Chance, Draw, mix};
+use crate::sim::system::{MaintenanceSpec, System};
+use rand::RngExt;
+use std::ops::Range;
+
+/// The seconds allowed for each step of a round besides its stated times, as for a health check, and a factor on all.
+const STEP_ALLOWANCE: f64 = 60.0;
+const LENGTH_MARGIN: f64 = 1.1;
+/// A failure can reach or postpone a round that is due within this many times its mean duration.
+const LEAD: f64 = 4.0;
+/// Episodes at random times meet a window that fills more of the time often enough.
+const MAX_SHARE: f64 = 0.25;
+
+/// A window of time around each round of one schedule. Times are in whole seconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+pub(super) struct RoundWindow {
+    /// `MaintenanceSpec::key`.
+    schedule: u64,
+    /// The bits of `MaintenanceSpec::every`, which order as positive numbers do.
+    every: u64,
+    /// How long before the round is due the window opens.
+    lead: u64,
+    width: u64,
+}
+
+impl RoundWindow {
+    /// The round itself, if it runs on time.
+    pub fn during(spec: &MaintenanceSpec, system: &System) -> Option<Self> {
+        Self::new(spec, 0.0, round_length(spec, system))
+    }
+
+    /// Also the times at which a set's failures can reach into the round, or meet one that is late.
+    pub fn around(spec: &MaintenanceSpec, set: &FailureSet, classes: &Classes, system: &System) -> Option<Self> {
+        let longest = set.members().map(|class| classes[class].duration).fold(0.0, f64::max);
+        let lead = (LEAD * longest).min(MAX_SHARE * spec.every / 2.0);
+        Self::new(spec, lead, 1.5 * lead + 2.0 * round_length(spec, system))
+    }
+
+    fn new(spec: &MaintenanceSpec, lead: f64, width: f64) -> Option<Self> {
+        let is_useful = spec.every.is_finite() && (1.0..=MAX_SHARE * spec.every).contains(&width);
+        is_useful.then_some(Self {
+            schedule: spec.key,
+            every: spec.every.to_bits(),
+            lead: lead as u64,
+            width: width as u64,
+        })
+    }
+
+    /// In seconds.
+    pub fn every(self) -> f64 {
+        f64::from_bits(self.every)
+    }
+
+    /// In seconds.
+    pub fn width(self) -> f64 {
+        self.width as f64
+    }
+
+    /// Separates its random numbers from those of other windows.
+    pub fn key(self) -> u64 {
+        mix(mix(self.schedule ^ self.lead) ^ self.width)
+    }
+
+    /// When the window of the first round opens, at the phase that `Upkeep::start` draws for a trial.
+    fn first_opening(self, chance: Chance) -> f64 {
+        self.every() * chance.phase(self.schedule, 0.0) - self.lead as f64
+    }
+
+    /// The seconds from the latest opening to a time.
+    fn position(self, time: f64, chance: Chance) -> f64 {
+        (time - self.first_opening(chance)).rem_euclid(self.every())
+    }
+
+    /// Whole periods, each beginning with a window, that cover these times.
+    pub fn periods(self, times: &Range<f64>, chance: Chance) -> Range<f64> {
+        let start = times.start - self.position(times.start, chance);
+        start..start + ((times.end - start) / self.every()).ceil() * self.every()
+    }
+
+    /// The earliest of a set's failures in the period that holds `time`. The `periods` begin at `start`, and `quantile`
+    /// is uniform in [0, 1).
+    pub fn first_failure(self, set: &FailureSet, start: f64, time: f64, quantile: f64) -> f64 {
+        let opening = start + ((time - start) / self.every()).floor() * self.every();
+        opening + self.width() * (1.0 - (1.0 - quantile).powf((set.order() as f64).recip()))
+    }
+
+    /// As `Shape::draw`, where `start` is a `first_failure`.
+    pub fn draw(self, set: &FailureSet, origin: DrawnAt, classes: &Classes, random: &mut Draw) -> Failures {
+        let processes = pick(set, origin.choice, classes, random);
+        let first = random.random_range(0..processes.len());
+        let remaining = (self.width() - self.position(origin.start, origin.chance)).max(0.0);
+        let mut failures = Failures::new();
+        for (index, process) in processes.iter().enumerate() {
+            let at = if index == first { 0.0 } else { random.random::<f64>() * remaining };
+            failures.push(Failure { source: process.source, at, repair: process.repair.length_biased(0, random) });
+        }
+        start_at(failures, origin.start)
+    }
+
+    /// As `Shape::likelihood_ratio`.
+    pub fn likelihood_ratio(self, set: &FailureSet, last: &Observed, earlier: &[Observed], chance: Chance) -> f64 {
+        let position = self.position(last.failure.at, chance);
+        if position >= self.width() {
+            return 0.0;
+        }
+        let opening = last.failure.at - position;
+        let density =
+            |observed: &Observed| if observed.failure.at >= opening { observed.rarity / self.width() } else { 0.0 };
+        self.every() * last.rarity / self.width() * completions(set, &[last], earlier, density)
+    }
+}
+
+/// What the schedule has settled about an episode before its failures are drawn.
+#[derive(Clone, Copy)]
+pub(super) struct DrawnAt {
+    /// The time of the first failure.
+    pub start: f64,
+    /// Uniform in [0, 1): picks one of the components.
+    pub choice: f64,
+    /// The random source of the trial, which sets the phases of its maintenance.
+    pub chance: Chance,
+}
+
+/// The usual seconds from the start of a round to its end.
+pub(super) fn round_length(spec: &MaintenanceSpec, system: &System) -> f64 {
+    let steps = spec.instances.len().div_ceil(spec.max_unavailable.max(1));
+    let restart = spec.instances.iter().map(|&instance| system.start_of(instance).mean()).fold(0.0, f64::max);
+    LENGTH_MARGIN * steps as f64 * (spec.drain + spec.duration.mean() + restart + STEP_ALLOWANCE)
+}
