@@ -68,7 +68,7 @@ impl Serve {
             while !stop.load(SeqCst) {
                 thread::sleep(watch::INTERVAL);
                 watcher.check(&workspace);
-                workspace.end_slow_replay();
+                workspace.end_slow_requests();
             }
         });
         say("Stopped. The page no longer follows the file.");

@@ -16,6 +16,8 @@ use std::time::{Duration, Instant};
 const RESULTS: usize = 500;
 const RESULT_BYTES: usize = 100_000_000;
 const REPLAY_TIME: Duration = Duration::from_secs(60);
+/// All other studies wait for a report, even if its page has been closed.
+const REPORT_TIME: Duration = Duration::from_secs(600);
 
 /// A design of the scenario, with the values that are being tried.
 #[derive(Clone, Default)]
@@ -85,7 +87,8 @@ struct State {
     running: Option<(Design, Extent, Stop)>,
     /// The latest replay, and when it must end.
     replay: Option<(Stop, Instant)>,
-    saving: Option<Stop>,
+    /// Likewise for the report that is being written.
+    saving: Option<(Stop, Instant)>,
     /// By digest, the oldest first.
     results: VecDeque<(String, Extent, Arc<Outcome>)>,
     /// Count the finished and the canceled studies.
@@ -126,8 +129,7 @@ impl Workspace {
         {
             stop.store(true, SeqCst);
         }
-        state.saving.iter().for_each(|stop| stop.store(true, SeqCst));
-        state.replay.iter().for_each(|(stop, _)| stop.store(true, SeqCst));
+        state.saving.iter().chain(&state.replay).for_each(|(stop, _)| stop.store(true, SeqCst));
         state.queue.clear();
         state.scenario = Some(scenario);
         state.version += 1;
@@ -182,8 +184,11 @@ impl Workspace {
             drop(state);
 
             let turn = lock(&self.study_turn);
-            let outcome = match self.simulate(&design.live, &extent, &stop) {
-                Ok(report) => Some(Outcome::new(&report)),
+            let outcome = match self
+                .simulate(&design.live, &extent, &stop)
+                .and_then(|report| guarded(|| Outcome::new(&report)))
+            {
+                Ok(outcome) => Some(outcome),
                 Err(Refusal::Invalid(reason)) => {
                     Some(Outcome { doubts: vec![reason], ..Outcome::new(&Report::default()) })
                 }
@@ -232,10 +237,9 @@ impl Workspace {
         Ok(outcome)
     }
 
-    pub fn end_slow_replay(&self) {
-        if let Some((stop, deadline)) = &self.state().replay
-            && Instant::now() >= *deadline
-        {
+    pub fn end_slow_requests(&self) {
+        let state = self.state();
+        for (stop, _) in state.replay.iter().chain(&state.saving).filter(|(_, deadline)| Instant::now() >= *deadline) {
             stop.store(true, SeqCst);
         }
     }
@@ -247,7 +251,8 @@ impl Workspace {
         if state.saving.is_some() {
             return Err(Refusal::Invalid("another report is being written: try again when it is done".into()));
         }
-        state.saving = Some(Arc::clone(&stop));
+        let deadline = Instant::now() + REPORT_TIME;
+        state.saving = Some((Arc::clone(&stop), deadline));
         state.running.iter().for_each(|(.., stop)| stop.store(true, SeqCst));
         drop(state);
 
@@ -256,6 +261,9 @@ impl Workspace {
         drop(turn);
         self.state().saving = None;
         self.changed.notify_all();
+        if report.is_err() && Instant::now() >= deadline {
+            return Err(Refusal::Invalid("this study takes more than ten minutes: use `hadr report`".into()));
+        }
         Ok(view::page(&report?))
     }
 
@@ -279,9 +287,7 @@ impl Workspace {
             Extent::Failures => study.trials(0).without_annual_estimate(),
             Extent::Verdicts => study,
         };
-        // A defect that one design meets must not end the server.
-        let defect = |_| Refusal::Invalid("hadr failed on this design: see its terminal, and report the file".into());
-        let report = catch_unwind(AssertUnwindSafe(|| study.run())).map_err(defect)??;
+        let report = guarded(|| study.run())??;
         if report.interrupted { Err(Refusal::Superseded) } else { Ok(report) }
     }
 
@@ -326,6 +332,12 @@ impl Outcome {
             doubts: report.exceeded_limits.iter().cloned().chain(unstable).chain(view::caveats(report)).collect(),
         }
     }
+}
+
+/// A defect that one design meets must not end the server.
+fn guarded<T>(work: impl FnOnce() -> T) -> Result<T, Refusal> {
+    let defect = |_| Refusal::Invalid("hadr failed on this design: see its terminal, and report the file".into());
+    catch_unwind(AssertUnwindSafe(work)).map_err(defect)
 }
 
 /// No panic leaves what these locks guard half changed.

@@ -57,6 +57,8 @@ class LiveHost {
     this.listed = null;
     /** Why the current design cannot be simulated, although the file is valid. */
     this.refusal = "";
+    /** Whether the current design could not replay `when`. */
+    this.lacksFailure = false;
     this.isArmed = false;
     this.isConnected = true;
     /** @type {Map<string, number>} By route: how often it was asked. Only the last answer counts. */
@@ -144,7 +146,8 @@ class LiveHost {
     player.failures.node.ariaBusy = "true";
     const refusal = this.when ? await this.loadReplay(this.when, player.time) : "";
     if (this.requests.get("refresh") !== turn) return;
-    await this.loadStudy(refusal !== "");
+    this.lacksFailure = refusal !== "";
+    await this.loadStudy();
   }
 
   /**
@@ -177,8 +180,7 @@ class LiveHost {
     return "";
   }
 
-  /** @param {boolean} [lacksFailure] Whether the design could not replay the current failure. */
-  async loadStudy(lacksFailure = false) {
+  async loadStudy() {
     const { player } = this;
     /** @type {StudyAnswer | string | undefined} */
     const answer = await this.ask("study");
@@ -196,7 +198,8 @@ class LiveHost {
     this.variants = about.tabs.map(({ variant }) => variant);
     const tabs = about.tabs.map(({ variant, tally }) => ({ title: variant || "baseline", tally }));
     player.showTabs(tabs, this.variants.indexOf(this.variant));
-    if (lacksFailure) this.when = "";
+    if (this.lacksFailure) this.when = "";
+    this.lacksFailure = false;
     if (!about.is_listed) return;
 
     this.listed = answer.document;
@@ -256,13 +259,14 @@ class LiveHost {
   async ask(route, when) {
     const turn = this.nextTurn(route);
     const address = this.address(route, when);
-    while (this.requests.get(route) === turn) {
+    // Two tabs cancel each other's replay until one waits long enough.
+    for (let pause = RETRY_MILLISECONDS; this.requests.get(route) === turn; pause *= 2) {
       const response = await fetch(address).catch(() => undefined);
       const text = (await response?.text().catch(() => undefined)) ?? "";
       if (this.requests.get(route) !== turn) break;
       if (!text) return DISCONNECTED;
       if (response?.status !== SUPERSEDED) return response?.ok ? JSON.parse(text) : text;
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MILLISECONDS));
+      await new Promise((resolve) => setTimeout(resolve, pause));
     }
     return undefined;
   }
