@@ -67,7 +67,11 @@ impl Planned {
     }
 }
 
+/// Whether users are refused although no instance is out of rotation, for a drain or until its health check admits it.
 fn lacks_capacity(group: Kind, trial: &Trial) -> bool {
+    if trial.health.draining().next().is_some() || trial.may_await_admission() {
+        return false;
+    }
     let reasons = trial.traffic.wait_reasons(group, trial.system, &trial.stages());
     reasons.iter().any(|(reason, _)| *reason == WaitReason::NoRoom)
 }
