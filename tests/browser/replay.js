@@ -156,6 +156,17 @@ test("40 branches are grouped, and the one that fails is drawn in full", async (
   });
 });
 
+test("500 servers are grouped, and fit on the screen", async () => {
+  await withPage(address("servers"), async (page) => {
+    const { replayed, faults } = await page.locator("#replay").evaluate(stepThroughAll);
+    assert.ok(replayed >= 6);
+    assert.deepEqual(faults, []);
+    const fits = (/** @type {HTMLElement} */ view) =>
+      (view.firstElementChild?.getBoundingClientRect().height ?? 0) <= view.clientHeight + 1;
+    assert.ok(await page.locator(".viewport").evaluate(fits));
+  });
+});
+
 test("names stay text", async () => {
   await withPage(address("markup"), async (page) => {
     await page.locator("#replay").evaluate(stepThroughAll);

@@ -49,12 +49,22 @@ pub(super) fn instances(service: &ServiceSpec) -> Range<Instance> {
     service.instances.start..service.instances.end + service.copies.len() as Instance
 }
 
+/// The copies of a service with members, which are in no pool.
+fn copies_without_clients(id: Service, trial: &Trial) -> impl Iterator<Item = ClassLoad> {
+    let spec = &trial.system.services[id as usize];
+    spec.copies.clone().filter(|_| !spec.members.is_empty()).map(|copy| {
+        let state = if trial.health.up(copy) { InstanceState::Idle } else { InstanceState::Down };
+        ClassLoad { instances: (copy..copy + 1).into(), state, load: 0.0, capacity: f64::INFINITY }
+    })
+}
+
 impl ServiceSample {
     pub fn new(id: Service, trial: &Trial) -> Self {
         let system = trial.system;
         let stages = trial.stages();
         let all = instances(&system.services[id as usize]);
-        let pool = trial.traffic.pool_load(id, system, &stages);
+        let mut pool = trial.traffic.pool_load(id, system, &stages);
+        pool.classes.extend(copies_without_clients(id, trial));
         let mut inbound = trial.traffic.inbound(id, |spot| owner(spot, id, system), system, &stages);
         // A profile at zero is simulated with a token demand.
         let is_active = pool.groups.iter().any(|&(group, _)| trial.traffic.active_users(group, system) > 0.0);
