@@ -11,7 +11,8 @@ fn run(text: &str) -> Report {
 /// Three failed probes at 10 s intervals take 21 to 31 s, uniformly. That is 26 s on average, and over 28 s in 30%.
 #[test]
 fn a_miss_in_random_trials_gives_its_share_and_replays() {
-    let text = "{hadr: 1, places: {dc: {failures: {}}}, study: {year: {trials: 1}}, services: {web: {instances: 2}},
+    let text = "{hadr: 1, places: {dc: {failures: {}}}, study: {year: {trials: 1}, incidents: {trials: 1000}},
+        services: {web: {instances: 2}},
         users: {staff: {count: 10, enter: web}}, objectives: {back: {rto: {at_most: 28 s, after: instance}}}}";
     let directory = temp_dir();
     std::fs::write(directory.path().join("s.yaml"), text).unwrap();
@@ -241,9 +242,9 @@ fn rounded_costs_add_up() {
         all.map(|amount| amount.replace(',', "").parse().unwrap()).collect()
     };
     let baseline = amounts("of which downtime");
-    let spare = amounts("Cheapest design");
+    let spare = amounts("  Cheapest design");
     assert_eq!([baseline[0] - baseline[1], spare[0] - spare[1]], [1_212, 1_818], "{text}");
-    assert_eq!(amounts("Against the baseline"), [baseline[0] - spare[0]], "{text}");
+    assert_eq!(amounts("  Against the baseline"), [baseline[0] - spare[0]], "{text}");
 }
 
 #[test]
