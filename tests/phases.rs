@@ -91,3 +91,18 @@ incidents: {it: {corrupt: files}}
 ";
     assert_phases(scenario, "it", &[("undetected", 10.0), ("deciding", 20.0), ("restoring data", 125.0)]);
 }
+
+/// DNS does not leave a pool that passes its check: 15 min until users report the failure, and then 1 h of repair.
+#[test]
+fn a_gray_failure_behind_dns_waits_for_its_repair() {
+    let scenario = "
+        hadr: 1
+        places: [east, west]
+        services:
+          api: {in_each: [east, west], instances: 2, reported_after: 15 min, failures: {leak: {mtbf: 1 year, mttr: 1 h, fails: 50%}}}
+        users: {buyers: {count: 100, enter: api@east, fallback: api@west, via: {dns: {ttl: 2 min}}}}";
+    let report = crate::support::study_mean_times(&crate::support::model(scenario));
+    let rows = report.rows.iter().filter(|row| row.when == "leak of api@east/1");
+    let waits: Vec<_> = rows.filter_map(|row| Some((row.because.as_deref()?, row.value.round()))).collect();
+    assert_eq!(waits, [("undetected", 25.0 * 900.0), ("until repaired", 25.0 * 3_600.0)]);
+}
