@@ -106,3 +106,17 @@ fn a_gray_failure_behind_dns_waits_for_its_repair() {
     let waits: Vec<_> = rows.filter_map(|row| Some((row.because.as_deref()?, row.value.round()))).collect();
     assert_eq!(waits, [("undetected", 25.0 * 900.0), ("until repaired", 25.0 * 3_600.0)]);
 }
+
+#[test]
+fn a_failure_lasts_until_it_is_reported_and_its_crew_has_come() {
+    let scenario = "
+        hadr: 1
+        people: {tech: {hours: Sat 09:00-17:00, call_in: 2 h}}
+        services:
+          api: {instances: 2, reported_after: 15 min, failures: {leak: {mtbf: 1 year, mttr: 1 h, fails: 50%}}}
+          printer: {mtbf: 1 year, mttr: 1 h, repair: tech}
+        users: {buyers: {count: 100, enter: api}, clerks: {count: 10, enter: printer}}";
+    let report = crate::support::study_mean_times(&crate::support::model(scenario));
+    let lasts = |name: &str| report.losses.iter().find(|loss| loss.name == name).map(|loss| loss.lasts.round());
+    assert_eq!([lasts("leak of api/1"), lasts("instance printer/1")], [Some(4_500.0), Some(10_800.0)]);
+}

@@ -161,6 +161,14 @@ fn trial_with_timeline(
     let mut loss = case.loss.clone();
     if loss.names_component() && matches!(case.script[..], [(_, ScriptAction::Order(Command::Fail(_)))]) {
         loss.lasts = if load.unrepaired.is_empty() { down[0].1 } else { f64::INFINITY };
+    } else if let [(start, end)] = down[..]
+        && loss.is_standard()
+        && !loss.is_scripted()
+        && let Some((_, failed)) = case.failures(system).next()
+        && record.repaired.iter().any(|(repaired, _)| *repaired == failed)
+    {
+        // A repair waits for a report or for its crew.
+        loss.lasts = end - start;
     }
 
     let mut values = figures(&record, system);
