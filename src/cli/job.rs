@@ -4,7 +4,7 @@ use super::end::{End, Failure};
 use super::options::Execution;
 use super::supervise::{analyze, run_shard};
 use super::target::{Screen, Sinks, Target};
-use hadr::scenario::model::Objective;
+use hadr::results::Verdict;
 use hadr::study::Asked;
 use hadr::{Analysis, Model, Study};
 
@@ -61,13 +61,13 @@ impl Job<'_> {
         };
         self.sinks.write(&report, &self.analysis)?;
 
-        let objectives = &self.model.design().scenario.objectives;
+        let objectives = &report.objectives;
         let end = End::without_verdict(&report);
         if objectives.is_empty() || end != End::Fine {
             return Ok(end);
         }
         let mut study = self.study().trials(self.execution.sampling.trials.unwrap_or(1));
-        if !objectives.values().any(|objective| matches!(objective, Objective::Availability(_))) {
+        if !objectives.iter().any(Verdict::is_annual) {
             study = study.without_annual_estimate();
         }
         Ok(End::of(&analyze(study, &self.analysis)?, &self.analysis))

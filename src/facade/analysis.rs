@@ -219,7 +219,7 @@ impl Designs {
         if let Some(problems) = errors.filter(|_| self.entries.is_empty()) {
             return Err(problems.into());
         }
-        if self.entries.iter().all(|entry| entry.design.scenario.objectives.is_empty()) {
+        if self.entries.iter().all(|entry| !entry.design.scenario.has_objectives()) {
             return Err(Error::NoObjectives);
         }
         let has_effect = |path: &str| self.entries.iter().flat_map(|entry| &entry.settings).any(|own| own.path == path);

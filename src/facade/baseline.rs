@@ -8,7 +8,7 @@ use crate::ordering::CollectTree;
 use crate::record::Goal;
 use crate::results::Verdict;
 use crate::results::standing::LeftOut;
-use crate::scenario::model::{Map, Objective};
+use crate::scenario::model::{DataLossCost, Map, Objective};
 use crate::scenario::{Design, Scenario, without_place};
 use crate::sim::system::{Component, System};
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +35,7 @@ impl Baseline {
             scenario.study.incidents.horizon = self.scenario.study.incidents.horizon;
             scenario.study.year.horizon = self.scenario.study.year.horizon;
             scenario.study.year.start = self.scenario.study.year.start;
-            scenario.objectives.retain(|_, own| own.of().is_none_or(|name| has_subject(&design.scenario, name)));
+            scenario.retain_objectives(|_, of| of.is_none_or(|name| has_subject(&design.scenario, name)));
         }
         Some(imposed)
     }
@@ -72,6 +72,14 @@ impl Baseline {
                 all.push(LeftOut::DowntimeCost { name: name.clone() });
             }
         }
+        for (name, service) in &own.services {
+            let Some(kept) = other.services.get(name) else { continue };
+            let [before, now] =
+                [service, kept].map(|own| own.data_loss_cost.as_ref().map_or([0.0; 3], DataLossCost::amounts));
+            if now.iter().zip(&before).any(|(now, before)| now < before) {
+                all.push(LeftOut::DataLossCost { name: name.clone() });
+            }
+        }
         all.extend(missing(&own.features, &other.features).map(|name| LeftOut::Feature { name }));
         for (name, events) in &own.incidents {
             let name = name.clone();
@@ -94,10 +102,17 @@ impl Baseline {
         let mut further = other.objectives.iter().filter(|(name, _)| !own.objectives.contains_key(*name));
         let periods =
             |Scenario { study, .. }: &Scenario| (study.incidents.horizon, study.year.horizon, study.year.start);
+        // So could a further RPO raise the size from which a loss of writes counts.
+        let limits_losses = own.loss_limits().next().is_some();
+        let lifts_limit = |objective: &Objective| match objective {
+            Objective::Utilization(_) => true,
+            Objective::Rpo(_) => limits_losses,
+            Objective::Rto(_) | Objective::Availability(_) => false,
+        };
         own.objectives.iter().all(is_same)
             && periods(own) == periods(other)
             && own.extension().objectives == other.extension().objectives
-            && !further.any(|(_, objective)| matches!(objective, Objective::Utilization(_)))
+            && !further.any(|(_, objective)| lifts_limit(objective))
     }
 
     /// A component that only the baseline has takes its failure modes with it, which is a matter of design.
@@ -128,11 +143,13 @@ impl<'a> Owner<'a> {
     }
 }
 
-/// The names of the failure modes of each service with instances, each place and each link, and of service-wide outages.
+/// The names of the failure modes of each service with instances, each place and each link, and of service-wide outages
+/// and corruptions.
 fn failure_modes<'a>(scenario: &'a Scenario, system: &'a System) -> BTreeMap<Owner<'a>, BTreeSet<&'a str>> {
     let mut all: BTreeMap<Owner, BTreeSet<&str>> = BTreeMap::new();
     for service in system.services.iter().filter(|service| !service.instances.is_empty()) {
-        let outages = scenario.services.get(&service.name).into_iter().flat_map(|own| own.outages.keys());
+        let stated = scenario.services.get(&service.name).into_iter();
+        let outages = stated.flat_map(|own| own.outages.keys().chain(own.corruptions.keys()));
         all.insert(Owner::Service(&service.name), outages.map(String::as_str).collect_tree());
     }
     all.extend(system.places.iter().map(|place| (Owner::Place(&place.name), BTreeSet::new())));

@@ -5,7 +5,6 @@ use super::error::Error;
 use super::model::Model;
 use crate::phrase::{plural, quote};
 use crate::results::Report;
-use crate::scenario::model::Objective;
 use crate::scenario::value::Growth;
 use crate::scenario::{Design, Setting};
 use crate::spelling::same_name;
@@ -32,7 +31,7 @@ pub(super) fn run(
     let read = |settings: &[Setting]| model.derive_with_warnings(variant, &[&fixed, settings].concat());
     let (today, known) = read(&[])?;
     check(&today, years).map_err(Error::Parameters)?;
-    runner.skips_year |= !today.scenario.objectives.values().any(|own| matches!(own, Objective::Availability(_)));
+    runner.skips_year |= !today.scenario.has_annual_objectives();
     let asked = Asked { trials: asked.trials.or(Some(TRIALS)), ..asked };
     let derive = |settings: &[Setting]| read(settings).map(|(design, _)| design).map_err(|all| first_error(&all));
     let mut report = study::capacity::run(&today, &derive, years, &runner, &asked);

@@ -6,7 +6,7 @@
 use super::session::Session;
 use crate::checkpoint::Role;
 use crate::results::exceeded::Exceeded;
-use crate::results::{Candidate, CostEstimate, Evaluation, Held, Inventory, Metric, Optimization, Report, Scorecard};
+use crate::results::{Candidate, CostEstimate, Evaluation, Held, Inventory, Optimization, Report, Scorecard};
 use crate::study::Asked;
 use std::collections::BTreeMap;
 
@@ -108,7 +108,7 @@ fn screen(session: &mut Session, design: usize) -> Option<Report> {
 fn is_blocked(report: &Report, counts: impl Fn(Held) -> bool) -> bool {
     let scorecard = Scorecard::of(report);
     scorecard.has_unjudged_overload()
-        || scorecard.unmet().any(|objective| objective.metric != Metric::Unavailability && counts(objective.verdict))
+        || scorecard.unmet().any(|objective| !objective.is_annual() && counts(objective.verdict))
 }
 
 /// An objective of the baseline that a candidate does not meet takes the place of its own.
@@ -117,9 +117,7 @@ fn scorecard(report: &Report, evaluation: Evaluation) -> Scorecard {
     let unmet: Vec<_> = scorecard.unmet_of_baseline().cloned().collect();
     scorecard.objectives.retain(|own| unmet.iter().all(|required| required.name != own.name));
     scorecard.objectives.extend(unmet);
-    scorecard
-        .objectives
-        .retain(|objective| evaluation == Evaluation::Full || objective.metric != Metric::Unavailability);
+    scorecard.objectives.retain(|objective| evaluation == Evaluation::Full || !objective.is_annual());
     scorecard
 }
 
@@ -145,7 +143,7 @@ struct Contender {
 type Shortfall = (usize, f64, Option<(u128, u32, u32)>);
 
 impl Search {
-    /// Whether a candidate could win or tie if its downtime cost nothing.
+    /// Whether a candidate could win or tie if its downtime and data loss cost nothing.
     fn could_improve(&self, inventory: &Inventory) -> bool {
         let mut best = self.cheapest.iter().flat_map(|own| &own.report.inventory);
         best.all(|best| inventory.rank() < best.highest_rank())

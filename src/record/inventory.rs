@@ -1,7 +1,7 @@
 //! Counts the servers of a design, and adds up its prices.
 
 use crate::results::{Cost, Inventory};
-use crate::scenario::model::{Instances, Scenario, Service};
+use crate::scenario::model::{DataLossCost, Instances, Scenario, Service};
 use crate::scenario::value::Price;
 use crate::sim::system::{ServiceSpec, System};
 
@@ -41,7 +41,9 @@ impl Inventory {
 
         let infrastructure = items.iter().map(|item| item.price.per_year * f64::from(item.units)).sum();
         // The checker allows one currency, and prices without any.
-        let currency = items.iter().map(|item| item.price.currency.clone()).max();
+        let data_loss = scenario.services.values().flat_map(|service| &service.data_loss_cost);
+        let of_data_loss = data_loss.flat_map(DataLossCost::currencies);
+        let currency = items.iter().map(|item| &item.price.currency).chain(of_data_loss).max().cloned();
         inventory.cost = currency.map(|currency| Cost { currency, infrastructure, unpriced, ..Cost::default() });
         inventory
     }

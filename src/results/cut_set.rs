@@ -30,6 +30,8 @@ pub(crate) enum CauseKind {
     Release,
     /// A service-wide outage.
     Outage,
+    /// One of the `corruptions` of a service.
+    Corruption,
     /// No copy of a service's data is left, so it stays down for the rest of the trial.
     DataLoss,
 }
@@ -76,7 +78,7 @@ impl Cause {
     fn text(&self, maintenance: &str) -> String {
         let subject = &self.subject;
         let name = match self.kind {
-            CauseKind::Instance | CauseKind::Outage => subject.clone(),
+            CauseKind::Instance | CauseKind::Outage | CauseKind::Corruption => subject.clone(),
             CauseKind::Maintenance => format!("{maintenance} {subject}"),
             CauseKind::Site => format!("site {subject}"),
             CauseKind::OnlySite => "the site".into(),

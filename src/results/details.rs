@@ -4,6 +4,7 @@
 //! know about such an entry comes from `earlier.rs`.
 
 use super::cut_set::CutSet;
+use super::data_risk::LostData;
 use super::exceeded::Exceeded;
 use super::extension::Extension;
 use super::note::{self, Note};
@@ -122,6 +123,14 @@ impl Report {
     /// The limit of an objective with its conditions: `15 min`, `99.9% in service hours`.
     pub(crate) fn target_of(&self, verdict: &Verdict) -> String {
         self.extension().targets.get(&verdict.asks).map_or_else(|| earlier::target(verdict), Target::to_string)
+    }
+
+    /// The kind of loss whose frequency an objective limits, if it is such an objective.
+    pub(crate) fn limited_losses(&self, verdict: &Verdict) -> Option<LostData> {
+        if let Some(Target::Frequency { lost, .. }) = self.extension().targets.get(&verdict.asks) {
+            return Some(*lost);
+        }
+        verdict.figure.as_ref()?.measure.counted_losses()
     }
 
     /// Replaces the note of the objective with this index.

@@ -8,6 +8,7 @@
 //! entry says: data follows an entry that is moved, and is not found for one that is rewritten.
 
 use super::cut_set::CutSet;
+use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
 use super::note::Note;
 use super::replay::Replay;
@@ -33,8 +34,9 @@ pub(crate) struct Extension {
     pub(super) weaknesses: BTreeMap<(String, String), Weakness>,
     /// By the message in `Report::exceeded_limits`.
     pub(super) exceeded: BTreeMap<String, Exceeded>,
-    /// Batch means of the cost of downtime, for paired comparisons. Not saved.
+    /// Batch means of the cost of downtime and data loss, for paired comparisons. Not saved.
     pub(super) cost_batches: Vec<f64>,
+    pub data_risks: Vec<DataRisk>,
     /// None in results of earlier releases, and in studies that show no failure.
     pub replay: Option<Replay>,
     /// Saved only in the scorecard of the design.

@@ -3,6 +3,7 @@
 //! Verdicts and scorecards carry it, so a view can draw the figure that was judged and compare only like with like.
 
 use super::amount::YEAR;
+use super::data_risk::LostData;
 use super::endless;
 use super::row::{FULL_SERVICE, Metric, Row, Scope};
 use crate::scenario::model::{Kind, ServedAt};
@@ -61,6 +62,10 @@ pub enum Condition {
     SecondFailure(Option<Kind>),
     /// The failure occurs in a round of maintenance.
     DuringMaintenance,
+    /// The figure is how often per year all data is lost.
+    TotalLoss,
+    /// The figure is how often per year more than so many seconds of writes are lost; by default, more than the RPO.
+    WriteLoss(Option<f64>),
 }
 
 /// Identifies one figure of a study.
@@ -87,7 +92,7 @@ pub struct Figure {
     /// Its fields are saved beside `value`.
     #[serde(flatten)]
     pub id: FigureId,
-    /// In the unit of the metric: seconds, or a fraction.
+    /// In the unit of the metric: seconds, or a fraction. A frequency of data loss is per year.
     #[serde(deserialize_with = "endless")]
     pub value: f64,
     /// The 95 % confidence interval.
@@ -113,8 +118,37 @@ impl Measure {
         }
     }
 
+    /// The frequency of the losses that a condition selects.
+    pub(crate) fn of_losses(condition: Condition) -> Self {
+        Self { statistic: Statistic::Mean, conditions: vec![condition], ..Self::new(Metric::DataLost) }
+    }
+
+    /// Whether it is annual downtime.
     pub(crate) fn is_annual(&self) -> bool {
         self.metric == Metric::Unavailability
+    }
+
+    /// The kind of loss, if it is the frequency of one.
+    pub(crate) fn counted_losses(&self) -> Option<LostData> {
+        self.conditions.iter().find_map(|condition| match condition {
+            Condition::TotalLoss => Some(LostData::AllData),
+            Condition::WriteLoss(_) => Some(LostData::Writes),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn is_frequency(&self) -> bool {
+        self.counted_losses().is_some()
+    }
+
+    /// Whether the annual estimate gives it, with an interval.
+    pub(crate) fn is_estimated(&self) -> bool {
+        self.is_annual() || self.is_frequency()
+    }
+
+    /// Equal for measures of the same quantity.
+    pub(crate) fn quantity(&self) -> (Metric, Option<LostData>) {
+        (self.metric, self.counted_losses())
     }
 
     /// The [`Row::feature`] of its rows.
@@ -162,7 +196,7 @@ impl Figure {
 
     /// The value, or its upper bound if no outage was seen.
     pub(crate) fn value_or_bound(&self) -> f64 {
-        if self.value == 0.0 && self.id.measure.is_annual() { self.extent()[2] } else { self.value }
+        if self.value == 0.0 && self.id.measure.is_estimated() { self.extent()[2] } else { self.value }
     }
 }
 

@@ -35,6 +35,12 @@ pub struct Cost {
     /// The 95 % confidence interval of `downtime`. None in results saved before 0.5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub downtime_interval: Option<(f64, f64)>,
+    /// The expected cost of data loss. None if it has no price, or no year was estimated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub data_loss: Option<f64>,
+    /// The 95 % confidence interval of `data_loss`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub data_loss_interval: Option<(f64, f64)>,
     /// Services whose servers have no price, and count as free.
     pub unpriced: Vec<String>,
 }
@@ -59,20 +65,38 @@ impl Inventory {
         self.extension.0.cost_batches = (0..batches).map(of_batch).collect();
     }
 
+    /// Adds an expected cost of data loss per year, after `add_downtime`. `batches` are its batch means.
+    pub(crate) fn add_data_loss(&mut self, amount: f64, (low, high): (f64, f64), batches: &[f64]) {
+        let cost = self.cost.as_mut().expect("a design with a price has a cost");
+        let all = &mut self.extension.0.cost_batches;
+        if cost.expected().is_none() {
+            *all = vec![0.0; batches.len()];
+        }
+        *all = all.iter().zip(batches).map(|(known, own)| known + own).collect();
+
+        let (lows, highs) = cost.data_loss_interval.unwrap_or_default();
+        cost.data_loss = Some(cost.data_loss.unwrap_or(0.0) + amount);
+        cost.data_loss_interval = Some((lows + low, highs + high));
+    }
+
     /// A copy without the companion of its report.
     pub(crate) fn detached(&self) -> Self {
         Self { servers: self.servers, guests: self.guests, cost: self.cost.clone(), extension: Carried::default() }
     }
 
-    /// `rank` without the cost of downtime.
+    /// `rank` without the cost of downtime and data loss.
     pub(crate) fn infrastructure_rank(&self) -> (u128, u32, u32) {
-        Self { cost: self.cost.clone().map(|cost| Cost { downtime: None, ..cost }), ..self.detached() }.rank()
+        Self { cost: self.cost.clone().map(|cost| Cost { downtime: None, data_loss: None, ..cost }), ..self.detached() }
+            .rank()
     }
 
-    /// `rank` with the cost of downtime at the upper end of its interval.
+    /// `rank` with the costs of downtime and data loss at the upper ends of their intervals.
     pub(crate) fn highest_rank(&self) -> (u128, u32, u32) {
-        let highest =
-            |cost: Cost| Cost { downtime: cost.downtime_interval.map(|(_, high)| high).or(cost.downtime), ..cost };
+        let highest = |cost: Cost| Cost {
+            downtime: cost.downtime_interval.map(|(_, high)| high).or(cost.downtime),
+            data_loss: cost.data_loss_interval.map(|(_, high)| high),
+            ..cost
+        };
         Self { cost: self.cost.clone().map(highest), ..self.detached() }.rank()
     }
 
@@ -83,17 +107,28 @@ impl Inventory {
 }
 
 impl Cost {
-    /// Infrastructure and expected downtime together. Downtime without a price counts as free.
+    /// Infrastructure, expected downtime and expected data loss together. What has no price counts as free.
     pub fn total(&self) -> f64 {
-        self.infrastructure + self.downtime.unwrap_or(0.0)
+        self.infrastructure + self.expected().unwrap_or(0.0)
+    }
+
+    /// The part of `total` that the annual estimate gives; none if there is no such part.
+    pub(crate) fn expected(&self) -> Option<f64> {
+        self.downtime.into_iter().chain(self.data_loss).reduce(|all, next| all + next)
+    }
+
+    /// The interval of `expected`. The sum of two intervals holds for any correlation.
+    pub(crate) fn expected_interval(&self) -> Option<(f64, f64)> {
+        let intervals = self.downtime_interval.into_iter().chain(self.data_loss_interval);
+        intervals.reduce(|(lows, highs), (low, high)| (lows + low, highs + high))
     }
 
     /// The half-width of the confidence interval of `total`; 0 if it has none.
     pub(crate) fn margin(&self) -> f64 {
-        self.downtime_interval.map_or(0.0, |(low, high)| (high - low) / 2.0)
+        half_width(self.expected_interval())
     }
 
-    /// `total` as text: the infrastructure plus the amount of `downtime_text`.
+    /// `total` as text: the infrastructure plus the amounts of `downtime_text` and `data_loss_text`.
     pub(crate) fn total_text(&self) -> String {
         self.format(self.rounded_total())
     }
@@ -101,6 +136,16 @@ impl Cost {
     /// `downtime` as text, with no more digits than are known.
     pub(crate) fn downtime_text(&self) -> Option<String> {
         self.rounded_downtime().map(|downtime| self.format(downtime))
+    }
+
+    /// The same for `data_loss`. If no loss was observed, it is the upper bound.
+    pub(crate) fn data_loss_text(&self) -> Option<String> {
+        match (self.data_loss?, self.data_loss_interval) {
+            (0.0, Some((_, high))) if high > 0.0 => {
+                Some(format!("under {}", self.format(rounded(high, high).max(1.0))))
+            }
+            _ => self.rounded_data_loss().map(|amount| self.format(amount)),
+        }
     }
 
     /// The size of the difference between two totals as they are shown, unless rounding hides or reverses it.
@@ -112,11 +157,15 @@ impl Cost {
     }
 
     fn rounded_total(&self) -> f64 {
-        self.infrastructure.round() + self.rounded_downtime().unwrap_or(0.0)
+        self.infrastructure.round() + self.rounded_downtime().unwrap_or(0.0) + self.rounded_data_loss().unwrap_or(0.0)
     }
 
     fn rounded_downtime(&self) -> Option<f64> {
-        self.downtime.map(|downtime| rounded(downtime, self.margin()))
+        self.downtime.map(|downtime| rounded(downtime, half_width(self.downtime_interval)))
+    }
+
+    fn rounded_data_loss(&self) -> Option<f64> {
+        self.data_loss.map(|amount| rounded(amount, half_width(self.data_loss_interval)))
     }
 
     /// An amount in this currency: `$148,000`, `9,600 EUR`.
@@ -125,6 +174,10 @@ impl Cost {
         let currency = &self.currency;
         if currency.chars().count() > 1 { format!("{amount} {currency}") } else { format!("{currency}{amount}") }
     }
+}
+
+fn half_width(interval: Option<(f64, f64)>) -> f64 {
+    interval.map_or(0.0, |(low, high)| (high - low) / 2.0)
 }
 
 /// An amount that is rounded to the first digit of its `margin` of error, or else to its own first digit.

@@ -46,6 +46,8 @@ pub(crate) enum Note {
     },
     NoCapacity,
     NoDataProtection,
+    /// No random failure can cause the losses that the objective limits.
+    NoRandomLoss,
     HoursOutsideHorizon,
     LimitExceeded,
     StudyEnded,
@@ -131,6 +133,9 @@ impl Note {
             }
             Self::NoCapacity => "no pool that it covers has a `capacity_each`".into(),
             Self::NoDataProtection => "no replication or backup is defined".into(),
+            Self::NoRandomLoss => {
+                "no random failure can cause such a loss: add `corruptions`, or a failure mode with `destroys`".into()
+            }
             Self::HoursOutsideHorizon => "its service hours are outside `study.year.horizon`".into(),
             Self::LimitExceeded => "a trial exceeds a limit".into(),
             Self::Interrupted => "the study was interrupted before all failures were judged".into(),

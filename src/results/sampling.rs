@@ -1,5 +1,6 @@
 //! How an annual estimate was sampled, and where it is weak.
 
+use super::data_risk::LostData;
 use crate::scenario::model::Sampling;
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +33,7 @@ pub struct SamplingSummary {
 pub struct Caveat {
     /// Also defines what `value` means.
     pub kind: CaveatKind,
-    /// The name of the user group.
+    /// The name of the user group, or of the service if it is about a risk of data loss.
     pub of: String,
     /// None if it is about the service itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -42,6 +43,9 @@ pub struct Caveat {
     /// The service whose total loss of data makes the figure depend on the horizon, if that is the reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) lost_data: Option<String>,
+    /// The kind of data loss whose frequency it is about; none if it is about downtime.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) risk: Option<LostData>,
 }
 
 /// Why an annual estimate is less reliable than it looks.
@@ -60,4 +64,6 @@ pub enum CaveatKind {
     /// Downtime rises or falls during a trial, so the figure depends on the horizon. The value is the size of that
     /// trend, as a share of the figure.
     DependsOnHorizon,
+    /// No data was lost, and the upper bound is too high for an objective or a price. The value is that bound, per year.
+    NoDataLoss,
 }

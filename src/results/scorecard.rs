@@ -2,7 +2,7 @@
 
 use super::overload::FULL;
 use super::standing::Standing;
-use super::{Figure, Held, Inventory, Metric, Report, Row, Verdict};
+use super::{DataRisk, Figure, Held, Inventory, Metric, Report, Row, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -30,6 +30,9 @@ pub struct Scorecard {
     /// The size of all user groups together, by unit. Empty in results saved before 0.4.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub demand: BTreeMap<String, f64>,
+    /// How often each service loses data. Empty in results saved before 0.5.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub data_risks: Vec<DataRisk>,
     #[serde(flatten)]
     pub(crate) standing: Standing,
 }
@@ -56,6 +59,7 @@ impl Scorecard {
             objectives: report.objectives.iter().map(Verdict::brief).collect(),
             downtime,
             demand,
+            data_risks: report.data_risks().iter().map(DataRisk::without_causes).collect(),
             standing: report.extension().standing.clone(),
         }
     }

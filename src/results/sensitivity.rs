@@ -46,7 +46,7 @@ impl<'a> Sensitivity<'a> {
         series.shared_sort_by_key(|series| {
             let Some(verdict) = series.objective() else { return (true, None) };
             // Missed objectives, then availability objectives, since most inputs affect only those.
-            let is_per_failure = verdict.metric != super::Metric::Unavailability;
+            let is_per_failure = !verdict.is_annual();
             let margin = verdict.limit / verdict.value;
             (false, Some((verdict.verdict.rank(), is_per_failure, margin.to_bits())))
         });

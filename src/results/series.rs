@@ -3,7 +3,7 @@
 
 use super::comparison::Difference;
 use super::overload::FULL;
-use super::{Figure, Held, Judged, Measure, Metric, Row, Scorecard, Statistic, Verdict};
+use super::{Figure, Held, Judged, LostData, Measure, Metric, Row, Scorecard, Statistic, Verdict};
 use crate::ordering::CollectTree;
 #[cfg(feature = "charts")]
 use crate::ordering::SharedSort;
@@ -58,10 +58,17 @@ impl Point {
 }
 
 impl Series {
-    /// The figures that objectives judge, then the other annual downtimes, then the other headline figures.
+    /// The figures that objectives judge, then the other annual downtimes and risks of data loss, then the other headline figures.
     pub fn all(designs: &[&Scorecard]) -> Vec<Self> {
         let mut all = Self::judged(designs);
         all.extend(Self::unjudged_downtime(designs, None, &all));
+        for risk in LostData::ALL.into_iter().filter_map(|lost| Self::data_risk(designs, lost)) {
+            let repeats =
+                |judged: &Self| judged.measure.conditions == risk.measure.conditions && judged.resembles(&risk);
+            if !all.iter().any(repeats) {
+                all.push(risk);
+            }
+        }
         let metrics = [Metric::Utilization, Metric::TimeToRecover, Metric::DataLost, Metric::DisasterDataLoss];
         let is_judged = |own: &Self| all.iter().any(|judged| judged.measure.covers(&own.measure, None));
         let headlines = metrics.map(|metric| Self::headline(designs, metric));
@@ -89,6 +96,20 @@ impl Series {
             figure.map(|figure| Point { figure, objective: None })
         };
         Self { points: designs.iter().map(point).collect(), measure }
+    }
+
+    /// How often the worst service has a kind of data loss. None unless that is a headline figure of some design.
+    pub fn data_risk(designs: &[&Scorecard], lost: LostData) -> Option<Self> {
+        let all = designs.iter().flat_map(|design| &design.data_risks);
+        let shown: BTreeSet<&str> =
+            all.filter(|risk| risk.lost == lost && risk.headline).map(|risk| &*risk.service).collect_tree();
+        let point = |design: &&Scorecard| {
+            let own = design.data_risks.iter().filter(|risk| risk.lost == lost && shown.contains(&*risk.service));
+            let worst =
+                own.max_by(|a, b| a.per_year.total_cmp(&b.per_year).then(a.interval.1.total_cmp(&b.interval.1)))?;
+            Some(Point { figure: worst.figure(), objective: None })
+        };
+        (!shown.is_empty()).then(|| Self { measure: lost.measure(), points: designs.iter().map(point).collect() })
     }
 
     /// One series for each objective. A design that measures something else under that name starts another.
@@ -207,6 +228,7 @@ impl Series {
         let after = own.figure.value;
         let difference = match self.measure.metric {
             Metric::Utilization => Difference::Utilization { before, after },
+            _ if self.measure.is_frequency() => Difference::Frequency(after - before),
             _ => Difference::Seconds(self.measure.seconds(after - before)),
         };
         difference.judge(matters)

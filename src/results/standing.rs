@@ -19,7 +19,7 @@ pub(crate) struct Standing {
     /// Whether it is one of several passing designs whose costs are within sampling error of the lowest.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub tied: bool,
-    /// Whether its cost differs significantly from the baseline's; none if neither has a cost of downtime.
+    /// Whether its cost differs significantly from the baseline's; none if neither has a cost of downtime or data loss.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cost_differs: Option<bool>,
 }
@@ -37,6 +37,10 @@ pub(crate) enum LeftOut {
     },
     /// The downtime of the user group has a lower price, or none.
     DowntimeCost {
+        name: String,
+    },
+    /// A loss of the service's data has a lower price, or none.
+    DataLossCost {
         name: String,
     },
     Feature {
@@ -68,6 +72,7 @@ impl fmt::Display for LeftOut {
             Self::Users { name } => write!(to, "the users {name}"),
             Self::Demand { name } => write!(to, "part of the users {name}"),
             Self::DowntimeCost { name } => write!(to, "the baseline's price for downtime of {name}"),
+            Self::DataLossCost { name } => write!(to, "the baseline's price for data loss of {name}"),
             Self::Feature { name } => write!(to, "the feature {name}"),
             Self::Incident { name } => write!(to, "the incident {name}"),
             Self::IncidentEvents { name } => write!(to, "the baseline's version of the incident {name}"),

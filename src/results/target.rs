@@ -1,11 +1,15 @@
 //! What an objective asks for.
 
+use super::data_risk::{LostData, how_often};
 use crate::scenario::value::{Share, Span};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The confidence that the text of a target does not mention.
 const USUAL_CONFIDENCE: f64 = 0.95;
+
+/// The significant digits of a frequency that a scenario states.
+const STATED_DIGITS: i32 = 4;
 
 /// `confidence` is the share of the trials that must be within the limit.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -29,6 +33,13 @@ pub(crate) enum Target {
         in_service_hours: bool,
         excludes_maintenance: bool,
     },
+    /// Losses of data per year. `beyond` is in seconds of writes, if the objective states it.
+    Frequency {
+        at_most: f64,
+        lost: LostData,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        beyond: Option<f64>,
+    },
 }
 
 impl Target {
@@ -37,6 +48,7 @@ impl Target {
         match self {
             Self::Time { .. } | Self::Utilization { .. } => format!("at most {self}"),
             Self::Availability { .. } => format!("at least {self}"),
+            Self::Frequency { lost, .. } => format!("{} at most {self}", lost.name()),
         }
     }
 }
@@ -46,9 +58,12 @@ impl fmt::Display for Target {
         let in_trials = |confidence: f64| {
             if confidence == USUAL_CONFIDENCE { String::new() } else { format!(" in {} of trials", Share(confidence)) }
         };
-        let (Self::Time { in_service_hours, .. }
-        | Self::Utilization { in_service_hours, .. }
-        | Self::Availability { in_service_hours, .. }) = *self;
+        let in_service_hours = match *self {
+            Self::Time { in_service_hours, .. }
+            | Self::Utilization { in_service_hours, .. }
+            | Self::Availability { in_service_hours, .. } => in_service_hours,
+            Self::Frequency { .. } => false,
+        };
         let hours = if in_service_hours { " in service hours" } else { "" };
         match *self {
             Self::Time { at_most, confidence, .. } => write!(to, "{}{hours}{}", Span(at_most), in_trials(confidence)),
@@ -58,6 +73,10 @@ impl fmt::Display for Target {
             Self::Availability { at_least, excludes_maintenance, .. } => {
                 let maintenance = if excludes_maintenance { " excluding maintenance" } else { "" };
                 write!(to, "{}{hours}{maintenance}", Share(at_least))
+            }
+            Self::Frequency { at_most, beyond, .. } => {
+                let size = beyond.map(|seconds| format!(" beyond {}", Span(seconds))).unwrap_or_default();
+                write!(to, "{}{size}", how_often(at_most, STATED_DIGITS))
             }
         }
     }

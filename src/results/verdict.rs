@@ -1,5 +1,6 @@
 //! The verdict on an objective, with the figure that it rests on.
 
+use super::data_risk::PER_YEAR;
 use super::endless;
 use super::identity::FigureId;
 use super::row::Metric;
@@ -23,7 +24,7 @@ pub struct Verdict {
     /// The highest acceptable `value`.
     #[serde(deserialize_with = "endless")]
     pub limit: f64,
-    /// `s` for seconds, or `1` for a fraction.
+    /// `s` for seconds, `1` for a fraction, or `1/year` for the frequency of data loss.
     pub unit: String,
     /// The worst case, named as in [`Row::when`](super::Row::when).
     #[doc(alias = "worst case")]
@@ -105,6 +106,16 @@ impl Verdict {
             interval: None,
             failures: Vec::new(),
         }
+    }
+
+    /// Whether the annual estimate judges it, rather than the trials of each failure.
+    pub fn is_annual(&self) -> bool {
+        self.metric == Metric::Unavailability || self.is_frequency()
+    }
+
+    /// Whether it limits how often data is lost.
+    pub(crate) fn is_frequency(&self) -> bool {
+        self.unit == PER_YEAR
     }
 
     /// The worse verdict comes first, and then the smaller margin.

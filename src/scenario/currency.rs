@@ -2,7 +2,7 @@
 
 use super::problem::{Place, Problems};
 use super::tree::{Entry, Node};
-use super::value::Price;
+use super::value::{Money, Price};
 use crate::phrase::quote;
 
 /// The codes of ISO 4217 for currencies in circulation, and `RMB`.
@@ -35,15 +35,27 @@ pub fn check<'n, 't: 'n>(designs: impl Iterator<Item = &'n Node<'t>>, problems: 
     }
 }
 
-/// The value of an entry, if that is a price.
-pub fn price(entry: &Entry<'_>) -> Option<Price> {
-    entry.value.text().filter(|_| entry.name.contains("cost"))?.parse().ok()
+/// Whether an entry is a price, or a group of them.
+pub fn is_price(entry: &Entry<'_>) -> bool {
+    let is_periodic =
+        entry.name.contains("cost") && entry.value.text().is_some_and(|text| text.parse::<Price>().is_ok());
+    is_periodic || entry.name == "data_loss_cost"
+}
+
+/// The currency of a price, with or without a period. It may be empty.
+pub fn of(text: &str) -> Option<String> {
+    let periodic = text.parse().map(|price: Price| price.currency);
+    periodic.or_else(|_| text.parse().map(|money: Money| money.currency)).ok()
 }
 
 fn currencies(node: &Node<'_>, found: &mut Vec<(Place, String)>) {
     for entry in node.entries() {
-        let currency = price(entry).map(|price| price.currency).filter(|currency| !currency.is_empty());
-        found.extend(currency.map(|currency| (entry.value.place, currency)));
+        if is_price(entry) {
+            for value in entry.value.entries().iter().map(|part| &part.value).chain([&entry.value]) {
+                let currency = value.text().and_then(of).filter(|currency| !currency.is_empty());
+                found.extend(currency.map(|currency| (value.place, currency)));
+            }
+        }
         currencies(&entry.value, found);
     }
 }

@@ -25,6 +25,7 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("service", &["data_size", "storage", "disk", "volume"], "data"),
     ("data", &["rate", "speed", "bandwidth", "restore_rate"], "throughput"),
     ("service", &RESTORE_TIME, "restore"),
+    ("service", &["corruption"], "corruptions"),
     ("copy", &RESTORE_TIME, "restore"),
     ("restore", &["time", "takes"], "duration"),
     ("autoscale", &["takes", "duration", "warmup"], "delay"),
@@ -96,6 +97,21 @@ fn advice(object: &Object, owner: &Node<'_>, entry: &Entry<'_>) -> Option<String
         }
         (_, "failures_per_year" | "outages_per_year") if object.field("mtbf").is_some() => {
             format!("write {}", code(&failure_rate::entry(object, &format!("{value} per year"))?))
+        }
+        ("event", "mtbf" | "afr" | "rate" | "frequency") if owner.get("corrupt").is_some() => {
+            let corrupted = owner.get("corrupt")?;
+            let service = text(corrupted.children().next().or(Some(corrupted)));
+            let key = if entry.name == "afr" { "afr" } else { "mtbf" };
+            let rate = code(&format!("corruptions: {{ransomware: {{{key}: {}}}}}", entry.value));
+            format!("an incident happens once; for a rate, move it to the service `{service}`: {rate}")
+        }
+        ("event", "mtbf" | "afr") => {
+            "remove it: an incident happens once; a rate belongs in the `failures` of a service, place or link".into()
+        }
+        ("rates" | "outage", "corrupt" | "corrupts") => {
+            let mtbf = owner.get("mtbf").map_or("10 years".into(), ToString::to_string);
+            let rate = code(&format!("corruptions: {{ransomware: {{mtbf: {mtbf}}}}}"));
+            format!("corruption strikes all instances of a service together, so give the service {rate}")
         }
         ("autoscale", "min") => "remove it: the service's `instances` is the minimum".into(),
         ("users", "prefer" | "region" | "site") => {

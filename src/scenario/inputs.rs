@@ -111,7 +111,7 @@ pub(super) fn stated(path: &str, node: &Node<'_>, all: &mut Vec<Setting>) {
         (1..).zip(items).for_each(|(number, item)| stated(&format!("{path}.{number}"), item, all));
     }
     // A price looks like a rate, but does not affect availability.
-    for entry in node.entries().iter().filter(|entry| currency::price(entry).is_none()) {
+    for entry in node.entries().iter().filter(|entry| !currency::is_price(entry)) {
         stated(&format!("{path}.{}", entry.name), &entry.value, all);
     }
 }

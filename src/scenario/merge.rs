@@ -117,7 +117,7 @@ pub fn resolve_likes<'t>(section: &mut Node<'t>, budget: &mut Budget, problems: 
     Some(())
 }
 
-/// Adds implied entries: a site if there is none, a `restore` for services with backups, and the health check of
+/// Adds implied entries: a site if there is none, a `restore` for services with backups or corruptions, and the health check of
 /// `assume` for services without their own.
 pub fn add_implied(design: &mut Node<'_>) {
     if design.get("places").is_none_or(|places| places.entries().is_empty()) {
@@ -133,7 +133,8 @@ pub fn add_implied(design: &mut Node<'_>) {
         {
             service.put(Entry::new("health_check", Place::IMPLIED, default_check.clone()));
         }
-        if service.get("restore").is_none() && service.get("backups").is_some_and(|all| !all.entries().is_empty()) {
+        let has_any = |key: &str| service.get(key).is_some_and(|all| !all.entries().is_empty());
+        if service.get("restore").is_none() && (has_any("backups") || has_any("corruptions")) {
             service.put(Entry::new("restore", Place::IMPLIED, Node::empty(Place::IMPLIED)));
         }
     }

@@ -8,7 +8,7 @@ use crate::ordering::CollectTree;
 use std::collections::BTreeSet;
 
 impl Scenario {
-    /// Whether a service says that it holds data, protects any, or is the subject of an RPO.
+    /// Whether a service says that it holds data, protects any, or is the subject of an objective on data loss.
     pub(crate) fn holds_data(&self, name: &str) -> bool {
         let Some(service) = self.services.get(name) else { return false };
         let is_meant = |other: &str| other == name || without_place(name) == other;
@@ -21,7 +21,9 @@ impl Scenario {
                 || service.pieces_needed.is_some()
                 || service.data.is_some()
                 || service.failover.as_ref().is_some_and(|failover| failover.replication.is_some())
+                || service.data_loss_cost.is_some()
                 || self.objectives.values().any(is_subject)
+                || self.loss_limits().any(|(_, limit)| limit.of.is_some_and(is_meant))
         })
     }
 
@@ -32,7 +34,9 @@ impl Scenario {
 
     /// Whether any trial corrupts or destroys data, so that there is something to restore.
     pub(super) fn needs_restores(&self) -> bool {
-        self.has_destruction() || self.incidents.values().flatten().any(|event| !event.corrupt.is_empty())
+        self.has_destruction()
+            || self.services.values().any(|service| !service.corruptions.is_empty())
+            || self.incidents.values().flatten().any(|event| !event.corrupt.is_empty())
     }
 
     /// Whether any trial destroys data.

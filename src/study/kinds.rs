@@ -82,6 +82,7 @@ pub(super) fn kind(component: Component, system: &System) -> Kind {
         Component::Place(place) if system.places[place as usize].is_zone => Kind::Zone,
         Component::Place(_) => Kind::Site,
         Component::Link(_) => Kind::Link,
+        Component::Release(_) if system.corruption(component).is_some() => Kind::Data,
         Component::Release(_) => Kind::Release,
     }
 }

@@ -10,7 +10,7 @@ use crate::sim::{ScriptAction, Timing};
 pub(super) enum Effect {
     /// The component stops responding, and keeps its data.
     Outage,
-    /// It fails requests, but passes its health checks. A bad release is one.
+    /// It fails requests, but passes its health checks. A bad release is one, and so is unnoticed corruption.
     Gray,
     /// It stops responding, and loses its data.
     Destruction,
@@ -76,7 +76,8 @@ impl Failure {
     /// From its beginning at `at` to its repair, if it has one.
     pub fn actions(self, at: f64, system: &System) -> Vec<Action> {
         // The simulator knows when a hidden or gray failure is found.
-        if let Some(part) = self.part.filter(|&part| self.is_stated(system) && system.mode_of(part).found.is_some()) {
+        let is_hidden = |part| self.effect == Effect::Gray || system.mode_of(part).found.is_some();
+        if let Some(part) = self.part.filter(|&part| self.is_stated(system) && is_hidden(part)) {
             return vec![Action::new(at, ScriptAction::Order(Command::Fail(part)))];
         }
         let repair = self.part.map(|part| repair(part, at, system));

@@ -1,4 +1,5 @@
-//! The single failures: each failure mode of each class of instances, zone, site and link, and each bad release.
+//! The single failures: each failure mode of each class of instances, zone, site and link, each bad release, and
+//! each corruption.
 
 use super::case::Case;
 use super::kinds::kind;
@@ -51,7 +52,7 @@ impl<'a> Singles<'a> {
                 all.extend(self.of(Component::Instance(class[0]), class.len() as u32, judges_disasters));
             }
         }
-        for component in other_components(system) {
+        for component in other_components(system).chain(corruptions(system)) {
             all.extend(self.of(component, 1, judges_disasters));
         }
         all.shared_sort_by_key(|single| single.effect);
@@ -64,8 +65,8 @@ impl<'a> Singles<'a> {
         let (usual, at) = split_time(name);
         let typed = folded(usual);
         let instances = (0..system.instances.len() as Instance).map(Component::Instance);
-        let mentioned =
-            instances.chain(other_components(system)).filter(|&own| typed.contains(&folded(&system.name_of(own))));
+        let components = instances.chain(other_components(system)).chain(corruptions(system));
+        let mentioned = components.filter(|&own| typed.contains(&folded(&system.name_of(own))));
         let is_named = |loss: &Loss| {
             let without_kind = loss.name.split_once(' ').filter(|_| loss.names_component()).map(|(_, rest)| rest);
             [&*loss.name, &loss.label()].into_iter().chain(without_kind).any(|own| folded(own) == typed)
@@ -131,7 +132,9 @@ impl<'a> Singles<'a> {
         let subject = system.name_of(component);
         let name = mode.describe(&format!("{kind} "), &subject);
         match failure.effect {
-            Effect::Gray if kind == Kind::Release => Loss::new(subject, kind, classes, owner, 0, lasts),
+            Effect::Gray if matches!(component, Component::Release(_)) => {
+                Loss::new(subject, kind, classes, owner, 0, lasts)
+            }
             Effect::Gray => Loss::new(name, kind, classes, mode.describe("", &owner), 0, lasts),
             Effect::Outage | Effect::Destruction => Loss::new(name, kind, classes, owner, count, lasts),
         }
@@ -143,6 +146,10 @@ pub(super) fn other_components(system: &System) -> impl Iterator<Item = Componen
     let places = (0..system.places.len() as u32).map(Component::Place);
     let links = (0..system.links.len() as u32).map(Component::Link);
     places.chain(links).chain((0..system.bad_releases as u32).map(Component::Release))
+}
+
+fn corruptions(system: &System) -> impl Iterator<Item = Component> {
+    system.corruptions.iter().map(|own| system.parts[own.part as usize].what)
 }
 
 pub(super) fn instance(component: Component) -> Option<Instance> {

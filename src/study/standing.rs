@@ -8,7 +8,7 @@ use crate::record::Goal;
 use crate::results::overload::FULL;
 use crate::results::{Report, Row, Scorecard};
 use crate::scenario::Design;
-use crate::scenario::model::{Objective, Overload};
+use crate::scenario::model::Overload;
 use crate::sim::system::System;
 use std::collections::BTreeSet;
 
@@ -16,8 +16,7 @@ impl Runner<'_> {
     /// Simulates a design that has been run before, for the verdicts of the objectives that it has now.
     pub(crate) fn judge_again(&self, design: &Design, asked: &Asked) -> Report {
         let mut runner = self.quiet();
-        let mut objectives = design.scenario.objectives.values();
-        runner.skips_year |= !objectives.any(|objective| matches!(objective, Objective::Availability(_)));
+        runner.skips_year |= !design.scenario.has_annual_objectives();
         if let Some(checkpoint) = &mut runner.checkpoint {
             checkpoint.alternative += 1 + design.guesses.len();
         }
@@ -47,7 +46,7 @@ impl Runner<'_> {
     fn offered_load(&self, design: &Design, asked: &Asked) -> Report {
         let mut design = design.clone();
         design.guesses.clear();
-        design.scenario.objectives.clear();
+        design.scenario.retain_objectives(|_, _| false);
         design.scenario.serve_all_users();
         let mut runner = Runner { checkpoint: None, skips_year: true, ..self.quiet() };
         runner.run(&design, &Asked { trials: Some(0), verdicts_only: true, ..asked.clone() })

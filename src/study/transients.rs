@@ -36,8 +36,8 @@ impl Limits<'_> {
     fn of(&self, pool: Service, record: &TrialRecord, failure: Option<&Loss>) -> impl Iterator<Item = f64> {
         let mut only_this = TrialRecord::new(self.system, &[]);
         only_this.peaks[pool as usize] = self.system.services[pool as usize].capacity;
-        self.goals.iter().zip(self.scenario.objectives.values()).filter_map(move |(goal, objective)| {
-            let Objective::Utilization(own) = objective else { return None };
+        self.goals.iter().filter_map(move |goal| {
+            let Some(Objective::Utilization(own)) = self.scenario.objectives.get(goal.name) else { return None };
             let covers = failure.map_or(own.after.is_none(), |failure| goal.concerns(failure, record));
             (covers && goal.measure(&only_this, self.system) > 0.0).then_some(own.at_most.0)
         })

@@ -1,5 +1,6 @@
 //! All rows and verdicts as CSV. The column order is stable: new columns are appended.
 
+use super::data_risk;
 use crate::phrase::one_line;
 use crate::results::{Change, Drawn, Metric, Report, Row, Scorecard, Verdict};
 
@@ -7,7 +8,8 @@ const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,hig
 /// The position of `metric` among them.
 const METRIC: usize = 5;
 
-/// After the objectives come compared designs, load redistribution, the scorecards and a capacity study.
+/// After the objectives come compared designs, load redistribution, the scorecards, a capacity study and the risks
+/// of data loss.
 pub fn csv(report: &Report) -> String {
     let variant = report.variant.as_deref().unwrap_or_default();
     let mut records = Vec::new();
@@ -27,12 +29,20 @@ pub fn csv(report: &Report) -> String {
     }
     records.extend(scorecards(report));
     for (metric, row) in report.capacity.iter().flat_map(super::capacity::rows) {
-        let mut record = fields(variant, &row, None, None);
-        record[METRIC] = metric.into();
-        records.push(record);
+        records.push(with_metric(metric, variant, &row));
+    }
+    for (metric, row) in data_risk::rows(report.data_risks()) {
+        records.push(with_metric(metric, variant, &row));
     }
     debug_assert!(records.iter().all(|record| record.len() == COLUMNS.split(',').count()));
     write(COLUMNS, records.into_iter())
+}
+
+/// The record of a figure that `Metric` has no name for.
+fn with_metric(metric: &str, variant: &str, row: &Row) -> Vec<String> {
+    let mut record = fields(variant, row, None, None);
+    record[METRIC] = metric.into();
+    record
 }
 
 /// Load redistribution, disasters and double failures, which the report does not store as rows.
@@ -67,16 +77,18 @@ fn scorecard(title: &str, own: &Scorecard) -> Vec<Vec<String>> {
     let servers = own.inventory.iter().map(|size| Row::new("", "", Metric::Servers, size.servers.into(), "servers"));
     let cost = own.inventory.iter().flat_map(|size| &size.cost);
     let cost = cost.map(|cost| Row {
-        interval: cost.downtime_interval.map(|(low, high)| (cost.infrastructure + low, cost.infrastructure + high)),
+        interval: cost.expected_interval().map(|(low, high)| (cost.infrastructure + low, cost.infrastructure + high)),
         ..Row::new("", "", Metric::Cost, cost.total(), &format!("{}/year", cost.currency))
     });
     let worst = [&own.unavailability, &own.recovery, &own.data_loss, &own.disaster_data_loss, &own.utilization];
     let figures = servers.chain(cost).chain(worst.into_iter().flatten().cloned()).map(|row| (row, None));
     let all = figures.chain(own.objectives.iter().map(|objective| (row(objective), Some(objective))));
-    all.map(|(row, objective)| {
-        fields(title, &Row { when: "design".into(), because: Some(row.when), ..row }, objective, None)
-    })
-    .collect()
+    let of_design = |row: Row| Row { when: "design".into(), because: Some(row.when), ..row };
+    let mut records: Vec<_> = all.map(|(row, objective)| fields(title, &of_design(row), objective, None)).collect();
+    for (metric, row) in data_risk::rows(&own.data_risks) {
+        records.push(with_metric(metric, title, &of_design(row)));
+    }
+    records
 }
 
 /// The header line and the records.

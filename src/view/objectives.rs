@@ -5,9 +5,10 @@ use super::terms;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::{cut, length, one_line, plural, shell_option};
 use crate::results::amount::{YEAR, availability, beside, count, figure, percent};
+use crate::results::data_risk::estimate_text;
 use crate::results::note::Note;
 use crate::results::overload::overloads;
-use crate::results::{Held, Metric, Report, Scope, Verdict};
+use crate::results::{Held, LostData, Metric, Report, Scope, Verdict};
 use crate::scenario::value::Share;
 use std::collections::BTreeSet;
 
@@ -152,6 +153,9 @@ fn overload(report: &Report) -> Option<String> {
 
 /// `recovery time 15.1 min, target 15 min`.
 pub(super) fn result(report: &Report, objective: &Verdict) -> String {
+    if let Some(lost) = report.limited_losses(objective) {
+        return loss_frequency(report, objective, lost);
+    }
     let target = report.target_of(objective);
     let metric = match objective.metric {
         Metric::Unavailability => "availability".into(),
@@ -173,6 +177,15 @@ pub(super) fn result(report: &Report, objective: &Verdict) -> String {
         _ => "no recovery".into(),
     };
     format!("{figure}, target {target}")
+}
+
+/// `total loss once in 80 years, target once in 1,000 years`.
+fn loss_frequency(report: &Report, objective: &Verdict, lost: LostData) -> String {
+    let target = report.target_of(objective);
+    if objective.verdict == Held::Untested {
+        return format!("{} target {target}", lost.name());
+    }
+    format!("{} {}, target {target}", lost.name(), estimate_text(objective.value, objective.interval))
 }
 
 /// For a miss that the table of failures does not show: how often it occurs, and how to replay it.
@@ -209,22 +222,25 @@ pub(super) fn note(report: &Report, objective: &Verdict) -> Option<String> {
 }
 
 fn standard_note(objective: &Verdict) -> Option<String> {
-    let standard = match (objective.verdict, objective.metric) {
-        (Held::Untested, Metric::Unavailability) => Some("no year was simulated"),
-        (Held::Untested, _) => Some("it covers none of the simulated failures"),
-        (Held::Undecided, Metric::Unavailability) => Some("the 95% confidence interval includes the target"),
+    let standard = match objective.verdict {
+        Held::Untested if objective.is_annual() => Some("no year was simulated"),
+        Held::Untested => Some("it covers none of the simulated failures"),
+        Held::Undecided if objective.is_annual() => Some("the 95% confidence interval includes the target"),
         _ => None,
     };
     standard.map(String::from)
 }
 
-/// The failure, or for an availability the user group if there are several.
+/// The failure, or for an annual figure the user group or service if there are several.
 fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
     let when = objective.when.as_deref().filter(|_| objective.value > 0.0)?;
     if Scope::of(when) != Scope::Year {
         return terms::worst_case(report, objective);
     }
     let id = objective.figure.as_ref().filter(|id| id.measure.only.is_none())?;
+    if objective.is_frequency() {
+        return id.of.clone().filter(|worst| report.data_risks().iter().any(|risk| risk.service != *worst));
+    }
     report.rows.iter().filter(|row| row.metric == Metric::Count).nth(1).and(id.of.clone())
 }
 

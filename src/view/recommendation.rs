@@ -200,7 +200,7 @@ fn given_up(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Strin
     all
 }
 
-/// Annual downtime comes first, and then the largest ratio.
+/// Annual figures come first, and then the largest ratio.
 fn worse_series(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Series> {
     /// The position of `design` in each series.
     const DESIGN: usize = 1;
@@ -221,7 +221,7 @@ fn worse_series(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<S
     }
     worse.extend(of_groups);
     worse.shared_sort_by(|a, b| {
-        let annual_first = b.measure.is_annual().cmp(&a.measure.is_annual());
+        let annual_first = b.measure.is_estimated().cmp(&a.measure.is_estimated());
         annual_first.then(b.ratio(DESIGN).total_cmp(&a.ratio(DESIGN)))
     });
     worse
@@ -263,8 +263,8 @@ fn next_cheaper(report: &Report, search: &Optimization, best: &Scorecard) -> Sta
     let Some(next) = search.next_cheaper() else {
         return format!("No {cheaper} design was among the candidates.").into();
     };
-    let has_downtime_cost = best.inventory.iter().flat_map(|own| &own.cost).any(|own| own.downtime.is_some());
-    let order = if has_downtime_cost { " by infrastructure" } else { "" };
+    let has_expected_cost = best.inventory.iter().flat_map(|own| &own.cost).any(|own| own.expected().is_some());
+    let order = if has_expected_cost { " by infrastructure" } else { "" };
     Statement {
         text: format!("Next {cheaper} design{order}: {}", describe(&next.title, &next.scorecard)),
         reasons: obstacles(report, &next.scorecard),

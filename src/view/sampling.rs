@@ -35,6 +35,7 @@ fn subject((run, caveat): &(&SamplingSummary, &Caveat)) -> String {
     let mut names = Vec::from_iter(run.design.as_deref().map(terms::design));
     names.push(&caveat.of);
     names.extend(caveat.feature.as_deref().map(terms::feature));
+    names.extend(caveat.risk.map(|lost| lost.name()));
     cut(&one_line(&names.join("/")), NAME)
 }
 
@@ -67,6 +68,7 @@ fn sentence(caveats: &[(&SamplingSummary, &Caveat)]) -> String {
                 "Downtime depends on study.year.horizon ({subject}): it changes over the years, as when a failover has no failback or components age."
             ),
         },
+        CaveatKind::NoDataLoss => format!("No loss of data was seen, so the figure is an upper bound ({subject})."),
         CaveatKind::NoOutages => format!("No outage was seen, so the figure is an upper bound ({subject})."),
     }
 }

@@ -38,16 +38,26 @@ pub(super) struct Column {
 impl Column {
     pub fn all(designs: &[&Scorecard]) -> Vec<Self> {
         let mut all = Series::all(designs);
-        all.shared_sort_by_key(|own| METRICS.iter().position(|metric| *metric == own.measure.metric));
+        all.shared_sort_by_key(|own| {
+            let (metric, losses) = own.measure.quantity();
+            (METRICS.iter().position(|known| *known == metric), losses)
+        });
         let column = |series: &Series| {
             let measure = &series.measure;
-            let is_only = all.iter().filter(|other| other.measure.metric == measure.metric).count() == 1;
+            let is_only = all.iter().filter(|other| other.measure.quantity() == measure.quantity()).count() == 1;
             let is_general =
                 series.objective().is_none() || is_only && measure.conditions.is_empty() && measure.only.is_none();
             let is_availability = measure.is_annual() && is_only && measure.row_feature().is_none();
-            let is_worst = is_general && !is_only && matches!(measure.metric, Metric::TimeToRecover | Metric::DataLost);
+            let is_worst = is_general
+                && !is_only
+                && !measure.is_frequency()
+                && matches!(measure.metric, Metric::TimeToRecover | Metric::DataLost);
             let heading = match measure.metric {
                 _ if is_availability => "availability".into(),
+                _ if measure.is_frequency() => match measure.counted_losses() {
+                    Some(lost) if is_only && measure.conditions == lost.measure().conditions => lost.name().into(),
+                    _ => terms::series(series),
+                },
                 Metric::TimeToRecover if is_worst => "worst recovery".into(),
                 Metric::DataLost if is_worst => "worst data loss".into(),
                 Metric::TimeToRecover if is_general && measure.row_feature().is_none() => "recovery".into(),
@@ -67,10 +77,11 @@ impl Column {
     pub fn drop_one(columns: &mut Vec<Self>) -> bool {
         let worth = |own: &Self| {
             let [decides, fails, differs] = own.series.relevance();
-            let is_annual = own.series.measure.is_annual();
+            let is_annual = own.series.measure.is_estimated();
             let is_judged = own.series.objective().is_some();
             let is_alone =
-                columns.iter().filter(|other| other.series.measure.metric == own.series.measure.metric).count() == 1;
+                columns.iter().filter(|other| other.series.measure.quantity() == own.series.measure.quantity()).count()
+                    == 1;
             (is_annual && (decides || differs), decides, fails, differs, is_judged || is_alone, is_annual)
         };
         let least = (0..columns.len()).rev().min_by_key(|at| worth(&columns[*at])).filter(|_| columns.len() > 1);
@@ -186,15 +197,16 @@ fn layout(
     layout: Layout,
 ) -> Table {
     debug_assert!(columns.iter().all(|column| column.series.points.len() == designs.len()));
-    let prices_downtime = designs.iter().any(|(_, own)| cost(own).is_some_and(|cost| cost.downtime.is_some()));
+    let has_expected_cost = designs.iter().any(|(_, own)| cost(own).is_some_and(|cost| cost.expected().is_some()));
     let mut head = vec![heading, "servers", "cost/year"];
     head.extend(columns.iter().map(|column| &*column.heading));
     head.push("verdict");
     let mut table = Table::new(&head);
     for (number, (title, own)) in designs.iter().enumerate() {
         let servers = own.inventory.as_ref().map(|inventory| count(inventory.servers.into()));
-        // Without an annual estimate, the cost lacks that of downtime.
-        let bound = if prices_downtime && own.unavailability.is_none() { "≥ " } else { "" };
+        // Without an annual estimate, the cost lacks that of downtime and data loss.
+        let bound =
+            if has_expected_cost && own.unavailability.is_none() && own.data_risks.is_empty() { "≥ " } else { "" };
         let total = cost(own).map(|cost| format!("{bound}{}", cost.total_text()));
         let mut cells = vec![Cell::from(format!("  {}", terms::design(title)))];
         cells.push(servers.unwrap_or_default().into());
@@ -238,8 +250,14 @@ fn objectives(scorecard: &Scorecard, verdict: Held) -> String {
 pub(super) fn describe(title: &str, scorecard: &Scorecard) -> String {
     let Some(Inventory { servers, cost, .. }) = &scorecard.inventory else { return terms::design(title).into() };
     let cost = cost.iter().map(|cost| {
-        let downtime = cost.downtime_text().map(|downtime| format!(" including {downtime} of downtime"));
-        format!(", {} per year{}", cost.total_text(), downtime.unwrap_or_default())
+        let downtime = cost.downtime_text().map(|amount| format!("{amount} of downtime"));
+        let data_loss = cost.data_loss_text().map(|amount| format!("{amount} of data loss"));
+        let parts = downtime.into_iter().chain(data_loss).reduce(|first, second| format!("{first} and {second}"));
+        format!(
+            ", {} per year{}",
+            cost.total_text(),
+            parts.map(|parts| format!(" including {parts}")).unwrap_or_default()
+        )
     });
     format!("{} ({}{})", terms::design(title), plural(*servers as usize, "server"), cost.collect::<String>())
 }

@@ -4,6 +4,7 @@
 
 use super::table::Ink;
 use crate::results::amount::{data, percent, time, yearly};
+use crate::results::data_risk::estimate_text;
 use crate::results::label::BASELINE;
 
 pub(crate) use crate::results::label::{failure, failure_with_time, occasion, phase, worst_case};
@@ -89,7 +90,7 @@ pub(crate) fn series(series: &Series) -> String {
         }
         (Some(objective), _) => objective.name.clone(),
         (None, Metric::Utilization) => "peak utilization".into(),
-        (None, other) => metric(other),
+        (None, other) => measure.counted_losses().map_or_else(|| metric(other), |lost| lost.name().into()),
     }
 }
 
@@ -101,6 +102,7 @@ pub(crate) fn amount(figure: &Figure) -> String {
             yearly(share * figure.value, figure.interval.map(|(low, high)| (share * low, share * high))).time
         }
         Metric::Utilization => percent(figure.value),
+        _ if figure.id.measure.is_frequency() => estimate_text(figure.value, figure.interval),
         Metric::DataLost | Metric::DisasterDataLoss => data(figure.value),
         _ if figure.value.is_infinite() => "never".into(),
         _ => time(figure.value),
@@ -126,7 +128,7 @@ pub(crate) fn cause(report: &Report, cut_set: &str) -> String {
 /// A scenario path in words: `web health check interval` for `services.web.health_check.interval`.
 pub(crate) fn parameter(path: &str) -> String {
     /// The keys whose entries users name.
-    const MAPS: [&str; 15] = [
+    const MAPS: [&str; 16] = [
         "services",
         "users",
         "people",
@@ -139,6 +141,7 @@ pub(crate) fn parameter(path: &str) -> String {
         "objectives",
         "failures",
         "outages",
+        "corruptions",
         "in_each",
         "copies",
         "backups",

@@ -1,5 +1,6 @@
 //! The annual estimate and the statistical verdicts, against closed forms.
 
+mod data_loss;
 mod delayed;
 mod generated;
 mod large;

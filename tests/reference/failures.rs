@@ -44,15 +44,22 @@ impl Case {
     }
 }
 
-/// Every failure mode of every instance, zone and link, of every site if there are several, and every bad release.
-/// The only site counts if it is destroyed.
+/// Every failure mode of every instance, zone and link, of every site if there are several, every bad release and
+/// every corruption. The only site counts if it is destroyed.
 pub fn failure_modes(scenario: &Scenario, system: &System) -> Vec<Part> {
     let is_covered = |&part: &Part| match system.parts[part as usize].what {
         Component::Place(place) => system.sites != [place] || system.mode_of(part).destroys,
-        Component::Release(release) => (release as usize) < scenario.bad_releases.len(),
+        Component::Release(release) => {
+            (release as usize) < scenario.bad_releases.len() || is_corruption(release, system)
+        }
         Component::Instance(_) | Component::Link(_) | Component::Work(_) => true,
     };
     (0..system.parts.len() as Part).filter(is_covered).collect()
+}
+
+/// Unlike a bad release or an outage, it makes no instance fail requests.
+fn is_corruption(release: u32, system: &System) -> bool {
+    system.releases[release as usize].instances.is_empty()
 }
 
 /// The failure modes of one component, in file order.
@@ -115,6 +122,7 @@ pub fn kind_of(component: Component, system: &System) -> Kind {
         Component::Place(place) if system.places[place as usize].is_zone => Kind::Zone,
         Component::Place(_) => Kind::Site,
         Component::Link(_) => Kind::Link,
+        Component::Release(release) if is_corruption(release, system) => Kind::Data,
         Component::Release(_) => Kind::Release,
     }
 }

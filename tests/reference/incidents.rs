@@ -79,7 +79,7 @@ fn event(step: &Step, system: &System) -> Option<String> {
         Cause::Mode(part) => {
             let component = system.parts[part as usize].what;
             let mode = system.mode_of(part);
-            if modes_of(component, system)[0] != part || mode.found.is_some() || mode.destroys {
+            if modes_of(component, system)[0] != part || mode.found.is_some() || mode.gray.is_some() || mode.destroys {
                 return None;
             }
             let key = match kind_of(component, system) {

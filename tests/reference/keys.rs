@@ -13,11 +13,18 @@ const DESIGNS: u64 = 40;
 const SECTIONS: [&str; 4] = ["regular", "irregular", "objectives", "objectives on pairs"];
 
 /// Keys as `OBJECT.KEY`, in which either part may be `*`, and why no generated design has them.
-const EXCLUDED: [(&[&str], &str); 6] = [
+const EXCLUDED: [(&[&str], &str); 7] = [
     (&["scenario.title", "scenario.question", "scenario.sources"], "text for the reader"),
     (&["*.guessed", "guess.*"], "lists a value among the assumptions, and does not change it"),
-    (&["*.cost", "users.downtime_cost"], "a price that is the same in all designs of a search, or is annual"),
+    (
+        &["*.cost", "users.downtime_cost", "service.data_loss_cost", "data_loss_cost.*"],
+        "a price that is the same in all designs of a search, or is annual",
+    ),
     (&["objective.availability", "availability.*", "study.year", "year.*"], "only for the annual estimate"),
+    (
+        &["objective.total_loss", "total_loss.*", "objective.write_loss", "write_loss.*"],
+        "judged by the annual estimate",
+    ),
     (&["scenario.what_if"], "a variant is a design of its own, made of the other keys"),
     (&["study.max_pair_trials"], "cuts the search short, and no objective on pairs then passes"),
 ];

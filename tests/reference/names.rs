@@ -36,7 +36,7 @@ fn cause_name(cause: &Cause, system: &System) -> String {
     };
     let component = system.parts[part as usize].what;
     let name = match kind_of(component, system) {
-        Kind::Release => system.name_of(component),
+        Kind::Release | Kind::Data => system.name_of(component),
         kind => format!("{} {}", format!("{kind:?}").to_lowercase(), system.name_of(component)),
     };
     if modes_of(component, system).len() == 1 { name } else { format!("{name} ({})", system.mode_of(part).name) }
@@ -116,6 +116,10 @@ fn causes_named(name: &str, system: &System) -> Vec<Cause> {
     if let Some(name) = name.strip_prefix("maintenance ") {
         let index = system.maintenance.iter().position(|round| round.name == name);
         return index.map(|index| Cause::Maintenance(index as u32)).into_iter().collect();
+    }
+    // The name of a corruption reads like that of a gray failure.
+    if let Some(release) = system.releases.iter().find(|release| release.name == name) {
+        return vec![Cause::Mode(release.part)];
     }
     let (name, mode) = split_mode(name);
     let (role, component) = name.split_once(' ').filter(|(role, _)| ROLES.contains(role)).unwrap_or(("", name));

@@ -75,6 +75,8 @@ impl Objective {
             (Case::Normal, _) => self.figure == Figure::Utilization && self.after.is_none(),
             (Case::Single(step), _) => self.covers_alone(step) && self.starts_in_time(step),
             (Case::Pair(..), Scope::Singles) => false,
+            // Corruption is not combined.
+            (Case::Pair(first, second), _) if [first, second].iter().any(|step| step.kinds == [Kind::Data]) => false,
             (Case::Pair(first, second), Scope::Pairs) => self.may_begin_with(first) && is_failure(second, self.then),
             (Case::Pair(first, second), Scope::Maintenance) => {
                 self.may_begin_with(first) && is_failure(second, self.after) && self.starts_in_time(second)

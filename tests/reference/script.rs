@@ -75,7 +75,7 @@ impl<'a> Script<'a> {
     fn fail_in_mode(&mut self, part: Part, at: f64) {
         let component = self.system.parts[part as usize].what;
         let mode = self.system.mode_of(part);
-        if mode.found.is_some() {
+        if mode.found.is_some() || mode.gray.is_some() {
             return self.actions.push((at, ScriptAction::Order(Command::Fail(part))));
         }
         if mode.destroys {

@@ -68,6 +68,11 @@ class Report:
         return self._entries("findings")
 
     @property
+    def data_risks(self) -> Table:
+        """How often each service loses all data, and how often writes beyond its RPO."""
+        return self._entries("data_risks")
+
+    @property
     def designs(self) -> Table:
         """The settings and scorecard of each compared design, or of each candidate of `optimize`."""
         return _tables.designs(self.data)

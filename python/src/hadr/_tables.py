@@ -23,7 +23,7 @@ OPTIONAL = frozenset({("caveats", "value"), ("cost", "downtime"), ("tolerance", 
 # Its keys are the names of objectives, and each value can be infinite.
 _UNBOUNDED_BY_NAME = "recovery_times"
 
-_RANGES = frozenset({"downtime_interval", "inputs", "interval"})
+_RANGES = frozenset({"data_loss_interval", "downtime_interval", "inputs", "interval"})
 
 
 def with_infinities(node: Any, key: str = "", parent: str = "") -> Any:

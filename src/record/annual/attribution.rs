@@ -4,6 +4,7 @@
 //! an outage, and too few while it outlasts a repair or during a failback.
 
 use super::cut_set::{Components, generalize};
+use super::losses::Tracker;
 use crate::sim::system::{Component, Kind, Service, System};
 use crate::sim::{Lacks, Trial};
 use std::cmp::Ordering;
@@ -48,23 +49,28 @@ pub(super) struct Damage {
     pub service: Service,
     /// Whether no copy is left to restore.
     pub is_total: bool,
+    /// What has corrupted the data, if that is the damage.
+    corruption: Option<Component>,
 }
 
 impl Damage {
     /// The worst one that makes something unavailable to a user group.
-    pub fn behind(group: Kind, unavailable: Lacks, trial: &Trial) -> Option<Self> {
-        if !trial.serve.has_destruction() {
+    pub fn behind(group: Kind, unavailable: Lacks, tracker: &Tracker, trial: &Trial) -> Option<Self> {
+        if !trial.serve.has_destruction() && trial.system.corruptions.is_empty() {
             return None;
         }
         let system = trial.system;
         let is_total = |service| trial.serve.has_lost_all_data(service, &trial.at, system, &trial.health);
         let services = trial.traffic.damaged_services(group, unavailable, system, &trial.stages());
-        services.into_iter().map(|service| Self { service, is_total: is_total(service) }).max_by_key(|own| own.is_total)
+        let damage =
+            |service| Self { service, is_total: is_total(service), corruption: tracker.corruption_of(service, trial) };
+        services.into_iter().map(damage).max_by_key(|own| own.is_total)
     }
 
-    /// Stands for the failure that destroyed the data, if that is not known.
+    /// The corruption, or else what stands for the failure that destroyed the data, if that is not known.
     pub fn stand_in(self, system: &System) -> Components {
-        system.services[self.service as usize].instances.clone().take(1).map(Component::Instance).collect()
+        let first = system.services[self.service as usize].instances.clone().next().map(Component::Instance);
+        self.corruption.or(first).into_iter().collect()
     }
 }
 

@@ -139,6 +139,7 @@ fn kind_and_name(component: Component, system: &System) -> (CauseKind, String) {
         Component::Place(place) if system.places[place as usize].is_zone => CauseKind::Zone,
         Component::Place(_) => CauseKind::Site,
         Component::Link(_) => CauseKind::Link,
+        Component::Release(_) if system.corruption(component).is_some() => CauseKind::Corruption,
         Component::Release(_) if system.is_outage(component) => CauseKind::Outage,
         Component::Release(_) => CauseKind::Release,
     };

@@ -1,6 +1,7 @@
 //! Estimates over independent trials. They can be merged, and their size does not depend on the number of trials.
 
 use super::cut_set::CutSets;
+use super::losses::LossEstimate;
 use super::measure::{Counted, Measures, PERIODS, Window};
 use super::survival::Survival;
 use super::tally::Tally;
@@ -12,7 +13,7 @@ use crate::sim::system::{Component, Kind, ModeSpec, System};
 
 /// Trial `n` belongs to batch `n % BATCHES`. Two designs are compared batch by batch, which keeps the benefit of common
 /// random numbers without storing every trial.
-const BATCHES: usize = 64;
+pub(super) const BATCHES: usize = 64;
 
 /// The estimates of one measure. A saved one is only merged into another, so it omits what is measured.
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
@@ -205,6 +206,8 @@ fn relative(half_width: f64, mean: &Mean) -> f64 {
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Estimates {
     pub all: Vec<Estimate>,
+    /// By position in `LossMeasures::all`.
+    pub losses: Vec<LossEstimate>,
     pub trials: u32,
     /// Measured seconds in all trials.
     pub simulated: f64,
@@ -218,11 +221,14 @@ impl Estimates {
             demand: measures.demand(group).cloned(),
             ..Estimate::default()
         });
-        Self { all: all.collect(), ..Self::default() }
+        let losses = vec![LossEstimate::default(); measures.losses.all.len()];
+        Self { all: all.collect(), losses, ..Self::default() }
     }
 
     pub fn add(&mut self, trial: u32, tallies: Vec<Tally>, window: Window) {
-        self.all.iter_mut().zip(tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
+        let mut tallies = tallies.into_iter();
+        self.all.iter_mut().zip(&mut tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
+        self.losses.iter_mut().zip(tallies).for_each(|(estimate, tally)| estimate.add(trial, tally));
         self.trials += 1;
         self.simulated += window.length();
     }
@@ -230,6 +236,7 @@ impl Estimates {
     /// Blocks must be merged in order: floating-point sums depend on it.
     pub fn merge(&mut self, other: Self) {
         self.all.iter_mut().zip(other.all).for_each(|(own, other)| own.merge(other));
+        self.losses.iter_mut().zip(other.losses).for_each(|(own, other)| own.merge(other));
         self.trials += other.trials;
         self.simulated += other.simulated;
     }

@@ -1,17 +1,22 @@
-//! Observes a trial and books each user group's downtime with the current weight.
+//! Observes a trial and books each user group's downtime, and each loss of data, with the current weight.
 
 use super::attribution::{AFTERMATH, Cause, Damage, RecentCauses, drains, is_planned};
 use super::cut_set::Components;
+use super::losses::{DataLosses, LossMeasures, Tracker};
 use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
 use super::planned::{Change, Planned, PlannedMoves};
 use super::tally::{Period, Tally};
+use crate::results::amount::YEAR;
 use crate::sim::system::graph::UserGroupId;
 use crate::sim::system::{Component, Kind};
-use crate::sim::{Observer, Trial};
+use crate::sim::{Observer, Trial, TrialOptions};
 use smallvec::SmallVec;
 
 /// An unserved share below this is rounding error and counts as zero.
 const ROUNDING: f64 = 1e-9;
+/// After the end of a trial, in seconds: the longest waits for corruption to be noticed, and then for a restore.
+const LONGEST_NOTICE: f64 = 100.0 * YEAR;
+const LONGEST_RESTORE: f64 = YEAR / 4.0;
 
 /// One measure during an outage.
 #[derive(Clone, Default)]
@@ -75,19 +80,27 @@ pub(crate) struct Ledger<'c> {
     /// None if outages are not attributed to causes.
     recent: Option<RecentCauses>,
     moves: PlannedMoves,
+    tracker: Tracker<'c>,
 }
 
 impl<'c> Ledger<'c> {
     pub fn new(measures: Measures<'c>, window: Window) -> Self {
         let periods = vec![Default::default(); measures.len()];
-        let tallies = vec![Tally::default(); measures.len()];
+        let tallies = vec![Tally::default(); measures.len() + measures.losses.all.len()];
+        let tracker = Tracker::new(measures.losses);
         let books = Books { measures, window, weight: 1.0, is_copy: false, periods, tallies };
-        Self { books, outages: Vec::new(), recent: Some(RecentCauses::default()), moves: PlannedMoves::default() }
+        Self {
+            books,
+            outages: Vec::new(),
+            recent: Some(RecentCauses::default()),
+            moves: PlannedMoves::default(),
+            tracker,
+        }
     }
 
-    /// A faster ledger, which takes all downtime for unplanned.
+    /// A faster ledger, which takes all downtime for unplanned, and books no loss of data.
     pub fn without_causes(self) -> Self {
-        Self { recent: None, ..self }
+        Self { recent: None, tracker: Tracker::new(LossMeasures::none()), ..self }
     }
 
     /// A ledger for a copy of the trial. It has the weight 0, and borrows the tallies with `put_tallies`.
@@ -106,7 +119,7 @@ impl<'c> Ledger<'c> {
             account.weighted = 0.0;
             account.unweighted = 0.0;
         }
-        Self { books, outages, recent: self.recent.clone(), moves: self.moves.clone() }
+        Self { books, outages, recent: self.recent.clone(), moves: self.moves.clone(), tracker: self.tracker.clone() }
     }
 
     /// Nothing can be booked until they are put back.
@@ -134,9 +147,9 @@ impl<'c> Ledger<'c> {
         }
     }
 
-    /// When each ongoing outage began.
-    pub fn outage_starts(&self) -> impl Iterator<Item = f64> {
-        self.outages.iter().map(|outage| outage.began)
+    /// When each ongoing outage began, and each wait for a restore that the sampling plan serves.
+    pub fn harm_starts(&self) -> impl Iterator<Item = f64> {
+        self.outages.iter().map(|outage| outage.began).chain(self.tracker.planned_starts())
     }
 
     /// The share of users affected now, by measure.
@@ -161,6 +174,26 @@ impl<'c> Ledger<'c> {
     pub fn close(&mut self, now: f64) {
         self.flush(now);
         self.outages.drain(..).for_each(|outage| self.books.close(&outage));
+    }
+
+    /// Books the losses whose damage began by `end`, at which the trial has arrived, with the weight that it has then.
+    /// The trial runs on until their size is known, so that corruption counts however long it stays unnoticed.
+    pub fn settle_losses(&mut self, end: f64, trial: &mut Trial, options: &TrialOptions) {
+        if self.books.weight == 0.0 {
+            return;
+        }
+        if let Some(noticed_at) = self.tracker.last_notice(end) {
+            let until = noticed_at.clamp(end, end + LONGEST_NOTICE) + LONGEST_RESTORE;
+            // If the trial cannot go on, the losses count as things stand.
+            let _ = trial.resume(options, until, &mut Overtime { ledger: self, end });
+        }
+        self.books.book_losses(self.tracker.close(trial), end);
+
+        let Books { measures, window, is_copy: false, tallies, .. } = &mut self.books else { return };
+        for (measure, tally) in measures.losses.all.iter().zip(&mut tallies[measures.len()..]) {
+            let until = self.tracker.lost_at(measure.set).map_or(end, |lost_at| lost_at.min(end));
+            tally.time_with_data = (until - window.from).max(0.0);
+        }
     }
 
     /// Takes back what an unweighted trial of unknown length has booked for its incomplete last month and year.
@@ -248,7 +281,7 @@ impl<'c> Ledger<'c> {
             } else {
                 Components::from_vec(causes_of(&measures[column]))
             };
-            let damage = Damage::behind(group, measures[column].lacks(), trial);
+            let damage = Damage::behind(group, measures[column].lacks(), &self.tracker, trial);
 
             if !system.maintenance.is_empty() {
                 let has_risen = share > account.share_after + ROUNDING || account.share == 0.0;
@@ -288,7 +321,7 @@ impl Account {
     ) -> Option<Cause> {
         let system = trial.system;
         let now = trial.at.now;
-        if let Some(Damage { service, is_total: true }) = damage {
+        if let Some(Damage { service, is_total: true, .. }) = damage {
             return Some(Cause::data_loss(service));
         }
 
@@ -344,7 +377,28 @@ impl Observer for Ledger<'_> {
     #[inline]
     fn after(&mut self, trial: &Trial) {
         self.recent.iter_mut().for_each(|recent| recent.note_repairs(trial));
+        if self.tracker.is_concerned(trial) {
+            self.books.book_losses(self.tracker.observe(trial), f64::INFINITY);
+        }
         trial.traffic.changed().iter().for_each(|&group| self.update(group, trial));
+    }
+}
+
+/// Follows a trial past its `end`, until the restores that were due by then are over.
+struct Overtime<'a, 'c> {
+    ledger: &'a mut Ledger<'c>,
+    end: f64,
+}
+
+impl Observer for Overtime<'_, '_> {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        self.ledger.books.book_losses(self.ledger.tracker.observe(trial), self.end);
+    }
+
+    fn deadline(&self) -> f64 {
+        if self.ledger.tracker.last_notice(self.end).is_some() { f64::INFINITY } else { f64::NEG_INFINITY }
     }
 }
 
@@ -449,6 +503,20 @@ impl Books<'_> {
                 match account.cause.lost_data {
                     Some(service) => tally.causes.add_data_loss(service, weight * downtime),
                     None => tally.causes.add(&account.cause.cut_set, weight * downtime),
+                }
+            }
+        }
+    }
+
+    /// Books those whose damage began after the warm-up, and by `end`.
+    fn book_losses(&mut self, losses: DataLosses, end: f64) {
+        let measures = self.measures.losses;
+        for loss in losses.iter().filter(|loss| self.weight > 0.0 && (self.window.from..=end).contains(&loss.since)) {
+            for &position in &measures.sets[loss.set].measures {
+                let amount = measures.all[position].kind.amount(loss);
+                if amount > 0.0 {
+                    let tally = &mut self.tallies[self.measures.of_loss(position).0];
+                    tally.add_loss(amount, self.weight, &loss.cut_set, self.is_copy);
                 }
             }
         }

@@ -1,5 +1,6 @@
 //! What the annual estimate measures, and over which time.
 
+use super::losses::LossMeasures;
 use crate::results::Scope;
 use crate::results::amount::YEAR;
 use crate::scenario::value::Hours;
@@ -75,6 +76,8 @@ pub(crate) struct Measures<'c> {
     /// The first position of each group, and the number of measures.
     offsets: Vec<usize>,
     profiles: Arc<[Option<Profile>]>,
+    /// Their tallies follow those of the user groups, from `len` on.
+    pub losses: &'c LossMeasures,
 }
 
 impl<'c> Measures<'c> {
@@ -83,7 +86,22 @@ impl<'c> Measures<'c> {
         for (group, own) in by_group.iter().enumerate() {
             offsets.push(offsets[group] + own.len());
         }
-        Self { by_group, offsets, profiles: system.graph.groups.iter().map(|group| group.profile.clone()).collect() }
+        let profiles = system.graph.groups.iter().map(|group| group.profile.clone()).collect();
+        Self { by_group, offsets, profiles, losses: LossMeasures::none() }
+    }
+
+    pub fn with_losses(self, losses: &'c LossMeasures) -> Self {
+        Self { losses, ..self }
+    }
+
+    /// How many measures the sampling plan serves: those of downtime, and the first ones of data loss.
+    pub fn planned(&self) -> usize {
+        self.len() + self.losses.planned()
+    }
+
+    /// The measure at this position of `LossMeasures::all`.
+    pub fn of_loss(&self, position: usize) -> MeasureId {
+        MeasureId(self.len() + position)
     }
 
     /// The demand profile of a group, unless its demand is constant.
@@ -92,6 +110,7 @@ impl<'c> Measures<'c> {
         self.profiles[group as usize].as_ref()
     }
 
+    /// Without those of data loss.
     pub fn len(&self) -> usize {
         self.offsets[self.by_group.len()]
     }

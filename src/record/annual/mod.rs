@@ -1,4 +1,4 @@
-//! Annual downtime: accounting within a trial, estimates over trials, and the rows that report them.
+//! Annual downtime and data loss: accounting within a trial, estimates over trials, and the rows that report them.
 //!
 //! Downtime is booked with a weight. This module does not know where the weight comes from: see `study::annual`.
 
@@ -6,6 +6,7 @@ mod attribution;
 mod cut_set;
 mod estimate;
 mod ledger;
+mod losses;
 mod measure;
 mod planned;
 mod pooling;
@@ -15,6 +16,7 @@ mod tally;
 
 pub(crate) use estimate::{Estimate, Estimates};
 pub(crate) use ledger::Ledger;
+pub(crate) use losses::{LossEstimate, LossKind, LossMeasure, LossMeasures, add_risks};
 pub use measure::Counted;
 pub(crate) use measure::{MIN_WINDOW, MeasureId, Measures, PERIODS, Window};
 pub(crate) use rows::{add_rows, label};

@@ -4,9 +4,10 @@ use super::cut_set::CutSets;
 use super::measure::{Counted, PERIODS, Window};
 use super::survival::Crossings;
 use crate::results::LIMITS;
+use crate::sim::system::Component;
 use crate::sim::system::graph::Profile;
 
-/// Downtime is in seconds per user.
+/// Downtime is in seconds per user. In a measure of data loss, the count of losses takes its place.
 #[derive(Clone, Default)]
 pub(crate) struct Tally {
     pub downtime: f64,
@@ -18,6 +19,10 @@ pub(crate) struct Tally {
     pub squares: f64,
     /// The sum of the squared contributions of the outages in the trial itself, without its copies.
     pub own_squares: f64,
+    /// Only for data loss: the sum of the squared contributions of all losses, and the seconds for which the trial itself
+    /// had its data.
+    pub(super) weighted_squares: f64,
+    pub(super) time_with_data: f64,
     /// Years above each of `LIMITS`.
     pub exceeded: [f64; LIMITS.len()],
     /// The same without weights, in the trial itself.
@@ -49,6 +54,17 @@ impl Period {
 }
 
 impl Tally {
+    /// Books a loss of data that counts `amount`, in the trial itself or in a copy of it.
+    pub(super) fn add_loss(&mut self, amount: f64, weight: f64, cut_set: &[Component], is_copy: bool) {
+        let weighted = weight * amount;
+        self.downtime += weighted;
+        self.largest = self.largest.max(weighted);
+        self.squares += weighted * amount;
+        self.weighted_squares += weighted * weighted;
+        self.own_squares += if is_copy { 0.0 } else { weighted * weighted };
+        self.causes.add(cut_set, weighted);
+    }
+
     /// Records that a year's downtime in the trial itself rose between two values.
     #[inline]
     pub(super) fn cross_own(&mut self, from: f64, to: f64) {

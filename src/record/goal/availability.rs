@@ -1,19 +1,19 @@
 //! Judges availability objectives by the annual estimate.
 
-use super::{Goal, Subject};
+use super::{Aim, Goal, Subject};
 use crate::ordering::SharedSort;
 use crate::record::Counted;
 use crate::record::annual::{Estimate, Estimates, MIN_WINDOW, PERIODS, label};
 use crate::results::note::Note;
 use crate::results::{FigureId, Held, Metric, Row, Scope, Verdict};
-use crate::scenario::model::{Objective, Planned, ServedAt};
+use crate::scenario::model::{Planned, ServedAt};
 use crate::scenario::value::Span;
 use crate::sim::system::System;
 
 impl Goal<'_> {
     /// The measure that an availability objective judges for a user group; none if it does not cover the group.
     fn measure_for(&self, user_group: usize, system: &System) -> Option<Counted> {
-        let Objective::Availability(objective) = self.objective else { return None };
+        let Aim::Availability(objective) = self.objective else { return None };
         let column = match self.of {
             Subject::Feature(feature) => {
                 Counted::FIRST_FEATURE + system.kinds[user_group].features.iter().position(|&one| one == feature)?
@@ -28,7 +28,7 @@ impl Goal<'_> {
     }
 
     fn window(&self) -> Option<Span> {
-        if let Objective::Availability(objective) = self.objective { objective.window } else { None }
+        if let Aim::Availability(objective) = self.objective { objective.window } else { None }
     }
 
     /// The measures of the annual estimate, by user group: total downtime for each column, then the measure of each

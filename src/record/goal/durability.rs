@@ -1,16 +1,15 @@
 //! Flags an RPO that is met only because failed servers return with their data.
 
-use super::Goal;
+use super::{Aim, Goal};
 use crate::results::Kind;
 use crate::results::note::Destruction;
-use crate::scenario::model::Objective;
 use crate::sim::Exposure;
 use crate::sim::system::{Component, Service, System};
 
 impl Goal<'_> {
     /// The worst destruction by which the objective would be missed, were it one of its failures.
     pub(crate) fn worst_destruction(&self, exposure: &Exposure) -> Option<Destruction> {
-        let Objective::Rpo(rpo) = self.objective else { return None };
+        let Aim::Rpo(rpo) = self.objective else { return None };
         let system = exposure.system;
         let services = if rpo.of.is_some() { self.data_services(system) } else { exposure.data_sets().collect() };
         let losses = services.into_iter().flat_map(|service| {

@@ -1,12 +1,14 @@
 //! Judges an objective by the trials of the failures that it covers.
 
-use super::Goal;
+use super::{Aim, Goal};
 use crate::record::binomial::BinomialTest;
 use crate::record::{Figures, Key, Outcome, TrialRecord};
+use crate::results::amount::YEAR;
+use crate::results::data_risk::PER_YEAR;
 use crate::results::note::Note;
 use crate::results::target::Target;
-use crate::results::{ALWAYS, FailureVerdict, FigureId, Held, Measure, Metric, Report, Statistic, Verdict};
-use crate::scenario::model::{Availability, Objective, Planned, Rpo, Rto};
+use crate::results::{ALWAYS, FailureVerdict, FigureId, Held, LostData, Measure, Metric, Report, Statistic, Verdict};
+use crate::scenario::model::{Availability, Lost, Planned, Rpo, Rto};
 use crate::sim::system::{Service, System};
 use std::cmp::Reverse;
 
@@ -19,7 +21,7 @@ struct Covered<'a> {
 
 impl Goal<'_> {
     /// The verdict for the worst of the covered failures, and the note that it is to get. `number` is the objective's
-    /// index. An availability objective stays untested.
+    /// index. An objective for the annual estimate stays untested.
     pub(crate) fn judge_failures(&self, number: u32, outcomes: &[Outcome], system: &System) -> (Verdict, Option<Note>) {
         let mut verdict = self.untested();
         let measure = self.limited_measure();
@@ -67,32 +69,42 @@ impl Goal<'_> {
     /// The highest acceptable value.
     pub(crate) fn limit(&self) -> f64 {
         match self.objective {
-            Objective::Rto(rto) => rto.at_most.0,
-            Objective::Rpo(rpo) => rpo.at_most.0,
-            Objective::Utilization(own) => own.at_most.0,
-            Objective::Availability(own) => 1.0 - own.at_least.0,
+            Aim::Rto(rto) => rto.at_most.0,
+            Aim::Rpo(rpo) => rpo.at_most.0,
+            Aim::Utilization(own) => own.at_most.0,
+            Aim::Availability(own) => 1.0 - own.at_least.0,
+            Aim::LossFrequency(limit) => YEAR / limit.mean_time.0,
         }
     }
 
     pub(crate) fn target(&self) -> Target {
         let in_service_hours = self.hours.is_some();
         match self.objective {
-            Objective::Rto(Rto { at_most, confidence, .. }) | Objective::Rpo(Rpo { at_most, confidence, .. }) => {
+            Aim::Rto(Rto { at_most, confidence, .. }) | Aim::Rpo(Rpo { at_most, confidence, .. }) => {
                 Target::Time { at_most: at_most.0, confidence: confidence.0, in_service_hours }
             }
-            Objective::Utilization(own) => {
+            Aim::Utilization(own) => {
                 Target::Utilization { at_most: own.at_most.0, confidence: own.confidence.0, in_service_hours }
             }
-            Objective::Availability(Availability { at_least, planned, .. }) => Target::Availability {
+            Aim::Availability(Availability { at_least, planned, .. }) => Target::Availability {
                 at_least: at_least.0,
                 in_service_hours,
                 excludes_maintenance: *planned == Planned::Excluded,
             },
+            Aim::LossFrequency(limit) => {
+                let (lost, beyond) = match limit.lost {
+                    Lost::AllData => (LostData::AllData, None),
+                    Lost::Writes { beyond } => (LostData::Writes, beyond.map(|span| span.0)),
+                };
+                Target::Frequency { at_most: self.limit(), lost, beyond }
+            }
         }
     }
 
     pub(crate) fn untested(&self) -> Verdict {
-        Verdict::untested(self.name, self.limited_measure().metric, self.target().asks(), self.limit())
+        let measure = self.limited_measure();
+        let verdict = Verdict::untested(self.name, measure.metric, self.target().asks(), self.limit());
+        if measure.is_frequency() { Verdict { unit: PER_YEAR.into(), ..verdict } } else { verdict }
     }
 
     /// Adds the objective to a report as untested, for this reason.
@@ -124,7 +136,7 @@ impl Goal<'_> {
 
     /// A utilization objective without `after` also covers normal operation.
     pub(crate) fn judge_normal_load(&self, verdict: &mut Verdict, normal: &TrialRecord, system: &System) {
-        if !matches!(self.objective, Objective::Utilization(limit) if limit.after.is_none()) {
+        if !matches!(self.objective, Aim::Utilization(limit) if limit.after.is_none()) {
             return;
         }
         let Some((pool, value)) = self.worst_subject(normal, system).filter(|(_, value)| *value > verdict.value) else {

@@ -1,7 +1,9 @@
 //! Objectives: what each covers, and its value in one trial.
 
+mod aim;
 mod availability;
 mod durability;
+mod frequency;
 mod judge;
 mod rto;
 
@@ -9,15 +11,19 @@ use super::binomial::BinomialTest;
 use super::{Key, Outcome, TrialRecord};
 use crate::results::stress::Step;
 use crate::results::{Condition, Kind, Loss, Measure, Metric, Statistic};
-use crate::scenario::model::{Coverage, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
+use crate::scenario::model::{Coverage, Lost, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
 use crate::scenario::value::{Hours, WEEK};
 use crate::sim::system::{Service, System};
+use aim::Aim;
 
 /// An objective whose subject is resolved to indices of a `System`.
 #[doc(alias = "objective")]
 pub struct Goal<'s> {
     pub name: &'s str,
-    objective: &'s Objective,
+    objective: Aim<'s>,
+    /// The kind of failure to which it is restricted, and what coincides with that.
+    after: Option<Kind>,
+    coverage: Coverage,
     of: Subject,
     hours: Option<Hours>,
 }
@@ -32,15 +38,20 @@ enum Subject {
 
 impl<'s> Goal<'s> {
     pub fn all(scenario: &'s Scenario, system: &System) -> Vec<Self> {
-        let goal = |(name, objective): (&'s String, &'s Objective)| Self {
+        let goal = |(name, objective): (&'s str, Aim<'s>)| Self {
             name,
             objective,
+            after: scenario.objectives.get(name).and_then(Objective::after),
+            coverage: scenario.objectives.get(name).map_or(Coverage::Single, Objective::coverage),
             hours: scenario.hours_of(name),
-            of: objective.of().map_or(Subject::All, |of| {
-                if matches!(objective, Objective::Utilization(_)) { services(of, system) } else { subject(of, system) }
-            }),
+            of: match (objective, objective.of()) {
+                // Its data sets are found by name.
+                (Aim::LossFrequency(_), _) | (_, None) => Subject::All,
+                (Aim::Utilization(_), Some(of)) => services(of, system),
+                (_, Some(of)) => subject(of, system),
+            },
         };
-        scenario.objectives.iter().map(goal).collect()
+        Aim::all(scenario).into_iter().map(goal).collect()
     }
 
     /// The services whose level a `TrialRecord` must watch for this objective.
@@ -71,12 +82,12 @@ impl<'s> Goal<'s> {
 
     /// The `hours` of an objective that is judged for each failure.
     pub(crate) fn hours(&self) -> Option<Hours> {
-        self.hours.filter(|_| !matches!(self.objective, Objective::Availability(_)))
+        self.hours.filter(|_| !matches!(self.objective, Aim::Availability(_)))
     }
 
     /// Whether it is judged for each failure, and may cover this one at some time of the week.
     pub(crate) fn may_cover(&self, failure: &Loss) -> bool {
-        let awaits_failback = self.objective.after() == Some(Kind::Failback) && failure.is_standard();
+        let awaits_failback = self.after == Some(Kind::Failback) && failure.is_standard();
         self.test().is_some() && (awaits_failback || self.covers_at_some_time(failure, &TrialRecord::default()))
     }
 
@@ -85,10 +96,10 @@ impl<'s> Goal<'s> {
         if failure.is_maintenance() {
             return false;
         }
-        let after = self.objective.after();
+        let after = self.after;
         let is = |kind: Option<Kind>| kind.is_none_or(|kind| failure.kind == kind || failure.classes.contains(&kind));
         let is_combined = failure.kind != Kind::Incident && !failure.is_hypothetical();
-        match (self.objective.coverage(), &failure.sequence[..]) {
+        match (self.coverage, &failure.sequence[..]) {
             (Coverage::Single, []) => {}
             // A failure is a part of each of its pairs, and stands for those in which nothing interacts.
             (Coverage::Double { then }, []) => return is_combined && (is(after) || is(then)),
@@ -96,7 +107,7 @@ impl<'s> Goal<'s> {
             (_, [first, second]) => return self.covers_pair(first, second),
             _ => return false,
         }
-        if matches!(self.objective, Objective::Availability(_)) || failure.is_hypothetical() {
+        if self.objective.is_annual() || failure.is_hypothetical() {
             return after == Some(Kind::Disaster);
         }
         let has_failback = record.works.iter().any(|run| run.gives_back);
@@ -105,12 +116,12 @@ impl<'s> Goal<'s> {
 
     /// Whether it needs the search for double failures.
     pub(crate) fn covers_pairs(&self) -> bool {
-        self.objective.coverage() != Coverage::Single
+        self.coverage != Coverage::Single
     }
 
     pub(crate) fn covers_pair(&self, first: &Step, second: &Step) -> bool {
-        let after = self.objective.after();
-        match self.objective.coverage() {
+        let after = self.after;
+        match self.coverage {
             Coverage::Single => false,
             Coverage::Double { then } => first.kind != Kind::Incident && first.is(after) && second.is(then),
             Coverage::DuringMaintenance => first.is_maintenance && second.is(after),
@@ -140,12 +151,12 @@ impl<'s> Goal<'s> {
             }
         };
         match self.objective {
-            Objective::Rto(rto) => {
+            Aim::Rto(rto) => {
                 for interruption in self.timed_interruptions(rto, record, system) {
                     consider(interruption.of, interruption.duration());
                 }
             }
-            Objective::Rpo(_) => {
+            Aim::Rpo(_) => {
                 for service in self.data_services(system) {
                     let (_, seconds_lost, _) = record.data[service as usize];
                     if seconds_lost > 0.0 {
@@ -153,11 +164,11 @@ impl<'s> Goal<'s> {
                     }
                 }
             }
-            Objective::Utilization(_) => {
+            Aim::Utilization(_) => {
                 let (pool, utilization) = self.busiest(record, system)?;
                 consider(name(pool), utilization);
             }
-            Objective::Availability(_) => {}
+            Aim::Availability(_) | Aim::LossFrequency(_) => {}
         }
         worst
     }
@@ -165,23 +176,28 @@ impl<'s> Goal<'s> {
     /// What the objective limits.
     fn limited_measure(&self) -> Measure {
         let (metric, level, confidence) = match self.objective {
-            Objective::Rto(rto) => (Metric::TimeToRecover, rto.level, Some(rto.confidence)),
-            Objective::Rpo(rpo) => (Metric::DataLost, ServedAt::Limited, Some(rpo.confidence)),
-            Objective::Utilization(own) => (Metric::Utilization, ServedAt::Limited, Some(own.confidence)),
-            Objective::Availability(own) => (Metric::Unavailability, own.level, None),
+            Aim::Rto(rto) => (Metric::TimeToRecover, rto.level, Some(rto.confidence)),
+            Aim::Rpo(rpo) => (Metric::DataLost, ServedAt::Limited, Some(rpo.confidence)),
+            Aim::Utilization(own) => (Metric::Utilization, ServedAt::Limited, Some(own.confidence)),
+            Aim::Availability(own) => (Metric::Unavailability, own.level, None),
+            Aim::LossFrequency(_) => (Metric::DataLost, ServedAt::Limited, None),
         };
         let conditions = match self.objective {
-            Objective::Rto(rto) => [
+            Aim::Rto(rto) => [
                 (rto.since == Since::Decision).then_some(Condition::SinceDecision),
                 (rto.until.0 < 1.0).then_some(Condition::Until(rto.until.0)),
             ],
-            Objective::Availability(own) => {
+            Aim::Availability(own) => {
                 [(own.planned == Planned::Excluded).then_some(Condition::ExcludingMaintenance), None]
             }
-            Objective::Rpo(_) | Objective::Utilization(_) => [None; 2],
+            Aim::LossFrequency(limit) => match limit.lost {
+                Lost::AllData => [Some(Condition::TotalLoss), None],
+                Lost::Writes { beyond } => [Some(Condition::WriteLoss(beyond.map(|span| span.0))), None],
+            },
+            Aim::Rpo(_) | Aim::Utilization(_) => [None; 2],
         };
-        let after = self.objective.after().map(Condition::After);
-        let coincides = match self.objective.coverage() {
+        let after = self.after.map(Condition::After);
+        let coincides = match self.coverage {
             Coverage::Single => None,
             Coverage::Double { then } => Some(Condition::SecondFailure(then)),
             Coverage::DuringMaintenance => Some(Condition::DuringMaintenance),
@@ -242,7 +258,7 @@ impl<'s> Goal<'s> {
 
     /// The share of a user group that may still be affected when its clock stops, if one step of a ramp can decide that.
     pub(crate) fn tolerated_share(&self) -> Option<f64> {
-        let Objective::Rto(rto) = self.objective else { return None };
+        let Aim::Rto(rto) = self.objective else { return None };
         let is_of_users = matches!(self.of, Subject::All | Subject::Users(_));
         (is_of_users && 1e-3 < rto.until.0 && rto.until.0 < 1.0).then_some(1.0 - rto.until.0)
     }
@@ -254,29 +270,29 @@ impl<'s> Goal<'s> {
         has_users: &dyn Fn(u32) -> bool,
     ) -> bool {
         match (self.objective, &self.of) {
-            (Objective::Rto(_), Subject::Services(services)) => !services.iter().any(|&service| has_service(service)),
-            (Objective::Rto(_), &Subject::Users(group)) => !has_users(group as u32),
+            (Aim::Rto(_), Subject::Services(services)) => !services.iter().any(|&service| has_service(service)),
+            (Aim::Rto(_), &Subject::Users(group)) => !has_users(group as u32),
             _ => false,
         }
     }
 
     /// Whether its verdict lists every failure that interrupts service, and not only the worst.
     pub(crate) fn lists_failures(&self) -> bool {
-        matches!(self.objective, Objective::Rto(_))
+        matches!(self.objective, Aim::Rto(_))
     }
 
     pub(crate) fn limits_load(&self) -> bool {
-        matches!(self.objective, Objective::Utilization(_))
+        matches!(self.objective, Aim::Utilization(_))
     }
 
     /// An empty test of an objective that is judged for each failure.
     pub(crate) fn test(&self) -> Option<BinomialTest> {
         match self.objective {
-            Objective::Rto(Rto { at_most, confidence, .. }) | Objective::Rpo(Rpo { at_most, confidence, .. }) => {
+            Aim::Rto(Rto { at_most, confidence, .. }) | Aim::Rpo(Rpo { at_most, confidence, .. }) => {
                 Some(BinomialTest::new(at_most.0, confidence.0))
             }
-            Objective::Utilization(own) => Some(BinomialTest::new(rounded(own.at_most.0), own.confidence.0)),
-            Objective::Availability(_) => None,
+            Aim::Utilization(own) => Some(BinomialTest::new(rounded(own.at_most.0), own.confidence.0)),
+            Aim::Availability(_) | Aim::LossFrequency(_) => None,
         }
     }
 }

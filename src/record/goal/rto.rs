@@ -1,9 +1,9 @@
 //! The interruptions that a recovery time objective covers, and when its clock runs.
 
-use super::{Goal, Subject};
+use super::{Aim, Goal, Subject};
 use crate::record::{Key, Outcome, TrialRecord};
 use crate::results::{Held, Kind, RtoMark};
-use crate::scenario::model::{Objective, Rto, ServedAt, Since};
+use crate::scenario::model::{Rto, ServedAt, Since};
 use crate::sim::system::System;
 
 /// In seconds: an interruption that starts this close to a second failure is caused by it.
@@ -59,7 +59,7 @@ impl Interruption<'_> {
 impl Goal<'_> {
     /// This objective on the time axis of a failure at `start`, if it is an RTO that covers the failure.
     pub(crate) fn rto_mark(&self, number: u32, outcome: &Outcome, start: f64, system: &System) -> Option<RtoMark> {
-        let Objective::Rto(rto) = self.objective else { return None };
+        let Aim::Rto(rto) = self.objective else { return None };
         if rto.after == Some(Kind::Failback) {
             return None;
         }
@@ -85,7 +85,7 @@ impl Goal<'_> {
 
     /// When each interruption ends, if it is an RTO.
     pub(crate) fn recoveries(&self, record: &TrialRecord, system: &System) -> Vec<f64> {
-        let Objective::Rto(rto) = self.objective else { return Vec::new() };
+        let Aim::Rto(rto) = self.objective else { return Vec::new() };
         self.interruptions(rto, record, system).iter().map(|interruption| interruption.end).collect()
     }
 

@@ -1,4 +1,4 @@
-//! Whether the costs of two designs differ by more than the sampling error in their cost of downtime.
+//! Whether the costs of two designs differ by more than the sampling error in their cost of downtime and data loss.
 
 use super::difference::Uncertainty;
 use crate::results::{Metric, Report, Row};
@@ -8,25 +8,25 @@ use crate::results::{Metric, Report, Row};
 pub(crate) struct CostEstimate {
     /// 0 without prices.
     total: f64,
-    /// The part that has sampling error, with its interval and batches; none if downtime has no price.
-    downtime: Option<Row>,
+    /// The part that has sampling error, with its interval and batches; none if nothing of it has a price.
+    expected: Option<Row>,
 }
 
 impl CostEstimate {
     pub fn of(report: &Report) -> Self {
         let cost = report.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
-        let downtime = cost.and_then(|cost| {
+        let expected = cost.and_then(|cost| {
             let each = report.extension().cost_batches.clone();
-            Some(Row { interval: cost.downtime_interval, each, ..exact(cost.downtime?) })
+            Some(Row { interval: cost.expected_interval(), each, ..exact(cost.expected()?) })
         });
-        Self { total: cost.map_or(0.0, |cost| cost.total()), downtime }
+        Self { total: cost.map_or(0.0, |cost| cost.total()), expected }
     }
 
     /// Whether the difference is significant; none if both costs are exact.
     pub fn differs(&self, other: &Self) -> Option<bool> {
-        self.downtime.as_ref().or(other.downtime.as_ref())?;
+        self.expected.as_ref().or(other.expected.as_ref())?;
         let free = exact(0.0);
-        let [own, others] = [self, other].map(|cost| cost.downtime.as_ref().unwrap_or(&free));
+        let [own, others] = [self, other].map(|cost| cost.expected.as_ref().unwrap_or(&free));
         Some(Uncertainty::new(own, others).is_significant(other.total - self.total, 1))
     }
 
@@ -43,7 +43,7 @@ impl CostEstimate {
 
     /// Whether these costs, which all match the lowest, are a tie that sampling error leaves open.
     pub fn is_tie<'a>(mut all: impl ExactSizeIterator<Item = &'a Self>) -> bool {
-        all.len() > 1 && all.any(|cost| cost.downtime.is_some())
+        all.len() > 1 && all.any(|cost| cost.expected.is_some())
     }
 }
 

@@ -4,11 +4,13 @@ use super::change::{Change, Compared, Threshold, scale};
 use super::rule::{Judged, least_difference};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::{percent, time};
+use crate::results::data_risk::estimate_text;
 use crate::results::findings::until_repaired;
 use crate::results::label::occasion;
 use crate::results::label::split_variation;
 use crate::results::overload::FULL;
-use crate::results::{FULL_SERVICE, Held, Kind, Loss, Metric, Report, Row, Scope, Scorecard};
+use crate::results::series::Series;
+use crate::results::{FULL_SERVICE, Held, Kind, Loss, LostData, Metric, Report, Row, Scope, Scorecard};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -225,8 +227,11 @@ impl<'a> DesignRows<'a> {
         Some(Compared { design: self.title.into(), change: Some(Change::new(&before, &row, threshold)), row })
     }
 
-    /// Describes the largest of `changes` and its cause.
+    /// Describes a change in the risk of data loss, or else the largest of `changes` and its cause.
     pub fn sentence(&self, first: &Self, changes: &[Compared], matters: f64) -> String {
+        if let Some(statement) = self.risk_change(first) {
+            return statement;
+        }
         let Some(largest) = changes.first() else { return "no significant difference".into() };
         let cause = match largest.row.metric {
             Metric::Unavailability => self.explain_downtime(first, largest, changes),
@@ -240,6 +245,19 @@ impl<'a> DesignRows<'a> {
             (Judged::Same, _) => format!("no change of {} or more; largest: {text}", least_difference(matters, false)),
             _ => text,
         }
+    }
+
+    /// `total loss once in 80 years → once in 2,000 years (orders)`, if some risk differs significantly.
+    fn risk_change(&self, first: &Self) -> Option<String> {
+        let cards = [first, self]
+            .map(|design| Scorecard { data_risks: design.report.data_risks().into(), ..Scorecard::default() });
+        LostData::ALL.into_iter().find_map(|lost| {
+            let series = Series::data_risk(&cards.each_ref(), lost).filter(|own| own.change(1, 0.0) != Judged::Same)?;
+            let [Some(before), Some(now)] = &series.points[..] else { return None };
+            let service = now.figure.id.of.as_deref()?;
+            let [before, now] = [before, now].map(|point| estimate_text(point.figure.value, point.figure.interval));
+            Some(format!("{} {before} → {now} ({service})", lost.name()))
+        })
     }
 
     /// Explains a difference in annual downtime: by the cut set that changes most, or else by a failure whose impact

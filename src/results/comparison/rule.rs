@@ -31,6 +31,8 @@ pub enum Judged {
 pub(in crate::results) enum Difference {
     /// The rise of a duration, or of the downtime per year.
     Seconds(f64),
+    /// The rise of the losses of data per year. However rare they are, any significant difference counts.
+    Frequency(f64),
     /// As shares of the capacity.
     Utilization { before: f64, after: f64 },
 }
@@ -39,11 +41,12 @@ impl Difference {
     /// `matters` is the least difference in a duration, in seconds.
     pub fn judge(self, matters: f64) -> Judged {
         let rise = match self {
-            Self::Seconds(rise) => rise,
+            Self::Seconds(rise) | Self::Frequency(rise) => rise,
             Self::Utilization { before, after } => after - before,
         };
         let is_relevant = match self {
             Self::Seconds(_) => rise.abs() >= matters,
+            Self::Frequency(_) => true,
             Self::Utilization { .. } => {
                 self.crosses_capacity() || 100.0 * rise.abs() >= UTILIZATION_POINTS - ROUNDING_ERROR
             }

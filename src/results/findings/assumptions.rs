@@ -160,7 +160,11 @@ fn failure_modes<'s>(cause: &Cause, scenario: &'s Scenario) -> Option<(&'static 
         CauseKind::Zone => Some(("zone", None)),
         // An implied link is not in the scenario.
         CauseKind::Link => Some(("link", scenario.links.get(subject).and_then(|link| link.failures.as_ref()))),
-        CauseKind::Maintenance | CauseKind::Release | CauseKind::Outage | CauseKind::DataLoss => None,
+        CauseKind::Maintenance
+        | CauseKind::Release
+        | CauseKind::Outage
+        | CauseKind::Corruption
+        | CauseKind::DataLoss => None,
     }
 }
 

@@ -9,8 +9,8 @@ use super::replay::Replay;
 use super::stress::Stress;
 use super::topology::Topology;
 use super::{
-    Assumption, Capacity, Comparison, Course, Disaster, FormatVersion, Inventory, Loss, OmittedCause, Optimization,
-    Redistribution, Report, SamplingSummary,
+    Assumption, Capacity, Comparison, Course, DataRisk, Disaster, FormatVersion, Inventory, Loss, OmittedCause,
+    Optimization, Redistribution, Report, SamplingSummary,
 };
 use entries::{SavedFinding, SavedLimit, SavedRow, SavedTimeline, SavedVerdict};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -52,6 +52,8 @@ struct Saved<'a> {
     redistribution: Cow<'a, [Redistribution]>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     disasters: Cow<'a, [Disaster]>,
+    #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
+    data_risks: Cow<'a, [DataRisk]>,
     assumed: Cow<'a, [Assumption]>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     comparison: Option<Cow<'a, Comparison>>,
@@ -95,6 +97,7 @@ impl<'a> Saved<'a> {
             courses: Borrowed(&report.courses),
             redistribution: Borrowed(&report.redistribution),
             disasters: Borrowed(&report.disasters),
+            data_risks: Borrowed(report.data_risks()),
             assumed: Borrowed(&report.assumed),
             comparison: report.comparison.as_ref().map(Borrowed),
             inventory: report.inventory.as_ref().map(Borrowed),
@@ -108,7 +111,11 @@ impl<'a> Saved<'a> {
     }
 
     fn into_report(self) -> Report {
-        let mut extension = Extension { replay: self.replay.map(Cow::into_owned), ..Extension::default() };
+        let mut extension = Extension {
+            replay: self.replay.map(Cow::into_owned),
+            data_risks: self.data_risks.into_owned(),
+            ..Extension::default()
+        };
         for limit in self.exceeded {
             limit.unpack(&mut extension);
         }

@@ -26,6 +26,10 @@ pub fn check(checker: &mut Checker<'_>) {
     for (name, objective) in &checker.scenario.objectives {
         check_objective(checker, name, objective);
     }
+    for (name, limit) in checker.scenario.loss_limits() {
+        let services = checker.scenario.services.keys().flat_map(|name| [without_place(name), name]);
+        check_subject(checker, &format!("objectives.{name}.{}", limit.lost.key()), limit.of, services.collect_tree());
+    }
     destruction(checker);
 }
 
@@ -160,12 +164,16 @@ fn check_objective(checker: &mut Checker<'_>, name: &str, objective: &Objective)
         // Availability is measured for user groups and features, not for services.
         Objective::Availability(availability) => ("availability", &availability.of, others.collect_tree()),
     };
-    if let Some(of) = of.as_deref().filter(|of| !known.contains(of)) {
+    let path = format!("objectives.{name}.{word}");
+    check_subject(checker, &path, of.as_deref(), known);
+    check_combination(checker, &path, objective);
+}
+
+fn check_subject(checker: &mut Checker<'_>, path: &str, of: Option<&str>, known: BTreeSet<&str>) {
+    if let Some(of) = of.filter(|of| !known.contains(of)) {
         let help = instead(of, known);
-        let path = format!("objectives.{name}.{word}.of");
-        checker.error(&path, format!("this objective cannot apply to {}", quote(of)), help);
+        checker.error(&format!("{path}.of"), format!("this objective cannot apply to {}", quote(of)), help);
     }
-    check_combination(checker, &format!("objectives.{name}.{word}"), objective);
 }
 
 fn check_combination(checker: &mut Checker<'_>, path: &str, objective: &Objective) {

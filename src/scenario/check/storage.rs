@@ -1,4 +1,4 @@
-//! Checks erasure coding, and copies that cannot be promoted.
+//! Checks erasure coding, the keys for the risk of data loss, and copies that cannot be promoted.
 
 use super::Checker;
 use crate::phrase::quote;
@@ -9,6 +9,7 @@ pub(super) fn check(checker: &mut Checker<'_>) {
         if let Some(needed) = service.pieces_needed {
             pieces(checker, name, service, needed);
         }
+        data_loss(checker, name, service);
         for (copy, spec) in service.copies.iter().filter(|_| !service.members.is_empty()) {
             if !spec.log_only && *spec.promoted_by != *"nobody" {
                 let message = "a copy of a service with `members` serves no clients, so it is never promoted";
@@ -22,6 +23,19 @@ pub(super) fn check(checker: &mut Checker<'_>) {
                 checker.without_effect(&format!("services.{name}.copies.{copy}"), key, help);
             }
         }
+    }
+}
+
+fn data_loss(checker: &mut Checker<'_>, name: &str, service: &Service) {
+    let stated =
+        [("corruptions", !service.corruptions.is_empty()), ("data_loss_cost", service.data_loss_cost.is_some())];
+    for (key, _) in stated.into_iter().filter(|(_, is_stated)| *is_stated && service.stateful == Some(false)) {
+        let message = format!("{} needs data, and {} has `stateful: false`", quote(key), quote(name));
+        checker.error(&format!("services.{name}.{key}"), message, "remove one of the keys");
+    }
+    if !service.corruptions.is_empty() && !service.members.is_empty() {
+        let message = "a service with `members` has no servers to restore its data onto";
+        checker.error(&format!("services.{name}.corruptions"), message, "move `corruptions` to the members");
     }
 }
 

@@ -5,6 +5,7 @@
 //! its fields to the keys of `X`; a field that `X` also has only leads to the next extension. Keys then get their short
 //! forms, defaults, messages, variants and JSON Schema like any others. `scenario/deserialize.rs` has an example.
 
+use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
 use crate::scenario::order::NameOrder;
 use crate::scenario::value::{Hours, Share};
 use schemars::JsonSchema;
@@ -52,18 +53,29 @@ pub(crate) struct BackupExtension {
 pub(crate) struct ObjectiveExtension {
     pub rto: Option<RtoExtension>,
     pub rpo: Option<RpoExtension>,
+    /// How often all data of a service may be lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub total_loss: Option<TotalLoss>,
+    /// How often acknowledged writes beyond the RPO may be lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub write_loss: Option<WriteLoss>,
     /// A new kind of objective.
     #[cfg(test)]
     pub example: Option<example::Example>,
 }
 
 impl ObjectiveExtension {
+    pub(super) fn loss_limit(&self) -> Option<LossLimit<'_>> {
+        self.total_loss.as_ref().map(TotalLoss::limit).or(self.write_loss.as_ref().map(WriteLoss::limit))
+    }
+
     fn is_default(&self) -> bool {
         #[cfg(test)]
         if self.example.is_some() {
             return false;
         }
-        self.rto.iter().all(|rto| *rto == RtoExtension::default())
+        self.loss_limit().is_none()
+            && self.rto.iter().all(|rto| *rto == RtoExtension::default())
             && self.rpo.iter().all(|rpo| *rpo == RpoExtension::default())
     }
 }
@@ -107,6 +119,11 @@ impl FileOrder {
     /// Takes the newer keys of another scenario's objectives in place of its own.
     pub(super) fn adopt_objectives(&mut self, other: &Self) {
         self.extension.objectives.clone_from(&other.extension.objectives);
+    }
+
+    /// `is_kept` takes the name of an objective, and its `of`.
+    pub(super) fn retain_loss_limits(&mut self, is_kept: impl Fn(&str, Option<&str>) -> bool) {
+        self.extension.objectives.retain(|name, own| own.loss_limit().is_none_or(|limit| is_kept(name, limit.of)));
     }
 
     /// The entries of the map at a path, such as `["links"]` or `["services", "db", "copies"]`, in file order.

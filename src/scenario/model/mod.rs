@@ -4,6 +4,7 @@
 //! Short forms, `like`, `in_each`, product profiles and defaults are expanded before these types are deserialized, so a
 //! field with a default always has a value. Times are in seconds, and shares are fractions from 0 to 1.
 
+mod data_loss;
 mod detection;
 pub(super) mod extension;
 mod failover;
@@ -22,6 +23,7 @@ mod study;
 mod users;
 
 use crate::scenario::value::{Hours, Law};
+pub(crate) use data_loss::{DataLossCost, LossLimit, Lost};
 pub use detection::*;
 use extension::{FileOrder, ScenarioExtension};
 pub use failover::*;
@@ -138,6 +140,27 @@ impl Scenario {
             Objective::Availability(availability) => availability.hours,
             Objective::Utilization(utilization) => utilization.hours,
         }
+    }
+
+    /// The objectives that limit the frequency of data loss, which `objectives` cannot hold.
+    pub(crate) fn loss_limits(&self) -> impl Iterator<Item = (&String, LossLimit<'_>)> {
+        self.extension().objectives.iter().filter_map(|(name, objective)| Some((name, objective.loss_limit()?)))
+    }
+
+    pub(crate) fn has_objectives(&self) -> bool {
+        !self.objectives.is_empty() || self.loss_limits().next().is_some()
+    }
+
+    /// Whether the annual estimate judges some objective.
+    pub(crate) fn has_annual_objectives(&self) -> bool {
+        self.objectives.values().any(|objective| matches!(objective, Objective::Availability(_)))
+            || self.loss_limits().next().is_some()
+    }
+
+    /// Keeps the objectives of any kind whose name and `of` pass a test.
+    pub(crate) fn retain_objectives(&mut self, is_kept: impl Fn(&str, Option<&str>) -> bool) {
+        self.objectives.retain(|name, objective| is_kept(name, objective.of()));
+        self.order.retain_loss_limits(is_kept);
     }
 
     /// Replaces all objectives by those of another scenario.

@@ -1,5 +1,6 @@
 //! Services, their placement and their dependencies.
 
+use super::data_loss::{Corruption, DataLossCost};
 use super::detection::HealthCheck;
 use super::failover::Failover;
 use super::failures::{Outage, Rates, Repair};
@@ -97,6 +98,9 @@ pub struct Service {
     /// Outages of the whole service, by name. They count only toward annual downtime.
     #[serde(default)]
     pub outages: Map<Outage>,
+    /// Causes of corrupt data that strike at random, by name.
+    #[serde(default, skip_serializing_if = "Map::is_empty")]
+    pub(crate) corruptions: Map<Corruption>,
     /// The probability that it fails to start as a cold standby.
     pub fails_to_start: Share,
     /// The time until affected users report a hidden failure.
@@ -109,6 +113,9 @@ pub struct Service {
     pub start: Option<Law>,
     /// The cost of one instance, and of each of its `copies`.
     pub cost_each: Option<Price>,
+    /// What a loss of its data costs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) data_loss_cost: Option<DataLossCost>,
 }
 
 /// When a member passes part of its traffic to the next one.

@@ -40,6 +40,9 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         recovery(unused, &owner, name, service, &roles, scenario);
         if !needs_restores {
             restores(unused, &owner, service);
+        } else if states_every_detection(name, service, scenario) {
+            let reason = "each of its `corruptions` has its own `noticed_after`";
+            unused.add(&format!("{owner}.restore"), &["noticed_after"], reason, REMOVE);
         }
         sized_data(unused, &owner, name, service, &roles, scenario);
         if ignores_check(service) && !roles.members.contains(name) {
@@ -88,6 +91,14 @@ fn is_only_target(service: &Service, scenario: &Scenario) -> bool {
     let fails_open = service.health_check.as_ref().is_some_and(|check| check.fail_open != Some(false));
     let is_single = service.members.is_empty() && service.in_each.is_empty() && size(service, scenario) == 1;
     fails_open && is_single && service.failover.is_none()
+}
+
+/// Whether a service has `corruptions`, and nothing corrupts it that takes its detection time from `restore`.
+fn states_every_detection(name: &str, service: &Service, scenario: &Scenario) -> bool {
+    let mut scripted = scenario.incidents.values().flatten().flat_map(|event| &event.corrupt);
+    !service.corruptions.is_empty()
+        && service.corruptions.values().all(|corruption| corruption.noticed_after.is_some())
+        && !scripted.any(|corrupted| without_place(corrupted) == name)
 }
 
 /// The keys that only a restore reads.

@@ -197,16 +197,36 @@ pub struct Price {
 impl Price {
     pub(super) fn read(text: &str) -> Option<Self> {
         let (money, period) = split_period(text)?;
-        let (before, digits) = money.split_at(money.find(|c: char| c.is_ascii_digit())?);
-        let (value, after) = number(digits)?;
-        let (("", currency) | (currency, "")) = (before.trim(), after) else { return None };
-        let is_code = currency.len() == 3 && currency.bytes().all(|letter| letter.is_ascii_alphabetic());
-        let is_known = is_code || ["", "$", "€", "£", "¥", "₹"].contains(&currency);
-        let per_year = value * unit("year")? / period_length(period)?;
-        (is_known && per_year.is_finite()).then(|| Self { per_year, currency: currency.to_uppercase() })
+        let Money { amount, currency } = Money::read(money)?;
+        let per_year = amount * unit("year")? / period_length(period)?;
+        per_year.is_finite().then_some(Self { per_year, currency })
     }
 
     pub(super) fn pattern() -> String {
-        format!(r"[^\d/]*{NUMBER}[^\d/]*({}|(/|\sper\s)\s*({}))", period_pattern(), Span::pattern())
+        format!(r"{}({}|(/|\sper\s)\s*({}))", Money::pattern(), period_pattern(), Span::pattern())
+    }
+}
+
+/// Money that is paid once: `$2M`, `50000 EUR`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct Money {
+    pub amount: f64,
+    /// A symbol or a code, as written; may be empty.
+    pub currency: String,
+}
+
+impl Money {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let (before, digits) = text.split_at(text.find(|c: char| c.is_ascii_digit())?);
+        let (amount, after) = number(digits)?;
+        let (("", currency) | (currency, "")) = (before.trim(), after) else { return None };
+        let is_code = currency.len() == 3 && currency.bytes().all(|letter| letter.is_ascii_alphabetic());
+        let is_known = is_code || ["", "$", "€", "£", "¥", "₹"].contains(&currency);
+        (is_known && amount.is_finite()).then(|| Self { amount, currency: currency.to_uppercase() })
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"[^\d/]*{NUMBER}[^\d/]*")
     }
 }

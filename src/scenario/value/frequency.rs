@@ -3,6 +3,7 @@
 use super::duration::{Span, adverb, adverb_pattern, period_length, unit};
 use super::number::{NUMBER, number, split_word};
 use super::pattern::any_of;
+use serde::{Deserialize, Serialize};
 
 /// Nouns that may follow the number, also with a plural `s`.
 const EVENTS: [&str; 7] = ["time", "x", "failure", "outage", "crash", "crashe", "incident"];
@@ -11,8 +12,9 @@ const SEPARATORS: [&str; 5] = ["per", "a", "an", "every", "in"];
 const FIT_HOURS: f64 = 1e9;
 
 /// Failures per period of operation.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::scenario) struct FailureRate(pub Span);
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct FailureRate(pub Span);
 
 impl FailureRate {
     pub(super) fn read(text: &str) -> Option<Self> {

@@ -13,11 +13,12 @@ mod respell;
 mod week;
 
 use crate::phrase::quote;
-pub(crate) use amount::DataSize;
 pub use amount::{Amount, DataRate, Load, Price, Share, Until};
+pub(crate) use amount::{DataSize, Money};
 pub use duration::Span;
 pub(super) use duration::period;
-pub(super) use frequency::{Afr, FailureRate};
+pub(super) use frequency::Afr;
+pub(crate) use frequency::FailureRate;
 pub use growth::{Factor, Growth};
 pub use law::{Law, Lognormal, Weibull};
 pub(super) use number::{ambiguous_separator, count, count_pattern, number};
@@ -74,6 +75,7 @@ quantities! {
     DataSize "an amount of data" ["2 TB", "500 GiB"];
     Load "a load" ["60 calls per 1000 users"];
     Price "a price with its period" ["$400/month", "5000 EUR/year"];
+    Money "an amount of money" ["$2M", "50000 EUR"];
     Until "a recovery criterion" ["service", "all users", "99% of users"];
     Growth "a percentage per year, above -100% and up to 1,000%" ["20%", "-5%"];
     Factor "a positive factor" ["1.2", "120%"];

@@ -36,6 +36,10 @@ impl Storage {
         DataLoss { missing: worst.missing + discarded, lost, ..worst }
     }
 
+    pub fn lost_in_restores(&self, service: Service) -> f64 {
+        self.data.get(&service).map_or(0.0, |data| data.lost)
+    }
+
     /// If the primary is a service with failover of its own, its loss adds to that of the partition.
     fn failover_loss(&self, group: Group, at: &Moment, world: World) -> DataLoss {
         let view = world.partition(group);
@@ -59,7 +63,7 @@ impl Storage {
     }
 
     /// A destroyed member of a replicated service has lost no more than that service.
-    fn lost_after_destruction(&self, service: Service, at: &Moment, world: World) -> f64 {
+    pub fn lost_after_destruction(&self, service: Service, at: &Moment, world: World) -> f64 {
         let system = world.system;
         if system.partitions_of(service).is_empty() && !self.data.contains_key(&service) {
             return 0.0;

@@ -15,7 +15,7 @@ use super::change::Change;
 use super::failover::{Clusters, PartitionView};
 use super::health::Health;
 use super::order::{Event, Moment};
-use super::system::data::{DataSpec, Holds};
+use super::system::data::{DataSpec, Holds, Timing};
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Service, Site, Spot, System, Who};
 use crate::event::{EventKind, Subject};
 use crate::ordering::CollectTree;
@@ -289,9 +289,18 @@ impl Storage {
     /// Corrupts the data of a service. Each replica follows after its delay.
     pub fn corrupt(&mut self, service: Service, at: &mut Moment, system: &System) {
         let spec = &system.services[service as usize];
-        let (Some(stored), Some(data)) = (&spec.data, self.data.get_mut(&service)) else { return };
+        let Some(stored) = &spec.data else { return };
+        let found = at.now + at.sample(&stored.noticed_after, spec.key);
+        self.corrupt_until(service, found, self.data[&service].backups.timing, at, system);
+    }
+
+    /// `corrupt`, to be noticed at `found`.
+    pub fn corrupt_until(&mut self, service: Service, found: f64, timing: Timing, at: &mut Moment, system: &System) {
+        let spec = &system.services[service as usize];
+        let Some(data) = self.data.get_mut(&service) else { return };
         if data.corruption.is_none() {
-            let detected_at = at.schedule_in(at.sample(&stored.noticed_after, spec.key), Event::ServiceTimer(service));
+            let detected_at = at.schedule_at(found, Event::ServiceTimer(service));
+            data.backups.timing = timing;
             data.corruption = Some(Corruption::new(at.now, detected_at));
             self.has_corruption = true;
             data.backups.corrupt.set(true, at.now);

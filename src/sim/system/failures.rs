@@ -1,6 +1,6 @@
 //! What can fail, in which modes, and what its repair or maintenance needs.
 
-use super::{Crew, Instance, Link, Part, Person, Place, Spares};
+use super::{Crew, Instance, Link, Part, Person, Place, Service, Spares};
 use crate::sim::engine::Law;
 
 /// One failure mode of one component: a process that alternates between random failure and repair.
@@ -23,7 +23,7 @@ pub enum Component {
     /// Planned maintenance of an instance.
     #[doc(alias = "Maintenance")]
     Work(Instance),
-    /// A bad release or a service-wide outage: an index into `System::releases`.
+    /// A bad release, a service-wide outage or a corruption: an index into `System::releases`.
     Release(u32),
 }
 
@@ -80,6 +80,13 @@ pub struct ReleaseSpec {
     pub wave: usize,
     /// The time between waves.
     pub every: f64,
+}
+
+/// One of the `corruptions` of a service: a release without instances, whose failure lasts until it is noticed.
+pub(crate) struct CorruptionSpec {
+    pub part: Part,
+    /// The service, or its copies in each place.
+    pub services: Vec<Service>,
 }
 
 /// A common-cause failure of all instances of a service (the beta-factor model of Fleming, 1975).

@@ -111,6 +111,13 @@ impl Trial<'_> {
                     self.serve.destroy(component, timing, at, system, health);
                     health.note_destruction(component, at, system);
                 }
+                Order::Corrupt(part, found, timing) => {
+                    let spec =
+                        system.corruption(system.parts[part as usize].what).expect("only corruptions order this");
+                    for &service in &spec.services {
+                        self.serve.corrupt_until(service, found, timing, at, system);
+                    }
+                }
                 Order::Relaunch(instance, spot) if health.spot_of(instance, system) == spot => {}
                 Order::Relaunch(instance, spot) => health.replace(instance, spot, at, system),
                 Order::Stop(instance) => {

@@ -1,5 +1,6 @@
 //! Judges whether the estimates can be trusted yet, and how many trials it would take.
 
+use super::loss_assessment;
 use super::sampler::{Block, Sampler};
 use super::strategy::Strategy;
 use crate::ordering::SharedSort;
@@ -32,6 +33,7 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
     total.estimates.pool(&strategy.survey.equal);
     let unsampled = strategy.unsampled(sampler, total.estimates.simulated);
     bound_untried(&mut total.estimates, sampler, strategy, &unsampled);
+    loss_assessment::bound_untried(&mut total.estimates, sampler, strategy);
     let estimates = &total.estimates;
     let assessor = Assessor { sampler, strategy, estimates, unsampled: &unsampled, target };
 
@@ -48,8 +50,20 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
         for doubt in assessor.doubts(estimate) {
             let (of, feature) = label(estimate, sampler.context.system);
             let lost_data = assessor.lost_data(estimate, &doubt);
-            caveats.push(Caveat { kind: doubt.kind, of, feature, value: finite(doubt.value), lost_data });
+            caveats.push(Caveat { kind: doubt.kind, of, feature, value: finite(doubt.value), lost_data, risk: None });
             growth = growth.max(finite(doubt.growth).unwrap_or(UNKNOWN_GROWTH));
+        }
+    }
+    for (position, measure, estimate) in loss_assessment::demanded(estimates, sampler) {
+        precision = precision.max(estimate.precision());
+        let is_expected = strategy.survey.totals[sampler.measures.of_loss(position).0] > 0.0;
+        if let Some(Doubt { kind, value, growth: own }) = loss_assessment::doubt(measure, estimate, is_expected, target)
+        {
+            let service = sampler.measures.losses.sets[measure.set].service;
+            let of = sampler.context.system.services[service as usize].name.clone();
+            let risk = Some(measure.kind.lost());
+            caveats.push(Caveat { kind, of, feature: None, value: finite(value), lost_data: None, risk });
+            growth = growth.max(own);
         }
     }
 
@@ -88,11 +102,11 @@ fn total_of(estimate: &Estimate, sampler: Sampler) -> usize {
 }
 
 /// A reason not to trust an estimate.
-struct Doubt {
-    kind: CaveatKind,
-    value: f64,
+pub(super) struct Doubt {
+    pub kind: CaveatKind,
+    pub value: f64,
     /// The factor on the number of trials that would remove it; 0 if more trials do not help.
-    growth: f64,
+    pub growth: f64,
 }
 
 struct Assessor<'a> {
@@ -188,7 +202,7 @@ fn gravest(mut caveats: Vec<Caveat>) -> Vec<Caveat> {
     let gravity = |caveat: &Caveat| caveat.value.unwrap_or(f64::INFINITY);
     caveats.shared_sort_by(|a, b| a.kind.cmp(&b.kind).then(gravity(b).total_cmp(&gravity(a))));
     let mut seen = BTreeSet::new();
-    caveats.retain(|caveat| seen.insert((caveat.kind, caveat.of.clone(), caveat.feature.clone())));
+    caveats.retain(|caveat| seen.insert((caveat.kind, caveat.of.clone(), caveat.feature.clone(), caveat.risk)));
     caveats
 }
 

@@ -74,7 +74,7 @@ pub(super) struct Branch<'a> {
     pub origin: Origin<'a>,
     /// Without those copies.
     pub work: f64,
-    /// Weighted seconds by measure.
+    /// Weighted seconds by measure, or the weighted count of a measure of data loss.
     pub downtime: &'a [f64],
 }
 
@@ -171,6 +171,9 @@ impl<'a> Branching<'a, '_> {
         path.observer.ledger.put_tallies(std::mem::take(tallies));
         let is_complete = self.follow(&mut path, Some(create));
         path.observer.close(if is_complete { self.end } else { path.trial.at.now });
+        if is_complete {
+            path.observer.ledger.settle_losses(self.end, &mut path.trial, &self.options);
+        }
         *tallies = path.observer.ledger.take_tallies();
         downtime.iter_mut().zip(tallies).for_each(|(change, tally)| *change += tally.downtime);
         (self.on_branch)(Branch {

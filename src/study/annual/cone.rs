@@ -41,6 +41,12 @@ impl<'a> Cone<'a> {
         cone
     }
 
+    /// The cone of something that only these classes affect.
+    pub fn of_classes(is_relevant: impl Fn(ClassId) -> bool, classes: &'a Classes, system: &'a System) -> Self {
+        let paths = classes.ids().map(|class| if is_relevant(class) { Path::Direct } else { Path::None }).collect();
+        Self { paths, ..Self::new(None, classes, system) }
+    }
+
     pub fn is_narrow(&self) -> bool {
         !self.paths.is_empty()
     }

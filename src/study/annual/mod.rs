@@ -16,6 +16,8 @@ mod detection;
 mod during;
 mod equality;
 mod lasting;
+mod loss_assessment;
+mod loss_survey;
 mod maintenance;
 mod pilot;
 mod placement;
@@ -36,7 +38,7 @@ use super::context::Context;
 use super::progress::{Phase, Progress};
 use crate::checkpoint::Unit;
 use crate::record::Goal;
-use crate::record::annual::{Estimates, Measures, Window};
+use crate::record::annual::{Estimates, LossMeasures, Measures, Window};
 use crate::results::SamplingSummary;
 use crate::results::amount::YEAR;
 use crate::scenario::model::{Start, Year};
@@ -66,9 +68,15 @@ pub(super) struct Annual {
 }
 
 /// Plans the sampling, and runs the trials.
-pub(super) fn run(context: &Context, settings: &Year, baseline: Option<&Baseline>) -> Option<Annual> {
+pub(super) fn run(
+    context: &Context,
+    settings: &Year,
+    losses: &LossMeasures,
+    baseline: Option<&Baseline>,
+) -> Option<Annual> {
     let system = context.system;
-    if system.kinds.is_empty() || settings.trials == Some(0) || context.is_stopped() {
+    let has_no_figures = system.kinds.is_empty() && !losses.all.iter().any(|measure| measure.is_demanded);
+    if has_no_figures || settings.trials == Some(0) || context.is_stopped() {
         return None;
     }
     context.report(Progress::new(Phase::Planning, 0, 0));
@@ -76,11 +84,12 @@ pub(super) fn run(context: &Context, settings: &Year, baseline: Option<&Baseline
     let window = Window { from, to: from + whole_years(settings.horizon.0) };
     let counted = Goal::counted(context.goals, system);
     let classes = Classes::new(system, window.to);
-    let measures = Measures::new(&counted, system);
+    let measures = Measures::new(&counted, system).with_losses(losses);
     let sampler = Sampler { context, classes: &classes, measures: &measures, window, seed: context.seed ^ STREAM };
     let baseline = baseline.filter(|Baseline { strategy, .. }| {
         // Episodes for delayed harm fit only the delays and the repair times that they were planned for.
-        let has_same_measures = strategy.survey.totals.len() == measures.len();
+        let has_same_measures = strategy.survey.totals.len() == measures.planned()
+            && strategy.survey.losses.unexplored.len() == losses.all.len();
         strategy.fingerprint == classes.fingerprint()
             && has_same_measures
             && !strategy.survey.has_delayed_harm(&classes)

@@ -1,5 +1,6 @@
 //! Learns from pilot trials, whose results are then discarded, what each kind of branch costs and contributes.
 //!
+//! For a planned measure of data loss, the losses and their rate per second stand for downtime and unavailability.
 //! The pilot goes on in ever larger rounds until it has used a share of the work that the estimate is going to take.
 
 use super::allocation::{Allocation, Source, Stratum, allocate};
@@ -146,7 +147,7 @@ struct Budget {
 
 /// `trial_work` is the work of a plain trial.
 pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choice {
-    let zeros = vec![0.0; sampler.measures.len()];
+    let zeros = vec![0.0; sampler.measures.planned()];
     let mut pilot = Pilot {
         sampler,
         survey,
@@ -175,6 +176,11 @@ pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choi
     for candidate in survey.delayed.iter().flat_map(|delayed| delayed.candidates(classes)) {
         pilot.admit_candidate(candidate);
     }
+    survey
+        .losses
+        .candidates(&survey.totals, sampler)
+        .into_iter()
+        .for_each(|candidate| pilot.admit_candidate(candidate));
     during::candidates(survey, sampler).into_iter().for_each(|candidate| pilot.admit_candidate(candidate));
     for candidate in survey.lasting.iter().flat_map(|change| change.candidates(&survey.totals, sampler)) {
         pilot.admit_candidate(candidate);
@@ -412,7 +418,7 @@ impl Pilot<'_> {
         let take = |(Sample { tallies, work, .. }, own): (Sample, Yields)| {
             self.work += work + own.strata.values().map(|stratum| stratum.work).sum::<f64>();
             yields.add(own);
-            for (measure, tally) in tallies.iter().enumerate() {
+            for (measure, tally) in tallies.iter().enumerate().take(own_squares.len()) {
                 own_squares[measure] += tally.own_squares;
                 self.plain_squares[measure] += tally.squares;
             }
@@ -443,6 +449,10 @@ impl Pilot<'_> {
             for (components, downtime) in estimate.causes.iter().filter(|(_, own)| *own > 0.01 * estimate.downtime) {
                 self.admit(&sampler.classes.set_of(components), (downtime / estimate.downtime).min(0.1));
             }
+        }
+        for (measure, estimate) in (estimates.all.len()..self.downtime.len()).zip(&estimates.losses) {
+            self.own_squares[measure] += own_squares[measure];
+            self.downtime[measure] += estimate.count();
         }
     }
 
@@ -569,7 +579,8 @@ fn trial(sampler: Sampler, plan: &Plan, number: u32) -> (Sample, Yields) {
         let stratum = yields.strata.entry(source).or_default();
         stratum.count += 1.0;
         stratum.work = stratum.work + branch.work + nested;
-        for (measure, downtime) in branch.downtime.iter().enumerate().filter(|(_, downtime)| **downtime > 0.0) {
+        let planned = branch.downtime.iter().take(sampler.measures.planned());
+        for (measure, downtime) in planned.enumerate().filter(|(_, downtime)| **downtime > 0.0) {
             let moments = stratum.moments.entry(measure).or_default();
             moments.sum += downtime;
             moments.squares += downtime * downtime;

@@ -29,7 +29,7 @@ const CALIBRATION_FAILURES: f64 = 2_000.0;
 /// variance, as when each episode of a pool that never recovers lasts to the end of its trial.
 const OFTEN_DOWN: f64 = 0.05;
 /// A set that is expected to occur less often in a run counts as untried.
-const TRIED: f64 = 3.0;
+pub(super) const TRIED: f64 = 3.0;
 
 #[derive(Clone, serde::Serialize, serde::Deserialize)]
 pub(super) struct Strategy {
@@ -43,7 +43,7 @@ pub(super) struct Strategy {
 impl Strategy {
     /// For a single trial, which has no interval to improve.
     pub fn unplanned(sampler: Sampler) -> Self {
-        let survey = Survey::skipped(sampler.measures.len());
+        let survey = Survey::skipped(sampler.measures.planned());
         let fingerprint = sampler.classes.fingerprint();
         Self { plan: Plan::default(), survey, trial_work: BLOCK_WORK, fingerprint }
     }
@@ -72,7 +72,8 @@ impl Strategy {
         let pilot::Choice { plan, overhead, plain_is_faster } = pilot::choose(sampler, &plain.survey, trial_work);
         let missed = plain.unsampled(sampler, pilot::PLAIN_WORK / work_rate);
         let meets_all = missed.iter().zip(&plain.survey.totals).all(|(missed, total)| *missed <= 0.001 * total)
-            && plain.survey.lasting.is_empty();
+            && plain.survey.lasting.is_empty()
+            && !plain.survey.losses.has_tails();
         if sampling == Sampling::Auto && plain_is_faster && meets_all {
             return Self { plan: plan.plain(), ..plain };
         }
@@ -108,7 +109,7 @@ impl Strategy {
     /// By measure: the guessed unavailability from the harmful sets that so many simulated seconds probably miss.
     pub fn unsampled(&self, sampler: Sampler, simulated: f64) -> Vec<f64> {
         let classes = sampler.classes;
-        let mut unsampled = vec![0.0; sampler.measures.len()];
+        let mut unsampled = vec![0.0; sampler.measures.planned()];
         for (set, guesses) in &self.survey.harmful {
             let rate = classes.probability(set) / classes.overlap(set) + self.plan.rate_of(set);
             if rate * simulated < TRIED {

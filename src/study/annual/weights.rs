@@ -67,9 +67,10 @@ impl Cluster {
         self.lasting.is_some_and(|lasting| lasting.opened_at < from && to < self.cooled_at)
     }
 
-    /// When it closes unless something else happens. An outage that began during the cluster keeps it open.
+    /// When it closes unless something else happens. An outage that began during the cluster keeps it open, and so does
+    /// damaged data.
     fn end(&self, ledger: &Ledger) -> f64 {
-        let is_held = ledger.outage_starts().any(|start| (self.began..=self.cooled_at).contains(&start));
+        let is_held = ledger.harm_starts().any(|start| (self.began..=self.cooled_at).contains(&start));
         if is_held { f64::INFINITY } else { self.cooled_at }
     }
 }

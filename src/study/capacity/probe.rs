@@ -166,7 +166,7 @@ impl<'a> Probe<'a> {
 
         let gauges: Vec<Gauge> = self.gauges.iter().copied().filter(|&gauge| self.mode_of(gauge) == mode).collect();
         let wanted: BTreeSet<&str> = gauges.iter().flat_map(|&gauge| self.objectives_of(gauge)).collect_tree();
-        design.scenario.objectives.retain(|name, _| wanted.contains(name.as_str()));
+        design.scenario.retain_objectives(|name, _| wanted.contains(name));
         let report =
             self.run(&design, mode, Request { is_covered_only: true, focus: focus.clone(), ..Request::default() })?;
         let verdicts = by_name(&report);
@@ -308,7 +308,6 @@ fn limits(pools: &Pools) -> Vec<Vec<(String, Objective)>> {
     let scenario = &pools.design.scenario;
     let system = System::new(scenario);
     let goals = Goal::all(scenario, &system);
-    assert_eq!(goals.len(), scenario.objectives.len(), "each objective has one goal");
     let default = default_limit();
 
     let mut by_pool = Vec::new();
@@ -316,9 +315,9 @@ fn limits(pools: &Pools) -> Vec<Vec<(String, Objective)>> {
         let name = pools.names[pool];
         let only_this_is_full = with_full_pool(name, &system);
         let mut objectives = vec![default.clone()];
-        for (goal, objective) in goals.iter().zip(scenario.objectives.values()) {
+        for goal in &goals {
             if goal.limits_load() && goal.measure(&only_this_is_full, &system) > 0.0 {
-                objectives.push(objective.clone());
+                objectives.push(scenario.objectives[goal.name].clone());
             }
         }
 

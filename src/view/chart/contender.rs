@@ -6,7 +6,7 @@ use crate::ordering::SharedSort;
 use crate::phrase::{one_line, plural};
 use crate::results::amount::{percent, yearly};
 use crate::results::series::Series;
-use crate::results::{Comparison, Cost, Figure, Held, Metric, Scorecard, Summary};
+use crate::results::{Comparison, Cost, Figure, Held, LostData, Metric, Scorecard, Summary};
 use crate::view::{recommendation, scorecards, terms};
 use plotters::style::RGBColor;
 
@@ -110,6 +110,7 @@ pub(super) fn axis(series: &Series) -> Scale {
             Scale::availabilities(&format!("Availability: {}", terms::series(series)), &values)
         }
         Metric::Unavailability => Scale::nines(title, &values),
+        _ if series.measure.is_frequency() => Scale::frequencies(title, &values),
         Metric::DataLost | Metric::DisasterDataLoss => Scale::durations(title, &values, "all"),
         _ => Scale::durations(title, &values, "never"),
     }
@@ -123,11 +124,13 @@ pub(super) fn panel_axis(series: &Series) -> (String, Scale) {
 
 /// What a series measures, as the title of an axis.
 pub(super) fn quantity(series: &Series) -> &'static str {
-    match series.measure.metric {
-        Metric::Utilization => "Peak utilization",
-        Metric::Unavailability => "Downtime per year",
-        Metric::DataLost => "Data loss",
-        Metric::DisasterDataLoss => "Disaster data loss",
+    match series.measure.quantity() {
+        (_, Some(LostData::AllData)) => "Total losses per year",
+        (_, Some(LostData::Writes)) => "Write losses per year",
+        (Metric::Utilization, _) => "Peak utilization",
+        (Metric::Unavailability, _) => "Downtime per year",
+        (Metric::DataLost, _) => "Data loss",
+        (Metric::DisasterDataLoss, _) => "Disaster data loss",
         _ => "Recovery time",
     }
 }

@@ -142,7 +142,9 @@ fn blocking(mut all: Vec<Series>, sizes: &[Option<f64>], best: Option<f64>) -> V
             .filter(|(point, _)| point.as_ref().and_then(Point::verdict).is_some_and(|held| held != Held::Met))
             .count()
     };
-    all.shared_sort_by_key(|own| (std::cmp::Reverse(blocked(own)), !own.measure.is_annual()));
+    all.shared_sort_by_key(|own| {
+        (std::cmp::Reverse(blocked(own)), !own.measure.is_frequency(), !own.measure.is_annual())
+    });
     Series::most_relevant(all, PANELS)
 }
 
@@ -200,7 +202,7 @@ fn scatter(plot: &mut Plot, series: &Series, designs: &[Contender], xs: &[Option
             plot.chart.draw_series([Circle::new(point, 3, color.mix(0.6).filled())])?;
             continue;
         }
-        if let Some((low, high)) = own.figure.interval.filter(|_| series.measure.is_annual()) {
+        if let Some((low, high)) = own.figure.interval.filter(|_| series.measure.is_estimated()) {
             plot.whisker((point.0, low.max(f64::MIN_POSITIVE)), (point.0, high), color)?;
         }
         if design.is_cheapest() {

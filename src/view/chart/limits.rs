@@ -17,7 +17,7 @@ impl Limit {
     pub fn of(report: &Report, objective: &Verdict) -> Self {
         let kind = match objective.metric {
             Metric::TimeToRecover => "RTO",
-            Metric::DataLost => "RPO",
+            Metric::DataLost if !objective.is_frequency() => "RPO",
             _ => "Target",
         };
         Self { value: objective.limit, label: one_line(&format!("{kind} {}", report.target_of(objective))) }

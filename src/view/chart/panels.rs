@@ -9,7 +9,7 @@ use super::rows::positions;
 use super::scale::Scale;
 use super::slide::{Area, Drawn, Frame, NOTE, TEXT, widest, write};
 use crate::phrase::one_line;
-use crate::results::amount::{percent, yearly};
+use crate::results::amount::{frequency, percent, yearly};
 use crate::results::series::{Point, Series};
 use crate::results::{Metric, Report};
 use crate::view::terms;
@@ -66,6 +66,7 @@ impl Panel<'_> {
         let end = axis_end(longest, limits()) / 1.08 / (1.0 - label_width / frame.width()).max(0.3);
         let scale = match series.measure.metric {
             Metric::Utilization => Scale::linear(quantity(series), 0.0..end.max(0.01), percent),
+            _ if series.measure.is_frequency() => Scale::linear(quantity(series), 0.0..end.max(1e-18), frequency),
             _ => Scale::seconds(quantity(series), end),
         };
         let body = Frame { top: frame.top + 2 * LINE + 8, bottom: frame.bottom - axis_height(&scale), ..frame };
@@ -83,10 +84,10 @@ impl Panel<'_> {
         for (y, point) in positions(&series.points).filter_map(|(y, point)| Some((y, point.as_ref()?))) {
             let [value, low, high] = point.figure.extent().map(|value| x(value).min(longest));
             plot.bar([(0.0, y - 0.28), (value, y + 0.28)], palette::of_verdict(point.verdict()))?;
-            if series.measure.is_annual() && plot.pixel((high, y)).0 - plot.pixel((low, y)).0 > 4 {
+            if series.measure.is_estimated() && plot.pixel((high, y)).0 - plot.pixel((low, y)).0 > 4 {
                 plot.whisker((low, y), (high, y), NOTE.color)?;
             }
-            let mut left = plot.pixel((if series.measure.is_annual() { high } else { value }, y)).0 + 7;
+            let mut left = plot.pixel((if series.measure.is_estimated() { high } else { value }, y)).0 + 7;
             if let Some(limit) = point.limit().map(x).filter(|limit| *limit <= end) {
                 plot.dashed((limit, y - 0.5), (limit, y + 0.5))?;
                 let line = plot.pixel((limit, y)).0;

@@ -1,7 +1,7 @@
 //! Plotters' linear and logarithmic coordinates, with key points in the units of availability: nines and durations.
 
 use crate::phrase::one_line;
-use crate::results::amount::{YEAR, availability, count, percent, time, unit};
+use crate::results::amount::{YEAR, availability, count, frequency, percent, time, unit};
 use plotters::coord::combinators::{IntoLogRange, LogCoord};
 use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
 use plotters::coord::types::RangedCoordf64;
@@ -77,6 +77,12 @@ impl Scale {
         let mut scale = Self::nines(title, values);
         scale.ticks.iter_mut().for_each(|(_, label)| *label = label.lines().last().unwrap_or_default().into());
         scale
+    }
+
+    /// Logarithmic in events per year.
+    pub fn frequencies(title: &str, values: &[f64]) -> Self {
+        let decades: Vec<f64> = (-18..=4).map(|power| 10_f64.powi(power)).collect();
+        Self::log(title, values, &decades, frequency)
     }
 
     /// Logarithmic, labeled in percent.

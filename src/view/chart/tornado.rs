@@ -9,7 +9,7 @@ use super::rows::{Rows, positions};
 use super::scale::Scale;
 use super::slide::{Drawn, NOTE};
 use crate::phrase::{cut, plural};
-use crate::results::amount::percent;
+use crate::results::amount::{frequency, percent};
 use crate::results::sensitivity::{Sensitivity, Swing};
 use crate::results::series::{Point, Series};
 use crate::results::{Metric, Report};
@@ -70,6 +70,7 @@ fn scale(series: &Series, baseline: &Point, swings: &[Swing], limit: Option<&Lim
     let end = axis_end(most, limit.map(|limit| limit.value));
     match series.measure.metric {
         Metric::Utilization => Scale::linear(&caption(series), 0.0..end.max(0.01), percent),
+        _ if series.measure.is_frequency() => Scale::linear(&caption(series), 0.0..end.max(1e-18), frequency),
         _ => Scale::seconds(&caption(series), end),
     }
 }

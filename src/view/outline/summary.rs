@@ -12,7 +12,7 @@ use crate::view::table::Ink;
 use crate::view::timeline::impact_sentence;
 use crate::view::title::{inventory, reliability_warnings};
 use crate::view::topology::single_point_names;
-use crate::view::{assumed, capacity, impact, objectives, sampling, terms};
+use crate::view::{assumed, capacity, data_risk, impact, objectives, sampling, terms};
 
 // These limits keep the summary on one printed page. Later sections are complete.
 const RISKS: usize = 6;
@@ -83,6 +83,7 @@ fn top_risks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block> {
     let incident = worst_incident(summaries).filter(|_| causes.is_some());
     let table = causes.unwrap_or_else(|| impact::table(summaries, IMPACT_ROWS, "see “Failures”"));
     let mut items = Vec::from_iter(single_points(report));
+    items.extend(data_risk::sentence(report));
     items.extend(total_data_loss(report));
     items.extend(incident);
     items.extend(report.findings.iter().filter_map(|finding| report.risk_statement(finding)).take(FINDINGS));

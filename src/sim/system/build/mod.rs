@@ -46,6 +46,7 @@ impl System {
         builder.maintenance();
         builder.releases();
         builder.outages();
+        builder.corruptions();
         data::allow_corruption(scenario, &mut builder.system);
         data::allow_destruction(scenario, &mut builder.system);
         runbook::write(scenario, &mut builder.system);
@@ -66,6 +67,7 @@ impl System {
         }
         system.is_plain = system.crews.is_empty() && system.maintenance.is_empty() && system.commons.is_empty();
         system.is_plain &= system.runbooks.is_empty() && system.graph.autoscalers.is_empty();
+        system.is_plain &= system.corruptions.is_empty();
         system.is_plain &= system.groups.iter().all(|group| group.standby_ages == 1.0);
         system.is_plain &= system.placement.rules.is_empty() && system.placement.recovery.is_empty();
         system.is_plain &= system.spots.iter().all(|spot| spot.to_start.is_empty());

@@ -79,7 +79,7 @@ fn panel(plot: &mut Plot, series: &Series, xs: &[f64], best: Option<f64>) -> Dra
     plot.curve(&points.iter().map(|(x, point)| (*x, point.figure.value)).collect::<Vec<_>>(), SLATE)?;
     for &(x, point) in &points {
         let color = palette::of_verdict(point.verdict());
-        if let Some((low, high)) = point.figure.interval.filter(|_| series.measure.is_annual()) {
+        if let Some((low, high)) = point.figure.interval.filter(|_| series.measure.is_estimated()) {
             plot.whisker((x, low), (x, high), color)?;
         }
         plot.dot((x, point.figure.value), color)?;

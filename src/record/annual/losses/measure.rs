@@ -1,0 +1,282 @@
+//! Which losses of data the annual estimate counts, and which of them a scenario asks for.
+
+use super::tracker::DataLoss;
+use crate::ordering::{CollectTree, SharedSort};
+use crate::results::amount::YEAR;
+use crate::results::{Inventory, LostData};
+use crate::scenario::model::{DataLossCost, LossLimit, Lost, Objective, Scenario};
+use crate::sim::Exposure;
+use crate::sim::system::{Component, Service, System};
+use std::collections::BTreeSet;
+
+/// Fewer seconds of writes than this are rounding error.
+const ROUNDING: f64 = 1e-5;
+/// A bound on an expected cost suffices if it is below this share of the cost of the infrastructure.
+const NEGLIGIBLE_COST: f64 = 0.01;
+
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum LossKind {
+    AllData,
+    /// Losses of more than so many seconds of writes, or of all data.
+    Writes {
+        beyond: f64,
+    },
+    /// The years of writes that partial losses take.
+    WrittenYears,
+    /// Damage that calls for a restore, whether or not one is possible.
+    Restores,
+}
+
+impl LossKind {
+    pub const ANY_WRITES: Self = Self::Writes { beyond: 0.0 };
+
+    /// What a loss adds to the count.
+    pub(in crate::record::annual) fn amount(self, loss: &DataLoss) -> f64 {
+        match self {
+            Self::AllData => f64::from(loss.seconds.is_infinite()),
+            Self::Writes { beyond } => f64::from(loss.seconds > beyond + ROUNDING),
+            Self::WrittenYears if loss.seconds.is_finite() && loss.seconds > ROUNDING => loss.seconds / YEAR,
+            Self::WrittenYears => 0.0,
+            Self::Restores => f64::from(loss.needs_restore),
+        }
+    }
+
+    /// A more frequent kind that includes this one. If this one is never observed, that bounds it.
+    pub fn precursor(self) -> Option<Self> {
+        match self {
+            Self::AllData => Some(Self::Restores),
+            Self::Writes { beyond } if beyond > 0.0 => Some(Self::ANY_WRITES),
+            Self::Writes { .. } | Self::WrittenYears | Self::Restores => None,
+        }
+    }
+
+    /// Whether a failover alone can cause it.
+    pub fn counts_writes(self) -> bool {
+        matches!(self, Self::Writes { .. } | Self::WrittenYears)
+    }
+
+    pub fn lost(self) -> LostData {
+        if self.counts_writes() { LostData::Writes } else { LostData::AllData }
+    }
+}
+
+/// One kind of loss of one data set.
+#[derive(Clone)]
+pub(crate) struct LossMeasure {
+    /// A position in `LossMeasures::sets`.
+    pub set: usize,
+    pub kind: LossKind,
+    /// Whether any random failure can cause it.
+    pub is_possible: bool,
+    /// Whether a key asks for it, so that it must reach the precision of the study.
+    pub is_demanded: bool,
+    /// Whether the sampling plan serves it: it is demanded, or the precursor of one that is.
+    is_planned: bool,
+    /// Per year: if it is never observed, trials go on until its bound is below this. Infinite if any bound will do.
+    pub sufficient_bound: f64,
+}
+
+/// The data of one service, which a replicated service shares with its members.
+pub(crate) struct DataSet {
+    pub service: Service,
+    /// The service, and its members at any depth.
+    pub services: Vec<Service>,
+    /// What holds or connects its copies, and what corrupts it. Their failures are the causes of its losses.
+    pub components: Vec<Component>,
+    /// The longest RPO that covers it, in seconds.
+    pub rpo: Option<f64>,
+    /// Whether random failures destroy or corrupt any of its copies.
+    pub is_exposed: bool,
+    /// Whether a failover can leave writes behind.
+    pub is_replicated: bool,
+    pub cost: Option<DataLossCost>,
+    /// Positions in `LossMeasures::all`.
+    pub measures: Vec<usize>,
+}
+
+pub(crate) struct LossMeasures {
+    pub sets: Vec<DataSet>,
+    /// The planned ones come first.
+    pub all: Vec<LossMeasure>,
+    /// By service: its data set, if that can lose anything.
+    set_of: Vec<Option<usize>>,
+}
+
+impl LossMeasures {
+    pub fn none() -> &'static Self {
+        static NONE: LossMeasures = LossMeasures { sets: Vec::new(), all: Vec::new(), set_of: Vec::new() };
+        &NONE
+    }
+
+    pub fn new(scenario: &Scenario, system: &System) -> Self {
+        let exposure = Exposure::new(scenario, system);
+        let services = exposure.iter().flat_map(Exposure::data_sets);
+        let sets = services.map(|service| DataSet::new(service, scenario, system)).collect();
+        let mut measures = Self { sets, all: Vec::new(), set_of: vec![None; system.services.len()] };
+        for set in 0..measures.sets.len() {
+            measures.add_measures_of(set, scenario, system);
+        }
+
+        measures.all.shared_sort_by_key(|measure| !measure.is_planned);
+        for (position, measure) in measures.all.iter().enumerate() {
+            measures.sets[measure.set].measures.push(position);
+        }
+        for (position, set) in measures.sets.iter().enumerate().filter(|(_, set)| set.is_exposed || set.is_replicated) {
+            set.services.iter().for_each(|&service| measures.set_of[service as usize] = Some(position));
+        }
+        measures
+    }
+
+    fn add_measures_of(&mut self, position: usize, scenario: &Scenario, system: &System) {
+        let set = &self.sets[position];
+        let reported = [LossKind::AllData, set.beyond_rpo()];
+        let mut demands: Vec<(LossKind, f64)> = Vec::new();
+        if set.services.iter().any(|&service| system.corruptions.iter().any(|own| own.services.contains(&service))) {
+            demands.extend(reported.map(|kind| (kind, f64::INFINITY)));
+        }
+        for (_, limit) in scenario.loss_limits().filter(|(_, limit)| set.is_covered_by(limit.of, system)) {
+            demands.push((set.limited_by(limit), YEAR / limit.mean_time.0));
+        }
+        for (kind, price) in set.prices() {
+            let negligible =
+                Inventory::new(scenario, system).cost.map_or(0.0, |cost| NEGLIGIBLE_COST * cost.infrastructure);
+            demands.push((kind, if negligible > 0.0 { negligible / price } else { f64::INFINITY }));
+        }
+
+        for kind in reported {
+            self.entry(position, kind);
+            kind.precursor().into_iter().for_each(|precursor| _ = self.entry(position, precursor));
+        }
+        for (kind, sufficient_bound) in demands {
+            let measure = self.entry(position, kind);
+            measure.is_demanded = true;
+            measure.sufficient_bound = measure.sufficient_bound.min(sufficient_bound);
+            for planned in std::iter::once(kind).chain(kind.precursor()) {
+                let measure = self.entry(position, planned);
+                measure.is_planned = measure.is_possible;
+            }
+        }
+    }
+
+    /// Finds or adds a measure of the last data set.
+    fn entry(&mut self, set: usize, kind: LossKind) -> &mut LossMeasure {
+        let known = self.all.iter().rev().take_while(|own| own.set == set).position(|own| own.kind == kind);
+        if known.is_none() {
+            let is_possible = self.sets[set].is_exposed || kind.counts_writes() && self.sets[set].is_replicated;
+            let sufficient_bound = f64::INFINITY;
+            self.all.push(LossMeasure {
+                set,
+                kind,
+                is_possible,
+                is_demanded: false,
+                is_planned: false,
+                sufficient_bound,
+            });
+        }
+        let position = self.all.len() - 1 - known.unwrap_or(0);
+        &mut self.all[position]
+    }
+
+    /// How many of `all` the sampling plan serves.
+    pub fn planned(&self) -> usize {
+        self.all.partition_point(|measure| measure.is_planned)
+    }
+
+    /// The position in `all` of a measure that a data set has.
+    pub fn position(&self, set: &DataSet, kind: LossKind) -> usize {
+        let own = set.measures.iter().copied().find(|&position| self.all[position].kind == kind);
+        own.expect("`new` adds every measure that is reported, judged or priced")
+    }
+
+    pub(super) fn set_of(&self, service: Service) -> Option<usize> {
+        self.set_of.get(service as usize).copied().flatten()
+    }
+
+    pub(super) fn is_planned(&self, set: usize) -> bool {
+        self.sets[set].measures.iter().any(|&position| self.all[position].is_planned)
+    }
+}
+
+impl DataSet {
+    fn new(service: Service, scenario: &Scenario, system: &System) -> Self {
+        let services = system.with_members(service);
+        let components = components(&services, system);
+        let is_harmful = |component: &Component| {
+            system.corruption(*component).is_some()
+                || system.modes_of(*component).any(|part| system.mode_of(part).destroys)
+        };
+        let mut set = Self {
+            service,
+            is_exposed: components.iter().any(is_harmful),
+            is_replicated: services.iter().any(|&own| system.replicates(own)),
+            services,
+            components,
+            rpo: None,
+            cost: None,
+            measures: Vec::new(),
+        };
+
+        let rpos = scenario.objectives.values().filter_map(|objective| match objective {
+            Objective::Rpo(rpo) if set.is_covered_by(rpo.of.as_deref(), system) => Some(rpo.at_most.0),
+            _ => None,
+        });
+        set.rpo = rpos.reduce(f64::max);
+        // The members of a replicated service hold the same data, so their prices do not add up.
+        let costs = scenario
+            .services
+            .iter()
+            .filter_map(|(name, own)| own.data_loss_cost.as_ref().filter(|_| set.is_covered_by(Some(name), system)));
+        set.cost = costs.max_by(|a, b| a.total.amount.total_cmp(&b.total.amount)).cloned();
+        set
+    }
+
+    /// Whether the `of` of an objective means it: one of its services, or a service that it is a member of.
+    pub fn is_covered_by(&self, of: Option<&str>, system: &System) -> bool {
+        let Some(name) = of else { return true };
+        let mut named = (0..).zip(&system.services).filter(|(_, spec)| spec.name == name || spec.base == name);
+        named.any(|(own, _)| self.services.contains(&own) || system.with_members(own).contains(&self.service))
+    }
+
+    pub fn beyond_rpo(&self) -> LossKind {
+        LossKind::Writes { beyond: self.rpo.unwrap_or(0.0) }
+    }
+
+    pub fn limited_by(&self, limit: LossLimit) -> LossKind {
+        match limit.lost {
+            Lost::AllData => LossKind::AllData,
+            Lost::Writes { beyond: Some(span) } => LossKind::Writes { beyond: span.0 },
+            Lost::Writes { beyond: None } => self.beyond_rpo(),
+        }
+    }
+
+    /// Each kind of loss that has a price, with that of one unit of its count.
+    pub(super) fn prices(&self) -> Vec<(LossKind, f64)> {
+        let kinds = [LossKind::AllData, LossKind::ANY_WRITES, LossKind::WrittenYears];
+        let amounts = self.cost.iter().flat_map(DataLossCost::amounts);
+        kinds.into_iter().zip(amounts).filter(|(_, amount)| *amount > 0.0).collect()
+    }
+}
+
+/// The instances of some services and their hosts, the places of those and of their backups, the links between these,
+/// and their corruptions. They are sorted.
+fn components(services: &[Service], system: &System) -> Vec<Component> {
+    let mut components = Vec::new();
+    let mut places = BTreeSet::new();
+    for service in services.iter().flat_map(|&own| system.pools_below(own).into_iter().chain([own])) {
+        let spec = &system.services[service as usize];
+        components.extend((spec.instances.start..spec.copies.end).map(Component::Instance));
+        places.extend(spec.spots.clone().map(|spot| system.spots[spot as usize].place));
+        places.extend(spec.data.iter().flat_map(|data| &data.sources).map(|source| source.place));
+    }
+    let sites: BTreeSet<_> = places.iter().map(|&place| system.places[place as usize].site).collect_tree();
+    places.extend(sites.iter().filter_map(|&site| system.sites.get(site as usize)));
+    components.extend(places.into_iter().map(Component::Place));
+
+    let links = (0..).zip(&system.links).filter(|(_, link)| link.ends.iter().all(|end| sites.contains(end)));
+    components.extend(links.map(|(link, _)| Component::Link(link)));
+    let corruptions = system.corruptions.iter().filter(|own| own.services.iter().any(|hit| services.contains(hit)));
+    components.extend(corruptions.map(|own| system.parts[own.part as usize].what));
+    components.shared_sort();
+    components.dedup();
+    components
+}

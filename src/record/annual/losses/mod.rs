@@ -1,0 +1,13 @@
+//! The annual risk of data loss: what is counted, how a trial is observed, the estimates, and their report.
+//!
+//! Losses are booked with the same weights as downtime. Their tallies follow those of the user groups.
+
+mod estimate;
+mod measure;
+mod report;
+mod tracker;
+
+pub(crate) use estimate::LossEstimate;
+pub(crate) use measure::{LossKind, LossMeasure, LossMeasures};
+pub(crate) use report::add_risks;
+pub(super) use tracker::{DataLosses, Tracker};

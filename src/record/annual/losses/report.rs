@@ -1,0 +1,56 @@
+//! Turns the estimates of data loss into the risks and the cost of a report.
+
+use super::estimate::LossEstimate;
+use super::measure::{DataSet, LossKind, LossMeasures};
+use crate::results::{DataRisk, Evidence, Inventory, LostData, Report, RiskCause};
+use crate::sim::system::System;
+
+/// The most causes reported for one risk.
+const CAUSES: usize = 10;
+
+/// `estimates` are by measure. The report must have its cost of downtime.
+pub(crate) fn add_risks(estimates: &[LossEstimate], measures: &LossMeasures, system: &System, report: &mut Report) {
+    assert_eq!(estimates.len(), measures.all.len(), "each measure has its estimate");
+    let inventory = report.inventory.as_mut().expect("the report of a study starts with its inventory");
+    let mut risks = Vec::new();
+    for set in &measures.sets {
+        add_cost(set, estimates, measures, inventory);
+        for kind in [LossKind::AllData, set.beyond_rpo()] {
+            let position = measures.position(set, kind);
+            let is_demanded = measures.all[position].is_demanded;
+            risks.push(risk(set, kind.lost(), is_demanded, &estimates[position], system));
+        }
+    }
+    report.extension_mut().expect("the inventory carries it").data_risks = risks;
+}
+
+fn risk(set: &DataSet, lost: LostData, is_demanded: bool, estimate: &LossEstimate, system: &System) -> DataRisk {
+    let per_year = estimate.per_year();
+    let interval = estimate.interval();
+    let beyond = set.rpo.filter(|_| lost == LostData::Writes);
+    let causes = estimate.causes.ranked(system).into_iter().take(CAUSES).map(|(cut_set, count)| RiskCause {
+        because: cut_set.to_string(),
+        per_year: per_year * count / estimate.count(),
+        cut_set,
+    });
+    DataRisk {
+        service: system.services[set.service as usize].name.clone(),
+        lost,
+        beyond,
+        per_year,
+        interval,
+        inputs: None,
+        evidence: Evidence::of(per_year, interval),
+        headline: is_demanded || set.is_exposed || beyond.is_some() && per_year > 0.0,
+        causes: causes.collect(),
+    }
+}
+
+fn add_cost(set: &DataSet, estimates: &[LossEstimate], measures: &LossMeasures, inventory: &mut Inventory) {
+    for (kind, price) in set.prices() {
+        let estimate = &estimates[measures.position(set, kind)];
+        let (low, high) = estimate.interval();
+        let batches: Vec<f64> = estimate.batch_means().iter().map(|mean| price * mean).collect();
+        inventory.add_data_loss(price * estimate.per_year(), (price * low, price * high), &batches);
+    }
+}

@@ -1,0 +1,39 @@
+//! Judges limits on the frequency of data loss by the annual estimate.
+
+use super::{Aim, Goal};
+use crate::record::annual::{LossEstimate, LossMeasures};
+use crate::results::note::Note;
+use crate::results::{FigureId, Held, Scope, Verdict};
+use crate::sim::system::System;
+
+impl Goal<'_> {
+    /// The objective is met if the intervals of all its services are within the limit. `estimates` are by measure.
+    /// Returns the note that the verdict is to get.
+    pub(crate) fn judge_losses(
+        &self,
+        verdict: &mut Verdict,
+        estimates: &[LossEstimate],
+        measures: &LossMeasures,
+        system: &System,
+    ) -> Option<Note> {
+        let Aim::LossFrequency(limit) = self.objective else { return None };
+        let mut covered = Vec::new();
+        for set in measures.sets.iter().filter(|set| set.is_covered_by(limit.of, system)) {
+            let position = measures.position(set, set.limited_by(limit));
+            covered.extend(measures.all[position].is_possible.then_some((set.service, &estimates[position])));
+        }
+        let worst = covered.iter().max_by(|(_, a), (_, b)| a.per_year().total_cmp(&b.per_year()));
+        let Some(&(service, worst)) = worst else { return Some(Note::NoRandomLoss) };
+
+        let intervals = covered.iter().map(|(_, estimate)| estimate.interval());
+        let interval = intervals.fold((0.0, 0.0), |(low, high), own| (own.0.max(low), own.1.max(high)));
+        let when = Scope::Year.as_str().to_owned();
+        let of = Some(system.services[service as usize].name.clone());
+        verdict.value = worst.per_year();
+        verdict.interval = Some(interval);
+        verdict.when = Some(when.clone());
+        verdict.verdict = Held::of_interval(interval, verdict.limit);
+        verdict.figure = Some(FigureId { design: None, when, of, measure: self.limited_measure() });
+        None
+    }
+}

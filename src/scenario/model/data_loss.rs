@@ -1,0 +1,101 @@
+//! The annual risk of data loss: random corruption, limits on the frequency of losses, and their prices.
+
+use super::names::AnyName;
+use crate::scenario::value::{FailureRate, Law, Money, Price, Span};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Corruption of a service's data at random times, as by ransomware or a bad migration. Replication spreads it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-positive" = ["mtbf"]))]
+pub(crate) struct Corruption {
+    /// Mean time between corruptions of the whole service. A plain time is the mean of an exponential distribution.
+    pub mtbf: Law,
+    /// The time to detect it; by default, `restore.noticed_after`.
+    pub noticed_after: Option<Law>,
+}
+
+/// What it costs to lose data of a service.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-bare" = "total"))]
+pub(crate) struct DataLossCost {
+    /// The cost of losing all data.
+    pub total: Money,
+    /// The cost of any loss of acknowledged writes, whatever its size.
+    pub event: Option<Money>,
+    /// The cost of each hour, or other period, of writes that a partial loss takes.
+    pub writes: Option<Price>,
+}
+
+/// A limit on how often all data of a service is lost.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-bare" = "at_most"))]
+pub(crate) struct TotalLoss {
+    /// The highest acceptable frequency for any one service.
+    pub at_most: FailureRate,
+    /// A service; by default, all that hold data.
+    pub of: Option<AnyName>,
+}
+
+/// A limit on how often acknowledged writes are lost.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-bare" = "at_most"))]
+pub(crate) struct WriteLoss {
+    /// The highest acceptable frequency for any one service.
+    pub at_most: FailureRate,
+    /// Only losses of more than this period of writes count; by default, of more than the service's longest RPO, or 0.
+    pub beyond: Option<Span>,
+    /// A service; by default, all that hold data.
+    pub of: Option<AnyName>,
+}
+
+/// Either kind of objective.
+#[derive(Clone, Copy)]
+pub(crate) struct LossLimit<'s> {
+    pub lost: Lost,
+    /// The least mean time between losses.
+    pub mean_time: Span,
+    pub of: Option<&'s str>,
+}
+
+/// The losses that an objective counts.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Lost {
+    AllData,
+    Writes { beyond: Option<Span> },
+}
+
+impl DataLossCost {
+    pub fn currencies(&self) -> impl Iterator<Item = &String> {
+        let amounts = std::iter::once(&self.total).chain(&self.event).map(|money| &money.currency);
+        amounts.chain(self.writes.iter().map(|price| &price.currency))
+    }
+
+    /// `total`, `event`, and `writes` for a year of them. What is not stated is free.
+    pub fn amounts(&self) -> [f64; 3] {
+        let event = self.event.as_ref().map_or(0.0, |money| money.amount);
+        [self.total.amount, event, self.writes.as_ref().map_or(0.0, |price| price.per_year)]
+    }
+}
+
+impl TotalLoss {
+    pub(super) fn limit(&self) -> LossLimit<'_> {
+        LossLimit { lost: Lost::AllData, mean_time: self.at_most.0, of: self.of.as_deref() }
+    }
+}
+
+impl WriteLoss {
+    pub(super) fn limit(&self) -> LossLimit<'_> {
+        LossLimit { lost: Lost::Writes { beyond: self.beyond }, mean_time: self.at_most.0, of: self.of.as_deref() }
+    }
+}
+
+impl Lost {
+    /// The key of its objective.
+    pub fn key(self) -> &'static str {
+        match self {
+            Self::AllData => "total_loss",
+            Self::Writes { .. } => "write_loss",
+        }
+    }
+}

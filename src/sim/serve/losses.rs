@@ -1,0 +1,147 @@
+//! Whether the data of a service is at stake, and how many of its writes are gone for good.
+//!
+//! A replicated service has the data of the member that is its primary. The figures of a whole trial are in
+//! `storage/loss.rs`; these tell one loss from the next.
+
+use crate::scenario::model::Diverged;
+use crate::sim::Trial;
+use crate::sim::failover::PartitionView;
+use crate::sim::storage::DataStage;
+use crate::sim::system::{Service, Who};
+
+/// Fewer seconds of writes than this are rounding error.
+const ROUNDING: f64 = 1e-6;
+
+/// From the best to the worst. Times are on the trial's clock.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+pub(crate) enum DataState {
+    /// What the primaries lack now is lost for good.
+    Safe,
+    /// A partition has no primary or several, or a former one has writes that are yet to be merged.
+    Unsettled,
+    /// It waits for a restore, or for the end of one.
+    Damaged { since: f64 },
+    /// It is corrupt, which will be noticed at `found`.
+    Corrupt { since: f64, found: f64 },
+    /// No copy is left.
+    Gone { since: f64 },
+}
+
+impl DataState {
+    pub fn of(service: Service, trial: &Trial) -> Self {
+        let is_gone = || !may_be_restored(service, trial) && unrecoverable(service, trial).is_infinite();
+        match Self::without_gone(service, trial) {
+            Self::Damaged { since } if is_gone() => Self::Gone { since },
+            state => state,
+        }
+    }
+
+    fn without_gone(service: Service, trial: &Trial) -> Self {
+        let own = match trial.serve.data_stage(service) {
+            DataStage::Good if partitions(service, trial).all(is_settled) => Self::Safe,
+            DataStage::Good => Self::Unsettled,
+            DataStage::Bad { since, found } => Self::Corrupt { since, found },
+            DataStage::Found { since, .. } | DataStage::Replaced { since, .. } => Self::Damaged { since },
+        };
+        // Without a primary, the data of any member may be needed.
+        let needed =
+            members(service, trial).filter(|&member| own != Self::Safe || holds_data_of(service, member, trial));
+        needed
+            .map(|member| Self::without_gone(member, trial))
+            .fold(own, |worst, next| if next > worst { next } else { worst })
+    }
+}
+
+/// The writes of a service that are known to be lost, as of the last time that it was safe.
+#[derive(Clone, Default)]
+pub(crate) struct WriteAccount {
+    /// In seconds, by partition: those of the service, and then those of each member.
+    lost: Vec<f64>,
+    /// A sum that changes whenever writes go missing, and is far cheaper to get than they are.
+    checksum: f64,
+}
+
+impl WriteAccount {
+    /// The seconds of writes that a safe service has lost since the last call, in its worst partition.
+    /// `was_at_stake` says whether it has been in another state since.
+    pub fn rise(&mut self, service: Service, was_at_stake: bool, trial: &Trial) -> f64 {
+        let checksum = checksum(service, trial);
+        // A destroyed primary takes the record of what its successor lacks along.
+        let may_have_risen = checksum != self.checksum || was_at_stake && trial.serve.has_destruction();
+        self.checksum = checksum;
+        if may_have_risen { self.update(service, &mut 0, trial) } else { 0.0 }
+    }
+
+    /// `rise` for a service in any state. Damaged data counts from the newest surviving copy.
+    pub fn rise_as_things_stand(&mut self, service: Service, trial: &Trial) -> f64 {
+        match DataState::of(service, trial) {
+            DataState::Safe => self.rise(service, true, trial),
+            DataState::Unsettled => 0.0,
+            _ => (unrecoverable(service, trial) - self.lost.iter().copied().fold(0.0, f64::max)).max(0.0),
+        }
+    }
+
+    /// `next` is the position in `lost` of the service's first partition.
+    fn update(&mut self, service: Service, next: &mut usize, trial: &Trial) -> f64 {
+        let restored = trial.serve.lost_in_restores(service);
+        let is_single = trial.system.partitions_of(service).is_empty();
+        let totals = partitions(service, trial).map(|view| Some(restored + view.log().lost(view.primary()?)));
+        let mut own = 0.0_f64;
+        for total in totals.chain(is_single.then_some(Some(restored))) {
+            self.lost.resize(self.lost.len().max(*next + 1), 0.0);
+            if let Some(total) = total {
+                own = own.max(total - std::mem::replace(&mut self.lost[*next], total));
+            }
+            *next += 1;
+        }
+
+        // What a standby has lost is noted, so that it does not count once that becomes the primary.
+        let mut of_members = 0.0_f64;
+        for member in members(service, trial) {
+            let rise = self.update(member, next, trial);
+            if holds_data_of(service, member, trial) {
+                of_members = of_members.max(rise);
+            }
+        }
+        own + of_members
+    }
+}
+
+fn partitions<'a>(service: Service, trial: &'a Trial) -> impl Iterator<Item = PartitionView<'a>> {
+    trial.system.partitions_of(service).map(|group| trial.serve.partition(group))
+}
+
+fn members<'a>(service: Service, trial: &'a Trial) -> impl Iterator<Item = Service> + 'a {
+    trial.system.services[service as usize].members.iter().copied()
+}
+
+fn is_settled(view: PartitionView) -> bool {
+    let Some(primary) = view.primary().filter(|_| view.primaries().len() == 1) else { return false };
+    let has_own_writes = |node| view.has_data(node) && view.log().lacks(primary, node) > ROUNDING;
+    view.spec.rules.diverged != Diverged::Merged || !view.stores().iter().any(has_own_writes)
+}
+
+/// Whether a member holds the current data of its owner, or of a part of that.
+fn holds_data_of(owner: Service, member: Service, trial: &Trial) -> bool {
+    let system = trial.system;
+    let is_primary = |group| {
+        trial.serve.partition(group).primary().is_some_and(|node| system.node(group, node) == Who::Service(member))
+    };
+    !system.replicates(owner) || system.partitions_of(owner).any(is_primary)
+}
+
+/// Whether the service or a member has a restore within reach, or corruption that nobody has noticed yet.
+fn may_be_restored(service: Service, trial: &Trial) -> bool {
+    !matches!(trial.serve.data_stage(service), DataStage::Good | DataStage::Found { able: false, .. })
+        || members(service, trial).any(|member| may_be_restored(member, trial))
+}
+
+fn unrecoverable(service: Service, trial: &Trial) -> f64 {
+    trial.serve.unrecoverable(service, &trial.at, trial.system, &trial.health)
+}
+
+fn checksum(service: Service, trial: &Trial) -> f64 {
+    let own: f64 = partitions(service, trial).map(|view| view.missing_writes() + view.split_brain()).sum();
+    let of_members: f64 = members(service, trial).map(|member| checksum(member, trial)).sum();
+    own + trial.serve.lost_in_restores(service) + of_members
+}

@@ -1,0 +1,133 @@
+//! The annual risk of data loss.
+
+use super::block::{Block, Detail};
+use super::table::{Cell, Ink, Table, WIDTH};
+use crate::ordering::SharedSort;
+use crate::results::amount::{percent, time};
+use crate::results::data_risk::{PER_YEAR, estimate_text, how_often, range_text};
+use crate::results::{DataRisk, Evidence, LostData, Metric, Report, Row, Scope};
+
+/// Risks on the first screen.
+pub(super) const ROWS: usize = 4;
+
+/// The first `rows` of the headline risks: losses of all data, and then of writes, the most frequent first.
+pub(super) fn print(report: &Report, rows: usize, color: bool) -> String {
+    let mut risks = headlines(report);
+    let hidden = risks.split_off(rows.min(risks.len()));
+    let Some(mut table) = frequencies(&risks) else { return String::new() };
+    table.more(hidden.len(), "see --full");
+    format!("\n{}", table.print(WIDTH, color))
+}
+
+/// The greatest headline risk, for a summary: `Data loss: orders loses all data once in 80 years`.
+pub(super) fn sentence(report: &Report) -> Option<String> {
+    let risk = headlines(report).into_iter().find(|risk| risk.per_year > 0.0)?;
+    let frequency = estimate_text(risk.per_year, Some(risk.interval));
+    Some(format!("Data loss: {} loses {} {frequency}", risk.service, extent(risk)))
+}
+
+/// Every risk of every service, and their causes.
+pub(super) fn blocks(report: &Report, detail: Detail) -> Vec<Block> {
+    let risks: Vec<&DataRisk> = report.data_risks().iter().collect();
+    let Some(table) = frequencies(&risks) else { return Vec::new() };
+    let mut blocks = vec![Block::Table(detail.shorten(table))];
+    blocks.extend(causes(&risks).map(|table| Block::Table(detail.shorten(table))));
+    blocks.push(Block::Paragraph(Ink::Faint, legend(&risks)));
+    blocks
+}
+
+/// For CSV: each risk and each of its causes, with the name that replaces the row's metric.
+pub(super) fn rows(risks: &[DataRisk]) -> Vec<(&'static str, Row)> {
+    let mut rows = Vec::new();
+    for risk in risks {
+        let metric = match risk.lost {
+            LostData::AllData => "total_losses_per_year",
+            LostData::Writes => "write_losses_per_year",
+        };
+        let row = |value| Row::new(Scope::Year.as_str(), &risk.service, Metric::DataLost, value, PER_YEAR);
+        rows.push((metric, Row { interval: Some(risk.interval), inputs: risk.inputs, ..row(risk.per_year) }));
+        for cause in &risk.causes {
+            rows.push((metric, Row { because: Some(cause.because.clone()), ..row(cause.per_year) }));
+        }
+    }
+    rows
+}
+
+fn headlines(report: &Report) -> Vec<&DataRisk> {
+    let mut risks: Vec<&DataRisk> = report.data_risks().iter().filter(|risk| risk.headline).collect();
+    risks.shared_sort_by(|a, b| a.lost.cmp(&b.lost).then(b.per_year.total_cmp(&a.per_year)));
+    risks
+}
+
+/// None without risks.
+fn frequencies(risks: &[&DataRisk]) -> Option<Table> {
+    let mut table = Table::text(&["DATA LOSS", "how often", "95% CI", "top cause"]).keeping(1);
+    for risk in risks {
+        let is_observed = risk.per_year > 0.0;
+        let interval = match risk.inputs {
+            Some(inputs) => format!("{} (input range)", range_text(risk.per_year, inputs)),
+            None if is_observed => range_text(risk.per_year, risk.interval),
+            None if risk.evidence == Evidence::NotObserved => "none observed".into(),
+            None => String::new(),
+        };
+        let ink =
+            if matches!(risk.evidence, Evidence::Rough | Evidence::NotObserved) { Ink::Doubtful } else { Ink::Plain };
+        table.row(vec![
+            name(risk).into(),
+            Cell::new(estimate_text(risk.per_year, Some(risk.interval)), ink),
+            interval.into(),
+            top_cause(risk).unwrap_or_default().into(),
+        ]);
+    }
+    (!risks.is_empty()).then_some(table)
+}
+
+/// With its share, unless that is all of it.
+fn top_cause(risk: &DataRisk) -> Option<String> {
+    let top = risk.causes.first()?;
+    let share = top.per_year / risk.per_year;
+    let label = top.cut_set.label();
+    Some(if share < 0.995 { format!("{label} ({})", percent(share)) } else { label })
+}
+
+/// None unless some risk has several causes.
+fn causes(risks: &[&DataRisk]) -> Option<Table> {
+    let mut table = Table::text(&["CAUSES OF DATA LOSS", "cause", "how often", "share"]);
+    for risk in risks {
+        for cause in &risk.causes {
+            let share = percent(cause.per_year / risk.per_year);
+            table.row(vec![
+                name(risk).into(),
+                cause.cut_set.label().into(),
+                how_often(cause.per_year, 2).into(),
+                share.into(),
+            ]);
+        }
+    }
+    risks.iter().any(|risk| risk.causes.len() > 1).then_some(table)
+}
+
+fn legend(risks: &[&DataRisk]) -> String {
+    let mut text = String::from("Frequencies are for a service that still has its data.");
+    let has = |evidence| risks.iter().any(|risk| risk.evidence == evidence);
+    if has(Evidence::Rough) || has(Evidence::NotObserved) {
+        text += " A rough figure or a bound needs more trials; a `total_loss` or `write_loss` objective asks for them.";
+    }
+    if has(Evidence::NotModeled) {
+        text += " Not modeled: no random failure of the scenario can cause the loss; see `destroys` and `corruptions`.";
+    }
+    text
+}
+
+fn name(risk: &DataRisk) -> String {
+    format!("  {}, {}", risk.service, extent(risk))
+}
+
+/// `all data`, `over 15 min of writes` or `any writes`.
+fn extent(risk: &DataRisk) -> String {
+    match (risk.lost, risk.beyond) {
+        (LostData::AllData, _) => "all data".into(),
+        (LostData::Writes, Some(rpo)) if rpo > 0.0 => format!("over {} of writes", time(rpo)),
+        (LostData::Writes, _) => "any writes".into(),
+    }
+}
