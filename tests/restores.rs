@@ -49,12 +49,13 @@ fn failed_restores_match_their_closed_forms_in_the_annual_estimate() {
     let disk = "services.db.failures={disk: {mtbf: 5 years, mttr: 2 h, destroys: true}}";
     // The number of attempts is geometric.
     let repeated = rate * (2.0 + 10.0 / 0.8) * HOUR / YEAR;
-    // With one backup kept, a failure ends the service, on average in the middle of the ten years.
-    let fatal = rate * (12.0 * HOUR / YEAR + 0.001 * 5.0);
-    for (backup, exact) in [("{success: 80%}", repeated), ("{success: 99.9%, keep: 1 day}", fatal)] {
+    // With two backups kept, two failures end the service, on average in the middle of the ten years. With one, so
+    // would a second destruction before the next backup.
+    let fatal = rate * ((2.0 + 10.0 * 1.03) * HOUR / YEAR + 0.03 * 0.03 * 5.0);
+    for (backup, exact) in [("{success: 80%}", repeated), ("{success: 97%, keep: 2 days}", fatal)] {
         let setting = format!("services.db.backups.nightly={backup}");
-        let mut design = support::read(BACKED_UP, &[disk, &setting, "study.year.sampling=plain"]).designs.remove(0);
-        design.scenario.study.year.trials = Some(400);
+        let mut design = support::read(BACKED_UP, &[disk, &setting]).designs.remove(0);
+        design.scenario.study.year.trials = Some(2_000);
         let report = run(&design, &Asked { trials: Some(0), ..Asked::default() });
         let (low, high) = Scorecard::of(&report).unavailability.and_then(|row| row.interval).expect("an estimate");
         assert!((low..=high).contains(&exact) && high - low < 0.3 * exact, "{backup}: {low} to {high}, not {exact}");
@@ -96,4 +97,24 @@ fn the_storage_of_a_guest_is_a_key_assumption_unless_it_is_stated() {
         let assumption = design.assumed.iter().find(|own| own.path == "services.db.placement.within" && own.decides);
         assert_eq!(assumption.and_then(|own| own.source.split(',').next()), expected, "{setting}");
     }
+}
+
+/// The link carries twice the write rate, so 9 h after a cut of 10 h, the standby lacks 1 h of writes.
+#[test]
+fn a_member_keeps_what_it_has_received_of_a_catch_up() {
+    let text = "
+        hadr: 1
+        places: [a, b]
+        links: {wan: {between: [a, b], bandwidth: 100 Mbit/s}}
+        services:
+          east: {in: a, stateful: true}
+          west: {in: b, stateful: true}
+          db:
+            members: [east, west]
+            failover: {decided_by: on-call, replication: {asynchronous: {lag: 0 s}}, write_rate: 50 Mbit/s}
+        users: {staff: {count: 10, enter: db}}
+        incidents: {late: [{at: 1 h, cut: wan, for: 10 h}, {at: 20 h, destroy: a}]}
+        objectives: {recent: {rpo: {at_most: 2 h, after: incident, of: db}}}";
+    let lost = support::run_mean_times(support::baseline(text)).objectives[0].value;
+    assert!((lost - HOUR).abs() < 60.0, "{lost}");
 }

@@ -1,11 +1,10 @@
 //! Failover groups: quorum, replication, split brain, and the shapes that a product profile covers.
 
 use super::Checker;
-use crate::ordering::CollectTree;
 use crate::phrase::{plural, quote};
 use crate::scenario::cluster::{self, ClusterShape};
 use crate::scenario::data;
-use crate::scenario::find::{find, site};
+use crate::scenario::find::{find, place_of, site};
 use crate::scenario::model::{Detect, Enough, Failover, OrNever, Replication, Service, Writers, by_size};
 use crate::scenario::value::{Law, Span};
 use crate::scenario::without_place;
@@ -178,8 +177,28 @@ fn votes(checker: &mut Checker<'_>, path: &str, service: &Service, failover: &Fa
 }
 
 /// The sites in which a service can have instances.
+/// The sites of a service's servers and copies. Its `members` hold those servers, if it has any.
 fn sites<'s>(checker: &Checker<'s>, name: &str) -> BTreeSet<&'s str> {
-    checker.locations[name].iter().filter_map(|spot| site(checker.scenario, spot)).collect_tree()
+    let scenario = checker.scenario;
+    let mut sites = BTreeSet::new();
+    // A cycle of members may not have been ruled out yet.
+    let mut visited = BTreeSet::new();
+    let mut pending = vec![name];
+    while let Some(name) = pending.pop() {
+        if !visited.insert(name) {
+            continue;
+        }
+        let service = &scenario.services[name];
+        if service.members.is_empty() {
+            sites.extend(checker.locations[name].iter().filter_map(|spot| site(scenario, spot)));
+            continue;
+        }
+        let here = service.in_each.keys().next().map(String::as_str);
+        pending.extend(service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()));
+        let copies = service.copies.iter().map(|(name, copy)| place_of(scenario, name, copy));
+        sites.extend(copies.filter_map(|place| site(scenario, place)));
+    }
+    sites
 }
 
 /// Rejects a heartbeat interval longer than its timeout. If the group spans sites, also warns of split brain: a primary
