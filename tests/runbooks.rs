@@ -1,6 +1,7 @@
-//! How often a runbook runs when several services trigger it, and how the timeline counts equal events.
+//! How often a runbook runs when several services trigger it, and what is reported of its steps.
 
-use crate::support::{read, run_mean_times};
+use crate::support::{assert_says, read, run_mean_times};
+use hadr::view;
 
 const PAIRS: &str = "
 hadr: 1
@@ -39,4 +40,21 @@ fn a_runbook_runs_once_for_each_place() {
 fn equal_events_are_not_partitions() {
     let orders = lines(&["runbooks.rescue.when.lost=[pool, store]"], "two", "fails over store");
     assert_eq!(orders, [(1140.0, "on-call fails over store, 2 times".into())]);
+}
+
+/// Users are served in site b meanwhile, so only the finding shows that the database never returns.
+#[test]
+fn an_aborted_failback_is_a_finding() {
+    let text = "
+        hadr: 1
+        places: [a, b]
+        services:
+          db: {in: [a, b], failover: {decided_by: on-call, replication: asynchronous}}
+        users: {staff: {count: 10, enter: db}}
+        runbooks:
+          home: {when: {back: db}, steps: [{fail_back: db}]}";
+    let screen = |settings: &[&str]| view::full(&run_mean_times(read(text, settings).designs.remove(0)), false);
+    assert!(!screen(&[]).contains("aborted"));
+    let aborted = screen(&["runbooks.home.steps=[{fail_back: db, success: 0%}]"]);
+    assert_says(&aborted, &["`home` is aborted: step 1 fails"]);
 }

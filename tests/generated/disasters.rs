@@ -16,6 +16,20 @@ pub fn scenario(seed: u64) -> String {
         .replacen("restore: {", &format!("restore: {{to: {vault}, "), 1)
 }
 
+/// The same with data that takes hours to copy, corruption at random times, and links that state an SLA.
+fn with_data(seed: u64) -> String {
+    let data = "data: {size: 2 TB, throughput: 1 TB/h, rebuild_throughput: 100 MB/s}";
+    let corruptions = "corruptions: {attack: {mtbf: 20 days, noticed_after: {exponential: 6 h}}}";
+    scenario(seed)
+        .replace("backups: {", &format!("{data}, {corruptions}, backups: {{"))
+        .replace(", latency: 20 ms", ", latency: 20 ms, bandwidth: 1 Gbit/s, sla: 99.5%")
+}
+
+#[test]
+fn large_data_and_random_corruption_keep_the_invariants() {
+    super::check_all(24, with_data, &super::check_system);
+}
+
 #[test]
 fn destruction_keeps_the_invariants_and_recovers_whatever_survives() {
     super::check_all(16, scenario, &super::check_system);
