@@ -133,3 +133,23 @@ fn a_replaced_copy_of_a_partition_takes_its_time() {
     assert!(loses("4 h 20 min"));
     assert!(!loses("4 h 40 min"));
 }
+
+/// A replica gets 10 TB, and each of two pieces is half of that.
+#[test]
+fn the_timeline_shows_when_a_server_is_rebuilt() {
+    let text = "
+        hadr: 1
+        services:
+          db:
+            instances: 2
+            data: {size: 10 TB, throughput: 1 TB/h}
+            failover: {witness: managed, replication: synchronous, partitions: 4}
+          disks: {instances: 3, pieces_needed: 2, data: {size: 10 TB, throughput: 1 TB/h}}
+        users: {staff: {count: 10, enter: db, needs: disks}}
+        incidents: {loss: [{destroy: db/2, for: 1 h}, {destroy: disks/2, for: 1 h}]}";
+    let report = run_mean_times(baseline(text));
+    let timeline = report.timelines.iter().find(|own| own.when == "loss").expect("an incident has a timeline");
+    let rebuilt = timeline.moments.iter().filter(|(_, text)| text.contains("is rebuilt"));
+    let rebuilt: Vec<_> = rebuilt.map(|(at, text)| ((at / HOUR).round(), text.split(' ').next())).collect();
+    assert_eq!(rebuilt, [(6.0, Some("disks/2")), (11.0, Some("db/2"))]);
+}

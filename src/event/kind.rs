@@ -153,6 +153,8 @@ pub(crate) enum EventKind {
     DataRestored {
         from: String,
     },
+    /// The subject is a server that was empty, and has received data that has a size.
+    DataRebuilt,
 
     // Operators.
     /// The subject now acts on an alert that came outside their `hours`, and has responded this much later.

@@ -95,6 +95,7 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         RestoreFailed { from } => format!("{it}: restore from {from} has failed"),
         RestoreMissed => format!("{it} has missed the restore, and has no usable data"),
         DataRestored { from } => format!("{it}: data restored from {from}"),
+        DataRebuilt => format!("{it} is rebuilt, and has all its data again"),
 
         WasOffDuty { delay } => format!("{it} was off duty, which added {}", Span(delay.round())),
         RunbookBegun { by } => format!("{by} begins {it}"),

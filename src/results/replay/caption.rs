@@ -85,6 +85,7 @@ impl TimelineEntry {
             RunbookBegun { .. } | Ordered { .. } | RepairBegun { .. } | MaintenanceBegun => EventClass::Operator,
             Repaired | RolledBack | Back | Restarted | Replaced | ReplacedElsewhere { .. } => EventClass::Recovery,
             Started | StartedOnHost { .. } | Promoted { .. } | DataRestored { .. } => EventClass::Recovery,
+            DataRebuilt => EventClass::Recovery,
             MaintenanceEnded | ServiceRestored | FullServiceRestored => EventClass::Recovery,
             _ => EventClass::Change,
         }

@@ -133,7 +133,7 @@ impl Cluster {
         primary: NodeId,
         node: NodeId,
         environment: &dyn Environment,
-        at: &Moment,
+        at: &mut Moment,
     ) {
         let view = self.view(id);
         if view.primary_of(node) != Some(primary)
@@ -143,12 +143,16 @@ impl Cluster {
             return;
         }
         let members = view.in_sync(primary).0.with(node);
+        let was_empty = !view.has_data(node);
         if let Replica::CatchingUp(progress) = view.member(node).replica {
             self.synchronize(id, node, primary, progress.is_reseed, environment, at);
         }
         self.partitions[id].members[node].replica = Replica::Current(primary);
         if self.spec.members.contains(node) {
             self.partitions[id].publish(primary, members, self.nodes.links(primary));
+        }
+        if was_empty && self.spec.size.is_some() && self.lacking(node).next().is_none() {
+            at.log_event(|| EventKind::DataRebuilt.of(self.spec.subjects[node].clone()));
         }
     }
 

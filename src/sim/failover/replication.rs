@@ -251,11 +251,18 @@ impl Cluster {
         if is_only_server || self.spec.volume(node).iter().any(|peer| self.view(id).has_data(peer)) {
             return None;
         }
-        let views = || self.partitions.ids().map(|id| self.view(id));
-        let lacking = views().filter(|view| view.stores().contains(node) && !view.has_data(node));
-        let lacking: u32 = lacking.map(|view| view.layout.weight).sum();
-        let all: u32 = views().map(|view| view.layout.weight).sum();
+        let weight = |id| self.view(id).layout.weight;
+        let lacking: u32 = self.lacking(node).map(weight).sum();
+        let all: u32 = self.partitions.ids().map(weight).sum();
         Some(size.rebuild_time(f64::from(lacking) / f64::from(all), environment.bandwidth(primary, node)))
+    }
+
+    /// The partitions that a node should store, and of which it has no data.
+    pub(super) fn lacking(&self, node: NodeId) -> impl Iterator<Item = PartitionId> {
+        self.partitions.ids().filter(move |&id| {
+            let view = self.view(id);
+            view.stores().contains(node) && !view.has_data(node)
+        })
     }
 
     /// Gives a replica the writes that a current one has.

@@ -3,6 +3,7 @@
 use super::restore::Plan;
 use super::sources::Origin;
 use super::{Shard, Storage, Store};
+use crate::event::EventKind;
 use crate::ordering::SharedSort;
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::data::SizeSpec;
@@ -80,6 +81,9 @@ impl Storage {
             });
             if due <= at.now {
                 complete.push(instance);
+                if size.is_some() {
+                    at.log_event(|| EventKind::DataRebuilt.of(store.system.instance_subject(instance)));
+                }
             } else {
                 data.rebuilds.insert(instance, due);
             }
