@@ -1,7 +1,7 @@
 //! Checks the manual against the program. `HADR_RENEW=1 cargo test --test main docs::` rewrites the output that it
 //! shows.
 //!
-//! In the README and the tutorial:
+//! In the README, the tutorial and the recipes:
 //! - a `yaml` block that starts with `# NAME` is that file, and one with `# NAME, continued` is appended to it;
 //! - the `hadr` lines of an `sh` block are run, and its `cp FILE .` lines copy from the repository;
 //! - a `console` block is one command and its output. With `...` lines it is an excerpt of whole paragraphs, each
@@ -23,6 +23,11 @@ fn the_readme_shows_real_output() {
 #[test]
 fn the_tutorial_shows_real_output() {
     follow("docs/tutorial.md");
+}
+
+#[test]
+fn the_recipes_show_real_output() {
+    follow("docs/recipes.md");
 }
 
 #[test]
