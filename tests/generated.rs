@@ -3,6 +3,7 @@
 //! `HADR_SYSTEMS=100000` sets the number of systems. `HADR_SYSTEM=7` runs the system of one seed and prints its
 //! scenario, and `HADR_SYSTEM=FILE` runs a file.
 
+mod callers;
 mod cycles;
 mod dependencies;
 mod disasters;
@@ -35,6 +36,11 @@ fn small_systems_keep_the_invariants_and_recover() {
 #[test]
 fn load_features_keep_the_invariants_in_combination() {
     check_all(DEFAULT_COUNT / 8, load_system, &check_system);
+}
+
+#[test]
+fn loads_by_caller_keep_the_invariants_in_combination() {
+    check_all(DEFAULT_COUNT / 40, |seed| load::with_factors(&mut Generator(mix(seed))), &check_system);
 }
 
 fn load_system(seed: u64) -> String {

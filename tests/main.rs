@@ -5,6 +5,7 @@
 mod admission;
 mod annual;
 mod answers;
+mod callers;
 mod cli;
 mod coverage;
 mod crash_loop;

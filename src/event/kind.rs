@@ -188,6 +188,10 @@ pub(crate) enum EventKind {
     },
 
     // Users.
+    /// An incident sets the demand of the subject to this multiple of the usual one.
+    DemandChanged {
+        factor: f64,
+    },
     Routed {
         routes: Vec<Route>,
     },

@@ -106,6 +106,8 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         RunbookAborted { step, fault } => format!("{it} is aborted: step {step} {fault}"),
         NoEffect { reason } => no_effect(reason, it),
 
+        DemandChanged { factor } if *factor == 1.0 => format!("demand of {it} returns to normal"),
+        DemandChanged { factor } => format!("demand of {it} changes to {} of normal", Share(*factor)),
         Routed { routes } => format!("traffic of {it} is routed to {}", destinations(routes)),
         UsersDown { users, unit } => format!("{it}: {} {unit} down", count(*users)),
         UsersDownOrDegraded { users, unit } => format!("{it}: {} {unit} down or degraded", count(*users)),

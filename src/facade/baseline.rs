@@ -85,7 +85,12 @@ impl Baseline {
             let name = name.clone();
             match other.incidents.get(&name) {
                 None => all.push(LeftOut::Incident { name }),
-                Some(same) if digest_of(same) != digest_of(events) => all.push(LeftOut::IncidentEvents { name }),
+                Some(same)
+                    if digest_of(same) != digest_of(events)
+                        || own.event_extensions(&name) != other.event_extensions(&name) =>
+                {
+                    all.push(LeftOut::IncidentEvents { name });
+                }
                 Some(_) => {}
             }
         }

@@ -140,7 +140,7 @@ pub struct TrialRecord {
 impl TrialRecord {
     pub fn new(system: &System, watched: &[Service]) -> Self {
         let group = |(spec, demand): (&KindIs, &UserGroupSpec)| UserGroupRecord {
-            at_peak: demand.profile.as_ref().map(|_| (demand.peak, Curve::default())),
+            at_peak: demand.varies.then(|| (demand.peak, Curve::default())),
             features: vec![FeatureRecord::default(); spec.features.len()],
             ..UserGroupRecord::default()
         };

@@ -1,9 +1,48 @@
 //! Values derived from the keys that describe load and capacity.
 
-use super::model::{Demand, Instances, Service};
+use super::model::extension::{EventExtension, NeedExtension};
+use super::model::{Demand, Instances, Need, Scenario, Service, without_place};
+use super::value::LoadRatio;
 use crate::ordering::SharedSort;
 
+impl Scenario {
+    /// The `load` of the dependency `name` of a service, if it states one.
+    pub(crate) fn load_of(&self, service: &str, name: &str) -> Option<LoadRatio> {
+        let mut ratio = self.services[service].needs[name].ratio()?;
+        if let Some(stated) = self.need_extension(service, name).and_then(|need| need.load.as_ref()) {
+            ratio.per.clone_from(&stated.per);
+        }
+        Some(ratio)
+    }
+
+    /// The `load_without` of the dependency `name` of a service.
+    pub(crate) fn loads_without(&self, service: &str, name: &str) -> impl Iterator<Item = (&String, &LoadRatio)> {
+        self.need_extension(service, name).into_iter().flat_map(|need| &need.load_without)
+    }
+
+    fn need_extension(&self, service: &str, name: &str) -> Option<&NeedExtension> {
+        self.extension().services.get(service)?.needs.get(name)
+    }
+
+    /// The newer keys of the events of an incident, in their order. Empty if it has none.
+    pub(crate) fn event_extensions(&self, incident: &str) -> &[EventExtension] {
+        self.extension().incidents.get(incident).map_or(&[], Vec::as_slice)
+    }
+}
+
+impl Need {
+    /// Its `load`, for a caller whose own load is its users.
+    pub(crate) fn ratio(&self) -> Option<LoadRatio> {
+        self.load.as_ref().map(LoadRatio::of)
+    }
+}
+
 impl Service {
+    /// The dependency that a key of `load_without` means: `cache` also stands for `cache@any`.
+    pub(crate) fn need_named(&self, name: &str) -> Option<(&String, &Need)> {
+        self.needs.get_key_value(name).or_else(|| self.needs.iter().find(|(own, _)| without_place(own) == name))
+    }
+
     /// The number of instances without autoscaling.
     pub(crate) fn initial_count(&self) -> usize {
         match self.instances {

@@ -3,6 +3,7 @@
 use super::case::Case;
 use super::script::{Action, destruction, usual_rebuilding, usual_repair};
 use crate::scenario::model::{Event, Scenario};
+use crate::sim::system::graph::DemandStep;
 use crate::sim::system::runbook::commands;
 use crate::sim::system::{Component, Place, System};
 use crate::sim::{ScriptAction, Timing};
@@ -11,9 +12,24 @@ use crate::sim::{ScriptAction, Timing};
 pub(super) fn cases(scenario: &Scenario, system: &System) -> Vec<Case> {
     let mut cases = Vec::new();
     for (name, events) in &scenario.incidents {
-        cases.push(Case::scripted(name.clone(), actions(events, scenario, system), system));
+        let mut all = actions(events, scenario, system);
+        all.extend(demand_steps(name, system));
+        cases.push(Case::scripted(name.clone(), all, system));
     }
     cases
+}
+
+fn demand_steps(incident: &str, system: &System) -> Vec<Action> {
+    let surges = &system.graph.surges;
+    let mut steps = Vec::new();
+    for surge in surges.ids().filter(|&surge| surges[surge].incident == incident) {
+        let period = &surges[surge].period;
+        steps.push(Action::new(period.start, ScriptAction::demand_step(DemandStep::Begin(surge))));
+        if period.end.is_finite() {
+            steps.push(Action::new(period.end, ScriptAction::demand_step(DemandStep::End(surge))));
+        }
+    }
+    steps
 }
 
 /// The actions of an incident, in the order of its events.

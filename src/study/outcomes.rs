@@ -152,7 +152,8 @@ fn trial_with_timeline(
         return None;
     }
 
-    let down: Vec<_> = timeline::down(case, &record, system).into_iter().map(|(_, from, to)| (from, to)).collect();
+    let outages = timeline::down(case, &record, system).into_iter().map(|(_, from, to)| (from, to));
+    let down: Vec<_> = outages.chain(timeline::surges(case, system)).collect();
     let mut load = summarize(&recorder, &case.loss, &down, system);
     mark_transients(&mut load, &record.transients, &record.peaks, system);
     load.unrepaired = timeline::unrepaired(case, trial);

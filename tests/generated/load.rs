@@ -5,6 +5,21 @@ use super::Generator;
 const SITES: [&str; 3] = ["east", "north", "west"];
 
 pub fn scenario(generator: &mut Generator) -> String {
+    with_needs(generator, &["[]", "api", "[api, db]", "cache@any", "{cache: {then: limited}, db: {}}"])
+}
+
+/// Each dependency of `web` has its own load, and an incident changes demand.
+pub fn with_factors(generator: &mut Generator) -> String {
+    let needs = [
+        "{api: {load: 50%}, db: {load: 20%}}",
+        "{cache: {then: limited}, db: {load: 10%, load_without: {cache: 150%}}}",
+        "{cache@any: {tolerate: 1 min}, api: {load: 0%, load_without: {cache: 100%}}, db: {}}",
+    ];
+    let surge = generator.pick(&["demand: 3x, for: 10 min", "demand: 50%, for: 1 h", "demand: 2x, for: 5 min, of: m"]);
+    with_needs(generator, &needs).replace("i0: [", &format!("i0: [{{at: 90 s, {surge}}}, "))
+}
+
+fn with_needs(generator: &mut Generator, needs: &[&str]) -> String {
     let retry = generator.pick(&["0 s", "{uniform: [5 s, 60 s]}", "{triangular: [0 s, 10 s, 60 s]}"]);
     let links = generator.pick(&["", "links: {east to west: {between: [east, west]}, spur: {between: [north, west]}}"]);
     let front = generator.pick(&[
@@ -18,7 +33,7 @@ pub fn scenario(generator: &mut Generator) -> String {
     if front.contains("spill_over") {
         web = web.replace(", health_check: none", "");
     }
-    let needs = generator.pick(&["[]", "api", "[api, db]", "cache@any", "{cache: {then: limited}, db: {}}"]);
+    let needs = generator.pick(needs);
     let api_needs = generator.pick(&["[]", "db", "cache", "[cache@any, db]"]);
     let hosted = generator.pick(&["", "", ", runs_on: host, failures: {crash: {}}"]);
     let failover = generator.pick(&[

@@ -68,8 +68,18 @@ impl<'a> Script<'a> {
             Cause::Mode(part) => self.fail_in_mode(*part, at),
             Cause::Disaster(site) => self.destroy(Component::Place(*site), Timing::Any, at),
             Cause::Maintenance(index) => self.actions.push((at, ScriptAction::Order(Command::Maintain(*index)))),
-            Cause::Incident(name) => self.scenario.incidents[name].iter().for_each(|event| self.add_event(event)),
+            Cause::Incident(name) => {
+                self.scenario.incidents[name].iter().for_each(|event| self.add_event(event));
+                self.add_demand_steps(name);
+            }
         }
+    }
+
+    /// The action that changes demand has no public form, so it is taken from the product's script of the incident.
+    fn add_demand_steps(&mut self, incident: &str) {
+        let cases = hadr::study::cases::incidents(self.scenario, self.system);
+        let script = cases.into_iter().filter(|case| case.loss.of == incident).flat_map(|case| case.script);
+        self.actions.extend(script.filter(|(_, action)| matches!(action, ScriptAction::Mend(Component::Release(_)))));
     }
 
     fn fail_in_mode(&mut self, part: Part, at: f64) {

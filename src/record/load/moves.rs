@@ -66,17 +66,22 @@ fn changes_by_group(
 ) -> BTreeMap<UserGroupId, BTreeMap<PoolId, f64>> {
     let mut changes: BTreeMap<UserGroupId, BTreeMap<PoolId, f64>> = BTreeMap::new();
     for (pool, samples) in recorder.changed_pools() {
-        let load_per_user = system.load(pool.0, 1.0);
         for (sign, time) in [(-1.0, start), (1.0, end)] {
             let (_, sample) = &samples[index_before(samples, time)];
             for &(group, load) in &sample.groups {
                 let grown = load * recorder.growth(group, [time, end], system);
                 let change = changes.entry(UserGroupId(group)).or_default().entry(pool).or_default();
-                *change += sign * grown / load_per_user;
+                *change += sign * grown / load_per_user(UserGroupId(group), pool, system);
             }
         }
     }
     changes
+}
+
+/// The usual load per user of a group. It is the same on the pools among which one dependency chooses.
+fn load_per_user(group: UserGroupId, pool: PoolId, system: &System) -> f64 {
+    let flows = system.graph.flows[system.graph.pools[pool].flows].iter().filter(|flow| flow.group == group);
+    system.load(pool.0, flows.map(|flow| flow.cost).reduce(f64::max).unwrap_or(1.0))
 }
 
 /// Matches the users that some pools have lost with those that others have gained.
@@ -137,7 +142,7 @@ impl Matcher<'_> {
             at: start,
             within: 0.0,
         });
-        record.amount += system.load(to.0, users);
+        record.amount += users * load_per_user(group, to, system);
         record.users.push(system.kinds[group.0 as usize].name.clone());
 
         let samples = &self.recorder.pools[&to];

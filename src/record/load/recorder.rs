@@ -24,8 +24,10 @@ pub(crate) struct Recorder {
     pub(super) pools: BTreeMap<PoolId, Vec<Sample>>,
     /// (time, reason) of each change in the most common wait reason; none while all users are served.
     pub(super) reasons: Vec<(f64, Option<WaitReason>)>,
-    /// (time, sizes) of each change in the active users of the groups with a demand profile.
+    /// (time, sizes) of each change in the active users of the groups whose demand varies.
     demand: Vec<(f64, Vec<f64>)>,
+    /// Whether the incident has changed demand.
+    pub(super) has_surge: bool,
     unserved: BTreeSet<Kind>,
     /// Roughly the memory that the samples take, with what a report makes of them.
     pub bytes: usize,
@@ -41,7 +43,7 @@ impl Recorder {
         self.pools.iter().filter(|(_, samples)| samples.len() > 1).map(|(&pool, samples)| (pool, &samples[..]))
     }
 
-    /// The sizes of the groups with a demand profile just before a time.
+    /// The sizes of the groups whose demand varies just before a time.
     pub(super) fn demand_at(&self, time: f64) -> &[f64] {
         &self.demand[self.demand.partition_point(|(from, _)| *from < time).max(1) - 1].1
     }
@@ -51,10 +53,13 @@ impl Recorder {
         self.demand.iter().skip(1).map(|(at, _)| *at)
     }
 
-    /// The steps of the total demand in each unit that has a profile.
+    /// The steps of the total demand in each unit in which it varies.
     pub(super) fn demand_by_unit(&self, system: &System) -> BTreeMap<String, Vec<(f64, f64)>> {
         let mut all = BTreeMap::new();
-        for (position, group) in system.graph.profiled.iter().enumerate() {
+        for (position, group) in system.graph.varying.iter().enumerate() {
+            if !self.has_surge && system.graph.groups[*group].profile.is_none() {
+                continue;
+            }
             let KindIs { unit, count, .. } = &system.kinds[group.0 as usize];
             let steps = all.entry(unit.clone()).or_insert_with(|| {
                 let peak: f64 = system.kinds.iter().filter(|own| own.unit == *unit).map(|own| own.count).sum();
@@ -78,7 +83,7 @@ impl Recorder {
     /// By which factor a group's demand changes between two times.
     pub(super) fn growth(&self, group: Kind, [from, to]: [f64; 2], system: &System) -> f64 {
         let floor = MIN_LEVEL * system.kinds[group as usize].count;
-        let position = system.graph.profiled.iter().position(|own| own.0 == group);
+        let position = system.graph.varying.iter().position(|own| own.0 == group);
         position.map_or(1.0, |own| self.demand_at(to)[own].max(floor) / self.demand_at(from)[own].max(floor))
     }
 
@@ -156,13 +161,14 @@ impl Observer for Recorder {
             let pool = PoolId(service);
             self.record(pool, self.now, snapshot(service, &self.exceptions(pool, trial), trial));
         }
-        let sizes = system.graph.profiled.iter().map(|group| trial.traffic.active_users(group.0, system)).collect();
+        let sizes = system.graph.varying.iter().map(|group| trial.traffic.active_users(group.0, system)).collect();
         if self.now <= 0.0 {
             self.demand.clear();
         }
         if self.demand.last().is_none_or(|(_, last)| *last != sizes) {
             self.demand.push((self.now.max(0.0), sizes));
         }
+        self.has_surge |= trial.traffic.has_surge();
         self.record_reason(trial);
     }
 }

@@ -12,7 +12,7 @@ use crate::sim::system::graph::PoolId;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// `down` has the start and end of each component's failure.
+/// `down` has the start and end of each component's failure, and of each scripted change of demand.
 pub(crate) fn summarize(recorder: &Recorder, failure: &Loss, down: &[(f64, f64)], system: &System) -> Redistribution {
     let periods = Periods::new(recorder, failure, down);
     let mut moves = Vec::new();
@@ -54,7 +54,7 @@ pub(crate) fn summarize(recorder: &Recorder, failure: &Loss, down: &[(f64, f64)]
 }
 
 /// Whether the failure changes the number or the load of these servers. A demand profile changes the load of unrelated
-/// pools too, so loads are compared only at the initial demand.
+/// pools too, so loads are compared only at the initial demand, unless the incident itself changes that.
 fn is_affected(servers: &Servers, recorder: &Recorder) -> bool {
     let before = servers.series[0];
     let initial_demand = recorder.demand_at(0.0);
@@ -62,8 +62,8 @@ fn is_affected(servers: &Servers, recorder: &Recorder) -> bool {
         if point.servers_up != before.servers_up {
             return true;
         }
-        let is_comparable =
-            recorder.demand_at(point.at) == initial_demand && recorder.demand_at(point.at + MARGIN) == initial_demand;
+        let is_initial = |at: f64| recorder.demand_at(at) == initial_demand;
+        let is_comparable = recorder.has_surge || is_initial(point.at) && is_initial(point.at + MARGIN);
         if is_comparable && (point.load - before.load).abs() > ROUNDING * point.load.max(before.load) {
             return true;
         }

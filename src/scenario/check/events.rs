@@ -5,12 +5,15 @@ use crate::ordering::CollectTree;
 use crate::phrase::{all, instead, plural, quote};
 use crate::scenario::find::{Unclear, each, find, ground, site};
 use crate::scenario::hosts::Hosting;
+use crate::scenario::model::extension::EventExtension;
 use crate::scenario::model::{Coverage, Event, InstanceName, Kind, Objective, Scenario, Service};
-use crate::scenario::without_place;
+use crate::scenario::value::Factor;
+use crate::scenario::{DEMAND_FACTORS, without_place};
 use std::collections::BTreeSet;
 
 pub fn check(checker: &mut Checker<'_>) {
-    for (name, events) in &checker.scenario.incidents {
+    let scenario = checker.scenario;
+    for (name, events) in &scenario.incidents {
         let path = format!("incidents.{name}");
         if events.is_empty() && !checker.is_broken(&path) {
             checker.error(
@@ -20,7 +23,9 @@ pub fn check(checker: &mut Checker<'_>) {
             );
         }
         for (at, event) in (1..).zip(events) {
-            check_event(checker, &format!("{path}.{at}"), event);
+            let extension = scenario.event_extensions(name).get(at - 1).cloned().unwrap_or_default();
+            check_event(checker, &format!("{path}.{at}"), event, extension.demand.is_some());
+            demand(checker, &format!("{path}.{at}"), &extension);
         }
     }
     for (name, objective) in &checker.scenario.objectives {
@@ -82,7 +87,7 @@ fn recovery_place(checker: &mut Checker<'_>, name: &str, service: &Service) {
     }
 }
 
-fn check_event(checker: &mut Checker<'_>, path: &str, event: &Event) {
+fn check_event(checker: &mut Checker<'_>, path: &str, event: &Event, changes_demand: bool) {
     for (word, names) in [("crash", &event.crash), ("kill", &event.kill), ("start", &event.orders.start)] {
         instances(checker, &format!("{path}.{word}"), names);
     }
@@ -98,8 +103,28 @@ fn check_event(checker: &mut Checker<'_>, path: &str, event: &Event) {
         }
     }
     let failures = event.crash.len() + event.kill.len() + event.outage.len() + event.destroy.len() + event.cut.len();
-    if failures == 0 && !checker.is_broken(path) {
-        checker.without_effect(path, "for", "only `crash`, `kill`, `outage`, `destroy` and `cut` have a duration");
+    if failures == 0 && !changes_demand && !checker.is_broken(path) {
+        let help = "only `crash`, `kill`, `outage`, `destroy`, `cut` and `demand` have a duration";
+        checker.without_effect(path, "for", help);
+    }
+}
+
+fn demand(checker: &mut Checker<'_>, path: &str, event: &EventExtension) {
+    let Some(Factor(factor)) = event.demand else {
+        if !checker.is_broken(path) {
+            checker.without_effect(path, "of", "it names the user groups whose `demand` changes");
+        }
+        return;
+    };
+    if !DEMAND_FACTORS.contains(&factor) {
+        checker.error(
+            &format!("{path}.demand"),
+            "demand changes more than a millionfold",
+            "choose a factor nearer to 1",
+        );
+    }
+    for (at, name) in (1..).zip(&event.of) {
+        checker.known(&format!("{path}.of.{at}"), name, "user", &checker.scenario.users);
     }
 }
 

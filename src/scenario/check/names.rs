@@ -5,7 +5,7 @@ use super::places;
 use crate::phrase::{all, quote};
 use crate::scenario::find::{Unclear, each, find, place_of, site};
 use crate::scenario::model::{Link, Map, Need, Scenario, Users};
-use crate::scenario::value::Load;
+use crate::scenario::value::LoadRatio;
 
 /// A dependency edge: the service or user group `by` uses the service `of`.
 pub struct Use<'s> {
@@ -15,7 +15,7 @@ pub struct Use<'s> {
     /// The places of the callers, of which one must have a route to `of`. Empty if they have no location.
     pub from: Vec<String>,
     pub of: &'s str,
-    pub load: Option<&'s Load>,
+    pub load: Option<LoadRatio>,
     /// Whether it is only a startup dependency.
     pub to_start: bool,
 }
@@ -84,8 +84,9 @@ fn link_between(scenario: &Scenario, name: &str) -> Option<String> {
 
 /// Checks the names in service definitions. Returns the edges to their members and dependencies.
 pub fn services<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
+    let scenario = checker.scenario;
     let mut uses = Vec::new();
-    for (name, service) in &checker.scenario.services {
+    for (name, service) in &scenario.services {
         let path = format!("services.{name}");
         for place in service.in_each.keys() {
             places::known(checker, &format!("{path}.in_each.{place}"), place);
@@ -103,7 +104,7 @@ pub fn services<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
             uses.extend(checker.uses(name, format!("{path}.{key}"), member, &here));
         }
         let spots = checker.locations[name.as_str()].clone();
-        uses.extend(needs(checker, name, &path, &service.needs, &spots));
+        uses.extend(needs(checker, name, &path, &service.needs, &spots, &|need| scenario.load_of(name, need)));
     }
     uses
 }
@@ -127,12 +128,14 @@ pub fn users<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
         }
         let spots = entries.iter().filter_map(|entry| checker.locations[entry.of].first().cloned());
         let spots: Vec<String> = spots.collect();
-        uses.extend(needs(checker, name, &path, &users.needs, &spots[..spots.len().min(1)]));
+        let first_spot = &spots[..spots.len().min(1)];
+        uses.extend(needs(checker, name, &path, &users.needs, first_spot, &|need| users.needs[need].ratio()));
         uses.extend(entries);
         // The dependencies of a feature are resolved from the places of the group's entry points.
         let has = |feature: &str| users.features.as_ref().is_none_or(|own| own.iter().any(|one| **one == *feature));
         for (feature, spec) in scenario.features.iter().filter(|(feature, _)| has(feature)) {
-            uses.extend(needs(checker, name, &format!("features.{feature}"), &spec.needs, &spots));
+            let path = format!("features.{feature}");
+            uses.extend(needs(checker, name, &path, &spec.needs, &spots, &|need| spec.needs[need].ratio()));
         }
     }
     // The loop above skips features that no group uses, but their unknown names are still errors.
@@ -154,6 +157,7 @@ fn needs<'s>(
     path: &str,
     needs: &'s Map<Need>,
     from: &[String],
+    load_of: &dyn Fn(&str) -> Option<LoadRatio>,
 ) -> Vec<Use<'s>> {
     let uses = |(name, need): (&'s String, &'s Need)| {
         let path = format!("{path}.needs.{name}");
@@ -162,7 +166,7 @@ fn needs<'s>(
             checker.warn(&path, message, "to depend on one instance, make it a service of its own");
         }
         let uses = checker.uses(by, path, name, from);
-        uses.into_iter().map(|one| Use { load: need.load.as_ref(), to_start: need.only.is_some(), ..one })
+        uses.into_iter().map(move |one| Use { load: load_of(name), to_start: need.only.is_some(), ..one })
     };
     needs.iter().flat_map(uses).collect()
 }

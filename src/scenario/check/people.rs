@@ -122,7 +122,13 @@ pub fn repointed_uses<'s>(checker: &mut Checker<'s>, services: &[Use<'s>]) -> Ve
         while let Some(from) = open.pop() {
             for to in moves.get(from).into_iter().flatten().filter(|to| seen.insert(to.of)) {
                 open.push(to.of);
-                repointed.push(Use { path: to.path.clone(), from: Vec::new(), of: to.of, ..*need });
+                repointed.push(Use {
+                    path: to.path.clone(),
+                    from: Vec::new(),
+                    of: to.of,
+                    load: need.load.clone(),
+                    ..*need
+                });
             }
         }
     }

@@ -138,7 +138,7 @@ fn without_effect(checker: &mut Checker<'_>, path: &str, service: &Service) {
         checker.error(&format!("{path}.needs.{need}.only"), "only user groups have sign-in dependencies", help);
     }
     for need in needed_only(Only::Start) {
-        for word in ["tolerate", "then", "load"] {
+        for word in ["tolerate", "then", "load", "load_without"] {
             checker.without_effect(
                 &format!("{path}.needs.{need}"),
                 word,

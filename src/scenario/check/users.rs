@@ -1,12 +1,9 @@
-//! Checks user groups: their size, their failover settings, and the units of demand and capacity.
+//! Checks user groups: their size, their growth and their failover settings.
 
 use super::Checker;
-use super::names::{Use, unit};
-use crate::phrase::{all, quote};
+use crate::phrase::quote;
 use crate::scenario::DEMAND_FACTORS;
 use crate::scenario::model::{Map, Need, Only, Via};
-use crate::scenario::value::Load;
-use std::collections::{BTreeMap, BTreeSet};
 
 pub fn check(checker: &mut Checker<'_>) {
     growth(checker);
@@ -41,7 +38,7 @@ pub fn check(checker: &mut Checker<'_>) {
 fn dependency_options(checker: &mut Checker<'_>, owner: &str, needs: &Map<Need>, signs_in: bool) {
     for (name, need) in needs {
         let path = format!("{owner}.needs.{name}");
-        for word in ["tolerate", "then"] {
+        for word in ["tolerate", "then", "load_without"] {
             checker.without_effect(&path, word, "set it on a dependency of a service");
         }
         let (word, help) = match need.only {
@@ -50,46 +47,6 @@ fn dependency_options(checker: &mut Checker<'_>, owner: &str, needs: &Map<Need>,
             _ => ("only", "only services have startup dependencies"),
         };
         checker.without_effect(&path, word, help);
-    }
-}
-
-/// The unit of the load on a dependency: that of its `load`, or else the caller's `own` unit.
-fn load_unit<'s>(need: &Use<'s>, own: &'s str) -> &'s str {
-    need.load.map_or(own, |load| &load.unit)
-}
-
-/// Propagates the unit of each group's demand along the dependencies, and reports capacities in another unit.
-pub fn units(checker: &mut Checker<'_>, services: &[Use<'_>], users: &[Use<'_>]) {
-    let scenario = checker.scenario;
-    let mut needs: BTreeMap<&str, Vec<&Use<'_>>> = BTreeMap::new();
-    services.iter().for_each(|need| needs.entry(need.by).or_default().push(need));
-    let mut loads: BTreeMap<&str, &Load> = BTreeMap::new();
-    for (need, load) in services.iter().chain(users).filter_map(|need| Some((need, need.load?))) {
-        if loads.insert(need.of, load).is_some_and(|other| other != load) {
-            let message = format!("{} is given a different load elsewhere", quote(need.of));
-            checker.error(&format!("{}.load", need.path), message, "write a service for each kind of load");
-        }
-    }
-    // Without an unreadable `rate` or `load`, the demand would seem to be in users.
-    let notes = checker.notes;
-    let is_read = |need: &Use<'_>| notes.broken.is_empty() || !notes.is_broken(&format!("{}.load", need.path));
-    needs.values_mut().for_each(|needs| needs.retain(|need| is_read(need)));
-    let entries = users.iter().filter(|entry| is_read(entry) && !notes.is_broken(&format!("users.{}.rate", entry.by)));
-    let mut next: Vec<(&str, &str)> =
-        entries.map(|entry| (entry.of, load_unit(entry, unit(&scenario.users[entry.by])))).collect();
-    let mut demand: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    while let Some((service, unit)) = next.pop() {
-        if demand.entry(service).or_default().insert(unit) {
-            next.extend(needs.get(service).into_iter().flatten().map(|need| (need.of, load_unit(need, unit))));
-        }
-    }
-    for (name, units) in demand {
-        let Some(capacity) = &scenario.services[name].capacity_each else { continue };
-        if units.iter().any(|unit| *unit != capacity.unit) {
-            let message = format!("the capacity is in {}, and the demand in {}", quote(&capacity.unit), all(units));
-            let key = scenario.services[name].capacity_key();
-            checker.error(&format!("services.{name}.{key}"), message, "use the same unit for both");
-        }
     }
 }
 

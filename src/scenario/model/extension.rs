@@ -6,8 +6,9 @@
 //! forms, defaults, messages, variants and JSON Schema like any others. `scenario/deserialize.rs` has an example.
 
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
+use super::names::AnyName;
 use crate::scenario::order::NameOrder;
-use crate::scenario::value::{Hours, Share};
+use crate::scenario::value::{Factor, Hours, LoadRatio, Share};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -18,6 +19,8 @@ pub(crate) struct ScenarioExtension {
     pub objectives: super::Map<ObjectiveExtension>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub services: super::Map<ServiceExtension>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub incidents: super::Map<Vec<EventExtension>>,
 }
 
 impl ScenarioExtension {
@@ -26,8 +29,10 @@ impl ScenarioExtension {
         self.objectives.retain(|_, objective| !objective.is_default());
         for service in self.services.values_mut() {
             service.backups.retain(|_, backup| *backup != BackupExtension::default());
+            service.needs.retain(|_, need| !need.is_default());
         }
         self.services.retain(|_, service| *service != ServiceExtension::default());
+        self.incidents.retain(|_, events| events.iter().any(|event| *event != EventExtension::default()));
         self
     }
 
@@ -41,6 +46,32 @@ impl ScenarioExtension {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ServiceExtension {
     pub backups: super::Map<BackupExtension>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub needs: super::Map<NeedExtension>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct NeedExtension {
+    /// `Need::load`, which has no field for the unit after `per`.
+    pub load: Option<LoadRatio>,
+    /// Replaces `load` while another dependency of the caller is down, such as a cache.
+    #[serde(default)]
+    pub load_without: super::Map<LoadRatio>,
+}
+
+impl NeedExtension {
+    fn is_default(&self) -> bool {
+        self.load_without.is_empty() && self.load.as_ref().is_none_or(|load| ["", "users"].contains(&&*load.per))
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct EventExtension {
+    /// Demand is multiplied by this factor.
+    pub demand: Option<Factor>,
+    /// The user groups whose `demand` changes; by default, all.
+    #[serde(default)]
+    pub of: Vec<AnyName>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

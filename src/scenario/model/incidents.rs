@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 
 /// One event of an incident.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("x-positive" = ["for"], "x-any-of" = ["crash", "kill", "outage", "destroy", "cut", "corrupt", "fail_over", "fail_back", "remove_witness", "repoint", "maintain", "release", "start"]))]
+#[schemars(extend("x-positive" = ["for"], "x-any-of" = ["crash", "kill", "outage", "destroy", "cut", "corrupt", "fail_over", "fail_back", "remove_witness", "repoint", "maintain", "release", "start", "demand"]))]
 pub struct Event {
     /// The time since the start, or a time of the week.
     pub at: Moment,
-    /// The duration of the failure; by default, until it is repaired.
+    /// The duration of the failure or of the change in demand; by default, until the repair.
     #[serde(rename = "for")]
     pub lasts: Option<Span>,
     /// A server fails and stops responding.

@@ -196,7 +196,7 @@ pub struct Need {
     pub tolerate: Span,
     /// With `limited`, the caller is degraded without it rather than down.
     pub then: Option<Then>,
-    /// The load per user, if its capacity is not counted in users.
+    /// The load that the caller puts on it: a share of its own, or an amount per request, job or user.
     pub load: Option<Load>,
 }
 

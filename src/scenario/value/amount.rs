@@ -88,7 +88,7 @@ fn noun(word: &str) -> Option<&str> {
     COUNTED.into_iter().find(is_meant).or_else(|| (is_word && !COUNTED.iter().any(is_typo)).then_some(word))
 }
 
-fn singular(noun: &str) -> &str {
+pub(super) fn singular(noun: &str) -> &str {
     noun.trim_end_matches('s')
 }
 
@@ -101,30 +101,6 @@ fn noun_pattern() -> String {
     });
     let typos: Vec<String> = typos.collect();
     format!(r"{}[sS]?|(?!({})(/|\s*$))[^\d\s/]+", any_of(COUNTED.map(singular)), typos.join("|"))
-}
-
-/// The load that each user puts on a service: `60 calls per 1000 users`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(try_from = "String")]
-pub struct Load {
-    /// The load per user.
-    pub each: f64,
-    /// The unit of the load, such as `calls`.
-    pub unit: String,
-}
-
-impl Load {
-    pub(super) fn read(text: &str) -> Option<Self> {
-        let (load, users) = text.rsplit_once(" per ")?;
-        let users = if users.trim() == "user" { 1.0 } else { Amount::read(users.trim())?.value };
-        let load = Amount::read(load.trim_end())?;
-        let each = load.value / users;
-        (each > 0.0 && each.is_finite()).then_some(Self { each, unit: load.unit })
-    }
-
-    pub(super) fn pattern() -> String {
-        format!(r"{0}\s+per\s+(user|{0})", Amount::pattern())
-    }
 }
 
 /// A data rate in bytes per second: `1 Gbit/s`, `100 Mbps`, `2 MB/s`.

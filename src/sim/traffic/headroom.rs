@@ -23,7 +23,7 @@ pub(super) fn absorbs_peak(id: PoolId, demand: &Demand, pools: &Pools, views: &V
     let spills = graph.views[pool.views].iter().any(|view| match (pool.spill_over, view.members.first()) {
         (Some(SpillOver::Above(utilization)), Some(&first)) => {
             let monitor = &views.all[first].monitor;
-            peak > utilization * monitor.health * monitor.healthy_size * graph.pools[graph.views[first].pool].capacity
+            peak > utilization * monitor.health * monitor.healthy_size * cx.capacity_for(graph.views[first].pool, id)
         }
         _ => false,
     });

@@ -45,6 +45,10 @@ impl Tolerances {
         self.timers.clear();
     }
 
+    fn expired(&self) -> SmallVec<[EdgeId; 4]> {
+        self.timers.iter().filter(|timer| timer.has_expired).map(|timer| timer.edge).collect()
+    }
+
     /// None if no timer runs.
     pub fn has_expired(&self, edge: EdgeId) -> Option<bool> {
         self.timers.iter().find(|timer| timer.edge == edge).map(|timer| timer.has_expired)
@@ -52,12 +56,13 @@ impl Tolerances {
 }
 
 impl Traffic {
-    /// Starts, stops and expires the timers, once traffic has settled.
+    /// Starts, stops and expires the timers, once traffic has settled. Returns whether that can change a load.
     #[inline]
-    pub(in crate::sim) fn update_tolerances(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+    pub(in crate::sim) fn update_tolerances(&mut self, at: &mut Moment, system: &System, stages: &Stages) -> bool {
         if !self.tolerances.is_used {
-            return;
+            return false;
         }
+        let expired = system.graph.has_feedback().then(|| self.tolerances.expired());
         for index in 0..self.tolerances.timers.len() {
             let timer = &mut self.tolerances.timers[index];
             if !timer.has_expired && timer.due <= at.now {
@@ -70,6 +75,7 @@ impl Traffic {
             self.review_group(UserGroupId(self.changed_groups[index]), at, system, stages);
         }
         self.tolerances.has_started = true;
+        expired.is_some_and(|before| self.tolerances.expired().iter().any(|edge| !before.contains(edge)))
     }
 
     /// Dependencies come before their callers, because what they tolerate does not reach those.

@@ -36,7 +36,10 @@ impl Trial<'_> {
                         system,
                     );
                 }
-                ScriptAction::Mend(component) => {
+                action @ ScriptAction::Mend(component) => {
+                    if let Some(step) = action.as_demand_step() {
+                        return self.traffic.step_demand(step, at, system);
+                    }
                     if !self.health.repair(component, at, system) {
                         return;
                     }

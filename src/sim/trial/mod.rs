@@ -341,7 +341,9 @@ impl<'s> Trial<'s> {
             if !at.orders.is_empty() {
                 continue;
             }
-            self.traffic.update_tolerances(at, system, &stages!(self));
+            if self.traffic.update_tolerances(at, system, &stages!(self)) {
+                continue;
+            }
             if system.is_plain {
                 return true;
             }

@@ -2,9 +2,13 @@
 
 use crate::sim::engine::Chance;
 use crate::sim::system::data::Timing;
+use crate::sim::system::graph::{DemandStep, SurgeId};
 use crate::sim::system::{Command, Component, Part, Service, System};
 use crate::sim::traffic::Window;
 use std::sync::atomic::AtomicBool;
+
+/// Above the number of releases that a scenario can have.
+const FIRST_DEMAND_STEP: u32 = 1 << 31;
 
 /// One action of a scripted incident.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -26,6 +30,20 @@ pub enum ScriptAction {
 }
 
 impl ScriptAction {
+    /// This type is exhaustive and cannot gain a variant. A step of demand is therefore the repair of a release that
+    /// does not exist, which all but `as_demand_step` take for an action without effect.
+    pub(crate) fn demand_step(step: DemandStep) -> Self {
+        let number = 2 * step.surge().0 + u32::from(matches!(step, DemandStep::End(_)));
+        Self::Mend(Component::Release(FIRST_DEMAND_STEP + number))
+    }
+
+    pub(crate) fn as_demand_step(self) -> Option<DemandStep> {
+        let Self::Mend(Component::Release(release)) = self else { return None };
+        let number = release.checked_sub(FIRST_DEMAND_STEP)?;
+        let surge = SurgeId(number / 2);
+        Some(if number % 2 == 0 { DemandStep::Begin(surge) } else { DemandStep::End(surge) })
+    }
+
     /// The mean time, in seconds, until operators have repaired the failure that this action leaves to them.
     pub(crate) fn mean_duration(self, system: &System) -> f64 {
         match self {

@@ -54,7 +54,6 @@ impl System {
         scenario.services.values().zip(0..).for_each(|(service, id)| builder.group(id, service));
         let sign_in_needs = builder.users();
         compat::fill_deprecated_fields(scenario, &mut builder.system);
-        builder.share_loads();
         graph::build(scenario, sign_in_needs, &mut builder.system);
         let user_groups = scenario.users.keys().cloned().zip(0..).collect_tree();
         runbook::add_redirects(
@@ -68,6 +67,7 @@ impl System {
         system.is_plain = system.crews.is_empty() && system.maintenance.is_empty() && system.commons.is_empty();
         system.is_plain &= system.runbooks.is_empty() && system.graph.autoscalers.is_empty();
         system.is_plain &= system.corruptions.is_empty();
+        system.is_plain &= !system.graph.has_feedback();
         system.is_plain &= system.groups.iter().all(|group| group.standby_ages == 1.0);
         system.is_plain &= system.placement.rules.is_empty() && system.placement.recovery.is_empty();
         system.is_plain &= system.spots.iter().all(|spot| spot.to_start.is_empty());

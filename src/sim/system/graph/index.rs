@@ -41,6 +41,8 @@ ids! {
     RouteId
     EntryId
     OverlapId
+    MissId
+    SurgeId
     /// One instance class in one view.
     TargetId
     /// One instance class in one flow.

@@ -6,11 +6,13 @@
 
 mod build;
 mod index;
+mod loads;
 mod overlap;
 mod pools;
 mod profile;
 mod repoints;
 mod schedule;
+mod surges;
 mod traversal;
 
 use super::{Group, Instance, NeedSpec, Place, Site, Spot};
@@ -18,11 +20,15 @@ use crate::scenario::model::{Overload, ReadFrom};
 use crate::sim::engine::Law;
 pub(super) use build::build;
 pub(crate) use index::*;
+pub(crate) use loads::{Basis, Meter, MissSpec, Multiplier, StatedLoad, Term};
 pub(crate) use profile::Profile;
 use repoints::Repoints;
 pub(crate) use schedule::Schedule;
 use smallvec::SmallVec;
+use std::collections::BTreeMap;
 use std::ops::Range;
+pub(crate) use surges::DemandStep;
+use surges::SurgeSpec;
 
 #[derive(Default)]
 pub(crate) struct Graph {
@@ -35,6 +41,10 @@ pub(crate) struct Graph {
     pub edges: Table<EdgeId, EdgeSpec>,
     pub routes: Table<RouteId, RouteSpec>,
     pub overlaps: Table<OverlapId, OverlapSpec>,
+    pub misses: Table<MissId, MissSpec>,
+    pub surges: Table<SurgeId, SurgeSpec>,
+    /// By placement and position of the dependency. It is input for building the graph.
+    pub stated_loads: BTreeMap<(Spot, usize), StatedLoad>,
     pub target_count: usize,
     pub cell_count: usize,
     pub partition_count: usize,
@@ -45,6 +55,8 @@ pub(crate) struct Graph {
     pub load_dependent: Vec<PoolId>,
     /// User groups with a demand profile.
     pub profiled: Vec<UserGroupId>,
+    /// Those, and the ones whose demand an incident changes.
+    pub varying: Vec<UserGroupId>,
     /// Places in which users are located.
     pub user_places: Vec<Place>,
     /// User groups with sign-in dependencies.
@@ -59,6 +71,12 @@ impl Graph {
     /// An empty graph, for clients with these retry delays.
     pub fn new(retry: &Law) -> Self {
         Self { retry: Schedule::new(retry, RETRY_COHORTS), ..Self::default() }
+    }
+
+    /// Whether some load depends on which requests succeed.
+    #[inline]
+    pub fn has_feedback(&self) -> bool {
+        !self.misses.is_empty()
     }
 
     pub fn autoscaler(&self, pool: PoolId) -> Option<&AutoscalerSpec> {
@@ -88,6 +106,8 @@ pub(crate) struct UserGroupSpec {
     pub writes: f64,
     pub place: Option<Place>,
     pub profile: Option<Profile>,
+    /// Whether a profile or an incident changes its demand.
+    pub varies: bool,
     /// The entry point, then the dependencies of the users themselves.
     pub entries: Ids<EntryId>,
     /// When users follow a change of entry.
@@ -259,8 +279,12 @@ pub(crate) struct FlowSpec {
     pub is_sink: bool,
     /// Whether it determines where its users are served, and so what their features depend on.
     pub locates_users: bool,
-    /// Load per user, relative to the unit of the pool.
+    /// The usual load per user, relative to the unit of the pool.
     pub cost: f64,
+    /// Whether it has a meter, or calls a flow that has one.
+    pub has_load_per_user: bool,
+    pub meter: Option<Box<Meter>>,
+    pub metered_callees: Vec<FlowId>,
     pub inflow: Inflow,
     pub overlap: Option<OverlapId>,
     /// Flows whose demand this one bounds.
@@ -275,6 +299,12 @@ pub(crate) struct Inflow {
     pub features: Vec<Vec<RouteId>>,
     /// None: only the size of the user group bounds the sum of `routes`.
     pub dominator: Option<Dominator>,
+}
+
+impl Inflow {
+    pub fn all(&self) -> impl Iterator<Item = RouteId> {
+        self.routes.iter().chain(self.features.iter().flatten()).copied()
+    }
 }
 
 /// Branches of one flow through which every path to another flow leads.

@@ -24,6 +24,11 @@ impl Impact<'_> {
         flows.iter().any(|&flow| self.has_lasting_errors(flow)) && self.served_along(routes).some < 1.0 - 1e-9
     }
 
+    /// The share of the requests along these routes that fail, if that lasts as in `keeps_failing`; otherwise 0.
+    pub fn lasting_error_rate(&self, routes: Ids<RouteId>) -> f64 {
+        if self.keeps_failing(routes) { 1.0 - self.served_along(routes).some } else { 0.0 }
+    }
+
     /// The services that keep users waiting for a restore, or would if there were a copy to restore.
     pub fn damaged_services(&self, unavailable: Lacks) -> Vec<Service> {
         let graph = self.cx.graph;

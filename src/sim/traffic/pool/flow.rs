@@ -11,7 +11,9 @@ pub(in crate::sim::traffic) struct Flow {
     pub served: f64,
     pub waiting: f64,
     pub down: SmallVec<[Cohort; 1]>,
-    /// Load per user. It is 0 if another flow already counts these users.
+    /// The fraction of its users that no other flow of the pool counts.
+    pub distinct: f64,
+    /// Load per user, in users of the pool. Unless the flow is metered, only `distinct` users have any.
     pub weight: f64,
     /// Users admitted per second.
     pub sign_in_rate: f64,
@@ -64,6 +66,12 @@ impl Flow {
     #[inline]
     pub fn is_fully_served(&self) -> bool {
         self.waiting == 0.0 && self.down.is_empty()
+    }
+
+    /// Whether its outages count. They do not if another flow counts its users, unless its own load is refused.
+    #[inline]
+    pub fn has_own_users(&self) -> bool {
+        self.demand > NEGLIGIBLE && (self.distinct > 0.0 || self.weight > 0.0 && self.waiting > 0.0)
     }
 
     #[inline]

@@ -3,14 +3,16 @@
 mod entry;
 mod features;
 mod forward;
+mod meter;
 mod policy;
 
 use super::context::NEGLIGIBLE;
 use super::pool::Arrival;
 use super::worklist::Worklist;
 use crate::sim::refill::clone_in_place;
-use crate::sim::system::graph::{BranchId, EntryId, FlowId, Graph, Inflow, RouteId, Table};
+use crate::sim::system::graph::{BranchId, EntryId, FlowId, Graph, Inflow, MissId, RouteId, Table};
 use entry::Migration;
+use meter::PerUser;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Route {
@@ -34,28 +36,36 @@ pub(super) struct Routing {
     pub branches: Table<BranchId, Route>,
     migrations: Table<EntryId, Migration>,
     inboxes: Table<FlowId, Inbox>,
+    /// Empty unless some flow is metered.
+    per_user: Table<FlowId, PerUser>,
+    pub factors: Table<MissId, f64>,
     /// Flows to update.
     pub pending: Worklist<FlowId>,
 }
 
-clone_in_place!(Routing { routes, branches, migrations, inboxes, pending });
+clone_in_place!(Routing { routes, branches, migrations, inboxes, per_user, factors, pending });
 
 impl Routing {
     pub fn new(graph: &Graph) -> Self {
+        let is_metered = graph.flows.iter().any(|flow| flow.meter.is_some());
         Self {
             routes: Table::with_len(graph.routes.len()),
             branches: Table::with_len(graph.branches.len()),
             migrations: Table::with_len(graph.entries.len()),
             inboxes: Table::with_len(graph.flows.len()),
+            per_user: Table::with_len(if is_metered { graph.flows.len() } else { 0 }),
+            factors: Table::with_len(graph.misses.len()),
             pending: Worklist::new(graph.flows.len()),
         }
     }
 
-    pub fn reset(&mut self) {
+    pub fn reset(&mut self, graph: &Graph) {
         self.routes.fill(Route::default());
         self.branches.fill(Route::default());
         self.migrations.fill_with(Migration::default);
         self.inboxes.fill(Inbox::default());
+        self.per_user.fill(PerUser::default());
+        self.factors.iter_mut().zip(graph.misses.iter()).for_each(|(factor, spec)| *factor = spec.usual);
     }
 
     /// Marks a flow so that it chooses among its routes again.
@@ -92,7 +102,7 @@ impl Routing {
     /// Multiplies the amounts that enter and leave a flow by a factor.
     pub fn scale(&mut self, flow: FlowId, factor: f64, graph: &Graph) {
         let spec = &graph.flows[flow];
-        for &route in spec.inflow.routes.iter().chain(spec.inflow.features.iter().flatten()) {
+        for route in spec.inflow.all() {
             self.routes[route].amount *= factor;
         }
         self.branches[spec.branches].iter_mut().for_each(|branch| branch.amount *= factor);
@@ -119,7 +129,9 @@ impl Routing {
             let indirect: f64 = overlap.indirect.iter().copied().map(demand_of).sum();
             distinct = if uncounted > NEGLIGIBLE { (uncounted / indirect).min(1.0) } else { 0.0 };
         }
-        Some(Arrival { demand, distinct, seamless })
+        let weight =
+            if spec.has_load_per_user { self.weigh(flow, demand, distinct, graph) } else { distinct * spec.cost };
+        Some(Arrival { demand, distinct, weight, seamless })
     }
 
     #[inline]

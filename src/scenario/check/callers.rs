@@ -1,0 +1,121 @@
+//! Checks the load that callers put on their dependencies: its units, and `load_without`.
+
+use super::Checker;
+use super::names::{Use, unit};
+use crate::ordering::CollectTree;
+use crate::phrase::{all, instead, quote};
+use crate::scenario::model::Service;
+use crate::scenario::value::LoadRatio;
+use crate::scenario::without_place;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// `services` and `users` are the dependencies of each.
+pub fn check(checker: &mut Checker<'_>, services: &[Use<'_>], users: &[Use<'_>]) {
+    for (name, service) in &checker.scenario.services {
+        for need in service.needs.iter().filter(|(_, need)| need.only.is_none()).map(|(need, _)| need) {
+            loads_without(checker, name, service, need);
+        }
+    }
+    for (name, units) in units_of_demand(checker, services, users) {
+        capacity(checker, name, units);
+    }
+}
+
+fn loads_without(checker: &mut Checker<'_>, caller: &str, service: &Service, need: &str) {
+    let scenario = checker.scenario;
+    let path = format!("services.{caller}.needs.{need}");
+    let is_read = !checker.is_broken(&format!("{path}.load"));
+    let usual = scenario.load_of(caller, need).unwrap_or(LoadRatio::WHOLE);
+    for (name, load) in scenario.loads_without(caller, need) {
+        let path = format!("{path}.load_without.{name}");
+        let caller = quote(without_place(caller));
+        match service.need_named(name).filter(|(other, spec)| *other != need && spec.only.is_none()) {
+            None => {
+                let others = service.needs.iter().filter(|(other, spec)| *other != need && spec.only.is_none());
+                let others: BTreeSet<&str> = others.map(|(other, _)| other.as_str()).collect_tree();
+                let help = if others.is_empty() { "add it to `needs`".into() } else { instead(name, others) };
+                checker.error(&path, format!("{} is not another dependency of {caller}", quote(name)), help);
+            }
+            Some((other, spec)) if spec.then.is_none() && spec.tolerate.0 == 0.0 => {
+                let help = format!("add `then: limited` or `tolerate` to its dependency {}", quote(other));
+                checker.error(&path, format!("{caller} is down without {}", quote(name)), help);
+            }
+            Some(_) if is_read && !load.has_units_of(&usual) => {
+                let help = "write both as percentages, or both with the same units";
+                checker.error(&path, "`load_without` is not in the units of `load`", help);
+            }
+            Some(_) => {}
+        }
+    }
+}
+
+/// Follows the demand of each user group along the dependencies. Returns the units in which it reaches each service.
+fn units_of_demand<'a, 's: 'a>(
+    checker: &mut Checker<'s>,
+    services: &'a [Use<'a>],
+    users: &'a [Use<'a>],
+) -> BTreeMap<&'a str, BTreeSet<&'a str>> {
+    let scenario = checker.scenario;
+    // Without an unreadable `rate` or `load`, the demand would seem to be in users.
+    let notes = checker.notes;
+    let is_read = |need: &&Use<'_>| notes.broken.is_empty() || !notes.is_broken(&format!("{}.load", need.path));
+    let mut needs: BTreeMap<&str, Vec<&Use<'_>>> = BTreeMap::new();
+    services.iter().filter(is_read).for_each(|need| needs.entry(need.by).or_default().push(need));
+
+    let mut open = Vec::new();
+    for entry in users.iter().filter(is_read).filter(|entry| !notes.is_broken(&format!("users.{}.rate", entry.by))) {
+        let of_users = unit(&scenario.users[entry.by]);
+        open.push(Arrival { service: entry.of, unit: unit_after(entry, of_users), of_users });
+    }
+    let mut seen = BTreeSet::new();
+    let mut units: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    while let Some(arrival) = open.pop() {
+        if !seen.insert(arrival) {
+            continue;
+        }
+        units.entry(arrival.service).or_default().insert(arrival.unit);
+        for need in needs.get(arrival.service).into_iter().flatten() {
+            denominator(checker, need, arrival);
+            open.push(Arrival { service: need.of, unit: unit_after(need, arrival.unit), ..arrival });
+        }
+    }
+    units
+}
+
+/// Load that reaches a service.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Arrival<'a> {
+    service: &'a str,
+    unit: &'a str,
+    /// The unit of the user group that causes it.
+    of_users: &'a str,
+}
+
+fn unit_after<'a>(need: &'a Use<'_>, own: &'a str) -> &'a str {
+    need.load.as_ref().map_or(own, |load| load.unit_for(own))
+}
+
+/// Warns of a load per something that neither the caller nor its users count.
+fn denominator(checker: &mut Checker<'_>, need: &Use<'_>, arrival: Arrival<'_>) {
+    let Some(load) = need.load.as_ref().filter(|load| load.per != "users") else { return };
+    if !load.is_relative_to(arrival.unit) && !load.is_relative_to(arrival.of_users) {
+        let message = format!(
+            "this load is per {}, but {} gets {}, so it is applied to the {} of the users",
+            quote(&load.per),
+            quote(without_place(need.by)),
+            quote(arrival.unit),
+            quote(arrival.of_users)
+        );
+        checker.warn(&format!("{}.load", need.path), message, format!("write it per {}", quote(arrival.unit)));
+    }
+}
+
+fn capacity(checker: &mut Checker<'_>, name: &str, units: BTreeSet<&str>) {
+    let service = &checker.scenario.services[name];
+    let Some(capacity) = &service.capacity_each else { return };
+    let Some(other) = units.iter().find(|unit| **unit != capacity.unit) else { return };
+    let example = quote(&format!("load: 1 {} per 1 {other}", capacity.unit));
+    let help = format!("use the same unit for both, or convert it in the `needs` of the caller: {example}");
+    let message = format!("the capacity is in {}, and the demand in {}", quote(&capacity.unit), all(units));
+    checker.error(&format!("services.{name}.{}", service.capacity_key()), message, help);
+}

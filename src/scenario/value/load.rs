@@ -1,0 +1,112 @@
+//! The load that a caller puts on a dependency.
+
+use super::amount::{Amount, singular};
+use super::duration::unit;
+use super::growth::Factor;
+use super::number::{NUMBER, number};
+use serde::{Deserialize, Serialize};
+
+/// The load that a caller puts on a service: `10%`, `3 queries per job`, `60 calls per 1000 users`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String")]
+pub struct Load {
+    /// The load per user, or per unit of the caller's load.
+    pub each: f64,
+    /// The unit of the load, such as `calls`. Empty for a percentage, which keeps the unit of the caller.
+    pub unit: String,
+}
+
+impl Load {
+    pub(super) fn read(text: &str) -> Option<Self> {
+        LoadRatio::read(text).map(|LoadRatio { each, unit, per: _ }| Self { each, unit })
+    }
+
+    pub(super) fn pattern() -> String {
+        LoadRatio::pattern()
+    }
+}
+
+/// A [`Load`] with the unit that follows its `per`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct LoadRatio {
+    pub each: f64,
+    /// Both are empty for a percentage.
+    pub unit: String,
+    pub per: String,
+}
+
+impl LoadRatio {
+    /// All of the caller's load.
+    pub const WHOLE: Self = Self::share(1.0);
+
+    const fn share(each: f64) -> Self {
+        Self { each, unit: String::new(), per: String::new() }
+    }
+
+    /// What a `Load` means if nothing else is known.
+    pub fn of(load: &Load) -> Self {
+        let per = if load.unit.is_empty() { "" } else { "users" };
+        Self { each: load.each, unit: load.unit.clone(), per: per.into() }
+    }
+
+    /// Whether it multiplies the load of a caller that counts in this unit. Otherwise it multiplies the users.
+    pub fn is_relative_to(&self, unit: &str) -> bool {
+        self.per.is_empty() || noun_of(&self.per) == noun_of(unit)
+    }
+
+    /// The unit of the load that it gives a caller with this unit.
+    pub fn unit_for<'a>(&'a self, caller: &'a str) -> &'a str {
+        if self.unit.is_empty() { caller } else { &self.unit }
+    }
+
+    pub fn has_units_of(&self, other: &Self) -> bool {
+        self.unit == other.unit && noun_of(&self.per) == noun_of(&other.per)
+    }
+
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let Some((load, per)) = text.rsplit_once(" per ") else { return Self::read_share(text) };
+        let per = per.trim();
+        let mut load = Amount::read(load.trim_end())?;
+        let per = match Amount::read(per) {
+            Some(amount) => amount,
+            // `3 calls per second` is a rate, and no ratio.
+            None if unit(per).is_some() => return None,
+            None => {
+                let one = Amount::read(&format!("1 {per}"))?;
+                // Jobs and requests arrive at a rate, and so does their load.
+                if one.unit != "users" && !load.unit.ends_with("/s") {
+                    load.unit += "/s";
+                }
+                one
+            }
+        };
+        let each = load.value / per.value;
+        (each > 0.0 && each.is_finite()).then_some(Self { each, unit: load.unit, per: per.unit })
+    }
+
+    /// A bare number is refused, because it could as well be an amount.
+    fn read_share(text: &str) -> Option<Self> {
+        if number(text) == Some((0.0, "%")) {
+            return Some(Self::share(0.0));
+        }
+        let Factor(each) = Factor::read(text).filter(|_| text.contains(['%', 'x']))?;
+        each.is_finite().then_some(Self::share(each))
+    }
+
+    pub(super) fn pattern() -> String {
+        format!(r"{0}\s+per\s+({0}|[^\d\s].*)|,?{NUMBER}\s*[x%]|x,?{NUMBER}\s*x?", Amount::pattern())
+    }
+}
+
+/// A stem that is equal for the spellings of what a unit counts, such as `request`, `requests/s` and `req/s`.
+fn noun_of(unit: &str) -> String {
+    let noun = unit.strip_suffix("/s").unwrap_or(unit).to_lowercase();
+    let noun = match singular(&noun) {
+        "req" => "request",
+        "msg" => "message",
+        other => other,
+    };
+    // `queries` and `batches` differ from their singular in more than the `s`.
+    noun.trim_end_matches(['e', 'i', 'y']).into()
+}

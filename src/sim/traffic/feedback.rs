@@ -1,0 +1,47 @@
+//! Load that depends on which requests succeed. It is found by iteration, after demand has been routed.
+
+use super::Traffic;
+use super::context::Context;
+use crate::sim::order::Moment;
+use crate::sim::system::Level;
+use crate::sim::system::graph::MissSpec;
+
+/// More load can fail more requests, which adds more load. This ends such a loop.
+const MAX_ROUNDS: u32 = 64;
+
+impl Traffic {
+    #[inline(never)]
+    pub(super) fn settle_feedback(&mut self, at: &mut Moment, cx: &Context) {
+        for _ in 0..MAX_ROUNDS {
+            if !self.follow_misses(cx) {
+                break;
+            }
+            self.propagate(at, cx);
+        }
+    }
+
+    /// Returns whether a factor has changed.
+    fn follow_misses(&mut self, cx: &Context) -> bool {
+        let mut changed = false;
+        for miss in cx.graph.misses.ids() {
+            let factor = self.factor(&cx.graph.misses[miss], cx);
+            changed |= self.routing.set_factor(miss, factor, cx.graph);
+        }
+        changed
+    }
+
+    /// A dependency that fails part of the requests has that part of its effect. Of several, the highest factor counts.
+    fn factor(&self, spec: &MissSpec, cx: &Context) -> f64 {
+        let impact = self.impact_in(spec.group, *cx);
+        let placement = &cx.system.spots[spec.spot as usize];
+        let factors = spec.without.iter().filter_map(|shield| {
+            let mut options = cx.serve.options(&placement.needs[shield.position]);
+            if options.all(|option| cx.level(option, placement.site) == Level::Nothing) {
+                return Some(shield.factor);
+            }
+            let missed = impact.lasting_error_rate(cx.graph.edges[shield.edge].routes);
+            (missed > 0.0).then_some(spec.usual + missed * (shield.factor - spec.usual))
+        });
+        factors.reduce(f64::max).unwrap_or(spec.usual)
+    }
+}

@@ -1,0 +1,59 @@
+//! Adds up the load that the routes of a metered flow send.
+
+use super::Routing;
+use crate::sim::system::graph::{Basis, FlowId, Graph, MissId, Multiplier, Term};
+
+/// What each user of a flow stands for.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) struct PerUser {
+    /// See `Arrival::distinct`.
+    distinct: f64,
+    /// In the unit of the flow.
+    load: f64,
+}
+
+impl Routing {
+    /// The load per user of a flow in users of its pool. A change is passed on to the flows that it calls.
+    #[inline(never)]
+    pub(super) fn weigh(&mut self, flow: FlowId, demand: f64, distinct: f64, graph: &Graph) -> f64 {
+        let spec = &graph.flows[flow];
+        let mut own = PerUser { distinct, load: distinct };
+        let mut weight = distinct * spec.cost;
+        if let Some(meter) = spec.meter.as_ref().filter(|_| demand > 0.0) {
+            let sent = |scale: f64| meter.terms.iter().map(|term| self.sent(term, scale)).sum::<f64>() / demand;
+            own.load = sent(1.0);
+            weight = meter.scale.map_or(distinct, sent);
+        }
+        if std::mem::replace(&mut self.per_user[flow], own) != own {
+            spec.metered_callees.iter().for_each(|&callee| self.invalidate_demand(callee, graph));
+        }
+        weight
+    }
+
+    /// The load on a route, in multiples of `scale`.
+    pub fn sent(&self, term: &Term, scale: f64) -> f64 {
+        let basis = match term.basis {
+            Basis::Direct => 1.0,
+            Basis::Users(caller) => self.per_user[caller].distinct,
+            Basis::Load(caller) => self.per_user[caller].load,
+        };
+        let factor = match term.factor {
+            Multiplier::Fixed(factor) => factor,
+            Multiplier::Varying(miss) => self.factors[miss],
+        };
+        self.routes[term.route].amount * (basis * factor / scale)
+    }
+
+    /// Returns whether the factor has changed by more than rounding.
+    pub fn set_factor(&mut self, miss: MissId, factor: f64, graph: &Graph) -> bool {
+        let spec = &graph.misses[miss];
+        let before = self.factors[miss];
+        let changes = (factor - before).abs() > 1e-9 * factor || factor == spec.usual && before != factor;
+        if changes {
+            self.factors[miss] = factor;
+            let routes = &graph.routes[graph.edges[spec.edge].routes];
+            routes.iter().for_each(|route| self.invalidate_demand(route.to, graph));
+        }
+        changes
+    }
+}
