@@ -1,0 +1,1 @@
+{"hadr": "0.5.0", "format_version": 3, "losses": [], "rows": []}
