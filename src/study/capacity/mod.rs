@@ -2,6 +2,7 @@
 //!
 //! `docs/sizing.md` states the method.
 
+mod allowance;
 mod plan;
 mod probe;
 mod reading;
@@ -14,7 +15,7 @@ use super::{Asked, Request, Runner, begin};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::record::Goal;
 use crate::results::note::Note;
-use crate::results::{Capacity, Headroom, Held, Inventory, PoolCapacity, Report, Shortfall, Verdict};
+use crate::results::{Capacity, Headroom, Held, Inventory, PoolCapacity, Report, Shortfall};
 use crate::scenario::{Design, Setting};
 use crate::sim::system::System;
 use plan::{Plan, Planner};
@@ -31,8 +32,10 @@ const SEARCHED: f64 = 16.0;
 /// Segments of a curve: a smooth one, and one with the teeth of autoscaling.
 const SMOOTH_SEGMENTS: u32 = 9;
 const SAWTOOTH_SEGMENTS: u32 = 54;
-/// How often the study is repeated with an allowance for the random trials of an RTO.
+/// How often the study is repeated with a better allowance for the random trials of an RTO.
 const CORRECTIONS: u32 = 2;
+/// It is repeated if the allowance is wrong by this share of the recovery time, which exceeds its sampling error.
+const MISJUDGED: f64 = 0.1;
 
 /// The study was interrupted, or a trial exceeded a limit.
 struct Stopped;
@@ -89,6 +92,7 @@ struct CapacityStudy<'a> {
 
 impl<'a> CapacityStudy<'a> {
     fn run(&mut self, derive: Derive, runner: &Runner, asked: &Asked) -> Step<Report> {
+        self.probe.judge_today(asked)?;
         let mut corrections = 0;
         loop {
             self.result.settings.clear();
@@ -109,18 +113,20 @@ impl<'a> CapacityStudy<'a> {
         }
     }
 
-    /// Returns whether an RTO that the plan meets with mean times is missed in random trials.
+    /// Returns whether the random trials of the last design contradict what the search has assumed of an RTO.
     fn allow_for_chance(&mut self, report: &Report, plan: &Plan) -> bool {
-        let before = self.probe.allowances.clone();
-        for gauge in self.probe.gauges.iter().filter(|gauge| !plan.shortfalls.contains_key(gauge)) {
-            let Gauge::Recovery(name) = *gauge else { continue };
-            let missed = report.objectives.iter().find(|own| own.name == name && own.verdict == Held::Missed);
-            if let Some(worst) = missed.and_then(Verdict::worst_case).filter(|worst| worst.value > worst.mean_times) {
-                self.probe.allowances.insert(name, (worst.when.clone(), worst.value - worst.mean_times));
+        let mut is_corrected = false;
+        for gauge in self.probe.gauges.clone() {
+            let Gauge::Recovery(name) = gauge else { continue };
+            let Some(verdict) = report.objectives.iter().find(|own| own.name == name) else { continue };
+            let Some(forecast) = self.probe.forecast(verdict).filter(|own| own.value < verdict.value) else { continue };
+            let is_missed = verdict.verdict == Held::Missed && !plan.shortfalls.contains_key(&gauge);
+            if is_missed || forecast.value < (1.0 - MISJUDGED) * verdict.value {
+                self.probe.allow_for(verdict);
+                is_corrected = true;
             }
         }
-        self.probe.forget();
-        self.probe.allowances != before
+        is_corrected
     }
 
     fn find_margins(&mut self) -> Step<()> {

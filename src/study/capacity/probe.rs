@@ -5,6 +5,7 @@
 //! The search for double failures takes nearly all the time of a run that has one. An *estimate* tries only the pairs
 //! that were worst in earlier runs. It is a lower bound: it can show that a limit is exceeded, but not that it holds.
 
+use super::allowance::Allowance;
 use super::reading::{Accuracy, Reading};
 use super::root::Shape;
 use super::sizes::{Pool, Pools, Sizes};
@@ -12,7 +13,6 @@ use super::{Step, Stopped, slots};
 use crate::ordering::CollectTree;
 use crate::record::{Goal, TrialRecord};
 use crate::results::exceeded::{Exceeded, ExceededKind};
-use crate::results::label::split_variation;
 use crate::results::note::Note;
 use crate::results::{Held, Loss, Report, Verdict};
 use crate::scenario::model::{AnyName, Coverage, Objective};
@@ -59,8 +59,8 @@ type Verdicts<'a> = BTreeMap<&'a str, &'a Verdict>;
 pub(super) struct Probe<'a> {
     pub pools: Pools<'a>,
     pub gauges: Vec<Gauge<'a>>,
-    /// By RTO: a failure whose random trials have missed it, and the seconds by which they exceed the mean-time trial.
-    pub allowances: BTreeMap<&'a str, (String, f64)>,
+    /// By RTO.
+    allowances: BTreeMap<String, Allowance>,
     pub unsettled: RefCell<BTreeSet<String>>,
     pub exceeded_limits: RefCell<Vec<Exceeded>>,
     /// By pool: the default limit, and then the objectives that cover it.
@@ -121,8 +121,33 @@ impl<'a> Probe<'a> {
         Ok(())
     }
 
-    /// Discards the readings, after `allowances` has changed.
-    pub fn forget(&mut self) {
+    /// Judges the RTOs of today's design with random trials, so that today's readings agree with a run.
+    pub fn judge_today(&mut self, asked: &Asked) -> Step<()> {
+        let mut design = self.pools.design.clone();
+        design.guesses.clear();
+        let is_rto = |name: &str| self.gauges.iter().any(|gauge| matches!(gauge, Gauge::Recovery(own) if *own == name));
+        design.scenario.retain_objectives(|name, _| is_rto(name));
+        if asked.trials == Some(0) || !design.scenario.has_objectives() {
+            return Ok(());
+        }
+        let request = Request { is_covered_only: true, ..Request::default() };
+        let mut runner = Runner { skips_year: true, request, ..Runner::new(self.runner.stop) };
+        let report = runner.run(&design, &Asked { trials: Some(1), verdicts_only: true, ..asked.clone() });
+        if report.interrupted {
+            return Err(Stopped);
+        }
+        report.objectives.iter().for_each(|verdict| self.allow_for(verdict));
+        Ok(())
+    }
+
+    /// The value of an RTO that its mean times and the earlier random trials suggest.
+    pub fn forecast(&self, verdict: &Verdict) -> Option<Reading> {
+        Some(self.allowances.get(&verdict.name)?.reading(verdict))
+    }
+
+    /// Learns from the random trials of an RTO, and discards the readings.
+    pub fn allow_for(&mut self, verdict: &Verdict) {
+        self.allowances.entry(verdict.name.clone()).or_default().observe(verdict);
         self.known.get_mut().clear();
         self.estimates.get_mut().clear();
     }
@@ -269,13 +294,7 @@ impl<'a> Probe<'a> {
         if !report.exceeded_limits.is_empty() {
             return Reading { value: f64::INFINITY, ..mean_times };
         }
-        let allowed = self.allowances.get(&*verdict.name).and_then(|(when, seconds)| {
-            // Without random trials, the report may have the same failure at another time of the week.
-            let same = verdict.failures.iter().filter(|own| split_variation(&own.when).0 == split_variation(when).0);
-            let failure = same.max_by(|a, b| a.mean_times.total_cmp(&b.mean_times))?;
-            Some(Reading { value: failure.mean_times + seconds, limit: verdict.limit, when: Some(when.clone()) })
-        });
-        allowed.filter(|allowed| allowed.value > mean_times.value).unwrap_or(mean_times)
+        self.forecast(verdict).filter(|allowed| allowed.value > mean_times.value).unwrap_or(mean_times)
     }
 
     fn run(&self, design: &Design, mode: Mode, request: Request) -> Step<Report> {

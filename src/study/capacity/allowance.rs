@@ -1,0 +1,71 @@
+//! By how much the random trials of an RTO exceed its mean-time trials, which are all that a search runs.
+
+use super::reading::Reading;
+use crate::results::label::split_variation;
+use crate::results::{FailureVerdict, Verdict};
+use std::collections::BTreeMap;
+
+/// The recovery time of one failure in one design, in seconds.
+#[derive(Clone, Copy)]
+struct Sample {
+    mean_times: f64,
+    /// What the judged quantile adds to that.
+    excess: f64,
+}
+
+/// The samples of one RTO, by failure without its time of the week. The first is of today's design.
+#[derive(Default)]
+pub(super) struct Allowance(BTreeMap<String, Vec<Sample>>);
+
+impl Allowance {
+    /// Learns from a verdict with random trials. A later design replaces the one before, except today's.
+    pub fn observe(&mut self, verdict: &Verdict) {
+        let mut worst: BTreeMap<&str, &FailureVerdict> = BTreeMap::new();
+        for failure in verdict.failures.iter().filter(|own| own.trials > 0 && own.mean_times.is_finite()) {
+            let known = worst.entry(split_variation(&failure.when).0).or_insert(failure);
+            if failure.value > known.value {
+                *known = failure;
+            }
+        }
+        for (name, failure) in worst {
+            let samples = self.0.entry(name.to_owned()).or_default();
+            samples.truncate(1);
+            let excess = (failure.value - failure.mean_times).max(0.0);
+            samples.push(Sample { mean_times: failure.mean_times, excess });
+        }
+    }
+
+    /// What random trials are expected to give, from the mean times of a verdict.
+    pub fn reading(&self, verdict: &Verdict) -> Reading {
+        let mut worst = Reading { value: 0.0, limit: verdict.limit, when: None };
+        for failure in &verdict.failures {
+            let samples = self.0.get(split_variation(&failure.when).0);
+            let value = failure.mean_times + samples.map_or(0.0, |samples| excess(samples, failure.mean_times));
+            if value > worst.value {
+                worst = Reading { value, limit: verdict.limit, when: Some(failure.when.clone()) };
+            }
+        }
+        worst
+    }
+}
+
+/// Linear between two samples. Beyond them, it changes at most in proportion to the mean time.
+fn excess(samples: &[Sample], mean_times: f64) -> f64 {
+    let mut low = samples[0];
+    let mut high = samples[samples.len() - 1];
+    if low.mean_times > high.mean_times {
+        std::mem::swap(&mut low, &mut high);
+    }
+    if low.mean_times == high.mean_times {
+        return low.excess.max(high.excess);
+    }
+
+    let nearest = if mean_times < high.mean_times { low } else { high };
+    let slope = (high.excess - low.excess) / (high.mean_times - low.mean_times);
+    if !slope.is_finite() || !mean_times.is_finite() {
+        return nearest.excess;
+    }
+    let is_between = (low.mean_times..=high.mean_times).contains(&mean_times);
+    let slope = if is_between { slope } else { slope.clamp(0.0, high.excess / high.mean_times) };
+    (nearest.excess + slope * (mean_times - nearest.mean_times)).max(0.0)
+}
