@@ -153,3 +153,16 @@ fn the_timeline_shows_when_a_server_is_rebuilt() {
     let rebuilt: Vec<_> = rebuilt.map(|(at, text)| ((at / HOUR).round(), text.split(' ').next())).collect();
     assert_eq!(rebuilt, [(6.0, Some("disks/2")), (11.0, Some("db/2"))]);
 }
+
+/// With `success: 90%`, the 95% quantile is two restores of 4 h each, and it grows as the data does.
+#[test]
+fn capacity_gives_the_recovery_time_that_is_judged() {
+    let text = RESTORED.replace("every: 1 day", "every: 1 day, success: 90%").replace("8 h 15 min", "12 h 15 min");
+    let text = text + "people: {on-call: {notice: 5 min, decide: 10 min}}";
+    for years in [1, 3] {
+        let report = Study::new(&model(&text)).threads(1).capacity(0.5, years).expect("a report");
+        let headroom = &report.capacity.expect("a capacity study").objectives["same day"];
+        assert!((headroom.value / (OPERATOR + 8.0 * HOUR) - 1.0).abs() < 0.03, "{headroom:?}");
+        assert!((headroom.margin.expect("a margin") - 0.5).abs() < 0.04, "{headroom:?}");
+    }
+}

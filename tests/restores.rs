@@ -2,7 +2,7 @@
 //! `tests/answers` has the figures with mean times.
 
 use crate::support::{self, run, run_failures};
-use hadr::results::{Held, Scorecard};
+use hadr::results::{Held, Metric, Scorecard};
 use hadr::study::Asked;
 
 const HOUR: f64 = 3_600.0;
@@ -117,4 +117,49 @@ fn a_member_keeps_what_it_has_received_of_a_catch_up() {
         objectives: {recent: {rpo: {at_most: 2 h, after: incident, of: db}}}";
     let lost = support::run_mean_times(support::baseline(text)).objectives[0].value;
     assert!((lost - HOUR).abs() < 60.0, "{lost}");
+}
+
+fn recovery_time(settings: &[&str]) -> f64 {
+    let text = format!("{BACKED_UP}objectives: {{back: {{rto: 1 h}}}}");
+    support::run_mean_times(support::read(&text, settings).designs.remove(0)).objectives[0].value
+}
+
+#[test]
+fn a_trial_lasts_until_the_data_is_restored() {
+    let keep = "services.db.backups.nightly.keep=7 years";
+    let incident = "incidents={attack: {corrupt: db}}";
+    for (settings, hours) in [
+        ([incident, "services.db.restore.noticed_after=20 days", "title=late"], 10.0),
+        ([incident, "services.db.restore.duration=20 days", "title=slow"], 480.0),
+        ([incident, "services.db.restore.noticed_after=2 days", "study.incidents.horizon=14 h"], 10.0),
+        (
+            ["services.db.corruptions={r: {mtbf: 20 years}}", "services.db.restore.noticed_after=2 years", "title=x"],
+            10.0,
+        ),
+    ] {
+        let found = recovery_time(&[&settings[..], &[keep]].concat());
+        assert!((found - hours * HOUR).abs() < 60.0, "{settings:?}: {found}");
+    }
+}
+
+/// The service does not wait for its site, since the only failure of that is a fire.
+#[test]
+fn a_site_that_only_burns_has_no_plain_outage() {
+    let fire = "places.main.failures={fire: {mtbf: 50 years, mttr: 30 days, destroys: true}}";
+    let found = recovery_time(&[fire, "services.db.restore.to=vault"]);
+    assert!((found - 10.0 * HOUR).abs() < 600.0, "{found}");
+}
+
+#[test]
+fn corruption_needs_no_stated_restore() {
+    for services in [
+        "{db: {in: a, corruptions: {r: {mtbf: 20 years}}, restore: null}}",
+        "{db: {members: [x, y], failover: {replication: async}}, x: {in: a, backups: {n: {every: 1 day}}}, \
+         y: {in: b, instances: 3, pieces_needed: 1}}\n\
+         incidents: {attack: [{crash: y/1, for: 5 h}, {at: 10 min, corrupt: x}]}",
+    ] {
+        let text = format!("hadr: 1\nplaces: [a, b]\nusers: {{staff: {{count: 1, enter: db}}}}\nservices: {services}");
+        let report = support::run_mean_times(support::baseline(&text));
+        assert!(report.rows.iter().any(|row| row.metric == Metric::DataLost && row.value > 0.0), "{services}");
+    }
 }

@@ -1,16 +1,13 @@
 //! The annual risk of data loss: how often each service loses writes, and how often all its data.
 
 use super::cut_set::CutSet;
+use super::frequency::how_often;
+use super::lost_data::LostData;
 use super::{Condition, Figure, FigureId, Measure, Report, Scope};
-use crate::numerals::{magnitude, number};
 use serde::{Deserialize, Serialize};
 
-/// The unit of a frequency in verdicts and rows.
-pub(crate) const PER_YEAR: &str = "1/year";
 /// An estimate is rough if an end of its interval differs from it by more than this factor.
 const ROUGH: f64 = 1.5;
-/// From this frequency per year on, the text counts losses in a year, and not years between losses.
-const FREQUENT: f64 = 1.05;
 
 /// How often one service has one kind of data loss. Frequencies are per year in which the service still has its data.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,17 +35,6 @@ pub struct DataRisk {
     /// The most frequent first. Empty in a scorecard.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<RiskCause>,
-}
-
-/// A kind of data loss.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-#[non_exhaustive]
-pub enum LostData {
-    /// No copy or backup is left.
-    AllData,
-    /// Acknowledged writes are gone for good. A loss of all data is one too.
-    Writes,
 }
 
 /// What the trials show of a risk.
@@ -92,22 +78,12 @@ impl Evidence {
 }
 
 impl LostData {
-    pub(crate) const ALL: [Self; 2] = [Self::AllData, Self::Writes];
-
     /// The measure of the worst service, with its own RPO.
     pub(crate) fn measure(self) -> Measure {
         Measure::of_losses(match self {
             Self::AllData => Condition::TotalLoss,
             Self::Writes => Condition::WriteLoss(None),
         })
-    }
-
-    /// As the key of its objective says it.
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::AllData => "total loss",
-            Self::Writes => "write loss",
-        }
     }
 }
 
@@ -154,44 +130,5 @@ pub(crate) fn estimate_text(per_year: f64, interval: Option<(f64, f64)>) -> Stri
         Evidence::Rough => format!("about {}", how_often(per_year, 2)),
         Evidence::NotObserved => format!("under {}", how_often(interval.1, 2)),
         Evidence::NotModeled => "not modeled".into(),
-    }
-}
-
-/// `3.2 times a year`, `once in 15,000 years`, with so many significant digits.
-pub(crate) fn how_often(per_year: f64, digits: i32) -> String {
-    if per_year <= 0.0 {
-        "never".into()
-    } else if per_year >= FREQUENT {
-        format!("{} times a year", significant(per_year, digits))
-    } else if (per_year - 1.0).abs() < 5.0 * 10_f64.powi(-digits) {
-        "once a year".into()
-    } else {
-        format!("once in {} years", significant(per_year.recip(), digits))
-    }
-}
-
-/// A range of frequencies in the unit of their estimate: `13,000 to 16,000 years`, `2.9 to 3.5 a year`.
-pub(crate) fn range_text(per_year: f64, (low, high): (f64, f64)) -> String {
-    let digits = if high < 1.1 * low { 3 } else { 2 };
-    if per_year >= FREQUENT {
-        format!("{} to {} a year", significant(low, digits), significant(high, digits))
-    } else if low > 0.0 {
-        format!("{} to {} years", significant(high.recip(), digits), significant(low.recip(), digits))
-    } else {
-        format!("over {} years", significant(high.recip(), digits))
-    }
-}
-
-/// `15,000` for 14,600, and `1.5 million`.
-fn significant(value: f64, digits: i32) -> String {
-    if value <= 0.0 {
-        return "0".into();
-    }
-    let step = 10_f64.powi(magnitude(value) + 1 - digits);
-    match (value / step).round() * step {
-        rounded @ 1e12.. => format!("{rounded:.1e}"),
-        rounded @ 1e9.. => format!("{} billion", number(rounded / 1e9, digits)),
-        rounded @ 1e6.. => format!("{} million", number(rounded / 1e6, digits)),
-        rounded => number(rounded, digits),
     }
 }

@@ -4,9 +4,9 @@
 //! know about such an entry comes from `earlier.rs`.
 
 use super::cut_set::CutSet;
-use super::data_risk::LostData;
 use super::exceeded::Exceeded;
 use super::extension::Extension;
+use super::lost_data::LostData;
 use super::note::{self, Note};
 use super::target::Target;
 use super::timeline::TimelineEntry;

@@ -156,7 +156,8 @@ impl Cost {
         self.format(if shown * exact > 0.0 { shown.abs() } else { rounded(exact.abs(), margin) })
     }
 
-    fn rounded_total(&self) -> f64 {
+    /// `total` as it is shown.
+    pub(crate) fn rounded_total(&self) -> f64 {
         self.infrastructure.round() + self.rounded_downtime().unwrap_or(0.0) + self.rounded_data_loss().unwrap_or(0.0)
     }
 

@@ -1,6 +1,6 @@
 //! How an annual estimate was sampled, and where it is weak.
 
-use super::data_risk::LostData;
+use super::lost_data::LostData;
 use crate::scenario::model::Sampling;
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,7 @@
 //! What an objective asks for.
 
-use super::data_risk::{LostData, how_often};
+use super::frequency::how_often;
+use super::lost_data::LostData;
 use crate::scenario::value::{Share, Span};
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -1,7 +1,7 @@
 //! The verdict on an objective, with the figure that it rests on.
 
-use super::data_risk::PER_YEAR;
 use super::endless;
+use super::frequency::PER_YEAR;
 use super::identity::FigureId;
 use super::row::Metric;
 use serde::{Deserialize, Serialize};

@@ -351,7 +351,7 @@ fn quantity(of: &Text, text: &str) -> Option<String> {
             return Some("this looks like a time of day: write it like `1 h 30 min`".into());
         }
         ("Share" | "Afr", _) => &["%"],
-        ("Span" | "Moment", _) => &[" s", " min", " h"],
+        ("Span" | "Moment", _) => &[" s", " min", " h", " days"],
         ("Amount", _) => &[" users", " requests/s"],
         ("Price", _) => &["/month", "/year"],
         ("Until", _) => &[" of users"],

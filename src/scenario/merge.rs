@@ -134,7 +134,8 @@ pub fn add_implied(design: &mut Node<'_>) {
             service.put(Entry::new("health_check", Place::IMPLIED, default_check.clone()));
         }
         let has_any = |key: &str| service.get(key).is_some_and(|all| !all.entries().is_empty());
-        if service.get("restore").is_none() && (has_any("backups") || has_any("corruptions")) {
+        let has_restore = service.get("restore").is_some_and(|restore| restore.kind != Kind::Null);
+        if !has_restore && (has_any("backups") || has_any("corruptions")) {
             service.put(Entry::new("restore", Place::IMPLIED, Node::empty(Place::IMPLIED)));
         }
     }

@@ -3,7 +3,7 @@
 use super::data;
 use super::model::without_place;
 use super::model::{Kind, Objective, Rates, Scenario};
-use super::tree::Node;
+use super::tree::{self, Node};
 use crate::ordering::CollectTree;
 use std::collections::BTreeSet;
 
@@ -51,7 +51,7 @@ impl Scenario {
     }
 }
 
-/// The services whose data any design of a file protects. They hold data in every design, so that a variant cannot
+/// The services whose data any design of a file protects or describes. They hold data in every design, so that a variant cannot
 /// hide its data loss by removing the replicas.
 pub(super) struct Protected(BTreeSet<String>);
 
@@ -72,7 +72,11 @@ impl Protected {
 fn protects(service: &Node<'_>) -> bool {
     let failover = service.get("failover");
     let product = failover.and_then(|failover| data::product("failover", failover.get("like")?.text()?));
-    ["copies", "backups"].iter().any(|key| service.get(key).is_some_and(|all| !all.entries().is_empty()))
+    let has_entries = |key: &&str| service.get(key).is_some_and(|all| !all.entries().is_empty());
+    let is_stated = |key: &&str| service.get(key).is_some_and(|value| value.kind != tree::Kind::Null);
+    ["copies", "backups", "corruptions"].iter().any(has_entries)
+        || ["pieces_needed", "data", "restore", "data_loss_cost"].iter().any(is_stated)
+        || service.get("stateful").is_some_and(|value| value.kind == tree::Kind::Bool(true))
         || failover.into_iter().chain(product).any(|settings| settings.get("replication").is_some())
         || service.get("in_each").is_some_and(|each| each.entries().iter().any(|own| protects(&own.value)))
 }

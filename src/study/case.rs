@@ -6,9 +6,9 @@ use crate::ordering::SharedSort;
 use crate::results::label::{MEAN_REPAIRS, at_time};
 use crate::results::{Kind, Loss};
 use crate::scenario::model::Scenario;
-use crate::sim::ScriptAction;
 use crate::sim::engine::Chance;
-use crate::sim::system::{Command, Component, System};
+use crate::sim::system::{Command, Component, Service, System};
+use crate::sim::{DataStage, ScriptAction, Trial};
 use std::borrow::Cow;
 
 /// How long a trial continues after its last scripted event: two weeks, or a year if a repair may have to wait.
@@ -158,16 +158,40 @@ impl Case {
 
     /// The time at which a trial with this script ends.
     pub fn end(&self, script: &Script, scenario: &Scenario) -> f64 {
+        match scenario.study.incidents.horizon.filter(|_| !self.has_maintenance()) {
+            Some(horizon) if self.loss.is_sequence() => self.last_failure() + horizon.0,
+            Some(horizon) => self.at + horizon.0,
+            None => self.end_without_horizon(script),
+        }
+    }
+
+    /// A time by which all repairs of this script, and the recovery after them, are over.
+    pub fn end_without_horizon(&self, script: &Script) -> f64 {
         let last = script.last().map_or(self.at, |last| last.0);
         let waits = |(_, action): &(f64, ScriptAction)| {
             matches!(action, ScriptAction::Repair(_) | ScriptAction::Order(Command::Fail(_)))
         };
-        match scenario.study.incidents.horizon {
-            _ if self.has_maintenance() => last + LONG_FOLLOW_UP,
-            Some(horizon) if self.loss.is_sequence() => self.last_failure() + horizon.0,
-            Some(horizon) => self.at + horizon.0,
-            None => last + if script.iter().any(waits) { LONG_FOLLOW_UP } else { FOLLOW_UP },
-        }
+        last + if self.has_maintenance() || script.iter().any(waits) { LONG_FOLLOW_UP } else { FOLLOW_UP }
+    }
+
+    /// The later end of a trial that has reached its `end` while data is still to be restored. A stated horizon counts
+    /// from the detection of a corruption, since no recovery can begin before that.
+    pub fn extended_end(end: f64, trial: &Trial, scenario: &Scenario) -> Option<f64> {
+        let horizon = scenario.study.incidents.horizon;
+        let end_for = |&service: &Service| match (trial.serve.data_stage(service), horizon) {
+            (DataStage::Bad { found, .. }, Some(horizon)) => Some(found + horizon.0),
+            (DataStage::Bad { found, .. }, None) => Some(found + FOLLOW_UP),
+            (DataStage::Found { able: true, .. }, None) => Some(end + FOLLOW_UP),
+            (DataStage::Replaced { done, .. }, None) => Some(done + FOLLOW_UP),
+            _ => None,
+        };
+        trial
+            .system
+            .restores
+            .keys()
+            .filter_map(end_for)
+            .filter(|later| later.is_finite() && *later > end)
+            .reduce(f64::max)
     }
 
     pub fn has_maintenance(&self) -> bool {

@@ -29,7 +29,7 @@ pub(super) struct Failure {
 
 impl Failure {
     /// The usual outage first, and then the other modes in their order. A component whose modes all destroy it has a
-    /// usual outage too, which lasts as long as the first.
+    /// usual outage too, for a name to ask for. It lasts as long as the first.
     pub fn all(component: Component, system: &System) -> Vec<Self> {
         let usual = Self::usual(component, system);
         let mut all = Vec::from_iter(usual.part.map(|_| usual));

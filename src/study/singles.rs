@@ -16,6 +16,8 @@ use crate::spelling::folded;
 pub(super) struct Single {
     pub case: Case,
     pub effect: Effect,
+    /// False for the outage of a component whose modes all destroy it. That is simulated only if it is named.
+    can_occur: bool,
     /// Failures with the same key may share a row, if their figures are equal too. None unless an instance fails.
     pub row_key: Option<RowKey>,
 }
@@ -55,6 +57,7 @@ impl<'a> Singles<'a> {
         for component in other_components(system).chain(corruptions(system)) {
             all.extend(self.of(component, 1, judges_disasters));
         }
+        all.retain(|single| single.can_occur);
         all.shared_sort_by_key(|single| single.effect);
         all
     }
@@ -101,7 +104,8 @@ impl<'a> Singles<'a> {
                 mode,
                 outline: Outline::of(instance, &self.healthy),
             });
-            singles.push(Single { case, effect: failure.effect, row_key });
+            let can_occur = failure.effect != Effect::Outage || failure.is_stated(system);
+            singles.push(Single { case, effect: failure.effect, can_occur, row_key });
         }
         singles
     }

@@ -4,7 +4,8 @@ use super::block::{Block, Detail};
 use super::table::{Cell, Ink, Table, WIDTH};
 use crate::ordering::SharedSort;
 use crate::results::amount::{percent, time};
-use crate::results::data_risk::{PER_YEAR, estimate_text, how_often, range_text};
+use crate::results::data_risk::estimate_text;
+use crate::results::frequency::{PER_YEAR, how_often, range_text};
 use crate::results::{DataRisk, Evidence, LostData, Metric, Report, Row, Scope};
 
 /// Risks on the first screen.

@@ -25,8 +25,10 @@ pub(super) fn doubts(report: &Report) -> Vec<String> {
     let mut all: Vec<(&SamplingSummary, &Caveat)> =
         report.sampling.iter().flat_map(|run| run.caveats.iter().map(move |caveat| (run, caveat))).collect();
     let gravity = |caveat: &Caveat| caveat.value.unwrap_or(f64::INFINITY);
-    all.shared_sort_by(|(_, a), (_, b)| a.kind.cmp(&b.kind).then(gravity(b).total_cmp(&gravity(a))));
-    let kinds = all.chunk_by(|(_, a), (_, b)| a.kind == b.kind);
+    // Downtime and the risk of data loss depend on the horizon for different reasons.
+    let topic = |caveat: &Caveat| (caveat.kind, caveat.kind == CaveatKind::DependsOnHorizon && caveat.risk.is_some());
+    all.shared_sort_by(|(_, a), (_, b)| topic(a).cmp(&topic(b)).then(gravity(b).total_cmp(&gravity(a))));
+    let kinds = all.chunk_by(|(_, a), (_, b)| topic(a) == topic(b));
     kinds.map(sentence).collect()
 }
 
@@ -59,6 +61,9 @@ fn sentence(caveats: &[(&SamplingSummary, &Caveat)]) -> String {
         CaveatKind::UntriedCombinations => {
             format!("Untried failure combinations could add {} per year ({subject}).", time(value * YEAR))
         }
+        CaveatKind::DependsOnHorizon if caveat.risk.is_some() => format!(
+            "The risk of data loss depends on study.year.horizon ({subject}): it changes over the years, as when a restored service stays beside its backups."
+        ),
         CaveatKind::DependsOnHorizon => match &caveat.lost_data {
             Some(service) => format!(
                 "All data of {} can be lost, and that outage never ends, so downtime grows with study.year.horizon ({subject}).",

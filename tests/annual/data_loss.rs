@@ -323,3 +323,72 @@ fn other_ways_to_state_a_rate_of_corruption_get_the_right_one() {
         assert_says(&problems.render(false), &["`corruptions: {ransomware: {mtbf: 20 years}}`"]);
     }
 }
+
+/// Site b has no backup for 15 days on average after its fire, and a fire in site a then loses all data.
+#[test]
+fn a_rebuilt_site_lacks_its_backups_until_the_next_one() {
+    let text = "
+        hadr: 1
+        places:
+          a: {failures: {fire: {mtbf: 1000 years, mttr: 30 min, destroys: true}}}
+          b: {failures: {fire: {mtbf: 1000 years, mttr: 30 min, destroys: true}}}
+        links: {wan: {between: [a, b], failures: {}}}
+        services:
+          db: {in: a, failures: {}, backups: {monthly: {every: 30 days, keep: 1 year, in: b}}, restore: {duration: 1 min}}
+        objectives: {durable: {total_loss: once in 100000000 years}}";
+    let report = run(text, &[]);
+    assert_risk(risk(&report, "db", LostData::AllData), 1e-6 * 15.0 * DAY);
+    assert_eq!(report.objectives[0].verdict, Held::Missed);
+}
+
+/// An outage of site b prevents one weekly backup in 84, and the data is then over a week old for a week.
+#[test]
+fn a_missed_backup_raises_the_risk_until_the_next_one() {
+    let text = "
+        hadr: 1
+        places:
+          a: {failures: {fire: {mtbf: 1000 years, mttr: 30 min, destroys: true}}}
+          b: {failures: {power: {mtbf: 10 years, mttr: 2 h}}}
+        links: {wan: {between: [a, b], failures: {}}}
+        services:
+          db: {in: a, failures: {}, backups: {weekly: {every: 7 days, in: b}}, restore: {duration: 1 min}}
+        objectives: {recent: {write_loss: {at_most: once in 1000 years, beyond: 7 days}}}
+        study: {year: {trials: 100}}";
+    let report = run(text, &[]);
+    let exact = 1e-3 * 0.1 * 2.0 * HOUR;
+    let (low, high) = report.objectives[0].interval.expect("it is an estimate");
+    assert!((low..=high).contains(&exact), "{low}..{high}, exact {exact}");
+}
+
+/// After the first fire in site a, the service stays beside its backups, and the next fire there loses everything.
+#[test]
+fn a_risk_that_grows_over_the_years_gets_a_warning() {
+    let text = "
+        hadr: 1
+        places:
+          a: {failures: {fire: {mtbf: 20 years, mttr: 1 day, destroys: true}}}
+          b: {failures: {fire: {mtbf: 20 years, mttr: 1 day, destroys: true}}}
+        links: {wan: {between: [a, b], failures: {}}}
+        services:
+          db: {in: a, failures: {}, backups: {nightly: {every: 1 day, in: b}}, restore: {to: b, duration: 4 h}}
+        objectives: {durable: {total_loss: once in 10 years}}
+        study: {year: {trials: 2000, sampling: plain}}";
+    let warning = "risk of data loss depends on";
+    assert_says(&view::answer(&run(text, &[]), false), &[warning]);
+    assert!(!view::answer(&run(RANSOMWARE, &[]), false).contains(warning));
+}
+
+#[test]
+fn a_variant_without_pieces_still_holds_data() {
+    let variant = "what_if: {one: {services: {disks: {instances: 1, pieces_needed: null}}}}";
+    let report = run(&format!("{MIRROR}{DURABLE}{variant}"), &[]);
+    let designs = &report.comparison.as_ref().expect("it has a variant").designs;
+    let single = designs[1].scorecard.as_ref().expect("a new result has scorecards");
+    assert_risk(&single.data_risks[0], 0.1);
+}
+
+#[test]
+fn a_point_in_a_limit_may_separate_thousands() {
+    let file = try_read(MIRROR, &["objectives.durable.total_loss=once in 10.000 years"]).expect("it is valid");
+    assert_says(&file.warnings.render(false), &["is read as `once in 10 years`"]);
+}

@@ -4,16 +4,12 @@ use super::cut_set::CutSets;
 use super::losses::LossEstimate;
 use super::measure::{Counted, Measures, PERIODS, Window};
 use super::survival::Survival;
-use super::tally::Tally;
+use super::tally::{BATCHES, Tally};
 use crate::results::LIMITS;
 use crate::results::amount::YEAR;
 use crate::results::spread::Mean;
 use crate::sim::system::graph::Profile;
 use crate::sim::system::{Component, Kind, ModeSpec, System};
-
-/// Trial `n` belongs to batch `n % BATCHES`. Two designs are compared batch by batch, which keeps the benefit of common
-/// random numbers without storing every trial.
-pub(super) const BATCHES: usize = 64;
 
 /// The estimates of one measure. A saved one is only merged into another, so it omits what is measured.
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
@@ -228,7 +224,7 @@ impl Estimates {
     pub fn add(&mut self, trial: u32, tallies: Vec<Tally>, window: Window) {
         let mut tallies = tallies.into_iter();
         self.all.iter_mut().zip(&mut tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
-        self.losses.iter_mut().zip(tallies).for_each(|(estimate, tally)| estimate.add(trial, tally));
+        self.losses.iter_mut().zip(tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
         self.trials += 1;
         self.simulated += window.length();
     }

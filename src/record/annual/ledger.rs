@@ -517,6 +517,9 @@ impl Books<'_> {
                 if amount > 0.0 {
                     let tally = &mut self.tallies[self.measures.of_loss(position).0];
                     tally.add_loss(amount, self.weight, &loss.cut_set, self.is_copy);
+                    if loss.since >= self.window.from + self.window.length() / 2.0 {
+                        tally.late += self.weight * amount;
+                    }
                 }
             }
         }

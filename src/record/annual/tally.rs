@@ -7,6 +7,10 @@ use crate::results::LIMITS;
 use crate::sim::system::Component;
 use crate::sim::system::graph::Profile;
 
+/// Trial `n` belongs to batch `n % BATCHES`. Two designs are compared batch by batch, which keeps the benefit of common
+/// random numbers without storing every trial.
+pub(super) const BATCHES: usize = 64;
+
 /// Downtime is in seconds per user. In a measure of data loss, the count of losses takes its place.
 #[derive(Clone, Default)]
 pub(crate) struct Tally {

@@ -4,7 +4,7 @@ use super::{Aim, Goal};
 use crate::record::binomial::BinomialTest;
 use crate::record::{Figures, Key, Outcome, TrialRecord};
 use crate::results::amount::YEAR;
-use crate::results::data_risk::PER_YEAR;
+use crate::results::frequency::PER_YEAR;
 use crate::results::note::Note;
 use crate::results::target::Target;
 use crate::results::{ALWAYS, FailureVerdict, FigureId, Held, LostData, Measure, Metric, Report, Statistic, Verdict};

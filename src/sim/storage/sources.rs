@@ -114,17 +114,15 @@ impl Storage {
     /// Each time up to which enough offline pieces have the writes.
     fn spared_pieces(&self, store: Store, at: &Moment) -> Vec<Candidate> {
         let Some(needed) = store.pieces_needed() else { return Vec::new() };
+        // A member that nobody restores gets its data from the others.
+        let Some(restore) = store.system.restores.get(&store.service) else { return Vec::new() };
         let mut points: Vec<f64> = self.data[&store.service].offline(None).map(|(_, point)| point).collect();
         points.shared_sort_by(|a, b| b.total_cmp(a));
         let candidate = |point| Candidate {
             origin: Origin::Pieces(point),
             point,
             loss: self.rollback_loss(store, None, point, at.now),
-            done: at.now
-                + at.sample(
-                    &store.system.restores[&store.service].duration,
-                    store.system.key_of(store.members().start),
-                ),
+            done: at.now + at.sample(&restore.duration, store.system.key_of(store.members().start)),
         };
         points.into_iter().skip(needed - 1).map(candidate).collect()
     }

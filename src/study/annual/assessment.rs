@@ -1,5 +1,6 @@
 //! Judges whether the estimates can be trusted yet, and how many trials it would take.
 
+use super::doubt::Doubt;
 use super::loss_assessment;
 use super::sampler::{Block, Sampler};
 use super::strategy::Strategy;
@@ -57,8 +58,10 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
     for (position, measure, estimate) in loss_assessment::demanded(estimates, sampler) {
         precision = precision.max(estimate.precision());
         let is_expected = strategy.survey.totals[sampler.measures.of_loss(position).0] > 0.0;
-        if let Some(Doubt { kind, value, growth: own }) = loss_assessment::doubt(measure, estimate, is_expected, target)
-        {
+        let imprecision = loss_assessment::doubt(measure, estimate, is_expected, target);
+        let trend = estimate.trend().filter(|share| *share > TREND);
+        let trend = trend.map(|value| Doubt { kind: CaveatKind::DependsOnHorizon, value, growth: 0.0 });
+        for Doubt { kind, value, growth: own } in imprecision.into_iter().chain(trend) {
             let service = sampler.measures.losses.sets[measure.set].service;
             let of = sampler.context.system.services[service as usize].name.clone();
             let risk = Some(measure.kind.lost());
@@ -99,14 +102,6 @@ fn bound_untried(estimates: &mut Estimates, sampler: Sampler, strategy: &Strateg
 /// The position of the measure that counts all downtime of an estimate's user group and column.
 fn total_of(estimate: &Estimate, sampler: Sampler) -> usize {
     sampler.measures.total(estimate.group, estimate.measure.column).0
-}
-
-/// A reason not to trust an estimate.
-pub(super) struct Doubt {
-    pub kind: CaveatKind,
-    pub value: f64,
-    /// The factor on the number of trials that would remove it; 0 if more trials do not help.
-    pub growth: f64,
 }
 
 struct Assessor<'a> {

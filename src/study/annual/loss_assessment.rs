@@ -1,6 +1,6 @@
 //! Bounds the losses of data that the trials have not shown, and judges the risks that a scenario asks for.
 
-use super::assessment::Doubt;
+use super::doubt::Doubt;
 use super::sampler::Sampler;
 use super::strategy::Strategy;
 use crate::record::annual::{Estimates, LossEstimate, LossKind, LossMeasure};

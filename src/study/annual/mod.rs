@@ -13,6 +13,7 @@ mod cone;
 mod cut_search;
 mod delayed;
 mod detection;
+mod doubt;
 mod during;
 mod equality;
 mod lasting;

@@ -13,6 +13,9 @@ use crate::sim::system::System;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+/// A set that is expected to occur less often in a run counts as untried.
+pub(super) const TRIED: f64 = 3.0;
+
 /// One kind of episode.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub(super) struct Proposal {

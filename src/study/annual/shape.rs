@@ -24,7 +24,8 @@ pub(super) enum Shape {
     Burst,
     /// All start during the first repair: a queue for the crew.
     Queue,
-    /// Like `Trigger`, with wide gaps: bounds the weight of whatever keeps a component away for longer than expected.
+    /// Like `Trigger`, with wide gaps: bounds the weight of whatever keeps a component away for longer than expected, and
+    /// reaches the time in which a backup is missing.
     Spaced,
     /// Like `Trigger`, followed for years: a primary that never fails back.
     Lasting,
@@ -82,7 +83,7 @@ impl Shape {
             Self::Trigger | Self::LongRepair | Self::Lasting => (1.25, process.wait + HOUR),
             Self::Burst => (0.0, HOUR / 4.0),
             Self::Queue => (1.0, process.wait + 1.0),
-            Self::Spaced => (2.0, 10.0 * process.mean + 2.0 * process.wait + 24.0 * HOUR),
+            Self::Spaced => (2.0, 10.0 * process.mean + 2.0 * process.wait + process.backup_gap + 24.0 * HOUR),
         };
         Reach { slope, offset }
     }

@@ -4,7 +4,7 @@
 //! trials (from two on). A longer run therefore starts with the same blocks as a shorter one.
 
 use super::pilot;
-use super::plan::Plan;
+use super::plan::{Plan, TRIED};
 use super::sampler::Sampler;
 use super::survey::{Budget, Survey};
 use crate::record::annual::Window;
@@ -28,8 +28,6 @@ const CALIBRATION_FAILURES: f64 = 2_000.0;
 /// If the survey and the first trial both find more unavailability, nothing rare matters. Forcing would only add
 /// variance, as when each episode of a pool that never recovers lasts to the end of its trial.
 const OFTEN_DOWN: f64 = 0.05;
-/// A set that is expected to occur less often in a run counts as untried.
-pub(super) const TRIED: f64 = 3.0;
 
 #[derive(Clone, serde::Serialize, serde::Deserialize)]
 pub(super) struct Strategy {

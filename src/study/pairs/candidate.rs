@@ -57,7 +57,7 @@ impl<'a> Candidates<'a> {
                 all.extend(self.of_service(service, changed, trial));
             }
         }
-        all.retain(|own| own.failure.part.is_some_and(|part| !trial.health.is_mode_failed(part)));
+        all.retain(|own| self.stated_mode(own.failure).is_some_and(|part| !trial.health.is_mode_failed(part)));
         all
     }
 

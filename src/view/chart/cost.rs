@@ -102,7 +102,7 @@ fn shared_currency<'d, 'a: 'd>(designs: impl Iterator<Item = &'d Contender<'a>>)
 fn size(design: &Contender, is_by_cost: bool) -> Option<f64> {
     let inventory = design.card.inventory.as_ref()?;
     match &inventory.cost {
-        Some(cost) if is_by_cost => Some(cost.total()),
+        Some(cost) if is_by_cost => Some(cost.rounded_total()),
         _ => Some(inventory.servers.into()),
     }
 }

@@ -17,7 +17,7 @@ use plotters::style::text_anchor::HPos;
 pub(super) const MOST: usize = 30;
 /// In pixels: the widest names and columns, the gap between columns, and the narrowest plot.
 const NAMES: f64 = 340.0;
-const COLUMN: f64 = 190.0;
+const COLUMN: f64 = 250.0;
 const GAP: f64 = 18.0;
 const PLOT: f64 = 340.0;
 

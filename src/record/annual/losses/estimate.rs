@@ -4,8 +4,8 @@
 //! ratio estimator. It stays valid for a few events, and approaches Student's for many.
 
 use crate::record::annual::cut_set::CutSets;
-use crate::record::annual::estimate::BATCHES;
-use crate::record::annual::tally::Tally;
+use crate::record::annual::measure::Window;
+use crate::record::annual::tally::{BATCHES, Tally};
 use crate::results::amount::YEAR;
 use crate::results::spread::student;
 
@@ -13,12 +13,24 @@ use crate::results::spread::student;
 const Z: f64 = 1.96;
 /// With 95 % confidence, an event that was never observed is expected at most so many times (the rule of three).
 const UNSEEN: f64 = 3.0;
+/// The standard errors by which the halves of a trial must differ for a trend. A run tests many figures.
+const TREND_ERRORS: f64 = 4.0;
 
 #[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
 struct Sums {
     count: f64,
     /// In which the data existed.
     years: f64,
+    /// The parts of both in the second half of a trial.
+    late_count: f64,
+    late_years: f64,
+}
+
+impl Sums {
+    /// The count and the years of the first half of a trial.
+    fn early(self) -> (f64, f64) {
+        (self.count - self.late_count, self.years - self.late_years)
+    }
 }
 
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
@@ -34,8 +46,14 @@ pub(crate) struct LossEstimate {
 }
 
 impl LossEstimate {
-    pub(in crate::record::annual) fn add(&mut self, trial: u32, tally: Tally) {
-        self.add_to_batch(trial as usize % BATCHES, Sums { count: tally.downtime, years: tally.time_with_data / YEAR });
+    pub(in crate::record::annual) fn add(&mut self, trial: u32, tally: Tally, window: Window) {
+        let sums = Sums {
+            count: tally.downtime,
+            years: tally.time_with_data / YEAR,
+            late_count: tally.late,
+            late_years: (tally.time_with_data - window.length() / 2.0).max(0.0) / YEAR,
+        };
+        self.add_to_batch(trial as usize % BATCHES, sums);
         self.largest = self.largest.max(tally.largest);
         self.squares += tally.weighted_squares;
         self.causes.merge(&tally.causes);
@@ -53,6 +71,8 @@ impl LossEstimate {
         for sums in [&mut self.batches[batch], &mut self.total] {
             sums.count += added.count;
             sums.years += added.years;
+            sums.late_count += added.late_count;
+            sums.late_years += added.late_years;
         }
     }
 
@@ -97,6 +117,27 @@ impl LossEstimate {
         let frequency = self.per_year();
         let years = self.years() / self.batches.len() as f64;
         self.batches.iter().map(|own| frequency + (own.count - frequency * own.years) / years).collect()
+    }
+
+    /// By which share of the frequency the halves of a trial differ; none if sampling error can explain that.
+    pub fn trend(&self) -> Option<f64> {
+        let batches = self.batches.len() as f64;
+        let (early_count, early_years) = self.total.early();
+        let late_years = self.total.late_years;
+        if batches < 2.0 || self.count() == 0.0 || late_years == 0.0 {
+            return None;
+        }
+
+        let early = early_count / early_years;
+        let late = self.total.late_count / late_years;
+        let residual = |own: &Sums| {
+            let (count, years) = own.early();
+            (own.late_count - late * own.late_years) / late_years - (count - early * years) / early_years
+        };
+        let squares: f64 = self.batches.iter().map(|own| residual(own).powi(2)).sum();
+        let error = (squares * batches / (batches - 1.0)).sqrt() * student(batches - 1.0) / Z;
+        let difference = (late - early).abs();
+        (difference > TREND_ERRORS * error).then(|| difference / self.per_year())
     }
 
     fn sampling_interval(&self) -> (f64, f64) {

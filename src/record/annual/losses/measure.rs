@@ -1,6 +1,6 @@
 //! Which losses of data the annual estimate counts, and which of them a scenario asks for.
 
-use super::tracker::DataLoss;
+use super::loss::DataLoss;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::YEAR;
 use crate::results::{Inventory, LostData};

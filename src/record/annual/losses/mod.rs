@@ -3,11 +3,13 @@
 //! Losses are booked with the same weights as downtime. Their tallies follow those of the user groups.
 
 mod estimate;
+mod loss;
 mod measure;
 mod report;
 mod tracker;
 
 pub(crate) use estimate::LossEstimate;
+pub(super) use loss::DataLosses;
 pub(crate) use measure::{LossKind, LossMeasure, LossMeasures};
 pub(crate) use report::add_risks;
-pub(super) use tracker::{DataLosses, Tracker};
+pub(super) use tracker::Tracker;

@@ -3,25 +3,13 @@
 //! An *incident* lasts from the moment that data is at stake until every partition has one primary and no restore is
 //! due. Whatever is missing by then is one loss, which dates from the start of the incident.
 
+use super::loss::{DataLoss, DataLosses};
 use super::measure::{DataSet, LossMeasures};
 use crate::ordering::SharedSort;
 use crate::record::annual::cut_set::{Components, generalize};
 use crate::sim::system::{Component, Service};
 use crate::sim::{DataState, Trial, WriteAccount};
 use smallvec::SmallVec;
-
-/// The outcome of an incident.
-pub(in crate::record::annual) struct DataLoss {
-    /// A position in `LossMeasures::sets`.
-    pub set: usize,
-    pub since: f64,
-    /// Of writes; infinite if all data is lost.
-    pub seconds: f64,
-    pub needs_restore: bool,
-    pub cut_set: Components,
-}
-
-pub(in crate::record::annual) type DataLosses = SmallVec<[DataLoss; 1]>;
 
 #[derive(Clone)]
 struct Incident {

@@ -1,0 +1,26 @@
+//! The kinds of data loss that have an annual risk.
+
+use serde::{Deserialize, Serialize};
+
+/// A kind of data loss.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum LostData {
+    /// No copy or backup is left.
+    AllData,
+    /// Acknowledged writes are gone for good. A loss of all data is one too.
+    Writes,
+}
+
+impl LostData {
+    pub(crate) const ALL: [Self; 2] = [Self::AllData, Self::Writes];
+
+    /// As the key of its objective says it.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::AllData => "total loss",
+            Self::Writes => "write loss",
+        }
+    }
+}
