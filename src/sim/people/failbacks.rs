@@ -23,7 +23,9 @@ enum State {
 struct Failback {
     command: Command,
     state: State,
-    /// The runbook with this command that has begun last, or else the first.
+    /// The first runbook with this command.
+    first: Runbook,
+    /// The one that has begun last in the present incident, or else the first.
     latest: Runbook,
 }
 
@@ -40,7 +42,7 @@ impl Failbacks {
         for (runbook, spec) in (0..).zip(&system.runbooks) {
             for command in spec.failbacks() {
                 if all.iter().all(|known| known.command != command) {
-                    all.push(Failback { command, state: State::Impossible, latest: runbook });
+                    all.push(Failback { command, state: State::Impossible, first: runbook, latest: runbook });
                 }
             }
         }
@@ -78,6 +80,18 @@ impl Failbacks {
         }
     }
 
+    /// Whether any failback would be left to another runbook than in a fresh system.
+    pub fn has_history(&self) -> bool {
+        self.all.iter().any(|failback| failback.latest != failback.first)
+    }
+
+    /// No runbook is under way, so the next failover does not follow from the incident for which the last one ran.
+    pub fn end_incident(&mut self, stages: &Stages) {
+        for failback in self.all.iter_mut().filter(|failback| is_home(failback.command, stages)) {
+            failback.latest = failback.first;
+        }
+    }
+
     /// Returns the runbooks that have become due, or are so no longer. One that `is_armed` is going to run anyway.
     pub fn review(&mut self, is_armed: impl Fn(Runbook) -> bool, system: &System, stages: &Stages) -> Vec<Runbook> {
         self.has_orders = false;
@@ -109,6 +123,17 @@ impl Failbacks {
 
 fn has_command(runbook: Runbook, command: Command, system: &System) -> bool {
     system.runbooks[runbook as usize].failbacks().any(|own| own == command)
+}
+
+fn is_home(failback: Command, Stages { serve, .. }: &Stages) -> bool {
+    match failback {
+        Command::FailBack(group) => {
+            let partition = serve.partition(group);
+            partition.last_primary() == partition.layout.home() && !partition.is_switching()
+        }
+        Command::Repoint(_, home) => serve.target(home) == home,
+        _ => true,
+    }
 }
 
 /// Whether the primary or the dependency is elsewhere, and its home could take it back.
