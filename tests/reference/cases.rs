@@ -409,3 +409,33 @@ fn each_server_of_a_sticky_pool_fails_during_maintenance() {
         assert!(!differs(value, worst), "{name}: {value} against {worst}");
     }
 }
+
+/// The backup of half a day ago falls into the cut, even after its repair. The one before it is 36 h old.
+#[test]
+fn a_missed_backup_counts_after_the_repair_of_its_link() {
+    let scenario = "
+        hadr: 1
+        places: {north: {failures: {}}, west: {failures: {}}}
+        links: {wan: {between: [north, west], mtbf: 1 year, mttr: 6 h}}
+        services:
+          orders: {in: north, backups: {nightly: {every: 1 day, in: west}}, failures: {disk: {mtbf: 3 years, destroys: true}}}
+        users: {staff: {count: 100, enter: orders}}
+        objectives: {data: {rpo: {at_most: 30 h, after: link, then: instance}}}";
+    assert_missed_with(scenario, 36.0 * HOUR);
+}
+
+/// At the end of the cut, long after the horizon, the newest backup is 30 h and up to two intervals old.
+#[test]
+fn a_horizon_does_not_limit_the_delay_of_a_second_failure() {
+    let scenario = "
+        hadr: 1
+        places: {north: {failures: {}}, west: {failures: {}}}
+        links: {wan: {between: [north, west], mtbf: 1 year, mttr: 30 h}}
+        services:
+          orders: {in: north, backups: {hourly: {every: 1 h, in: west}}, failures: {disk: {mtbf: 3 years, destroys: true}}}
+        users: {staff: {count: 100, enter: orders}}
+        study: {incidents: {horizon: 2 h}}
+        objectives: {data: {rpo: {at_most: 12 h, after: link, then: instance}}}";
+    let value = study_mean_times(&model(scenario)).objectives[0].value;
+    assert!((30.0 * HOUR..=32.0 * HOUR).contains(&value), "{value}");
+}

@@ -76,6 +76,12 @@ impl Recorder {
         for (load, &new) in loads.iter_mut().zip(&meter.peaks).filter(|(_, new)| **new != UNCHANGED) {
             *load = new;
         }
+        // A load that falls during a brief peak is not raised, but it counts no higher than it is.
+        for (pool, actual) in trial.traffic.loads(trial.system, &trial.stages()) {
+            if meter.peaks[pool as usize] == UNCHANGED {
+                loads[pool as usize] = loads[pool as usize].min(actual);
+            }
+        }
         self.loads.push((trial.at.now, loads));
     }
 }

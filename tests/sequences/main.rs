@@ -75,7 +75,7 @@ fn regressions() {
     let tally = Mutex::new(Tally::default());
     let seeds = [
         1059, 1076, 1096, 1166, 1168, 1263, 3776, 3793, 5033, 13_681, 14_669, 17_383, 19_897, 20_422, 20_848, 23_672,
-        23_704,
+        23_704, 17_663, 10_003_758,
     ];
     seeds.into_iter().for_each(|seed| run_batch(seed, &tally));
     assert_eq!(tally.into_inner().unwrap().violations, Vec::<String>::new());

@@ -486,6 +486,12 @@ fn run_batch(seed: u64) -> Option<String> {
     Some(format!("batch {seed}: {violation:?}\n  hadr run {} --timeline s000{trial}", file.display()))
 }
 
+/// A cut link to the only backup aborts a restore, while the cluster itself is intact.
+#[test]
+fn regressions() {
+    assert_eq!(run_batch(20_257), None);
+}
+
 #[test]
 fn good_data_comes_only_from_a_copy_or_backup_within_reach() {
     let violations: Vec<String> = crate::seeds().filter_map(run_batch).take(crate::SHRUNK).collect();

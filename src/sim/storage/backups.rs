@@ -2,6 +2,7 @@
 
 use crate::sim::order::Moment;
 use crate::sim::system::data::{Holds, SourceSpec, Timing};
+use std::ops::Range;
 
 /// Steps back past the start of a backup, in seconds.
 const EARLIER: f64 = 1e-3;
@@ -49,7 +50,20 @@ pub(super) struct Schedule {
     unreadable: Periods,
 }
 
+/// A period in which the backups of one schedule failed. Times are in seconds.
+pub(crate) struct BackupGap {
+    /// A backup that begins in this range is missed. It has no end while its cause lasts.
+    pub starts: Range<f64>,
+    pub every: f64,
+    pub lasts: f64,
+}
+
 impl Schedule {
+    pub fn gaps(&self, source: &SourceSpec) -> Vec<BackupGap> {
+        let Holds::Backups { every, lasts, .. } = source.holds else { return Vec::new() };
+        self.missed.0.iter().map(|&(from, to)| BackupGap { starts: from - lasts..to, every, lasts }).collect()
+    }
+
     /// Marks the backup that began at `point` as unreadable. The period is one interval long, so that it holds one backup
     /// even if a later damage assumes another start time for the schedule.
     pub fn reject(&mut self, point: f64, every: f64) {

@@ -19,6 +19,7 @@ use super::system::data::{DataSpec, Holds, Timing};
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Service, Site, Spot, System, Who};
 use crate::event::{EventKind, Subject};
 use crate::ordering::CollectTree;
+pub(crate) use backups::BackupGap;
 use backups::BackupLog;
 use corruption::{Corruption, Spared};
 pub(super) use destruction::erases;
@@ -267,6 +268,23 @@ impl Storage {
 
     pub fn stage(&self, service: Service) -> DataStage {
         self.data.get(&service).map_or(DataStage::Good, Data::stage)
+    }
+
+    /// Whether a service has a partition that lacks both a primary and some of its data, or a known corruption.
+    pub fn is_damaged(&self, service: Service) -> bool {
+        self.data.get(&service).is_some_and(|data| data.damaged_since().is_some())
+    }
+
+    /// Each period in which a backup could not be made.
+    pub fn backup_gaps(&self, system: &System) -> Vec<BackupGap> {
+        let mut gaps = Vec::new();
+        for (&service, data) in &self.data {
+            let sources = system.services[service as usize].data.iter().flat_map(|spec| &spec.sources);
+            for (source, schedule) in sources.zip(&data.backups.schedules) {
+                gaps.extend(schedule.gaps(source));
+            }
+        }
+        gaps
     }
 
     /// The services that need a restore, whether or not one is possible.

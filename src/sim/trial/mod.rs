@@ -257,6 +257,8 @@ impl<'s> Trial<'s> {
         self.serve.clusters.of(self.system.partitions_of(service).start).has_timers()
             || self.people.is_called_for(service, self.system)
             || self.serve.data_stage(service) != DataStage::Good
+            // A restore can need a backup or a server that its cluster does not count as a node.
+            || self.serve.is_damaged(service) && self.health.has_failure()
     }
 
     /// Puts all stages into their initial state, and schedules the script. Returns whether that state is stable.

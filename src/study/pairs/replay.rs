@@ -168,7 +168,7 @@ impl Replay<'_> {
         let moments: Vec<(f64, f64)> = match timing {
             Timing::After(delay) => vec![(delay, 0.0)],
             Timing::Worst | Timing::In(_) => {
-                let windows = Windows::after(earlier, self.candidates, study.scenario, study.context, trial).all;
+                let windows = Windows::after(earlier, self.candidates, study.context, trial).all;
                 let windows =
                     windows.into_iter().filter(|own| !matches!(timing, Timing::In(phase) if phase != own.phase));
                 windows.flat_map(|own| own.delays.into_iter().map(move |delay| (delay, own.length))).collect()

@@ -1,12 +1,13 @@
 //! Divides the trial of a first failure into windows, within each of which the system stays in one state.
 
 use super::candidate::{Candidate, Candidates};
+use crate::ordering::SharedSort;
 use crate::results::stress::Phase;
-use crate::scenario::Scenario;
 use crate::sim::system::{Command, Group, Instance};
 use crate::sim::{Observer, ScriptAction, Trial, TrialOptions};
 use crate::study::case::{Case, Script};
 use crate::study::context::Context;
+use crate::study::modes::Effect;
 use crate::study::symmetry::Shape;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -50,14 +51,9 @@ pub(super) struct Windows {
 
 impl Windows {
     /// The windows after the last failure of a sequence, until the system has settled.
-    pub fn after(
-        case: &Case,
-        candidates: &Candidates,
-        scenario: &Scenario,
-        context: &Context,
-        trial: &mut Trial,
-    ) -> Self {
-        let end = case.end(&case.script, scenario);
+    pub fn after(case: &Case, candidates: &Candidates, context: &Context, trial: &mut Trial) -> Self {
+        // A stated horizon limits how long a failure is followed, and not when the next one can occur.
+        let end = case.end_without_horizon(&case.script);
         let options = TrialOptions { story: true, ..TrialOptions::mean_times(&case.script, context.stop) };
         let mut trace = |needed| {
             let mut tracer = Tracer::new(case, candidates, needed);
@@ -68,6 +64,7 @@ impl Windows {
             if tracer.windows.is_complete && tracer.open.as_ref().is_some_and(|open| open.state.is_down) {
                 tracer.close(end, false);
             }
+            tracer.add_late_backups(trial);
             tracer
         };
         let tracer = trace(BTreeSet::new());
@@ -189,6 +186,33 @@ impl<'a> Tracer<'a> {
         }
         self.needed.extend(open.candidates.is_none().then_some(open.number));
         all.push(Window { phase, span: from..to, delays, length, candidates: open.candidates.unwrap_or_default() });
+    }
+
+    /// A missed backup leaves the data exposed until the next one, which is no event of the trial. Only a failure that
+    /// needs a restore can tell that from normal operation.
+    fn add_late_backups(&mut self, trial: &Trial) {
+        let Some(Open { start, candidates: Some(mut candidates), .. }) = self.open.take() else { return };
+        candidates.retain(|candidate| candidate.failure.effect == Effect::Destruction);
+
+        let mut times = Vec::new();
+        let mut end = start;
+        for gap in trial.serve.backup_gaps(trial.system).into_iter().filter(|gap| gap.starts.end.is_finite()) {
+            let Range { start: first, end: last } = gap.starts;
+            // With mean times, the last backup began half an interval before one would have to.
+            times.push(last + gap.every / 2.0 + gap.lasts);
+            // With random times, the worst is a schedule that has just missed one more backup.
+            times.push(first + ((last - first) / gap.every).ceil() * gap.every + gap.lasts);
+            end = end.max(last + gap.every + gap.lasts);
+        }
+
+        let span = start - self.start..end - self.start;
+        let before = |time: f64| roundest(time - self.start - 2.0 * MAX_MARGIN, time - self.start - 1.0);
+        let mut delays: Vec<f64> = times.into_iter().map(before).filter(|delay| *delay > span.start).collect();
+        delays.shared_sort_by(f64::total_cmp);
+        delays.dedup();
+        if !candidates.is_empty() && !delays.is_empty() {
+            self.windows.all.push(Window { phase: Phase::CatchUp, span, delays, length: end - start, candidates });
+        }
     }
 
     /// `is_down_after` is the state that follows the window.
