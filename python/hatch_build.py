@@ -24,7 +24,9 @@ class ProgramHook(BuildHookInterface[Any]):
         build_data["tag"] = f"py3-none-{platform}"
         build_data["pure_python"] = False
         build_data["shared_scripts"][str(program)] = "hadr"
-        for file in _LICENSES:
+        # A wheel for others also carries the licenses of the linked crates.
+        notices = os.environ.get("HADR_NOTICES")
+        for file in [*_LICENSES, Path(notices)] if notices else _LICENSES:
             build_data["extra_metadata"][str(file)] = file.name
 
 
