@@ -5,6 +5,7 @@
 mod admission;
 mod annual;
 mod answers;
+mod calendar;
 mod callers;
 mod cli;
 mod coverage;

@@ -5,6 +5,7 @@ use super::extension::Carried;
 use super::row::{Metric, Row};
 use crate::numerals::magnitude;
 use crate::scenario::Scenario;
+use crate::scenario::model::Demand;
 use serde::{Deserialize, Serialize};
 
 /// The size and cost of a design.
@@ -187,7 +188,9 @@ fn rounded(amount: f64, margin: f64) -> f64 {
     (amount / step).round() * step
 }
 
-/// What a whole year of downtime would cost the user group of a row.
+/// What a whole year of downtime would cost the user group of a row. The stated price is that of its peak, and an
+/// unavailability is a share of the demand of a year.
 fn price(row: &Row, scenario: &Scenario) -> Option<f64> {
-    Some(scenario.users.get(&row.of)?.downtime_cost.as_ref()?.per_year)
+    let users = scenario.users.get(&row.of)?;
+    Some(users.downtime_cost.as_ref()?.per_year * users.demand.as_ref().map_or(1.0, Demand::mean_level))
 }

@@ -2,7 +2,7 @@
 
 use super::model::extension::{EventExtension, NeedExtension};
 use super::model::{Demand, Instances, Need, Scenario, Service, without_place};
-use super::value::LoadRatio;
+use super::value::{LoadRatio, WEEK};
 use crate::ordering::SharedSort;
 
 impl Scenario {
@@ -82,5 +82,12 @@ impl Demand {
         starts.dedup();
         let period = |time| self.periods.iter().rfind(|period| period.hours.wait(time) == 0.0);
         starts.into_iter().map(|start| (start, period(start).map_or(self.base, |period| period.level).0)).collect()
+    }
+
+    /// The mean level of a week, relative to the peak.
+    pub(crate) fn mean_level(&self) -> f64 {
+        let steps = self.steps();
+        let ends = steps.iter().skip(1).map(|(start, _)| *start).chain([WEEK]);
+        steps.iter().zip(ends).map(|((start, level), end)| level * (end - start)).sum::<f64>() / WEEK
     }
 }

@@ -49,7 +49,7 @@ pub struct Users {
     pub needs: Map<Need>,
     /// The features that they use; all by default.
     pub features: Option<Vec<FeatureName>>,
-    /// The cost of downtime while all of these users are affected.
+    /// The cost of downtime while all of these users are affected at peak demand. It falls with their `demand`.
     pub downtime_cost: Option<Price>,
 }
 
