@@ -64,11 +64,29 @@ impl Report {
 
     /// Adds the row of the downtime that a cut set causes.
     pub(crate) fn add_cause(&mut self, row: Row, cut_set: CutSet) {
+        let row = self.with_cause(row, cut_set);
+        self.rows.push(row);
+    }
+
+    /// Makes a row that of a cut set, which the report then knows.
+    pub(crate) fn with_cause(&mut self, row: Row, cut_set: CutSet) -> Row {
         let because = cut_set.to_string();
         if let Some(extension) = self.extension_mut() {
             extension.cut_sets.entry(because.clone()).or_default().insert(row.value.to_bits(), cut_set);
         }
-        self.rows.push(Row { because: Some(because), ..row });
+        Row { because: Some(because), ..row }
+    }
+
+    pub(crate) fn set_rows_in_hours(&mut self, objective: &str, rows: Vec<Row>) {
+        if let Some(extension) = self.extension_mut() {
+            extension.rows_in_hours.insert(objective.into(), rows);
+        }
+    }
+
+    /// The annual rows of an objective's worst user group, counting only its `hours`; empty for any other objective.
+    /// An unavailability is a share of those hours.
+    pub(crate) fn rows_in_hours(&self, verdict: &Verdict) -> &[Row] {
+        self.extension().rows_in_hours.get(&verdict.name).map_or(&[], |rows| rows)
     }
 
     pub(super) fn stored_cut_set(&self, row: &Row) -> Option<&CutSet> {

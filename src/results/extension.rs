@@ -12,6 +12,7 @@ use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
 use super::note::Note;
 use super::replay::Replay;
+use super::row::Row;
 use super::standing::Standing;
 use super::target::Target;
 use super::timeline::TimelineEntry;
@@ -30,6 +31,8 @@ pub(crate) struct Extension {
     pub(super) targets: BTreeMap<String, Target>,
     /// By the name and the note of a verdict.
     pub(super) notes: BTreeMap<(String, String), Vec<Note>>,
+    /// By the name of an availability objective with `hours`: the annual rows that count only those.
+    pub(super) rows_in_hours: BTreeMap<String, Vec<Row>>,
     /// By the path and the text of a finding.
     pub(super) weaknesses: BTreeMap<(String, String), Weakness>,
     /// By the message in `Report::exceeded_limits`.

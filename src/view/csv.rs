@@ -8,8 +8,8 @@ const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,hig
 /// The position of `metric` among them.
 const METRIC: usize = 5;
 
-/// After the objectives come compared designs, load redistribution, the scorecards, a capacity study and the risks
-/// of data loss.
+/// After the objectives come compared designs, load redistribution, the scorecards, a capacity study, the risks
+/// of data loss, and the downtime in service hours.
 pub fn csv(report: &Report) -> String {
     let variant = report.variant.as_deref().unwrap_or_default();
     let mut records = Vec::new();
@@ -33,6 +33,12 @@ pub fn csv(report: &Report) -> String {
     }
     for (metric, row) in data_risk::rows(report.data_risks()) {
         records.push(with_metric(metric, variant, &row));
+    }
+    for objective in &report.objectives {
+        for row in report.rows_in_hours(objective) {
+            let row = Row { when: "service hours".into(), of: objective.name.clone(), ..row.clone() };
+            records.push(fields(variant, &row, None, None));
+        }
     }
     debug_assert!(records.iter().all(|record| record.len() == COLUMNS.split(',').count()));
     write(COLUMNS, records.into_iter())

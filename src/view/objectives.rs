@@ -1,7 +1,7 @@
 //! The verdict: one line for each objective, and any overload.
 
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
-use super::terms;
+use super::{outages, terms};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::{cut, length, one_line, plural, shell_option};
 use crate::results::amount::{YEAR, availability, beside, count, figure, percent};
@@ -71,6 +71,7 @@ fn screen_table(report: &Report, objectives: &[&Verdict]) -> (Table, Option<usiz
             below.push(cut(&format!("{WORST_CASE}: {worst}"), WIDTH - 8));
         }
         below.extend(note(report, objective).map(|note| cut(&note, 180)));
+        below.extend(outages::in_hours(report, objective).map(|downtime| cut(&downtime, 180)));
         below.extend(violations(report, objective).into_iter().flatten());
         let (_, ink) = terms::verdict(objective.verdict);
         table.row(vec![Cell::new(word, ink), name.into(), text.into()]);
@@ -253,7 +254,8 @@ pub(super) fn table(report: &Report) -> Option<Table> {
         // That column has the months and the years.
         let is_shown = |note: &Note| matches!(note, Note::WindowsMissed { window, .. } if [YEAR / 12.0, YEAR].contains(window) && !missed_in.is_empty());
         let note = report.explanation_without(objective, is_shown).or_else(|| standard_note(objective));
-        let notes = note.into_iter().chain(violations(report, objective).map(|[how_often, _]| how_often));
+        let notes = note.into_iter().chain(outages::in_hours(report, objective));
+        let notes = notes.chain(violations(report, objective).map(|[how_often, _]| how_often));
         table.row(vec![
             format!("  {}", objective.name).into(),
             Cell::new(word, ink),

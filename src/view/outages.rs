@@ -3,7 +3,7 @@
 use super::table::{Cell, Table};
 use super::terms;
 use crate::results::amount::{YEAR, frequency, percent, time};
-use crate::results::{Metric, PLANNED, Report, Row, Scope};
+use crate::results::{Metric, PLANNED, Report, Row, Scope, Verdict};
 use std::collections::BTreeMap;
 
 /// Cut sets with a smaller share appear only among all figures.
@@ -22,23 +22,56 @@ pub(super) fn is_cut_set(row: &Row) -> bool {
     row.metric == Metric::Unavailability && row.because.as_deref().is_some_and(|cause| cause != PLANNED)
 }
 
+/// Annual rows that count the same downtime.
+struct Counted<'a> {
+    name: String,
+    rows: Vec<&'a Row>,
+    /// The seconds of a year in which it counts.
+    year: f64,
+}
+
+impl<'a> Counted<'a> {
+    /// The downtime of each user group and feature that has outages, and then that in the hours of each objective.
+    fn all(report: &'a Report) -> Vec<Self> {
+        let totals = by_subject(report).into_values().filter(|rows| value(rows, Metric::OutagesPerYear).is_some());
+        let totals = totals.map(|rows| Self { name: terms::subject(rows[0]), rows, year: YEAR });
+        totals.chain(report.objectives.iter().filter_map(|objective| Self::in_hours(report, objective))).collect()
+    }
+
+    /// None unless the objective has `hours`, and downtime in them.
+    fn in_hours(report: &'a Report, objective: &Verdict) -> Option<Self> {
+        let rows: Vec<&Row> = report.rows_in_hours(objective).iter().collect();
+        let total = rows.first().filter(|total| total.value > 0.0)?;
+        let name = format!("{}, in the hours of {}", terms::subject(total), objective.name);
+        Some(Self { name, rows, year: objective.figure.as_ref()?.measure.seconds(1.0) })
+    }
+}
+
+/// For an objective with `hours`: `2.4 h a year in these hours; top cause: server (90%)`.
+pub(super) fn in_hours(report: &Report, objective: &Verdict) -> Option<String> {
+    let Counted { rows, year, .. } = Counted::in_hours(report, objective)?;
+    let total = value(&rows, Metric::Unavailability)?;
+    let (cause, part) = ranked_causes(report, &rows, total).into_iter().next()?;
+    Some(format!("{} a year in these hours; top cause: {cause} ({})", time(total * year), percent(part / total)))
+}
+
 /// Empty if no outage was seen.
 pub(super) fn tables(report: &Report) -> Vec<Table> {
     let mut outages =
         Table::new(&["OUTAGES PER USER", "per year", "mean duration", "downtime/year", "median year", "p95 year", ""]);
     let mut causes = Table::new(&["CAUSES OF DOWNTIME", "share", "downtime/year", "minimal cut set"]);
     let mut is_empty = true;
-    for rows in by_subject(report).into_values() {
+    for Counted { name, rows, year } in Counted::all(report) {
         let Some(total) = value(&rows, Metric::Unavailability) else { continue };
-        let Some(per_year) = value(&rows, Metric::OutagesPerYear) else { continue };
-        let mut name = format!("  {}", terms::subject(rows[0]));
-        let mut cells = vec![Cell::from(&name), frequency(per_year).into()];
-        cells.extend(durations(&rows, total));
+        let per_year = value(&rows, Metric::OutagesPerYear).map(frequency).unwrap_or_default();
+        let mut name = format!("  {name}");
+        let mut cells = vec![Cell::from(&name), per_year.into()];
+        cells.extend(durations(&rows, total * year));
         outages.row(cells);
         for (cause, part) in ranked_causes(report, &rows, total) {
             // Only the first cause has the name.
             let name = std::mem::take(&mut name);
-            causes.row(vec![name.into(), percent(part / total).into(), time(part * YEAR).into(), cause.into()]);
+            causes.row(vec![name.into(), percent(part / total).into(), time(part * year).into(), cause.into()]);
         }
         is_empty = false;
     }
@@ -58,10 +91,10 @@ fn value(rows: &[&Row], metric: Metric) -> Option<f64> {
 }
 
 /// The mean outage, and the mean, median and p95 downtime of a year.
-fn durations(rows: &[&Row], unavailability: f64) -> Vec<Cell> {
+fn durations(rows: &[&Row], mean: f64) -> Vec<Cell> {
     let seconds = [
         value(rows, Metric::MeanOutageDuration),
-        Some(unavailability * YEAR),
+        Some(mean),
         value(rows, Metric::MedianDowntime),
         value(rows, Metric::P95Downtime),
     ];

@@ -30,6 +30,13 @@ impl Cause {
         Self { lost_data: Some(service), ..Self::default() }
     }
 
+    /// The cause of the part of an outage that is not planned.
+    pub fn without_maintenance(&self) -> Self {
+        let mut cause = self.clone();
+        cause.cut_set.retain(|component| !matches!(component, Component::Work(_)));
+        cause
+    }
+
     /// Whether this remains the cause, given what is down now and how the affected share of users has changed.
     pub fn persists(&self, down: &[Component], trend: Ordering) -> bool {
         let within = |some: &[Component], all: &[Component]| some.iter().all(|component| all.contains(component));

@@ -300,9 +300,9 @@ impl<'c> Ledger<'c> {
             }
 
             if let Some(cause) = account.next_cause(group, share, &down, damage, recent, trial) {
-                self.books.book(group, column, outage.segment, account);
-                account.cause = cause;
+                self.books.change_cause(outage, column, &cause);
             }
+            let account = &mut outage.accounts[column];
             account.is_sole_cause = down.len() <= 1 && account.cause.failed.len() == 1 && damage.is_none();
         }
     }
@@ -459,6 +459,16 @@ impl Books<'_> {
         }
     }
 
+    /// Books what a column and its service hours have accrued under their cause, and replaces that.
+    fn change_cause(&mut self, outage: &mut Outage, column: usize, cause: &Cause) {
+        let measures = self.measures.of(outage.group).iter().enumerate();
+        for (own, measure) in measures.filter(|(_, measure)| measure.column == column && measure.has_causes()) {
+            let account = &mut outage.accounts[own];
+            self.book(outage.group, own, outage.segment, account);
+            account.cause = if measure.planned == Some(false) { cause.without_maintenance() } else { cause.clone() };
+        }
+    }
+
     fn book(&mut self, group: Kind, own: usize, Segment { month, start, .. }: Segment, account: &mut Account) {
         let downtime = std::mem::take(&mut account.downtime);
         let outages = std::mem::take(&mut account.outages);
@@ -488,7 +498,8 @@ impl Books<'_> {
             if weight > 0.0 && period.number < self.window.periods(months) {
                 tally.cross((measure, self.measures.demand(group)), period_index, *period, before, weight, self.window);
                 if months == 12 && !self.is_copy {
-                    tally.cross_own(before, period.downtime);
+                    let scale = measure.scale(self.measures.demand(group));
+                    tally.cross_own(scale * before, scale * period.downtime);
                 }
             }
         }
@@ -499,7 +510,7 @@ impl Books<'_> {
             tally.outages += weight * outages;
             account.weighted += weight * downtime;
             account.unweighted += downtime;
-            if measure.is_total() {
+            if measure.has_causes() {
                 match account.cause.lost_data {
                     Some(service) => tally.causes.add_data_loss(service, weight * downtime),
                     None => tally.causes.add(&account.cause.cut_set, weight * downtime),

@@ -3,7 +3,7 @@
 use super::losses::LossMeasures;
 use crate::results::Scope;
 use crate::results::amount::YEAR;
-use crate::scenario::value::Hours;
+use crate::scenario::value::{Hours, WEEK};
 use crate::sim::Lacks;
 use crate::sim::system::graph::Profile;
 use crate::sim::system::{Kind, System};
@@ -54,6 +54,20 @@ impl Counted {
     /// Whether this is all downtime of its column, rather than an objective's view of it or the planned part.
     pub(crate) fn is_total(&self) -> bool {
         self.hours.is_none() && self.planned.is_none() && self.allowed.is_none()
+    }
+
+    /// Whether its downtime is charged to causes.
+    pub(super) fn has_causes(&self) -> bool {
+        self.is_total() || self.hours.is_some()
+    }
+
+    /// The factor from the seconds of `lasts` to those of a year's downtime. Service hours weigh as much as they last,
+    /// however much of the week's demand they have.
+    pub(super) fn scale(&self, demand: Option<&Profile>) -> f64 {
+        match self.hours {
+            Some(hours) if demand.is_some() => hours.between(0.0, WEEK) / self.lasts(0.0, WEEK, demand),
+            _ => 1.0,
+        }
     }
 
     pub(super) fn lacks(&self) -> Lacks {

@@ -19,5 +19,5 @@ pub(crate) use ledger::Ledger;
 pub(crate) use losses::{LossEstimate, LossKind, LossMeasure, LossMeasures, add_risks};
 pub use measure::Counted;
 pub(crate) use measure::{MIN_WINDOW, MeasureId, Measures, PERIODS, Window};
-pub(crate) use rows::{add_rows, label};
+pub(crate) use rows::{add_rows, add_rows_in_hours, label};
 pub(crate) use tally::Tally;

@@ -65,6 +65,17 @@ pub(crate) fn add_rows(estimates: &Estimates, system: &System, report: &mut Repo
     }
 }
 
+/// Adds the figures of the estimate that decides an objective with `hours`. Outages are not counted by the hour.
+pub(crate) fn add_rows_in_hours(objective: &str, estimate: &Estimate, system: &System, report: &mut Report) {
+    let mut rows = vec![unavailability(estimate, system)];
+    for (row, cut_set) in causes(estimate, system) {
+        rows.push(report.with_cause(row, cut_set));
+    }
+    rows.extend(exceedance(estimate, system));
+    rows.extend(quantiles(estimate, system));
+    report.set_rows_in_hours(objective, rows);
+}
+
 fn unavailability(estimate: &Estimate, system: &System) -> Row {
     row(estimate, Metric::Unavailability, estimate.value(), Some(estimate.interval()), system)
 }
@@ -109,12 +120,18 @@ fn outages(estimate: &Estimate, system: &System) -> Vec<Row> {
         mean(Metric::OutagesPerYear, estimate.frequency.mean, estimate.frequency_precision()),
         mean(Metric::MeanOutageDuration, duration, precision),
     ];
-    let has_whole_years = estimate.exceedance[0].proportion().is_some();
-    if has_whole_years {
-        rows.extend([(Metric::MedianDowntime, 0.5), (Metric::P95Downtime, 0.95)].map(|(metric, probability)| {
-            let (value, interval) = estimate.survival.quantile(probability);
-            row(estimate, metric, value, interval, system)
-        }));
-    }
+    rows.extend(quantiles(estimate, system));
     rows
+}
+
+/// Of a year's downtime; none without a complete year.
+fn quantiles(estimate: &Estimate, system: &System) -> Vec<Row> {
+    if estimate.exceedance[0].proportion().is_none() {
+        return Vec::new();
+    }
+    let quantile = |(metric, probability)| {
+        let (value, interval) = estimate.survival.quantile(probability);
+        row(estimate, metric, value, interval, system)
+    };
+    [(Metric::MedianDowntime, 0.5), (Metric::P95Downtime, 0.95)].map(quantile).into()
 }

@@ -96,8 +96,9 @@ impl Tally {
             self.breached[period_index] += crossed(allowed * measure.lasts(from, to, demand));
         }
         if months == 12 {
-            self.exceeded.iter_mut().zip(LIMITS).for_each(|(years, (limit, _))| *years += crossed(limit));
-            self.crossings.add(before, period.downtime, weight);
+            let scale = measure.scale(demand);
+            self.exceeded.iter_mut().zip(LIMITS).for_each(|(years, (limit, _))| *years += crossed(limit / scale));
+            self.crossings.add(scale * before, scale * period.downtime, weight);
         }
     }
 }

@@ -3,9 +3,9 @@
 use super::{Aim, Goal, Subject};
 use crate::ordering::SharedSort;
 use crate::record::Counted;
-use crate::record::annual::{Estimate, Estimates, MIN_WINDOW, PERIODS, label};
+use crate::record::annual::{Estimate, Estimates, MIN_WINDOW, PERIODS, add_rows_in_hours, label};
 use crate::results::note::Note;
-use crate::results::{FigureId, Held, Metric, Row, Scope, Verdict};
+use crate::results::{FigureId, Held, Metric, Report, Row, Scope, Verdict};
 use crate::scenario::model::{Planned, ServedAt};
 use crate::scenario::value::Span;
 use crate::sim::system::System;
@@ -125,6 +125,15 @@ impl Goal<'_> {
         below.retain(|(feature, _)| seen.insert(feature.clone()));
         let has_conditions = !self.limited_measure().conditions.is_empty();
         (!below.is_empty()).then_some(Note::FeaturesBelow { features: below, has_conditions })
+    }
+
+    /// Adds how often an availability objective is breached and, if it has `hours`, what the downtime in them consists of.
+    pub(crate) fn add_annual_rows(&self, estimates: &Estimates, system: &System, report: &mut Report) {
+        report.rows.extend(self.breach_rows(estimates, system));
+        let has_hours = |worst: &&Estimate| worst.measure.hours.is_some() && worst.unavailability.weight() > 0.0;
+        if let Some(worst) = self.worst(estimates, system).filter(has_hours) {
+            add_rows_in_hours(self.name, worst, system, report);
+        }
     }
 
     /// The shares of months, of years and of its own windows that breach an availability objective.

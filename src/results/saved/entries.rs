@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
 pub(super) type SavedRow<'a> = Beside<'a, Row, RowData>;
-pub(super) type SavedVerdict<'a> = Beside<'a, Verdict, VerdictData>;
+pub(super) type SavedVerdict<'a> = Beside<'a, Verdict, VerdictData<'a>>;
 pub(super) type SavedTimeline<'a> = Beside<'a, Timeline, TimelineData<'a>>;
 
 #[derive(Default, PartialEq, Serialize)]
@@ -57,18 +57,21 @@ impl<'a> SavedRow<'a> {
 }
 
 #[derive(Default, PartialEq, Serialize)]
-pub(super) struct VerdictData {
+pub(super) struct VerdictData<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     target: Option<Target>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     notes: Vec<Note>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    rows: Vec<SavedRow<'a>>,
 }
 
-impl Added for VerdictData {
+impl Added for VerdictData<'_> {
     fn read<'de, M: MapAccess<'de>>(&mut self, key: &str, map: &mut M) -> Result<bool, M::Error> {
         match key {
             "target" => self.target = map.next_value::<Readable<_>>()?.known(),
             "notes" => self.notes = map.next_value::<Readable<_>>()?.known().unwrap_or_default(),
+            "rows" => self.rows = map.next_value()?,
             _ => return Ok(false),
         }
         Ok(true)
@@ -76,15 +79,20 @@ impl Added for VerdictData {
 }
 
 impl<'a> SavedVerdict<'a> {
-    pub fn new(verdict: &'a Verdict, report: &Report) -> Self {
+    pub fn new(verdict: &'a Verdict, report: &'a Report) -> Self {
         let target = report.extension().targets.get(&verdict.asks).copied();
         let notes = report.notes(verdict).to_vec();
-        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes } }
+        let rows = report.rows_in_hours(verdict).iter().map(|row| SavedRow::new(row, report)).collect();
+        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows } }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Verdict {
         let verdict = self.released.into_owned();
-        let VerdictData { target, notes } = self.added;
+        let VerdictData { target, notes, rows } = self.added;
+        if !rows.is_empty() {
+            let rows = rows.into_iter().map(|row| row.unpack(extension)).collect();
+            extension.rows_in_hours.insert(verdict.name.clone(), rows);
+        }
         if let Some(target) = target {
             extension.targets.insert(verdict.asks.clone(), target);
         }

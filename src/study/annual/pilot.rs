@@ -446,7 +446,8 @@ impl Pilot<'_> {
             self.own_squares[measure] += own_squares[measure].max(squares);
             self.downtime[measure] += estimate.downtime;
             // Cut sets that the survey missed and the pilot met.
-            for (components, downtime) in estimate.causes.iter().filter(|(_, own)| *own > 0.01 * estimate.downtime) {
+            let causes = estimate.causes.iter().filter(|_| estimate.measure.is_total());
+            for (components, downtime) in causes.filter(|(_, own)| *own > 0.01 * estimate.downtime) {
                 self.admit(&sampler.classes.set_of(components), (downtime / estimate.downtime).min(0.1));
             }
         }

@@ -6,6 +6,7 @@ use super::request::Chart;
 use super::rows::{self, Cell, Rows, estimate, positions};
 use super::scale::Scale;
 use super::slide::{BODY, Slide, TEXT};
+use super::subject;
 use super::subject::NO_YEAR;
 use super::{palette, panels};
 use crate::ordering::SharedSort;
@@ -78,7 +79,10 @@ impl Chart<'_> {
         let decisive = self.decisive_downtime()?;
         let mut entries = self.entries(full);
         let hidden = entries.split_off(entries.len().min(rows::MOST));
-        let Yearly { time, availability, .. } = yearly(decisive.figure.value, decisive.figure.interval);
+        let Figure { id, value, interval, .. } = &decisive.figure;
+        let Yearly { availability, .. } = yearly(*value, *interval);
+        let share = id.measure.counted_share();
+        let Yearly { time, .. } = yearly(share * value, interval.map(|(low, high)| (share * low, share * high)));
         let objectives = entries.iter().filter_map(|entry| entry.objective);
         let title = match objectives.min_by(|a, b| a.by_margin(b)) {
             Some(objective) if self.of.is_none() || self.is_of(&objective.name) => {
@@ -90,7 +94,7 @@ impl Chart<'_> {
                 )
             }
             _ => {
-                let subject = cut(&terms::subject_of(&decisive.figure.id), 40);
+                let subject = subject::label(&decisive.figure, 40);
                 format!("Availability {availability}: {time} of downtime per year ({subject})")
             }
         };

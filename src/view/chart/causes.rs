@@ -5,9 +5,10 @@ use super::palette::{self, SKY};
 use super::request::Chart;
 use super::rows::{Rows, positions};
 use super::scale::Scale;
+use super::subject::{Downtime, label};
 use crate::ordering::SharedSort;
 use crate::phrase::{cut, one_line};
-use crate::results::amount::{YEAR, percent, time};
+use crate::results::amount::{percent, time};
 use crate::results::{Figure, Report};
 use crate::view::outages::is_cut_set;
 use crate::view::terms;
@@ -28,8 +29,8 @@ impl Chart<'_> {
         let report = self.report;
         let decisive = self.decisive_downtime()?;
         let subject = &decisive.figure.id;
-        let total = decisive.figure.value * YEAR;
-        let causes = top_causes(report, &decisive.figure);
+        let total = subject.measure.seconds(decisive.figure.value);
+        let causes = top_causes(report, &decisive);
         let title = match causes.first() {
             Some(top) => format!("Top cause of downtime: {} ({})", cut(&top.name, 60), percent(top.downtime / total)),
             None if total > 0.0 => format!("{} of downtime per year", time(total)),
@@ -38,7 +39,7 @@ impl Chart<'_> {
         let bars = with_total(causes, total);
         let objective = decisive.objective.as_ref();
         let limit = objective.map(|objective| Limit::of(report, objective).per_year(&subject.measure));
-        let mut slide = self.slide(title, &format!("Downtime by cause ({})", cut(&terms::subject_of(subject), 50)));
+        let mut slide = self.slide(title, &format!("Downtime by cause ({})", label(&decisive.figure, 50)));
         let is_objective_named = report.objectives.iter().any(|own| self.is_of(&own.name));
         if is_objective_named && limit.is_none() {
             slide.notes.push("All downtime, also what the objective does not count".into());
@@ -57,12 +58,13 @@ impl Chart<'_> {
 }
 
 /// The largest cut sets of a figure, in descending order.
-fn top_causes(report: &Report, figure: &Figure) -> Vec<Bar> {
-    let least = LEAST_SHARE * (figure.value * YEAR);
+fn top_causes(report: &Report, Downtime { figure, rows, .. }: &Downtime) -> Vec<Bar> {
+    let measure = &figure.id.measure;
+    let least = LEAST_SHARE * measure.seconds(figure.value);
     let mut bars = Vec::new();
-    for row in report.rows.iter().filter(|row| is_cut_set(row) && figure.id.has_subject_of(row)) {
+    for row in rows.iter().filter(|row| is_cut_set(row) && figure.id.has_subject_of(row)) {
         let Some(cause) = &row.because else { continue };
-        let downtime = row.value * YEAR;
+        let downtime = measure.seconds(row.value);
         if downtime >= least {
             bars.push(Bar { name: terms::cause(report, cause), downtime });
         }

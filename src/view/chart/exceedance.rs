@@ -7,30 +7,29 @@ use super::plot::{Plot, axis_height};
 use super::request::Chart;
 use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT};
+use super::subject::{Downtime, label};
 use crate::ordering::SharedSort;
-use crate::phrase::cut;
-use crate::results::amount::{YEAR, availability, percent, time};
+use crate::results::amount::{availability, percent, time};
 use crate::results::{Figure, LIMITS, Metric, Report, Row, Scope, Verdict};
 use crate::view::objectives::breaches;
-use crate::view::terms;
 
 impl Chart<'_> {
     /// For the user group or feature that decides the availability objective, or else has the most downtime.
     pub fn exceedance(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
         let decisive = self.decisive_downtime()?;
-        let subject = with_distribution(report, &decisive.figure);
-        let mut points = thresholds(rows_of(report, &subject, Metric::Exceedance));
+        let subject = with_distribution(report, &decisive);
+        let mut points = thresholds(rows_of(decisive.rows, &subject, Metric::Exceedance));
         if points.is_empty() {
             return Err("the result has no complete years: set `study.year.horizon` to a year or more".into());
         }
         let objective = decisive.objective.as_ref().filter(|_| subject == decisive.figure);
         let breach = objective.and_then(|objective| Some((objective, yearly_breach(report, objective)?)));
-        let name = cut(&terms::subject_of(&subject.id), 36);
+        let name = label(&subject, 36);
         let about = format!("Distribution of annual downtime ({name}), with 95% confidence intervals");
-        let mut slide = self.slide(title(report, &subject, breach), &about);
+        let mut slide = self.slide(title(decisive.rows, &subject, breach), &about);
         if let Some((objective, row)) = breach {
-            points.push((objective.limit * YEAR, row.clone()));
+            points.push((subject.id.measure.seconds(objective.limit), row.clone()));
             slide.notes.push(format!("The target is missed in {}", breaches(report, &objective.name)));
         }
         points.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
@@ -40,8 +39,8 @@ impl Chart<'_> {
     }
 }
 
-fn rows_of<'a>(report: &'a Report, subject: &Figure, metric: Metric) -> impl Iterator<Item = &'a Row> {
-    report.rows.iter().filter(move |row| row.metric == metric && subject.id.has_subject_of(row))
+fn rows_of<'a>(rows: &'a [Row], subject: &Figure, metric: Metric) -> impl Iterator<Item = &'a Row> {
+    rows.iter().filter(move |row| row.metric == metric && subject.id.has_subject_of(row))
 }
 
 /// The share of years that miss an objective.
@@ -50,13 +49,13 @@ fn yearly_breach<'a>(report: &'a Report, objective: &Verdict) -> Option<&'a Row>
     breaches.find(|row| row.scope() == Scope::Year && row.because.is_none())
 }
 
-fn title(report: &Report, subject: &Figure, breach: Option<(&Verdict, &Row)>) -> String {
+fn title(rows: &[Row], subject: &Figure, breach: Option<(&Verdict, &Row)>) -> String {
     if let Some((objective, row)) = breach {
         return format!("Chance of missing {} in a year: {}", availability(objective.limit), chance(row));
     }
-    match rows_of(report, subject, Metric::P95Downtime).next() {
+    match rows_of(rows, subject, Metric::P95Downtime).next() {
         Some(p95) => format!("In 95% of years, downtime is at most {}", time(p95.value)),
-        None => format!("Mean downtime is {} per year", time(subject.value * YEAR)),
+        None => format!("Mean downtime is {} per year", time(subject.id.measure.seconds(subject.value))),
     }
 }
 
@@ -102,9 +101,9 @@ fn draw(area: &Area, mut points: Vec<(f64, Row)>, limit: Option<Limit>) -> Drawn
 }
 
 /// Results converted from 0.1 have a distribution for only some user groups.
-fn with_distribution(report: &Report, wanted: &Figure) -> Figure {
+fn with_distribution(report: &Report, Downtime { figure: wanted, rows, .. }: &Downtime) -> Figure {
     let has_distribution =
-        |own: &Figure| report.rows.iter().any(|row| row.metric == Metric::Exceedance && own.id.has_subject_of(row));
+        |own: &Figure| rows.iter().any(|row| row.metric == Metric::Exceedance && own.id.has_subject_of(row));
     let others = || report.downtime().into_iter().filter(has_distribution).max_by(|a, b| a.value.total_cmp(&b.value));
     (!has_distribution(wanted)).then(others).flatten().unwrap_or_else(|| wanted.clone())
 }

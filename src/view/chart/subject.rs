@@ -1,9 +1,11 @@
 //! Chooses what a chart shows: the figures that `of` names, or else those that decide.
 
 use super::request::Chart;
+use crate::phrase::cut;
 use crate::results::series::Series;
-use crate::results::{Figure, Scorecard, Verdict};
+use crate::results::{Figure, Row, Scorecard, Verdict};
 use crate::spelling::respell;
+use crate::view::terms;
 
 pub(super) const NO_YEAR: &str = "the result has no annual estimate: let `hadr run` finish on a scenario with users";
 
@@ -28,7 +30,7 @@ impl Chart<'_> {
 
     /// The annual downtime of one user group and feature: that of the availability objective with the least margin, or
     /// else the highest without any service.
-    pub(super) fn decisive_downtime(&self) -> Result<Downtime, String> {
+    pub(super) fn decisive_downtime(&self) -> Result<Downtime<'_>, String> {
         let scorecard = Scorecard::of(self.report);
         let all = self.select(Series::downtime(&[&scorecard], None), &[&scorecard])?;
         let judged = all.iter().filter_map(|own| Some((own, own.objective()?)));
@@ -37,21 +39,32 @@ impl Chart<'_> {
             (Some(series), _) => series.known().next().ok_or(NO_YEAR)?,
             (None, row) => {
                 let figure = row.as_ref().map(Figure::of).or_else(|| scorecard.downtime.first().cloned());
-                return Ok(Downtime { figure: figure.ok_or(NO_YEAR)?, objective: None });
+                return Ok(Downtime { figure: figure.ok_or(NO_YEAR)?, objective: None, rows: &self.report.rows });
             }
         };
-        // An objective for service hours, or without maintenance, counts other downtime than the rows do.
+        if let Some(rows @ [_, ..]) = point.objective.as_ref().map(|objective| self.report.rows_in_hours(objective)) {
+            return Ok(Downtime { figure: point.figure.clone(), objective: point.objective.clone(), rows });
+        }
+        // Without rows of its own, an objective with conditions counts other downtime than the report's rows do.
         let id = &point.figure.id;
         let of_group = || scorecard.downtime.iter().filter(|own| id.of.is_none() || own.id.of == id.of);
         let total = of_group().find(|own| own.id.measure.row_feature() == id.measure.row_feature());
         let figure = total.or(of_group().next()).ok_or(NO_YEAR)?.clone();
         let is_judged = id.measure.conditions.is_empty() && id.of.is_some();
-        Ok(Downtime { objective: point.objective.clone().filter(|_| is_judged), figure })
+        Ok(Downtime { objective: point.objective.clone().filter(|_| is_judged), figure, rows: &self.report.rows })
     }
 }
 
-pub(super) struct Downtime {
+pub(super) struct Downtime<'a> {
     pub figure: Figure,
     /// The objective that judges this very figure.
     pub objective: Option<Verdict>,
+    /// Among them are its causes and its distribution.
+    pub rows: &'a [Row],
+}
+
+/// Its user group and feature, cut to a width, and whether only service hours count.
+pub(super) fn label(figure: &Figure, width: usize) -> String {
+    let subject = cut(&terms::subject_of(&figure.id), width);
+    if figure.id.measure.counted_share() < 1.0 { format!("{subject}, in service hours") } else { subject }
 }
