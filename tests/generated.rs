@@ -539,12 +539,15 @@ impl Generator {
         let schedule =
             if self.one_in(3) { "every: 9 days, drain: 2 min, only_if: always" } else { "max_unavailable: 2" };
         let of = if text.contains("  host:") { "[s0, host]" } else { "s0" };
-        writeln!(text, "maintenance: {{patches: {{of: {of}, duration: 12 min, {schedule}}}}}")?;
+        let has_calendar = services.len().is_multiple_of(3);
+        let window = if has_calendar { ", at: '00:00-06:00'" } else { "" };
+        writeln!(text, "maintenance: {{patches: {{of: {of}, duration: 12 min, {schedule}{window}}}}}")?;
         let waves = self.pick(&["", ", rollout: {instances: 1, every: 4 min}"]);
         let release = "fails: 30 %, noticed_after: 10 min, rollback: 5 min";
         writeln!(text, "bad_releases: {{june: {{of: [s0, referee], mtbf: 15 days, {release}{waves}}}}}")?;
         writeln!(text, "spares: {{disks: {{count: 1, turnaround: 10 h}}}}\npeople:")?;
-        writeln!(text, "  admin: {{notice: 3 min, decide: 4 min, act: 1 min}}\n  crew: {{count: 1}}")?;
+        let response = if has_calendar { ", response: 30 min" } else { "" };
+        writeln!(text, "  admin: {{notice: 3 min, decide: 4 min, act: 1 min}}\n  crew: {{count: 1{response}}}")?;
         writeln!(text, "  night: {{hours: 20:00-06:00, call_in: 1 h, count: 1}}\nfeatures:")?;
         writeln!(text, "  calls: {{works_in_limited_mode: true}}")?;
         let files = &services[0];
@@ -646,10 +649,11 @@ impl Generator {
             }
             if !steps.is_empty() {
                 let duration = self.pick(&["", ", for: 1 min", ", for: 1 h"]);
+                let window = if when == "back" && duration.ends_with("min") { ", at: '03:00'" } else { "" };
                 let steps = steps.join(", ");
                 writeln!(
                     text,
-                    "  run{number}: {{when: {{{when}: {}{duration}}}, by: admin, steps: [{steps}]}}",
+                    "  run{number}: {{when: {{{when}: {}{duration}}}{window}, by: admin, steps: [{steps}]}}",
                     trigger.name
                 )?;
             }

@@ -62,6 +62,16 @@ pub(crate) enum EventKind {
     MaintenanceBegun,
     MaintenanceEnded,
     MaintenancePostponed,
+    /// A round begins in its window. A time of the week is in seconds since Monday 00:00.
+    RoundBegun {
+        time_of_week: f64,
+    },
+    /// A failure holds up a round after its window has closed.
+    RoundCalledOff,
+    /// A round or a runbook waits until its window opens.
+    WindowAwaited {
+        time_of_week: f64,
+    },
     ScaleOutRequested {
         instances: usize,
     },
@@ -115,6 +125,10 @@ pub(crate) enum EventKind {
     SwitchoverAborted {
         is_down: bool,
     },
+    /// An automatic failback to the subject waits until its window opens.
+    FailbackWaiting {
+        time_of_week: f64,
+    },
     FailbackAborted {
         blocker: Blocker,
     },
@@ -159,6 +173,10 @@ pub(crate) enum EventKind {
     // Operators.
     /// The subject now acts on an alert that came outside their `hours`, and has responded this much later.
     WasOffDuty {
+        delay: f64,
+    },
+    /// The subject now acts on a call, to which their `response` has added this wait.
+    Responded {
         delay: f64,
     },
     RunbookBegun {

@@ -6,7 +6,7 @@ use super::kind::{Action, EventKind, FailureKey, Fate, Futility, Route, StepFaul
 use super::subject::Subject;
 use crate::numerals::count;
 use crate::phrase::{all, plural, quote};
-use crate::scenario::value::{Share, Span};
+use crate::scenario::value::{Moment, Share, Span};
 use std::fmt;
 
 impl fmt::Display for TimelineEvent {
@@ -19,6 +19,7 @@ impl fmt::Display for TimelineEvent {
 fn sentence(kind: &EventKind, it: &Subject) -> String {
     use EventKind::*;
     let some = |instances: &usize| plural(*instances, "instance");
+    let clock = |time: &f64| Moment(*time).time_of_week();
     match kind {
         Failed => format!("{it} fails"),
         RequestsFail { share } => format!("{} of requests to {it} fail", Share(*share)),
@@ -48,6 +49,9 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         MaintenanceBegun => format!("maintenance begins on {it}"),
         MaintenanceEnded => format!("maintenance ends on {it}"),
         MaintenancePostponed => format!("maintenance of {it} is postponed: another instance is down or catching up"),
+        RoundBegun { time_of_week } => format!("{it} begins in its window, at {}", clock(time_of_week)),
+        RoundCalledOff => format!("{it} is called off: a failure holds it up, and its window has closed"),
+        WindowAwaited { time_of_week } => format!("{it} waits for its window, at {}", clock(time_of_week)),
         ScaleOutRequested { instances } => format!("autoscaling requests {} of {it}", some(instances)),
         ScaledOut { instances } => format!("autoscaling adds {} of {it}", some(instances)),
         ScaledIn { instances } => format!("autoscaling removes {} of {it}", some(instances)),
@@ -75,6 +79,9 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         SwitchedOver { to } => format!("{it} switches over to {to}"),
         SwitchoverAborted { is_down: true } => format!("the switchover to {it} is aborted: it is down"),
         SwitchoverAborted { is_down: false } => format!("the switchover to {it} is aborted: the primary is down"),
+        FailbackWaiting { time_of_week } => {
+            format!("the failback to {it} waits for its window, at {}", clock(time_of_week))
+        }
         FailbackAborted { blocker } => format!("the failback to {it} is aborted: {blocker}"),
         ReplicaDropped { replica } => format!("{it} stops waiting for replica {replica}"),
         ReplicasReassigned => format!("{it} reassigns the replicas"),
@@ -98,6 +105,7 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         DataRebuilt => format!("{it} is rebuilt, and has all its data again"),
 
         WasOffDuty { delay } => format!("{it} was off duty, which added {}", Span(delay.round())),
+        Responded { delay } => format!("{it} took {} to respond", Span(delay.round())),
         RunbookBegun { by } => format!("{by} begins {it}"),
         Ordered { by, action } => format!("{by} {}", action.phrase(it)),
         StepWaiting { step } => format!("{it}: step {step} waits for the replica to catch up"),

@@ -32,6 +32,10 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("users", &["backup", "secondary", "failover"], "fallback"),
     ("users", &["entry", "service", "uses", "use"], "enter"),
     ("users", &["cost"], "downtime_cost"),
+    ("person", &["response_time", "sla"], "response"),
+    ("maintenance", &["window", "when", "hours"], "at"),
+    ("runbook", &["window"], "at"),
+    ("failover", &["failback_window"], "failback_at"),
     ("event", &["duration", "lasts"], "for"),
     ("event", &["time", "when"], "at"),
     ("", &["product", "preset", "profile", "extends"], "like"),
@@ -68,6 +72,7 @@ fn advice(object: &Object, owner: &Node<'_>, entry: &Entry<'_>) -> Option<String
         ("service" | "failover", "primary" | "leader") => {
             format!("remove it: the first instance is the primary, so name `{value}` first in `in` or `instances`")
         }
+        ("when" | "step", "at") => "move it to the runbook, beside `when` and `steps`".into(),
         ("service", "managed") => "remove it: a service with an `sla` is a managed one".into(),
         ("service", "backup") => "write it like `backups: {nightly: {every: 1 day}}`".into(),
         ("service", "paired_with") => format!(
@@ -262,6 +267,9 @@ pub fn keys(object: &Object, key: &str) -> String {
 pub fn alternatives(choice: &Object, word: &str) -> String {
     if choice.combines() && LATENCY.contains(&word) {
         return NO_LATENCY.into();
+    }
+    if choice.name == "failback" && (word == "at" || value::is_good("WorkWindow", word)) {
+        return "for a window, replace `failback` with `failback_at: Sat 22:00`".into();
     }
     let takes = |field: &&Field| {
         let Shape::Object(object) = &field.shape else { return false };

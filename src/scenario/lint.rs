@@ -12,7 +12,7 @@ pub fn value(node: &Node<'_>, of: &Text, problems: &mut Problems) {
     let Some(text) = node.text() else { return };
     separator(node, text, of, problems);
     match &*of.name {
-        "Hours" => {
+        "Hours" | "WorkWindow" => {
             if let Some((lasts, readings)) = Hours::ambiguity(text.trim()) {
                 let message = format!("{} is read as {lasts} a day", quote(text));
                 problems.warn(node.place, message, format!("write {}", either(readings)));

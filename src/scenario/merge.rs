@@ -117,8 +117,8 @@ pub fn resolve_likes<'t>(section: &mut Node<'t>, budget: &mut Budget, problems: 
     Some(())
 }
 
-/// Adds implied entries: a site if there is none, a `restore` for services with backups or corruptions, and the health check of
-/// `assume` for services without their own.
+/// Adds implied entries: a site if there is none, a `restore` for services with backups or corruptions, the health
+/// check of `assume` for services without their own, and a `failback` where it has a window.
 pub fn add_implied(design: &mut Node<'_>) {
     if design.get("places").is_none_or(|places| places.entries().is_empty()) {
         let site = Entry::new("site", Place::IMPLIED, Node::empty(Place::IMPLIED));
@@ -137,6 +137,13 @@ pub fn add_implied(design: &mut Node<'_>) {
         let has_restore = service.get("restore").is_some_and(|restore| restore.kind != Kind::Null);
         if !has_restore && (has_any("backups") || has_any("corruptions")) {
             service.put(Entry::new("restore", Place::IMPLIED, Node::empty(Place::IMPLIED)));
+        }
+        if let Some(Entry { value: failover, .. }) = service.get_mut("failover")
+            && failover.get("failback_at").is_some()
+            && failover.get("failback").is_none()
+        {
+            let automatic = Node::new(Place::IMPLIED, Kind::Text("immediate".into()));
+            failover.put(Entry::new("failback", Place::IMPLIED, automatic));
         }
     }
 }

@@ -1,9 +1,9 @@
-//! The week as periods in which demand, duty and the hours of objectives stay the same.
+//! The week as periods in which demand, duty, the windows of runbooks and failbacks, and the hours of objectives stay the same.
 
 use super::peaks::after_start;
 use crate::ordering::SharedSort;
 use crate::record::Goal;
-use crate::scenario::value::{Hours, WEEK};
+use crate::scenario::value::{Hours, WEEK, WorkWindow};
 use crate::sim::system::System;
 use crate::sim::system::graph::Profile;
 
@@ -38,8 +38,11 @@ impl Calendar {
         if system.graph.load_dependent.is_empty() && system.services.iter().all(|pool| pool.capacity.is_infinite()) {
             profiles.clear();
         }
-        let duty: Vec<Hours> =
-            system.people.iter().filter_map(|person| person.hours).filter(|_| has_operators).collect();
+        let shifts = system.people.iter().filter_map(|person| person.hours).filter(|_| has_operators);
+        let mut duty: Vec<Hours> = shifts.collect();
+        for &WorkWindow(hours) in &system.recovery_windows {
+            duty.extend((!duty.contains(&hours)).then_some(hours));
+        }
         let hours: Vec<Hours> = duty.iter().copied().chain(goals.iter().filter_map(Goal::hours)).collect();
 
         let mut changes: Vec<f64> = profiles.iter().flat_map(|profile| profile.steps()).collect();
@@ -142,6 +145,23 @@ impl Calendar {
             }
         }
         times
+    }
+
+    /// The openings of a window after which the week differs from that after `usual`, and from each other.
+    pub fn other_openings(&self, window: WorkWindow, usual: f64) -> Vec<f64> {
+        let mut times = vec![usual];
+        for opening in window.openings().in_week().map(after_start).filter(|_| !self.is_constant()) {
+            if !times.iter().any(|&known| self.agrees([known, opening], WEEK)) {
+                times.push(opening);
+            }
+        }
+        times.split_off(1)
+    }
+
+    /// A key that is equal for times before the same change, if they are about as far from it: within a factor of two.
+    pub fn neighborhood(&self, time: f64) -> [i64; 2] {
+        let (_, remaining) = self.period(time);
+        [(time + remaining).round() as i64, remaining.log2().floor() as i64]
     }
 
     fn exceeds(&self, one: Situation, other: Situation) -> bool {

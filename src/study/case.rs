@@ -6,12 +6,13 @@ use crate::ordering::SharedSort;
 use crate::results::label::{MEAN_REPAIRS, at_time};
 use crate::results::{Kind, Loss};
 use crate::scenario::model::Scenario;
+use crate::scenario::value::WorkWindow;
 use crate::sim::engine::Chance;
 use crate::sim::system::{Command, Component, Service, System};
 use crate::sim::{DataStage, ScriptAction, Trial};
 use std::borrow::Cow;
 
-/// How long a trial continues after its last scripted event: two weeks, or a year if a repair may have to wait.
+/// How long a trial continues after its last scripted event: two weeks, or a year if something may have to wait.
 const FOLLOW_UP: f64 = 14.0 * 86_400.0;
 pub(super) const LONG_FOLLOW_UP: f64 = 365.0 * 86_400.0;
 
@@ -81,6 +82,15 @@ impl Case {
             Some(first) => !first.is_incident(),
             None => self.loss.is_standard() && !self.loss.is_scripted(),
         }
+    }
+
+    /// The window of the round of maintenance with which it begins. It can then begin at no other time.
+    pub fn window(&self, system: &System) -> Option<WorkWindow> {
+        let round = self.script.iter().find_map(|&(_, action)| match action {
+            ScriptAction::Order(Command::Maintain(round)) if self.has_maintenance() => Some(round),
+            _ => None,
+        })?;
+        system.window_of(&system.maintenance[round as usize])
     }
 
     /// Its name with its time of the week; none if it has that already, or cannot have it.
@@ -161,17 +171,22 @@ impl Case {
         match scenario.study.incidents.horizon.filter(|_| !self.has_maintenance()) {
             Some(horizon) if self.loss.is_sequence() => self.last_failure() + horizon.0,
             Some(horizon) => self.at + horizon.0,
-            None => self.end_without_horizon(script),
+            None => self.end_without_horizon(script, scenario),
         }
     }
 
     /// A time by which all repairs of this script, and the recovery after them, are over.
-    pub fn end_without_horizon(&self, script: &Script) -> f64 {
+    pub fn end_without_horizon(&self, script: &Script, scenario: &Scenario) -> f64 {
         let last = script.last().map_or(self.at, |last| last.0);
         let waits = |(_, action): &(f64, ScriptAction)| {
             matches!(action, ScriptAction::Repair(_) | ScriptAction::Order(Command::Fail(_)))
         };
-        last + if self.has_maintenance() || script.iter().any(waits) { LONG_FOLLOW_UP } else { FOLLOW_UP }
+        let has_windows = scenario.extension().recovery_windows().next().is_some();
+        last + if self.has_maintenance() || has_windows || script.iter().any(waits) {
+            LONG_FOLLOW_UP
+        } else {
+            FOLLOW_UP
+        }
     }
 
     /// The later end of a trial that has reached its `end` while data is still to be restored. A stated horizon counts

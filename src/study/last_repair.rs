@@ -1,4 +1,4 @@
-//! When the repairs and the maintenance of a script really end, which only its trial can tell.
+//! When the repairs, the maintenance and the wait for a window really end in a script, which only its trial can tell.
 
 use crate::sim::system::{Command, Component, Instance};
 use crate::sim::{Observer, ScriptAction, Trial, TrialOptions};
@@ -17,14 +17,17 @@ pub(super) fn time(options: &TrialOptions, until: f64, trial: &mut Trial) -> f64
             _ => {}
         }
     }
-    if !may_wait && maintained.is_empty() {
+    // The days between a round and its failback are no part of the maintenance.
+    let awaits_window = !trial.system.recovery_windows.is_empty() && maintained.is_empty();
+    if !may_wait && !awaits_window && maintained.is_empty() {
         return 0.0;
     }
 
-    let mut round = Round { maintained, down: BTreeSet::new(), last_return: 0.0 };
+    let mut round = Round { maintained, down: BTreeSet::new(), last_return: 0.0, last_change: 0.0 };
     // The trial that follows reports a system that does not settle.
     _ = trial.simulate(&TrialOptions { story: false, ..*options }, until, &mut round);
-    trial.people.repairs.done.iter().map(|(_, time)| *time).fold(round.last_return, f64::max)
+    let last = if awaits_window { round.last_change } else { round.last_return };
+    trial.people.repairs.done.iter().map(|(_, time)| *time).fold(last, f64::max)
 }
 
 /// Follows the instances of a round of maintenance.
@@ -32,12 +35,17 @@ struct Round {
     maintained: BTreeSet<Instance>,
     down: BTreeSet<Instance>,
     last_return: f64,
+    /// When any service has changed last.
+    last_change: f64,
 }
 
 impl Observer for Round {
     fn before(&mut self, _: &Trial) {}
 
     fn after(&mut self, trial: &Trial) {
+        if !trial.serve.changed().is_empty() {
+            self.last_change = trial.at.now;
+        }
         let is_lost = |instance: &Instance| trial.health.is_lost(Component::Instance(*instance));
         let before = self.down.len();
         self.down.retain(is_lost);

@@ -1,11 +1,12 @@
 //! One round of each periodic maintenance, as a case of the failure study.
 
 use super::case::{Case, LONG_FOLLOW_UP};
-use super::peaks::{Peaks, simulate};
+use super::peaks::{Peaks, busiest_opening, simulate};
 use super::script::Action;
 use crate::results::{Kind, Loss};
+use crate::scenario::value::WEEK;
 use crate::sim::ScriptAction;
-use crate::sim::system::{Command, System};
+use crate::sim::system::{Command, MaintenanceSpec, System};
 use std::cell::LazyCell;
 
 /// The periodic rounds that affect users in the trial with mean times.
@@ -29,9 +30,16 @@ pub(super) fn cases(system: &System) -> Vec<Case> {
 /// One round of the maintenance with this index; none if it has no instances.
 pub(super) fn round(number: u32, peaks: &Peaks, system: &System) -> Option<Case> {
     let spec = &system.maintenance[number as usize];
-    let at = peaks.of_service(system.service_of(*spec.instances.first()?));
-    let order = Action::new(at, ScriptAction::Order(Command::Maintain(number)));
+    let peak = peaks.of_service(system.service_of(*spec.instances.first()?));
     let lasts = spec.instances.len().div_ceil(spec.max_unavailable) as f64 * (spec.drain + spec.duration.mean());
+    let at = system.window_of(spec).map_or(peak, |window| busiest_opening(window, lasts, system));
+    let order = Action::new(at, ScriptAction::Order(Command::Maintain(number)));
     let loss = Loss::new(format!("maintenance {}", spec.name), Kind::Incident, Vec::new(), spec.name.clone(), 0, lasts);
     Some(Case::new(loss, vec![order]))
+}
+
+/// Rounds per second. There is at most one for each opening of a window.
+pub(super) fn rate(spec: &MaintenanceSpec, system: &System) -> f64 {
+    let openings = system.window_of(spec).map(|window| window.openings().in_week().count() as f64 / WEEK);
+    spec.every.recip().min(openings.unwrap_or(f64::INFINITY))
 }

@@ -11,9 +11,11 @@ const OFFICE: &str = "
     services: {server: {mtbf: 1 year, mttr: 10 h, cost_each: $3000/year}}
     users:
       staff: {count: 25, enter: server, downtime_cost: $800/h, demand: {base: 0%, periods: [Mon-Fri 09:00-17:00]}}
-    study: {year: {precision: 5%}}";
+    objectives: {open: {availability: {at_least: 99%, hours: Mon-Fri 09:00-17:00}}}
+    study: {year: {trials: 600, sampling: plain}}";
 
-/// The office is open for 40 of 168 hours. With a base of 25%, the other 128 count as 32.
+/// The office is open for 40 of 168 hours. With a base of 25%, the other 128 count as 32. The cost of one failure varies
+/// by up to twice its mean, so that of 6,000 has a standard error of 2.6%.
 #[test]
 fn an_hour_costs_its_share_of_the_peak() {
     let hours_down = 8_766.0 * 10.0 / 8_776.0;

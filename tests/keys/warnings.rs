@@ -20,7 +20,7 @@ fn messages(text: &str) -> Vec<String> {
 
 #[test]
 fn a_warning_says_what_where_and_how_to_fix_it() {
-    let phrases = ["`notice` has no effect: `technician` only repairs", "test.yaml:7:24", "to the `mttr`"];
+    let phrases = ["`notice` has no effect: `technician` only repairs", "test.yaml:7:24", "`response: 4 h`"];
     assert_says(&read(REPAIRED, &[]).warnings.render(false), &phrases);
     // `decide` is just as unused, but it is a default.
     assert_eq!(messages(REPAIRED).len(), 1);

@@ -9,7 +9,7 @@ use super::product;
 use super::random::Random;
 use super::simulation::{Measured, Simulation, State};
 use super::tree::Tree;
-use super::week::{DAY, start_times};
+use super::week::{DAY, Windows, start_times};
 use hadr::results::Kind;
 use hadr::scenario::Setting;
 use hadr::sim::engine::Chance;
@@ -56,13 +56,15 @@ impl Judge {
 
         let model = product::model(&without_hours, settings)?;
         let scenario = &model.design().scenario;
+        let windows = Windows::of(design);
         let mut objectives = Vec::new();
         for (name, stated) in &scenario.objectives {
-            objectives.push(Objective::new(name, stated, hours.get(name.as_str()).copied()));
+            let hours = hours.get(name.as_str()).copied();
+            objectives.push(Objective::new(name, stated, hours, windows.confine_maintenance(scenario)));
         }
-        let simulation = Simulation::new(scenario);
+        let simulation = Simulation::new(scenario, windows.clone());
         let modes = failure_modes(scenario, &simulation.system);
-        let with_fixed_repairs = Simulation::new(scenario).with_fixed_repairs();
+        let with_fixed_repairs = Simulation::new(scenario, windows).with_fixed_repairs();
         Ok(Self { simulation, objectives, with_fixed_repairs, modes, known: RefCell::default() })
     }
 
@@ -76,7 +78,7 @@ impl Judge {
     }
 
     pub fn start_times(&self, objective: &Objective) -> Vec<f64> {
-        start_times(&self.simulation.scenario, objective.hours)
+        start_times(&self.simulation.scenario, objective.hours, &self.simulation.windows)
     }
 
     /// All covered cases other than pairs, and the covered ones among this many random pairs.
@@ -109,14 +111,21 @@ impl Judge {
 
     /// Everything that can begin while all is well.
     fn first_steps(&self, objective: &Objective) -> Vec<Step> {
-        let Simulation { scenario, system, .. } = &self.simulation;
+        let Simulation { scenario, system, windows, .. } = &self.simulation;
+        let openings = |round: u32| windows.openings(&system.maintenance[round as usize].name);
+        let rounds = 0..system.maintenance.len() as u32;
         let mut steps = Vec::new();
         for at in self.start_times(objective) {
             let state = self.simulation.state_before(at, None);
             steps.extend(self.possible_failures(at, &state));
             let disasters = further_disasters(system).into_iter().map(Cause::Disaster);
-            let rounds = (0..system.maintenance.len() as u32).map(Cause::Maintenance);
-            steps.extend(disasters.chain(rounds).map(|cause| self.step(cause, at, &state)));
+            let at_any_time = rounds.clone().filter(|&round| openings(round).is_none()).map(Cause::Maintenance);
+            steps.extend(disasters.chain(at_any_time).map(|cause| self.step(cause, at, &state)));
+        }
+        for round in rounds {
+            for at in openings(round).unwrap_or_default() {
+                steps.push(self.step(Cause::Maintenance(round), at, &self.simulation.state_before(at, None)));
+            }
         }
         steps.extend(scenario.incidents.keys().map(|name| self.incident(name)));
         steps

@@ -41,6 +41,22 @@ fn stress_agrees_on_pairs_and_maintenance() {
         .run(design, |design, random| compare(design, random, || product::stress(design)));
 }
 
+#[test]
+fn run_agrees_on_maintenance_in_windows() {
+    let design = |seed| with_near_limits(draw(seed, Options::Regular, &["objectives in windows"], 400), &LIMITS, seed);
+    Check::new("windows", "run --trials 0", 4)
+        .run(design, |design, random| compare(design, random, || product::run(design, &[])));
+}
+
+#[test]
+fn run_agrees_on_contracts_and_failbacks() {
+    let sections = ["contracts and failbacks", "objectives on all failures"];
+    Check::new("contracts", "run --trials 0", 10).run(
+        |seed| draw(seed, Options::Regular, &sections, 400),
+        |design, random| compare(design, random, || product::run(design, &[])),
+    );
+}
+
 fn design_with_pairs(seed: u64) -> Tree {
     with_near_limits(draw(seed, Options::Any, &["objectives on pairs"; 2], 400), &LIMITS, seed)
 }

@@ -63,7 +63,10 @@ fn failures_named(name: &str, objective: &Objective, judge: &Judge) -> Vec<Case>
     let (name, time) = split_time(name);
     let times = match time {
         Some(time) => vec![time, time + WEEK],
-        None => [vec![USUAL_TIME], judge.start_times(objective)].concat(),
+        None => {
+            let openings = system.maintenance.iter().filter_map(|round| judge.simulation.windows.openings(&round.name));
+            [vec![USUAL_TIME], judge.start_times(objective)].into_iter().chain(openings).flatten().collect()
+        }
     };
     let (first, second) = name.split_once(", then ").map_or((&*name, None), |(first, second)| (first, Some(second)));
 

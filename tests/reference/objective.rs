@@ -15,6 +15,8 @@ pub struct Objective {
     pub after: Option<Kind>,
     pub then: Option<Kind>,
     pub hours: Option<Hours>,
+    /// Whether it is for failures during maintenance, and all maintenance has a window.
+    is_confined: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +44,7 @@ impl Figure {
 }
 
 impl Objective {
-    pub fn new(name: &str, stated: &model::Objective, hours: Option<Hours>) -> Self {
+    pub fn new(name: &str, stated: &model::Objective, hours: Option<Hours>, has_windows: bool) -> Self {
         let (figure, limit) = match stated {
             model::Objective::Rto(rto) => (Figure::Rto, rto.at_most.0),
             model::Objective::Rpo(rpo) => (Figure::Rpo, rpo.at_most.0),
@@ -62,7 +64,18 @@ impl Objective {
         } else {
             Scope::Singles
         };
-        Self { name: name.into(), figure, scope, limit, confidence: confidence.0, after: *after, then: *then, hours }
+        let is_confined = has_windows && scope == Scope::Maintenance;
+        Self {
+            name: name.into(),
+            figure,
+            scope,
+            limit,
+            confidence: confidence.0,
+            after: *after,
+            then: *then,
+            hours,
+            is_confined,
+        }
     }
 
     /// The hours in which load counts, whenever a failure began.
@@ -72,6 +85,7 @@ impl Objective {
 
     pub fn covers(&self, case: &Case) -> bool {
         match (case, self.scope) {
+            (Case::Normal | Case::Single(_), _) if self.is_confined => false,
             (Case::Normal, _) => self.figure == Figure::Utilization && self.after.is_none(),
             (Case::Single(step), _) => self.covers_alone(step) && self.starts_in_time(step),
             (Case::Pair(..), Scope::Singles) => false,

@@ -19,6 +19,8 @@ pub struct Recorder {
     loads: Vec<(f64, Vec<f64>)>,
     outages: Vec<Outage>,
     instants: usize,
+    /// When any service has changed last.
+    pub last_change: f64,
 }
 
 /// The time in which a scripted action keeps a component from working.
@@ -36,7 +38,14 @@ impl Recorder {
             let components = impaired_by(action, system);
             outages.extend(components.into_iter().map(|component| Outage { component, from, until: None }));
         }
-        Self { record: TrialRecord::new(system, watched), meter: None, loads: Vec::new(), outages, instants: 0 }
+        Self {
+            record: TrialRecord::new(system, watched),
+            meter: None,
+            loads: Vec::new(),
+            outages,
+            instants: 0,
+            last_change: 0.0,
+        }
     }
 
     /// Enables `peaks_within`.
@@ -94,6 +103,9 @@ impl Observer for Recorder {
 
     fn after(&mut self, trial: &Trial) {
         self.instants += 1;
+        if !trial.serve.changed().is_empty() {
+            self.last_change = trial.at.now;
+        }
         self.record.after(trial);
         self.measure_loads(trial);
         for outage in self.outages.iter_mut().filter(|outage| outage.from <= trial.at.now) {

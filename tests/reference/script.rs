@@ -36,6 +36,10 @@ impl<'a> Script<'a> {
         self.actions[0].0
     }
 
+    pub fn has_maintenance(&self) -> bool {
+        self.actions.iter().any(|(_, action)| matches!(action, ScriptAction::Order(Command::Maintain(_))))
+    }
+
     /// The time until which the simulator lets demand follow its profile.
     pub fn demand_until(&self) -> f64 {
         let end = |&(at, action): &(f64, ScriptAction)| match action {
@@ -47,7 +51,7 @@ impl<'a> Script<'a> {
     }
 
     /// When a trial of the case ends: an outage that lasts until then counts as permanent.
-    pub fn horizon(&self, case: &Case) -> f64 {
+    pub fn horizon(&self, case: &Case, has_windows: bool) -> f64 {
         let last = self.actions[self.actions.len() - 1].0;
         let may_wait = |(_, action): &(f64, ScriptAction)| {
             matches!(action, ScriptAction::Repair(_) | ScriptAction::Order(Command::Fail(_) | Command::Maintain(_)))
@@ -57,7 +61,7 @@ impl<'a> Script<'a> {
             (Some(horizon), Case::Pair(first, second)) if matches!(first.cause, Cause::Mode(_)) => {
                 second.at + horizon.0
             }
-            _ if self.actions.iter().any(may_wait) => last + 365.0 * DAY,
+            _ if has_windows || self.actions.iter().any(may_wait) => last + 365.0 * DAY,
             _ => last + 14.0 * DAY,
         }
     }

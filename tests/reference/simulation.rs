@@ -5,7 +5,7 @@ use super::fault::{Fault, Problem, Stop};
 use super::objective::{Figure, Objective};
 use super::observer::Recorder;
 use super::script::{NO_ACTION, Script};
-use super::week::WEEK;
+use super::week::{WEEK, Windows};
 use crate::support::NEVER;
 use hadr::results::Goal;
 use hadr::scenario::Scenario;
@@ -17,6 +17,7 @@ use hadr::sim::{ScriptAction, Trial, TrialOptions};
 pub struct Simulation {
     pub scenario: Scenario,
     pub system: System,
+    pub windows: Windows,
     /// The same system with `overload: serve` everywhere, if that is another one. Its load is the demand offered.
     offered: Option<System>,
 }
@@ -38,12 +39,12 @@ pub struct State {
 }
 
 impl Simulation {
-    pub fn new(scenario: &Scenario) -> Self {
+    pub fn new(scenario: &Scenario, windows: Windows) -> Self {
         let mut serving = scenario.clone();
         serving.services.values_mut().for_each(|service| service.overload = Overload::Serve);
         let differs = scenario.services.values().any(|service| service.overload != Overload::Serve);
         let offered = differs.then(|| System::new(&serving));
-        Self { scenario: scenario.clone(), system: System::new(scenario), offered }
+        Self { scenario: scenario.clone(), system: System::new(scenario), windows, offered }
     }
 
     /// Every repair takes its mean time, even in a random trial.
@@ -81,7 +82,7 @@ impl Simulation {
         let watched: Vec<Service> = goals.iter().flat_map(Goal::watches).copied().collect();
         let has_load_hours = objectives.iter().any(|objective| objective.load_hours().is_some());
         let mut script = Script::new(case, chance, &self.scenario, system);
-        let horizon = script.horizon(case);
+        let horizon = script.horizon(case, self.windows.delay_recovery());
         let run = |script: &Script| {
             let mut recorder = Recorder::new(&script.actions, &watched, system);
             if has_load_hours {
@@ -100,8 +101,13 @@ impl Simulation {
         let mut recorder = run(&script)?;
         // Demand follows its profile until the last repair, whose time may be known only from a trial.
         let has_profile = self.scenario.users.values().any(|users| users.demand.is_some());
-        if recorder.over().is_finite() && recorder.over() > script.demand_until() {
-            script.actions.push((recorder.over(), NO_ACTION));
+        let mut last = if recorder.over().is_finite() { recorder.over() } else { 0.0 };
+        // Outside maintenance, it also does while a recovery waits for its window.
+        if self.windows.delay_recovery() && !script.has_maintenance() {
+            last = last.max(recorder.last_change);
+        }
+        if last > script.demand_until() {
+            script.actions.push((last, NO_ACTION));
             if has_profile {
                 recorder = run(&script)?;
             }

@@ -1,8 +1,10 @@
 //! The times of the week at which the judge starts a failure. All are seconds since Monday 00:00.
 
+use super::tree::Tree;
 use hadr::scenario::Scenario;
 use hadr::scenario::model::Demand;
 use hadr::scenario::value::Hours;
+use std::collections::BTreeMap;
 
 pub const MINUTE: f64 = 60.0;
 pub const HOUR: f64 = 3_600.0;
@@ -12,9 +14,60 @@ pub const WEEK: f64 = 7.0 * DAY;
 pub const USUAL_TIME: f64 = 10.0 * HOUR;
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
-/// At, a minute before and midway between all changes of demand, of duty, and of an objective's `hours`.
-pub fn start_times(scenario: &Scenario, hours: Option<Hours>) -> Vec<f64> {
-    let changes = changes(scenario, hours);
+/// The windows of a design, as the judge reads them from its text.
+#[derive(Clone)]
+pub struct Windows {
+    /// By maintenance.
+    rounds: BTreeMap<String, Hours>,
+    /// Of runbooks and automatic failbacks.
+    recoveries: Vec<Hours>,
+}
+
+impl Windows {
+    pub fn of(design: &Tree) -> Self {
+        let stated = |section: &str, key: &str| -> BTreeMap<String, Hours> {
+            let window =
+                |name: &str| Some((name.to_owned(), read_window(design.text(&format!("{section}.{name}.{key}"))?)));
+            design.keys(section).into_iter().filter_map(window).collect()
+        };
+        let failbacks = stated("services", "failover.failback_at").into_values();
+        Self {
+            rounds: stated("maintenance", "at"),
+            recoveries: stated("runbooks", "at").into_values().chain(failbacks).collect(),
+        }
+    }
+
+    pub fn delay_recovery(&self) -> bool {
+        !self.recoveries.is_empty()
+    }
+
+    /// Whether there is maintenance, and none at arbitrary times.
+    pub fn confine_maintenance(&self, scenario: &Scenario) -> bool {
+        !self.rounds.is_empty() && self.rounds.len() == scenario.maintenance.len()
+    }
+
+    /// When the rounds of a maintenance begin; none if at any time.
+    pub fn openings(&self, maintenance: &str) -> Option<Vec<f64>> {
+        let hours = *self.rounds.get(maintenance)?;
+        let opens = |time: &f64| is_within(hours, *time) && !is_within(hours, time + WEEK - 1.0);
+        Some(full_hours().filter(opens).map(within_first_week).collect())
+    }
+}
+
+/// A window without an end is open for a minute.
+fn read_window(text: &str) -> Hours {
+    let hour = &text[text.len() - "22:00".len()..text.len() - ":00".len()];
+    text.parse().or_else(|_| format!("{text}-{hour}:01").parse()).expect("a window")
+}
+
+fn full_hours() -> impl Iterator<Item = f64> {
+    (0..7 * 24).map(|hour| f64::from(hour) * HOUR)
+}
+
+/// At, a minute before and midway between all changes of demand, of duty, of an objective's `hours`, and of the windows
+/// of recoveries.
+pub fn start_times(scenario: &Scenario, hours: Option<Hours>, windows: &Windows) -> Vec<f64> {
+    let changes = changes(scenario, hours, windows);
     let Some(&first) = changes.first() else { return vec![USUAL_TIME] };
     let mut times = Vec::new();
     for (index, &change) in changes.iter().enumerate() {
@@ -30,16 +83,17 @@ pub fn within_first_week(time: f64) -> f64 {
     if time == 0.0 { WEEK } else { time }
 }
 
-/// Generated hours begin and end on the full hour.
-fn changes(scenario: &Scenario, hours: Option<Hours>) -> Vec<f64> {
+/// Generated hours begin and end on the full hour, and windows may close a minute later.
+fn changes(scenario: &Scenario, hours: Option<Hours>, windows: &Windows) -> Vec<f64> {
     let profiles: Vec<&Demand> = scenario.users.values().flat_map(|users| &users.demand).collect();
-    let schedules: Vec<Hours> = scenario.people.values().flat_map(|person| person.hours).chain(hours).collect();
+    let shifts = scenario.people.values().flat_map(|person| person.hours);
+    let schedules: Vec<Hours> = shifts.chain(hours).chain(windows.recoveries.iter().copied()).collect();
     let is_change = |time: &f64| {
         let before = time + WEEK - 1.0;
         profiles.iter().any(|profile| level(profile, before) != level(profile, *time))
             || schedules.iter().any(|&hours| is_within(hours, before) != is_within(hours, *time))
     };
-    (0..7 * 24).map(|hour| f64::from(hour) * HOUR).filter(is_change).collect()
+    full_hours().flat_map(|time| [time, time + MINUTE]).filter(is_change).collect()
 }
 
 fn level(profile: &Demand, time: f64) -> f64 {

@@ -5,12 +5,15 @@
 
 use super::cut_set::{Components, generalize};
 use super::losses::Tracker;
+use crate::scenario::value::DAY;
 use crate::sim::system::{Component, Kind, Service, System};
 use crate::sim::{Lacks, Trial};
 use std::cmp::Ordering;
 
-/// How long after its repair a failure can still explain a failback, in seconds: a weekend.
-pub(super) const AFTERMATH: f64 = 3.0 * 86_400.0;
+/// How long after its repair a failure can still explain a failback, in seconds: a weekend, and the wait for a window.
+pub(super) fn aftermath(system: &System) -> f64 {
+    3.0 * DAY + system.window_allowance()
+}
 
 /// The cause of an ongoing outage.
 #[derive(Clone, Default)]
@@ -126,7 +129,7 @@ impl RecentCauses {
                 past.repaired = true;
                 past.at = trial.at.now;
             }
-            !past.repaired || trial.at.now < past.at + AFTERMATH
+            !past.repaired || trial.at.now < past.at + aftermath(trial.system)
         });
     }
 

@@ -107,7 +107,7 @@ fn difference(set: &[Component], subset: &[Component]) -> Option<Components> {
 
 /// The odds that these components are down at a random time, against none of them.
 fn coincidence(set: &[Component], system: &System) -> f64 {
-    let down = |part| system.mode_of(part).lasts() / system.mode_of(part).fails.mean();
+    let down = |part| system.mean_outage(system.mode_of(part)) / system.mode_of(part).fails.mean();
     let odds = |same: &[Component]| {
         let mean_down: f64 = match same[0] {
             Component::Instance(instance) => {

@@ -9,7 +9,7 @@ use crate::results::LIMITS;
 use crate::results::amount::YEAR;
 use crate::results::spread::Mean;
 use crate::sim::system::graph::Profile;
-use crate::sim::system::{Component, Kind, ModeSpec, System};
+use crate::sim::system::{Component, Kind, System};
 
 /// The estimates of one measure. A saved one is only merged into another, so it omits what is measured.
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
@@ -252,7 +252,7 @@ impl Estimates {
             !service.views.is_empty() || !service.groups.is_empty() || system.hosts.contains_key(&own)
         };
         let modes = system.parts.iter().filter(|part| is_used(part.what)).map(|part| &system.modes[part.mode as usize]);
-        let repairs = modes.filter(|mode| mode.fails.mean().is_finite()).map(ModeSpec::lasts);
+        let repairs = modes.filter(|mode| mode.fails.mean().is_finite()).map(|mode| system.mean_outage(mode));
         (3.0 / self.simulated * repairs.fold(0.0, f64::max)).min(1.0)
     }
 }

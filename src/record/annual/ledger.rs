@@ -1,6 +1,6 @@
 //! Observes a trial and books each user group's downtime, and each loss of data, with the current weight.
 
-use super::attribution::{AFTERMATH, Cause, Damage, RecentCauses, drains, is_planned};
+use super::attribution::{Cause, Damage, RecentCauses, aftermath, drains, is_planned};
 use super::cut_set::Components;
 use super::losses::{DataLosses, LossMeasures, Tracker};
 use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
@@ -332,7 +332,7 @@ impl Account {
         // An outage that no repair ends keeps its cause, whatever else fails meanwhile.
         self.repaired_at = self.repaired_at.filter(|_| share == self.share).or(down.is_empty().then_some(now));
         let awaits_restore = damage.is_some() && share <= self.share;
-        if !is_outdated && (awaits_restore || self.repaired_at.is_some_and(|at| now > at + AFTERMATH)) {
+        if !is_outdated && (awaits_restore || self.repaired_at.is_some_and(|at| now > at + aftermath(system))) {
             return None;
         }
         self.repaired_at.take_if(|_| !down.is_empty());

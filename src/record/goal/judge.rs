@@ -134,9 +134,9 @@ impl Goal<'_> {
         }
     }
 
-    /// A utilization objective without `after` also covers normal operation.
+    /// A utilization objective without `after` also covers normal operation, unless it is confined to windows.
     pub(crate) fn judge_normal_load(&self, verdict: &mut Verdict, normal: &TrialRecord, system: &System) {
-        if !matches!(self.objective, Aim::Utilization(limit) if limit.after.is_none()) {
+        if !matches!(self.objective, Aim::Utilization(limit) if limit.after.is_none()) || self.is_confined {
             return;
         }
         let Some((pool, value)) = self.worst_subject(normal, system).filter(|(_, value)| *value > verdict.value) else {

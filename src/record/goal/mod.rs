@@ -24,6 +24,8 @@ pub struct Goal<'s> {
     /// The kind of failure to which it is restricted, and what coincides with that.
     after: Option<Kind>,
     coverage: Coverage,
+    /// Whether it is for failures during maintenance, and every maintenance has a window.
+    is_confined: bool,
     of: Subject,
     hours: Option<Hours>,
 }
@@ -38,11 +40,15 @@ enum Subject {
 
 impl<'s> Goal<'s> {
     pub fn all(scenario: &'s Scenario, system: &System) -> Vec<Self> {
+        let coverage = |name: &str| scenario.objectives.get(name).map_or(Coverage::Single, Objective::coverage);
+        let has_window = |name: &String| scenario.extension().maintenance_window(name).is_some();
+        let has_windows = !scenario.maintenance.is_empty() && scenario.maintenance.keys().all(has_window);
         let goal = |(name, objective): (&'s str, Aim<'s>)| Self {
             name,
             objective,
             after: scenario.objectives.get(name).and_then(Objective::after),
-            coverage: scenario.objectives.get(name).map_or(Coverage::Single, Objective::coverage),
+            coverage: coverage(name),
+            is_confined: has_windows && coverage(name) == Coverage::DuringMaintenance,
             hours: scenario.hours_of(name),
             of: match (objective, objective.of()) {
                 // Its data sets are found by name.
@@ -103,7 +109,7 @@ impl<'s> Goal<'s> {
             (Coverage::Single, []) => {}
             // A failure is a part of each of its pairs, and stands for those in which nothing interacts.
             (Coverage::Double { then }, []) => return is_combined && (is(after) || is(then)),
-            (Coverage::DuringMaintenance, []) => return is_combined && is(after),
+            (Coverage::DuringMaintenance, []) => return is_combined && is(after) && !self.is_confined,
             (_, [first, second]) => return self.covers_pair(first, second),
             _ => return false,
         }
@@ -117,6 +123,12 @@ impl<'s> Goal<'s> {
     /// Whether it needs the search for double failures.
     pub(crate) fn covers_pairs(&self) -> bool {
         self.coverage != Coverage::Single
+    }
+
+    /// Whether its failures occur only in the windows of maintenance. A failure alone, at any time of the week, then
+    /// stands for none of its pairs.
+    pub(crate) fn is_confined(&self) -> bool {
+        self.is_confined
     }
 
     pub(crate) fn covers_pair(&self, first: &Step, second: &Step) -> bool {

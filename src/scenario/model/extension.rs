@@ -7,8 +7,9 @@
 
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
 use super::names::AnyName;
+use super::operations::Response;
 use crate::scenario::order::NameOrder;
-use crate::scenario::value::{Factor, Hours, LoadRatio, Share};
+use crate::scenario::value::{Factor, Hours, LoadRatio, Share, WorkWindow};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -21,6 +22,12 @@ pub(crate) struct ScenarioExtension {
     pub services: super::Map<ServiceExtension>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub incidents: super::Map<Vec<EventExtension>>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub people: super::Map<PersonExtension>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub runbooks: super::Map<RunbookExtension>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub maintenance: super::Map<MaintenanceExtension>,
 }
 
 impl ScenarioExtension {
@@ -30,7 +37,11 @@ impl ScenarioExtension {
         for service in self.services.values_mut() {
             service.backups.retain(|_, backup| *backup != BackupExtension::default());
             service.needs.retain(|_, need| !need.is_default());
+            service.failover.take_if(|failover| *failover == FailoverExtension::default());
         }
+        self.people.retain(|_, person| *person != PersonExtension::default());
+        self.runbooks.retain(|_, runbook| *runbook != RunbookExtension::default());
+        self.maintenance.retain(|_, maintenance| *maintenance != MaintenanceExtension::default());
         self.services.retain(|_, service| *service != ServiceExtension::default());
         self.incidents.retain(|_, events| events.iter().any(|event| *event != EventExtension::default()));
         self
@@ -41,11 +52,35 @@ impl ScenarioExtension {
         let stated = self.services.get(service).and_then(|service| service.backups.get(backup)?.success);
         stated.map_or(1.0, |success| success.0)
     }
+
+    pub fn response(&self, person: &str) -> Option<Response> {
+        self.people.get(person)?.response
+    }
+
+    pub fn maintenance_window(&self, maintenance: &str) -> Option<WorkWindow> {
+        self.maintenance.get(maintenance)?.at
+    }
+
+    pub fn runbook_window(&self, runbook: &str) -> Option<WorkWindow> {
+        self.runbooks.get(runbook)?.at
+    }
+
+    pub fn failback_window(&self, service: &str) -> Option<WorkWindow> {
+        self.services.get(service)?.failover.as_ref()?.failback_at
+    }
+
+    /// The windows of all runbooks and automatic failbacks.
+    pub fn recovery_windows(&self) -> impl Iterator<Item = WorkWindow> {
+        let failbacks = self.services.values().filter_map(|service| service.failover.as_ref()?.failback_at);
+        self.runbooks.values().filter_map(|runbook| runbook.at).chain(failbacks)
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ServiceExtension {
     pub backups: super::Map<BackupExtension>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failover: Option<FailoverExtension>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub needs: super::Map<NeedExtension>,
 }
@@ -72,6 +107,30 @@ pub(crate) struct EventExtension {
     /// The user groups whose `demand` changes; by default, all.
     #[serde(default)]
     pub of: Vec<AnyName>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct FailoverExtension {
+    /// The window in which the first member becomes primary again. It implies an automatic `failback`.
+    pub failback_at: Option<WorkWindow>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct PersonExtension {
+    /// The wait from a call until they begin, as a support contract states it. They are free meanwhile.
+    pub response: Option<Response>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct RunbookExtension {
+    /// The window for which it waits once it is decided; by default, it begins at once.
+    pub at: Option<WorkWindow>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct MaintenanceExtension {
+    /// The window for which each round waits; by default, it begins at any time of the week.
+    pub at: Option<WorkWindow>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

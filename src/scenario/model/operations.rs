@@ -2,7 +2,7 @@
 
 use super::names::{InstanceName, MaintenanceName, PersonName, ReleaseName, RunbookName, ServiceName};
 use super::service::Then;
-use crate::scenario::value::{Hours, Law, Share, Span};
+use crate::scenario::value::{DAY, Hours, Law, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -23,6 +23,29 @@ pub struct Person {
     pub hours: Option<Hours>,
     /// Response time outside duty hours. By default, work waits for the next shift.
     pub call_in: Option<Law>,
+}
+
+/// The response time of a support contract.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Response {
+    /// After this time. With `hours`, only those count.
+    #[serde(rename = "$text")]
+    After(Span),
+    /// At the start of the shift after that in which the call is taken.
+    NextBusinessDay,
+}
+
+impl Response {
+    /// When someone with these duty hours responds to a call. Times are in seconds since Monday 00:00.
+    pub fn arrival(self, call: f64, hours: Option<Hours>) -> f64 {
+        match (self, hours) {
+            (Self::After(Span(delay)), None) => call + delay,
+            (Self::After(Span(delay)), Some(hours)) => hours.after(call, delay),
+            (Self::NextBusinessDay, Some(hours)) => hours.shift(hours.shift(call).end).start,
+            (Self::NextBusinessDay, None) => call + DAY,
+        }
+    }
 }
 
 /// Rolling planned maintenance.

@@ -16,6 +16,9 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         let owner = format!("services.{name}.failover");
         let shape = ClusterShape::of(scenario, service, failover);
         decision(unused, &owner, failover);
+        if scenario.extension().failback_window(name).is_some() {
+            unused.add(&owner, &["failback_check"], "the failback waits for `failback_at` instead", REMOVE);
+        }
         locality(unused, &owner, service, failover, shape, scenario);
         data(unused, &owner, service, failover, shape);
         detection(unused, &format!("{owner}.detect"), &failover.detect);
@@ -50,7 +53,12 @@ fn decision(unused: &mut Unused, owner: &str, failover: &Failover) {
             (failover.decided_by.is_some(), &["forced_by"], "`decided_by` names who orders a failover", REMOVE),
             (failover.is_manual(), &["max_failovers", "max_lag", "agree"], MANUAL, REMOVE),
             (failover.is_manual() && !has_external_votes, &["step_down"], MANUAL, REMOVE),
-            (failover.failback == Failback::Never, &["failback_check"], "there is no automatic `failback`", REMOVE),
+            (
+                failover.failback == Failback::Never,
+                &["failback_check", "failback_at"],
+                "there is no automatic `failback`",
+                REMOVE,
+            ),
             (failover.witness.is_none(), &["witness_role"], "there is no `witness`", REMOVE),
             (failover.voters.is_some(), &["voting_members"], "the `voters` vote instead of the members", REMOVE),
             (

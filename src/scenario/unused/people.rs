@@ -30,15 +30,15 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
             &[
                 (
                     !operates && !repairs,
-                    &["notice", "decide", "act", "hours", "call_in", "count"],
+                    &["notice", "decide", "act", "hours", "call_in", "response", "count"],
                     &format!("{name} has nothing to do"),
                     "remove it, or name the person in `decided_by`, in `repair`, or in the `by` of a runbook",
                 ),
                 (
                     !operates,
                     &["notice", "decide", "act"],
-                    &format!("{name} only repairs, and a repair starts as soon as someone is on duty and free"),
-                    "add the response time to the `mttr` of what the person repairs",
+                    &format!("{name} only repairs"),
+                    "state the wait before a repair as `response: 4 h` or `response: next business day`",
                 ),
                 (
                     person.hours.is_none(),

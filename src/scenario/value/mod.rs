@@ -12,6 +12,7 @@ mod number;
 mod pattern;
 mod respell;
 mod week;
+mod window;
 
 use crate::phrase::quote;
 pub use amount::{Amount, DataRate, Price, Share, Until};
@@ -32,6 +33,7 @@ use std::borrow::Cow;
 use std::str::FromStr;
 pub(crate) use week::{DAY, WEEK};
 pub use week::{Hours, Moment};
+pub(crate) use window::{Openings, WorkWindow};
 
 /// Derives parsing and the schema of each type from its `read` and `pattern`, its name in messages, and examples.
 macro_rules! quantities {
@@ -73,6 +75,7 @@ quantities! {
     Share "a percentage" ["99.9%"];
     Moment "a time of the week, or a duration after the start" ["Sat 14:00", "10 min"];
     Hours "a range of hours" ["Mon-Fri 08:00-18:00", "19:00-07:00"];
+    WorkWindow "a time of the week, or a range of hours" ["Sat 22:00", "02:00", "Sat 22:00-04:00"];
     Amount "an amount" ["5000 users", "100 requests/s"];
     DataRate "a data rate" ["1 Gbit/s", "2 MB/s"];
     DataSize "an amount of data" ["2 TB", "500 GiB"];

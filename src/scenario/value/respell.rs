@@ -52,6 +52,7 @@ pub(in crate::scenario) fn respell(kind: &str, text: &str) -> String {
         "Share" => nines(&text),
         "Moment" => moment(&text),
         "Hours" => hours(&text),
+        "WorkWindow" => hours(&text).or_else(|| moment(&text)),
         _ => None,
     };
     respelled.unwrap_or(text)

@@ -4,6 +4,7 @@ use super::duration::Span;
 use super::number::split_word;
 use super::pattern::any_of;
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 pub(crate) const DAY: f64 = 86_400.0;
 pub(crate) const WEEK: f64 = 7.0 * DAY;
@@ -77,9 +78,19 @@ impl Hours {
         (begin < DAY).then_some(Self { first, more: (last - first).rem_euclid(7), begin, lasts })
     }
 
+    /// Hours that begin as `Mon-Fri 22:00` says, and last so many seconds.
+    pub(super) fn read_start(text: &str, lasts: f64) -> Option<Self> {
+        let time = &text[text.find(|c: char| c.is_ascii_digit())?..];
+        Some(Self { lasts, ..Self::read(&format!("{text}-{time}"))? })
+    }
+
     pub(super) fn pattern() -> String {
+        format!(r"24[x/]7|{}\s*[-–]\s*{CLOCK}", Self::start_pattern())
+    }
+
+    pub(super) fn start_pattern() -> String {
         let named = any_of(DAY_RANGES.map(|(name, _)| name));
-        format!(r"24[x/]7|({0}\s*([-–]\s*{0}\s*)?|{named}\s*){CLOCK}\s*[-–]\s*{CLOCK}", day_pattern())
+        format!(r"({0}\s*([-–]\s*{0}\s*)?|{named}\s*){CLOCK}", day_pattern())
     }
 
     /// For hours such as `9:00-5:00`, in which a time may be meant as one of the afternoon: the daily duration as it is
@@ -108,10 +119,32 @@ impl Hours {
 
     /// The seconds from `now` until these hours next begin; 0 during them. Time 0 is Monday 00:00.
     pub fn wait(&self, now: f64) -> f64 {
+        self.next_begin(now).map_or(WEEK, |begin| (begin - now).max(0.0))
+    }
+
+    /// When the daily period begins that contains a time, or else the next one; none unless the time is finite.
+    fn next_begin(&self, now: f64) -> Option<f64> {
         let day = (now / DAY).floor();
         let is_on = |ahead: &i32| ((day % 7.0) as i32 + ahead - self.first).rem_euclid(7) <= self.more;
-        let begins = (-1..=7).filter(is_on).map(|ahead| (day + f64::from(ahead)) * DAY + self.begin);
-        begins.filter(|begin| begin + self.lasts > now).map(|begin| (begin - now).max(0.0)).fold(7.0 * DAY, f64::min)
+        let mut begins = (-1..=7).filter(is_on).map(|ahead| (day + f64::from(ahead)) * DAY + self.begin);
+        begins.find(|begin| begin + self.lasts > now)
+    }
+
+    /// The daily period that contains a time, or else the next one.
+    pub(crate) fn shift(&self, now: f64) -> Range<f64> {
+        self.next_begin(now).map_or(f64::INFINITY..f64::INFINITY, |begin| begin..begin + self.lasts)
+    }
+
+    /// The first time within these hours by which so many seconds of them have passed since `from`.
+    pub(crate) fn after(&self, from: f64, seconds: f64) -> f64 {
+        let mut shift = self.shift(from);
+        let mut time = from.max(shift.start) + seconds;
+        while time >= shift.end && time.is_finite() {
+            let next = self.shift(shift.end);
+            time += next.start - shift.end;
+            shift = next;
+        }
+        time
     }
 
     pub(crate) fn contains(&self, time: f64) -> bool {

@@ -28,7 +28,7 @@ pub(super) struct Partition {
     pub was_forced: bool,
     /// The target of an ordered switchover that waits for it to catch up.
     pub switchover: Option<NodeId>,
-    /// The time of the failback check that is awaited.
+    /// The time of the failback check or window that is awaited.
     pub failback_check: f64,
     /// When each recent automatic failover stops counting toward `max_failovers`.
     pub recent_failovers: Vec<f64>,

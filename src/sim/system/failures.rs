@@ -1,6 +1,8 @@
 //! What can fail, in which modes, and what its repair or maintenance needs.
 
+use super::System;
 use super::{Crew, Instance, Link, Part, Person, Place, Service, Spares};
+use crate::scenario::value::{WEEK, WorkWindow};
 use crate::sim::engine::Law;
 
 /// One failure mode of one component: a process that alternates between random failure and repair.
@@ -113,6 +115,29 @@ pub struct MaintenanceSpec {
     pub max_unavailable: usize,
     /// Whether it continues even while other instances are down or catching up.
     pub always: bool,
+}
+
+impl System {
+    /// When the rounds of a maintenance may begin; none if at any time.
+    pub(crate) fn window_of(&self, maintenance: &MaintenanceSpec) -> Option<WorkWindow> {
+        self.maintenance_windows.get(&maintenance.key).copied()
+    }
+
+    /// The seconds to allow for a failback to wait for its window: two weeks, since it may miss the first.
+    pub(crate) fn window_allowance(&self) -> f64 {
+        if self.recovery_windows.is_empty() { 0.0 } else { 2.0 * WEEK }
+    }
+
+    /// The mean time for which a failure waits for the `response` of its quickest repairer, in seconds.
+    pub(crate) fn mean_response(&self, mode: &ModeSpec) -> f64 {
+        let people = mode.crew.into_iter().flat_map(|crew| &self.crews[crew as usize].by);
+        people.map(|&person| self.people[person as usize].mean_response).reduce(f64::min).unwrap_or(0.0)
+    }
+
+    /// `ModeSpec::lasts` with that wait.
+    pub(crate) fn mean_outage(&self, mode: &ModeSpec) -> f64 {
+        mode.lasts() + self.mean_response(mode)
+    }
 }
 
 /// The people and spare parts for which a repair has to wait.

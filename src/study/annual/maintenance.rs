@@ -3,9 +3,12 @@
 //! Rounds are due at known times, and fill a tiny share of a trial. Each failure of the set starts at a uniformly random
 //! time in the same window around one round. `RoundWindow::draw`, `first_failure` and `likelihood_ratio` must describe
 //! the same distribution. A round that is late or slow leaves its window, which costs precision but causes no bias.
+//!
+//! If the maintenance has an `at`, the window of each period moves on to the next opening, as its round does.
 
 use super::classes::{Classes, FailureSet};
 use super::shape::{Failures, Observed, completions, pick, start_at};
+use crate::scenario::value::{Openings, WEEK};
 use crate::sim::Failure;
 use crate::sim::engine::{Chance, Draw, mix};
 use crate::sim::system::{MaintenanceSpec, System};
@@ -30,28 +33,32 @@ pub(super) struct RoundWindow {
     /// How long before the round is due the window opens.
     lead: u64,
     width: u64,
+    /// The times at which a round may begin, unless it may at any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    openings: Option<Openings>,
 }
 
 impl RoundWindow {
     /// The round itself, if it runs on time.
     pub fn during(spec: &MaintenanceSpec, system: &System) -> Option<Self> {
-        Self::new(spec, 0.0, round_length(spec, system))
+        Self::new(spec, 0.0, round_length(spec, system), system)
     }
 
     /// Also the times at which a set's failures can reach into the round, or meet one that is late.
     pub fn around(spec: &MaintenanceSpec, set: &FailureSet, classes: &Classes, system: &System) -> Option<Self> {
         let longest = set.members().map(|class| classes[class].duration).fold(0.0, f64::max);
-        let lead = (LEAD * longest).min(MAX_SHARE * spec.every / 2.0);
-        Self::new(spec, lead, 1.5 * lead + 2.0 * round_length(spec, system))
+        let lead = (LEAD * longest).min(MAX_SHARE * spacing(spec, system) / 2.0);
+        Self::new(spec, lead, 1.5 * lead + 2.0 * round_length(spec, system), system)
     }
 
-    fn new(spec: &MaintenanceSpec, lead: f64, width: f64) -> Option<Self> {
-        let is_useful = spec.every.is_finite() && (1.0..=MAX_SHARE * spec.every).contains(&width);
+    fn new(spec: &MaintenanceSpec, lead: f64, width: f64, system: &System) -> Option<Self> {
+        let is_useful = spec.every.is_finite() && (1.0..=MAX_SHARE * spacing(spec, system)).contains(&width);
         is_useful.then_some(Self {
             schedule: spec.key,
             every: spec.every.to_bits(),
             lead: lead as u64,
             width: width as u64,
+            openings: system.window_of(spec).map(|window| window.openings()),
         })
     }
 
@@ -70,26 +77,49 @@ impl RoundWindow {
         mix(mix(self.schedule ^ self.lead) ^ self.width)
     }
 
-    /// When the window of the first round opens, at the phase that `Upkeep::start` draws for a trial.
-    fn first_opening(self, chance: Chance) -> f64 {
-        self.every() * chance.phase(self.schedule, 0.0) - self.lead as f64
+    /// When the first round is due, at the phase that `Upkeep::start` draws for a trial.
+    fn first_due(self, chance: Chance) -> f64 {
+        self.every() * chance.phase(self.schedule, 0.0)
     }
 
-    /// The seconds from the latest opening to a time.
-    fn position(self, time: f64, chance: Chance) -> f64 {
-        (time - self.first_opening(chance)).rem_euclid(self.every())
+    /// The seconds from the start of its period to a time. A period starts `lead` before its round is due.
+    fn phase(self, time: f64, chance: Chance) -> f64 {
+        (time - (self.first_due(chance) - self.lead as f64)).rem_euclid(self.every())
     }
 
-    /// Whole periods, each beginning with a window, that cover these times.
+    /// None if the time is outside all windows.
+    fn locate(self, time: f64, chance: Chance) -> Option<Position> {
+        let Some(openings) = self.openings else {
+            let elapsed = self.phase(time, chance);
+            return (elapsed < self.width()).then_some(Position { elapsed, periods: 1.0 });
+        };
+        let due_by = |time: f64| ((time - self.first_due(chance)) / self.every()).floor();
+        let latest_start = time + self.lead as f64;
+        let mut start = openings.before(latest_start.next_up());
+        while latest_start - start < self.width() {
+            let previous = openings.before(start);
+            let periods = due_by(start) - due_by(previous);
+            if periods > 0.0 {
+                return Some(Position { elapsed: latest_start - start, periods });
+            }
+            start = previous;
+        }
+        None
+    }
+
+    /// Whole periods, whose windows are all those that overlap these times.
     pub fn periods(self, times: &Range<f64>, chance: Chance) -> Range<f64> {
-        let start = times.start - self.position(times.start, chance);
+        let earliest = times.start - if self.openings.is_some() { WEEK + self.width() } else { 0.0 };
+        let start = earliest - self.phase(earliest, chance);
         start..start + ((times.end - start) / self.every()).ceil() * self.every()
     }
 
     /// The earliest of a set's failures in the period that holds `time`. The `periods` begin at `start`, and `quantile`
     /// is uniform in [0, 1).
     pub fn first_failure(self, set: &FailureSet, start: f64, time: f64, quantile: f64) -> f64 {
-        let opening = start + ((time - start) / self.every()).floor() * self.every();
+        let period = start + ((time - start) / self.every()).floor() * self.every();
+        let lead = self.lead as f64;
+        let opening = self.openings.map_or(period, |openings| openings.next(period + lead) - lead);
         opening + self.width() * (1.0 - (1.0 - quantile).powf((set.order() as f64).recip()))
     }
 
@@ -97,7 +127,7 @@ impl RoundWindow {
     pub fn draw(self, set: &FailureSet, origin: DrawnAt, classes: &Classes, random: &mut Draw) -> Failures {
         let processes = pick(set, origin.choice, classes, random);
         let first = random.random_range(0..processes.len());
-        let remaining = (self.width() - self.position(origin.start, origin.chance)).max(0.0);
+        let remaining = self.locate(origin.start, origin.chance).map_or(0.0, |at| self.width() - at.elapsed);
         let mut failures = Failures::new();
         for (index, process) in processes.iter().enumerate() {
             let at = if index == first { 0.0 } else { random.random::<f64>() * remaining };
@@ -108,15 +138,20 @@ impl RoundWindow {
 
     /// As `Shape::likelihood_ratio`.
     pub fn likelihood_ratio(self, set: &FailureSet, last: &Observed, earlier: &[Observed], chance: Chance) -> f64 {
-        let position = self.position(last.failure.at, chance);
-        if position >= self.width() {
-            return 0.0;
-        }
-        let opening = last.failure.at - position;
+        let Some(Position { elapsed, periods }) = self.locate(last.failure.at, chance) else { return 0.0 };
+        let opening = last.failure.at - elapsed;
         let density =
             |observed: &Observed| if observed.failure.at >= opening { observed.rarity / self.width() } else { 0.0 };
-        self.every() * last.rarity / self.width() * completions(set, &[last], earlier, density)
+        periods * self.every() * last.rarity / self.width() * completions(set, &[last], earlier, density)
     }
+}
+
+/// Where a time lies in a window.
+struct Position {
+    /// The seconds since the window has opened.
+    elapsed: f64,
+    /// How many periods share the window, because their rounds wait for the same opening.
+    periods: f64,
 }
 
 /// What the schedule has settled about an episode before its failures are drawn.
@@ -128,6 +163,11 @@ pub(super) struct DrawnAt {
     pub choice: f64,
     /// The random source of the trial, which sets the phases of its maintenance.
     pub chance: Chance,
+}
+
+/// The least seconds between the starts of two rounds. Windows are shorter, so they never overlap.
+fn spacing(spec: &MaintenanceSpec, system: &System) -> f64 {
+    system.window_of(spec).map_or(spec.every, |window| window.openings().least_spacing(spec.every))
 }
 
 /// The usual seconds from the start of a round to its end.

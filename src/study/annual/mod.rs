@@ -117,7 +117,7 @@ fn whole_years(horizon: f64) -> f64 {
 fn warm_up(system: &System) -> f64 {
     let modes = system.modes.iter().map(|mode| {
         let life = if matches!(mode.fails, Law::Exponential(_)) { 0.0 } else { 2.0 * mode.fails.mean() };
-        life + 20.0 * mode.repair.mean()
+        life + 20.0 * (mode.repair.mean() + system.mean_response(mode))
     });
     modes.filter(|time| time.is_finite()).fold(0.0, f64::max)
 }

@@ -48,8 +48,9 @@ impl Sweep {
         let calendar = self.calendar(case, study.context.system);
         let is_single = case.loss.is_standard() && !case.loss.is_scripted();
         let is_wanted = is_covered(case, study) || is_single && calendar.has_varying_demand();
-        // A name that was typed with mean repair times states its own time.
-        if calendar.is_constant() || !is_wanted || !case.is_movable() || case.has_mean_repairs {
+        // A name that was typed with mean repair times states its own time, and the search for pairs tries each window.
+        let is_fixed = !case.is_movable() || case.has_mean_repairs || case.window(study.context.system).is_some();
+        if calendar.is_constant() || !is_wanted || is_fixed {
             return Vec::new();
         }
 

@@ -146,7 +146,7 @@ fn at_peaks(failures: &[Candidate], candidates: &Candidates, peaks: &Peaks, syst
     for (number, spec) in (0..).zip(&system.maintenance) {
         let Some(round) = maintenance::round(number, peaks, system) else { continue };
         let footprint = influence.footprint(spec.instances.iter().copied().map(Component::Work), system);
-        firsts.push(First::new(begin_with(&round), None, spec.every.recip(), footprint));
+        firsts.push(First::new(begin_with(&round), None, maintenance::rate(spec, system), footprint));
     }
     firsts
 }
@@ -158,14 +158,20 @@ fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
     let times = calendar.distinct_times(!system.graph.autoscalers.is_empty());
     let mut shifted = Vec::new();
     for first in firsts {
-        for &at in &times {
-            if !calendar.agrees([at, first.case.at], MINUTE) {
-                let copy = First::new(first.case.shifted(at), first.candidate, first.rate, first.footprint.clone());
-                shifted.push(First { is_shifted: true, ..copy });
-            }
+        for at in other_times(&first.case, &calendar, &times, system) {
+            let copy = First::new(first.case.shifted(at), first.candidate, first.rate, first.footprint.clone());
+            shifted.push(First { is_shifted: true, ..copy });
         }
     }
     shifted
+}
+
+/// The other openings of a case's window, or else those of the calendar's `distinct` times that differ from its own.
+pub(super) fn other_times(case: &Case, calendar: &Calendar, distinct: &[f64], system: &System) -> Vec<f64> {
+    match case.window(system) {
+        Some(window) => calendar.other_openings(window, case.at),
+        None => distinct.iter().copied().filter(|&at| !calendar.agrees([at, case.at], MINUTE)).collect(),
+    }
 }
 
 impl First {
@@ -200,7 +206,7 @@ impl First {
     fn simulated(self, study: &FailureStudy, candidates: &Candidates, normal: &Harm, trial: &mut Trial) -> Self {
         let system = study.context.system;
         let goals = study.context.goals;
-        let mut windows = Windows::after(&self.case, candidates, study.context, trial);
+        let mut windows = Windows::after(&self.case, candidates, study.scenario, study.context, trial);
         let record = study.mean_times(trial, &self.case, None);
         let mut values = vec![0.0; goals.len()];
         let mut recoveries = Vec::new();

@@ -2,6 +2,7 @@
 
 use super::candidate::{Candidate, Candidates, begin_with};
 use super::effects::Severity;
+use super::first::other_times;
 use super::harm::Harm;
 use super::parts::{self, Part, Timing};
 use super::windows::Windows;
@@ -13,7 +14,7 @@ use crate::results::label::split_time;
 use crate::sim::Trial;
 use crate::sim::system::{Component, System};
 use crate::spelling::folded;
-use crate::study::calendar::{Calendar, MINUTE};
+use crate::study::calendar::Calendar;
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
 use crate::study::incident::is_link;
@@ -112,9 +113,8 @@ impl Replay<'_> {
         let movable = cases.iter().filter(|case| {
             !self.study.cases.iter().any(|own| own.loss.is_scripted() && own.loss.name == case.loss.name)
         });
-        let shifted = movable.flat_map(|case| {
-            times.iter().filter(|&&at| !calendar.agrees([at, case.at], MINUTE)).map(|&at| case.shifted(at))
-        });
+        let shifted = movable
+            .flat_map(|case| other_times(case, calendar, &times, self.system).into_iter().map(|at| case.shifted(at)));
         cases.extend(shifted.collect::<Vec<_>>());
         Ok(cases)
     }
@@ -168,7 +168,7 @@ impl Replay<'_> {
         let moments: Vec<(f64, f64)> = match timing {
             Timing::After(delay) => vec![(delay, 0.0)],
             Timing::Worst | Timing::In(_) => {
-                let windows = Windows::after(earlier, self.candidates, study.context, trial).all;
+                let windows = Windows::after(earlier, self.candidates, study.scenario, study.context, trial).all;
                 let windows =
                     windows.into_iter().filter(|own| !matches!(timing, Timing::In(phase) if phase != own.phase));
                 windows.flat_map(|own| own.delays.into_iter().map(move |delay| (delay, own.length))).collect()

@@ -234,7 +234,8 @@ impl<'a> Pruner<'a> {
         // One pair stays for each objective, so that it judges the first failure in any case.
         let judged_before = judged.len();
         judged.extend(&objectives);
-        if judged.len() > judged_before {
+        let is_confined = objectives.iter().any(|&objective| self.context.goals[objective].is_confined());
+        if judged.len() > judged_before || is_confined {
             return Decision::Try;
         }
 

@@ -124,9 +124,11 @@ impl PairRunner<'_> {
 
         // A frequency counts every hour of the week as the worst one. So a delay is harmless only if it also is with
         // the second failure at its worst time, and the first one moved instead.
-        let has_week = !system.graph.profiled.is_empty() || system.people.iter().any(|person| person.hours.is_some());
+        let has_shifts = system.people.iter().any(|person| person.hours.is_some());
+        let has_week = has_shifts || !system.graph.profiled.is_empty() || !system.recovery_windows.is_empty();
+        let can_move = has_week && self.first.case.window(system).is_none();
         let moved_to = (self.first.case.at + probe.worst_delay - probe.delay).rem_euclid(WEEK);
-        let moved = (has_week && probe.delay != probe.worst_delay).then(|| self.first.case.shifted(moved_to));
+        let moved = (can_move && probe.delay != probe.worst_delay).then(|| self.first.case.shifted(moved_to));
 
         let mut effects = Vec::new();
         for first in std::iter::once(&self.first.case).chain(&moved) {

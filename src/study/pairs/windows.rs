@@ -3,8 +3,11 @@
 use super::candidate::{Candidate, Candidates};
 use crate::ordering::SharedSort;
 use crate::results::stress::Phase;
+use crate::scenario::Scenario;
+use crate::scenario::value::WEEK;
 use crate::sim::system::{Command, Group, Instance};
 use crate::sim::{Observer, ScriptAction, Trial, TrialOptions};
+use crate::study::calendar::Calendar;
 use crate::study::case::{Case, Script};
 use crate::study::context::Context;
 use crate::study::modes::Effect;
@@ -51,12 +54,21 @@ pub(super) struct Windows {
 
 impl Windows {
     /// The windows after the last failure of a sequence, until the system has settled.
-    pub fn after(case: &Case, candidates: &Candidates, context: &Context, trial: &mut Trial) -> Self {
+    pub fn after(
+        case: &Case,
+        candidates: &Candidates,
+        scenario: &Scenario,
+        context: &Context,
+        trial: &mut Trial,
+    ) -> Self {
         // A stated horizon limits how long a failure is followed, and not when the next one can occur.
-        let end = case.end_without_horizon(&case.script);
+        let end = case.end_without_horizon(&case.script, scenario);
         let options = TrialOptions { story: true, ..TrialOptions::mean_times(&case.script, context.stop) };
+        // Any other case is moved through the week. This one is not, so its windows differ by their time.
+        let calendar = case.window(context.system).map(|_| Calendar::new(context.system, context.goals, true));
+        let calendar = calendar.as_ref().filter(|calendar| !calendar.is_constant());
         let mut trace = |needed| {
-            let mut tracer = Tracer::new(case, candidates, needed);
+            let mut tracer = Tracer::new(case, candidates, calendar, needed);
             trial.at.ramps.is_enabled = false;
             let result = trial.simulate(&options, end, &mut tracer);
             context.check_result(result, trial, &case.loss.name);
@@ -68,7 +80,21 @@ impl Windows {
             tracer
         };
         let tracer = trace(BTreeSet::new());
-        if tracer.needed.is_empty() { tracer.windows } else { trace(tracer.needed).windows }
+        let mut windows = if tracer.needed.is_empty() { tracer.windows } else { trace(tracer.needed).windows };
+        for time in calendar.into_iter().flat_map(Calendar::start_times) {
+            windows.add_time_of_week(time - case.last_failure());
+        }
+        windows
+    }
+
+    /// Also tries the first delay of each window that differs from this one by whole weeks.
+    fn add_time_of_week(&mut self, delay: f64) {
+        for window in &mut self.all {
+            let delay = delay + ((window.span.start - delay) / WEEK).ceil() * WEEK;
+            if delay > 0.0 && window.span.contains(&delay) && !window.delays.contains(&delay) {
+                window.delays.push(delay);
+            }
+        }
     }
 
     /// Also tries the first and the last second of each window, and that before each of these times. An objective needs
@@ -109,6 +135,8 @@ struct Open {
     state: State,
     /// Whether the window before it had a component down.
     follows_outage: bool,
+    /// Whether a round of maintenance is over, and only a failback still waits for its window.
+    is_after_round: bool,
     subject: Subject,
     /// Counts the windows that were opened.
     number: usize,
@@ -121,6 +149,8 @@ struct Tracer<'a> {
     start: f64,
     script: &'a Script,
     is_maintenance: bool,
+    /// Only if the case cannot be moved to another time.
+    calendar: Option<&'a Calendar>,
     /// What can fail before a round of maintenance. If it does so in the same instant, its turn comes after its repair.
     before_round: Vec<Candidate>,
     changed: BTreeSet<Instance>,
@@ -128,8 +158,8 @@ struct Tracer<'a> {
     /// The length of the timeline so far.
     lines: usize,
     open: Option<Open>,
-    /// The position of each window of a maintenance, by its subject and its rounded length.
-    known: BTreeMap<(Subject, u32), usize>,
+    /// The position of each window of a maintenance, by its subject, its rounded length and its part of the calendar.
+    known: BTreeMap<(Subject, u32, Option<[i64; 2]>), usize>,
     /// The subjects of the windows of a maintenance that were opened.
     seen: BTreeSet<Subject>,
     opened: usize,
@@ -139,12 +169,18 @@ struct Tracer<'a> {
 }
 
 impl<'a> Tracer<'a> {
-    fn new(case: &'a Case, candidates: &'a Candidates<'a>, needed: BTreeSet<usize>) -> Self {
+    fn new(
+        case: &'a Case,
+        candidates: &'a Candidates<'a>,
+        calendar: Option<&'a Calendar>,
+        needed: BTreeSet<usize>,
+    ) -> Self {
         Self {
             candidates,
             start: case.last_failure(),
             script: &case.script,
             is_maintenance: case.loss.sequence.last().is_some_and(|step| step.is_maintenance),
+            calendar,
             before_round: Vec::new(),
             changed: BTreeSet::new(),
             subject: Subject::default(),
@@ -160,12 +196,13 @@ impl<'a> Tracer<'a> {
 
     /// Ends the open window. `is_down` is the state after it.
     fn close(&mut self, end: f64, is_down: bool) {
-        let Some(open) = self.open.take() else { return };
+        let Some(open) = self.open.take().filter(|open| !open.is_after_round) else { return };
         let phase = self.phase(&open, is_down);
         let length = end - open.start;
         let all = &mut self.windows.all;
         if self.is_maintenance {
-            let position = *self.known.entry((open.subject, to_four_digits(length))).or_insert(all.len());
+            let time = self.calendar.map(|calendar| calendar.neighborhood(open.start));
+            let position = *self.known.entry((open.subject, to_four_digits(length), time)).or_insert(all.len());
             if let Some(same) = all.get_mut(position) {
                 same.length += length;
                 return;
@@ -278,7 +315,9 @@ impl<'a> Tracer<'a> {
                 was_down
             }
         };
-        self.open = Some(Open { start: now, state, follows_outage, subject: self.subject.clone(), number, candidates });
+        let is_after_round = self.is_maintenance && !state.is_catching_up && awaits_only_failback(trial);
+        let subject = self.subject.clone();
+        self.open = Some(Open { start: now, state, follows_outage, is_after_round, subject, number, candidates });
     }
 }
 
@@ -311,6 +350,15 @@ impl Observer for Tracer<'_> {
     fn deadline(&self) -> f64 {
         if self.windows.is_complete { f64::INFINITY } else { f64::NEG_INFINITY }
     }
+}
+
+/// Whether a failback can have a window to wait for, although maintenance has returned every instance to service.
+fn awaits_only_failback(trial: &Trial) -> bool {
+    let is_back = |&instance: &Instance| trial.health.up(instance) || !trial.health.is_provisioned(instance);
+    !trial.system.recovery_windows.is_empty()
+        && trial.people.upkeep.is_idle()
+        && !trial.may_await_admission()
+        && trial.system.maintenance.iter().flat_map(|spec| &spec.instances).all(is_back)
 }
 
 /// The roundest time above `from` and up to `to`, so that a short name states it exactly.

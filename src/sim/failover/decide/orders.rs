@@ -2,6 +2,7 @@
 
 use super::Decider;
 use crate::event::{EventKind, Futility};
+use crate::scenario::value::WEEK;
 use crate::sim::change::Change;
 use crate::sim::failover::eligibility::{By, FailbackState};
 use crate::sim::failover::member::Cause;
@@ -111,8 +112,8 @@ impl Decider<'_> {
         self.issue(Change::CancelSwitchover);
     }
 
-    /// With `failback: immediate`, the first member takes over once the partition is at rest, at the next periodic
-    /// check if there is one.
+    /// With `failback: immediate`, the first member takes over once the partition is at rest, in its window or at the
+    /// next periodic check if there is one.
     fn review_failback(&mut self) {
         let view = self.view();
         let now = self.now;
@@ -129,9 +130,20 @@ impl Decider<'_> {
         {
             return;
         }
-        match rules.failback_check {
-            Some(_) if view.state.failback_check > now => {}
-            Some(every) if view.state.failback_check < now => {
+        let window = rules.failback_window;
+        let check = rules.failback_check;
+        if window.is_some() {
+            self.scheduler.at.note_call(now);
+        }
+        let view = self.view();
+        match (window, check) {
+            _ if view.state.failback_check > now => {}
+            (Some(window), _) if !window.is_open(now) => {
+                let opening = window.openings().next(now);
+                self.partition().failback_check = self.scheduler.wake_at(opening);
+                self.log(|view| EventKind::FailbackWaiting { time_of_week: opening % WEEK }.of(view.subject(home)));
+            }
+            (None, Some(every)) if view.state.failback_check < now => {
                 let phase = self.scheduler.at.chance.phase(view.spec.key, 0.0);
                 self.partition().failback_check =
                     self.scheduler.wake_at(((now / every - phase).ceil() + phase) * every);

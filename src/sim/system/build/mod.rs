@@ -34,6 +34,7 @@ impl System {
         };
         let spares = scenario.spares.values().map(|spares| (spares.count, Law::new(&spares.turnaround)));
         builder.system.spares = spares.collect();
+        builder.system.recovery_windows = scenario.extension().recovery_windows().collect();
         builder.ranks();
         builder.places();
         builder.links();

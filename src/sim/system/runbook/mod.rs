@@ -11,10 +11,10 @@ use crate::event::{Action, Subject, SubjectKind};
 use crate::ordering::SharedSort;
 use crate::scenario::find::{callers, find, home, there};
 use crate::scenario::model::{
-    self, Automatic, Bootstrap, Conditions, Diverged, MaintenanceName, Orders, Scenario, ServiceName, Step,
+    self, Automatic, Bootstrap, Conditions, Diverged, MaintenanceName, Orders, Response, Scenario, ServiceName, Step,
 };
-use crate::scenario::value::Hours;
-use crate::sim::engine::owner;
+use crate::scenario::value::{Hours, WEEK, WorkWindow};
+use crate::sim::engine::{on_grid, owner};
 pub use compat::*;
 
 /// An operator or a team.
@@ -30,6 +30,9 @@ pub struct PersonSpec {
     pub hours: Option<Hours>,
     /// The response time outside duty hours. Without it, work waits for the next shift.
     pub call_in: Option<Law>,
+    pub(crate) response: Option<Response>,
+    /// The wait for that response, averaged over the calls of a week.
+    pub(super) mean_response: f64,
     pub(crate) key: u64,
 }
 
@@ -62,6 +65,7 @@ pub(super) struct Origin {
     home: Option<String>,
     /// Its name, with that place if the triggering service has it in its own name.
     subject: Subject,
+    window: Option<WorkWindow>,
 }
 
 impl Origin {
@@ -74,6 +78,11 @@ impl System {
     /// None for an implicit runbook.
     pub(crate) fn runbook_subject(&self, runbook: Runbook) -> Option<Subject> {
         self.runbook_origins.get(runbook as usize).map(|origin| origin.subject.clone())
+    }
+
+    /// When a runbook may begin; none if at any time.
+    pub(crate) fn runbook_window(&self, runbook: Runbook) -> Option<WorkWindow> {
+        self.runbook_origins.get(runbook as usize)?.window
     }
 
     /// Whether two runbooks are the same stated one, triggered by different services for the same place. A service that
@@ -317,7 +326,8 @@ pub fn commands(orders: &Orders, scenario: &Scenario, system: &System) -> Vec<Co
 /// with the targets of all repoints.
 #[doc(alias = "add_runbooks")]
 pub fn write(scenario: &Scenario, system: &mut System) {
-    system.people = scenario.people.iter().map(|(name, person)| PersonSpec::new(name, person)).collect();
+    let people = scenario.people.iter();
+    system.people = people.map(|(name, own)| PersonSpec::new(name, own, scenario.extension().response(name))).collect();
     let mut runbooks: Vec<RunbookSpec>;
     (runbooks, system.runbook_origins) = stated_runbooks(scenario, system).into_iter().unzip();
     runbooks.extend(implicit_runbooks(scenario, system));
@@ -374,7 +384,8 @@ fn stated_runbooks(scenario: &Scenario, system: &System) -> Vec<(RunbookSpec, Or
                 steps,
                 key,
             };
-            runbooks.push((spec, Origin { runbook: position, home, subject }));
+            let window = scenario.extension().runbook_window(name);
+            runbooks.push((spec, Origin { runbook: position, home, subject, window }));
         }
     }
     runbooks
@@ -448,10 +459,35 @@ fn allow_repoints(system: &mut System) {
 }
 
 impl PersonSpec {
-    fn new(name: &str, person: &model::Person) -> Self {
+    fn new(name: &str, person: &model::Person, response: Option<Response>) -> Self {
         let [notice, decide, act] = [&person.notice, &person.decide, &person.act].map(Law::new);
         let call_in = person.call_in.as_ref().map(Law::new);
         let count = person.count.unwrap_or(u32::MAX);
-        Self { name: name.to_owned(), count, notice, decide, act, hours: person.hours, call_in, key: owner(name) }
+        let hours = person.hours;
+        let mean_response = response.map_or(0.0, |response| mean_wait(response, hours));
+        Self {
+            name: name.to_owned(),
+            count,
+            notice,
+            decide,
+            act,
+            hours,
+            call_in,
+            response,
+            mean_response,
+            key: owner(name),
+        }
     }
+
+    /// When they respond to a call, if they have a `response`.
+    pub(crate) fn arrival(&self, call: f64) -> Option<f64> {
+        self.response.map(|response| on_grid(response.arrival(call, self.hours)))
+    }
+}
+
+/// Over calls in the middle of each hour of a week.
+fn mean_wait(response: Response, hours: Option<Hours>) -> f64 {
+    const CALLS: u32 = 168;
+    let calls = (0..CALLS).map(|hour| (f64::from(hour) + 0.5) * WEEK / f64::from(CALLS));
+    calls.map(|call| response.arrival(call, hours) - call).sum::<f64>() / f64::from(CALLS)
 }

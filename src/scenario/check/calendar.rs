@@ -1,0 +1,75 @@
+//! Checks response times against duty hours, and maintenance against its window.
+
+use super::Checker;
+use crate::phrase::quote;
+use crate::scenario::find::callers;
+use crate::scenario::model::{Maintenance, Person, Response};
+use crate::scenario::value::{DAY, Span, WEEK, WorkWindow};
+
+/// In seconds.
+const LONGEST_RESPONSE: f64 = 366.0 * DAY;
+
+pub fn check(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    for (name, person) in &scenario.people {
+        if let Some(stated) = scenario.extension().response(name) {
+            response(checker, name, person, stated);
+        }
+    }
+    // The length of a round is known only if its services are.
+    if checker.problems.errors() > 0 {
+        return;
+    }
+    for (name, maintenance) in &scenario.maintenance {
+        if let Some(stated) = scenario.extension().maintenance_window(name) {
+            window(checker, name, maintenance, stated);
+        }
+    }
+}
+
+fn response(checker: &mut Checker<'_>, name: &str, person: &Person, response: Response) {
+    let path = format!("people.{name}.response");
+    let shifts = person.hours.filter(|hours| hours.between(0.0, WEEK) < WEEK);
+    match (response, shifts) {
+        (_, Some(_)) if person.call_in.is_some() => {
+            let help = "remove `call_in`; for a response at any time of the week, also remove `hours`";
+            checker.error(&path, "`response` cannot be combined with `call_in`", help);
+        }
+        (Response::NextBusinessDay, None) if !checker.is_broken(&format!("people.{name}.hours")) => {
+            let message = format!("{} has no business hours", quote(name));
+            checker.error(&path, message, "add them, as in `hours: Mon-Fri 09:00-17:00`");
+        }
+        (Response::After(Span(delay)), _) if delay > LONGEST_RESPONSE => {
+            checker.error(&path, "the response takes over a year", "shorten it");
+        }
+        (Response::After(Span(delay)), Some(hours)) if delay > 0.0 && delay % DAY == 0.0 => {
+            let shift = hours.shift(0.0);
+            let length = shift.end - shift.start;
+            if length < DAY {
+                let message = format!("only duty hours count, so a day is {:.1} shifts", DAY / length);
+                let help =
+                    format!("write `next business day`, or {} for each business day", quote(&Span(length).to_string()));
+                checker.warn(&path, message, help);
+            }
+        }
+        _ => {}
+    }
+}
+
+fn window(checker: &mut Checker<'_>, name: &str, maintenance: &Maintenance, window: WorkWindow) {
+    let scenario = checker.scenario;
+    let spacing = window.openings().least_spacing(0.0);
+    if maintenance.every.is_some_and(|every| every.0 < spacing) {
+        let message = format!("the window opens only every {}, so rounds are that far apart", Span(spacing));
+        checker.warn(&format!("maintenance.{name}.every"), message, "lengthen `every`, or name more days in `at`");
+    }
+
+    let services = callers(scenario, &maintenance.of).into_iter().map(|name| &scenario.services[name]);
+    let instances: usize = services.map(|service| service.count(scenario) + service.copies.len()).sum();
+    let steps = instances.div_ceil(maintenance.max_unavailable.max(1) as usize);
+    let lasts = steps as f64 * (maintenance.drain.0 + maintenance.duration.mean());
+    if window.stated_length().is_some_and(|length| lasts > length) {
+        let message = format!("a round takes {}, and goes on after its window has closed", Span(lasts.round()));
+        checker.warn(&format!("maintenance.{name}.at"), message, "lengthen the window, or raise `max_unavailable`");
+    }
+}
