@@ -142,3 +142,16 @@ fn the_worst_case_of_a_capacity_study_has_its_time() {
         assert_says(line(&screen, "125%"), &["instance web/1 at Mon 18:00"]);
     }
 }
+
+/// Users wait for 100 min until the operator notices, and for 11 s at most on the heartbeat of `db`.
+#[test]
+fn the_wait_for_an_operator_is_not_blamed_on_a_heartbeat() {
+    let text = view::markdown(&mean_times(
+        "{hadr: 1, places: [a, b], users: {staff: {count: 9, enter: san}}, people: {ops: {notice: 100 min, decide: 1 min}},
+          services: {san: {in: [a, b], failover: {decided_by: ops, promotion: 1 min}},
+            db: {in: b, instances: 2, failover: active-passive}},
+          objectives: {back: {rto: {at_most: 2 h, after: site}}}}",
+    ));
+    assert_says(&text, &["PASS", "db.failover.detect: heartbeat"]);
+    assert!(!text.contains("the verdict depends on"), "{text}");
+}

@@ -6,7 +6,7 @@ use crate::ordering::CollectTree;
 use crate::results::cut_set::{Cause, CauseKind};
 use crate::results::weakness::{TimedPhase, WeaknessKind};
 use crate::results::{Assumption, Held, Metric, Report, Row, Scope, Verdict, overload};
-use crate::scenario::model::{Map, Rates};
+use crate::scenario::model::{Map, Rates, Via};
 use crate::scenario::value::Span;
 use crate::scenario::{Design, Rate, Scenario, without_place};
 use std::collections::BTreeSet;
@@ -23,7 +23,11 @@ pub(super) fn decisive(report: &mut Report, design: &Design) -> Vec<Candidate> {
         for phase in TimedPhase::ALL {
             let Some(duration) = case.wait_per_user(phase) else { continue };
             for (index, assumption) in report.assumed.iter().enumerate() {
-                if case.depends_on(assumption, phase) && case.is_reversed_by(assumption, duration) {
+                if !case.depends_on(assumption, phase) {
+                    continue;
+                }
+                let own_part = duration.min(longest_part(&assumption.path, phase, &design.scenario));
+                if case.is_reversed_by(assumption, own_part) {
                     let kind = WeaknessKind::DecisiveAssumption { value: assumption.value.clone(), phase, duration };
                     let subject = Subject::new(SubjectKind::Objective, &objective.name);
                     all.push(Candidate {
@@ -94,6 +98,28 @@ impl<'a> WorstCase<'a> {
         let changed = if is_met { value + assumed } else { value - assumed / 2.0 };
         (changed <= limit) != is_met
     }
+}
+
+/// The most seconds of a phase that a key can account for. Detection also includes the wait for an operator, to which no
+/// health check or heartbeat adds.
+fn longest_part(path: &str, phase: TimedPhase, scenario: &Scenario) -> f64 {
+    if !matches!(phase, TimedPhase::Detection) || entry(path, "people").is_some() {
+        return f64::INFINITY;
+    }
+    let is_owner = |name: &str| entry(path, "services").is_none_or(|owner| without_place(owner) == without_place(name));
+    let mut bounds = Vec::new();
+    for (_, service) in scenario.services.iter().filter(|(name, _)| is_owner(name)) {
+        bounds.extend(service.health_check.as_ref().map(|check| check.detection_bound()));
+        bounds.extend(service.failover.as_ref().map(|failover| failover.detect.detection_bound()));
+    }
+    for users in scenario.users.values().filter(|_| entry(path, "services").is_none()) {
+        match &users.via {
+            Via::Dns(dns) => bounds.push(dns.health_check.detection_bound()),
+            Via::LoadBalancer(balancer) => bounds.push(balancer.health_check.detection_bound()),
+            Via::Client => {}
+        }
+    }
+    bounds.into_iter().reduce(f64::max).unwrap_or(f64::INFINITY)
 }
 
 /// The services with failed instances, and those that have them as members. None if any other component has failed.
