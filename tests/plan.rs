@@ -95,10 +95,14 @@ fn a_plan_tells_destruction_from_corruption() {
         objectives: {back: {rto: {at_most: 9 h, after: disaster}}},
         incidents: {bug: {corrupt: db}, both: [{corrupt: db}, {at: 3 days, destroy: b}]}}",
     ));
-    for (when, state) in [("disaster a", "destroyed"), ("bug", "corrupt"), ("both", "corrupt")] {
+    let destroyed = "the destroyed data of db can be restored";
+    let corrupt = "the data of db is corrupt";
+    for (when, state, noticed) in
+        [("disaster a", "is destroyed", destroyed), ("bug", "is corrupt", corrupt), ("both", "is corrupt", corrupt)]
+    {
         let steps = view::drill(&report, Some(when)).expect("the failure exists");
-        assert!(steps.contains(&format!("on-call notices that the data of db is {state},")), "{steps}");
-        for saved in ["is corrupt", "are bad"] {
+        assert!(steps.contains(&format!("on-call notices that {noticed},")), "{steps}");
+        for saved in [state, "is corrupt", "are bad"] {
             let drill = [(format!("on-call notices that the data of db {saved}"), Some(60.0))];
             assert!(view::plan(&report, Some(when), &drill).is_ok(), "{when}, {saved}");
         }

@@ -37,8 +37,10 @@ impl Act {
     fn describe(self, runbook: &RunbookSpec, is_destroyed: bool, system: &System) -> String {
         let action = match self {
             Self::Notices => match runbook.when {
+                // That can be days after the loss, once the site is back.
                 When::Bad(service) if is_destroyed => {
-                    format!("notices that the data of {} is destroyed", system.services[service as usize].name)
+                    let name = &system.services[service as usize].name;
+                    format!("notices that the destroyed data of {name} can be restored")
                 }
                 when => format!("notices that {}", when.describe(system)),
             },
