@@ -21,6 +21,8 @@ pub(super) const MOST: usize = 4;
 /// In pixels: between panels, and the widest name of a design.
 const GAP: i32 = 34;
 const NAMES: f64 = 190.0;
+/// The most lines for the limit of a panel.
+const LIMIT_LINES: usize = 3;
 
 pub(super) fn draw(area: &Area, frame: Frame, designs: &[Contender], all: &[Series], report: &Report) -> Drawn {
     let height = (frame.height() - 110.0) / designs.len() as f64;
@@ -28,11 +30,14 @@ pub(super) fn draw(area: &Area, frame: Frame, designs: &[Contender], all: &[Seri
     let names: Vec<String> = designs.iter().map(|design| letters.name(&design.title, NAMES)).collect();
     let left = frame.left + names.iter().map(|name| letters.width(name)).fold(0.0, f64::max) as i32 + 14;
     let width = (frame.right - left + GAP - 14) / all.len() as i32;
+    let count_lines = |series| Some(limit_lines(limit(report, series)?, 0.0, f64::from(width - GAP)).len());
+    let heading_lines = 1 + all.iter().filter_map(count_lines).max().unwrap_or(1) as i32;
+    let has_two_lines = height - f64::from((heading_lines - 2) * LINE) / designs.len() as f64 >= 42.0;
     for (index, series) in (0..).zip(all) {
         let panel = Frame { left: left + index * width, right: left + (index + 1) * width - GAP, ..frame };
         let rows = Scale::categories("", names.iter().cloned()).reversed();
         let rows = if index == 0 { rows } else { rows.unlabeled() };
-        Panel { report, series, letters, has_two_lines: height >= 42.0 }.draw(area, panel, rows)?;
+        Panel { report, series, letters, has_two_lines, heading_lines }.draw(area, panel, rows)?;
     }
     Ok(())
 }
@@ -43,12 +48,26 @@ pub(super) fn colors(all: &[Series]) -> Vec<(RGBColor, String)> {
     legend(verdicts.map(|held| (held.map_or("no objective", |held| terms::verdict(held).0), palette::of_verdict(held))))
 }
 
+/// The limit that all designs share, in the unit of the panel.
+fn limit(report: &Report, series: &Series) -> Option<Limit> {
+    let limit = Limit::shared(report, series)?;
+    Some(if series.measure.is_annual() { limit.per_year(&series.measure) } else { limit })
+}
+
+/// Its label for a panel of this width, with an arrow if the axis has its `end` before it.
+fn limit_lines(limit: Limit, end: f64, width: f64) -> Vec<String> {
+    let text = if limit.value > end { format!("{} →", limit.label) } else { limit.label };
+    NOTE.lines(&text, width + 20.0, LIMIT_LINES)
+}
+
 struct Panel<'a> {
     report: &'a Report,
     series: &'a Series,
     letters: Letters,
     /// Whether a downtime has room for its availability below it.
     has_two_lines: bool,
+    /// For the name and the limit. All panels have as many, so that their rows are level.
+    heading_lines: i32,
 }
 
 impl Panel<'_> {
@@ -69,17 +88,20 @@ impl Panel<'_> {
             _ if series.measure.is_frequency() => Scale::linear(quantity(series), 0.0..end.max(1e-18), frequency),
             _ => Scale::seconds(quantity(series), end),
         };
-        let body = Frame { top: frame.top + 2 * LINE + 8, bottom: frame.bottom - axis_height(&scale), ..frame };
+        let body = Frame {
+            top: frame.top + self.heading_lines * LINE + 8,
+            bottom: frame.bottom - axis_height(&scale),
+            ..frame
+        };
         let mut plot = Plot::new(area, body, scale, rows, self.letters)?;
         let end = plot.chart.x_range().end;
         let heading = Letters { size: 17.0, bold: true, ..TEXT };
         let heading = heading.scaled((frame.width() / heading.width(&terms::series(series))).clamp(0.75, 1.0));
         let name = heading.name(&one_line(&terms::series(series)), frame.width() + 20.0);
         write(area, &name, (frame.left, frame.top + 9), HPos::Left, heading)?;
-        if let Some(limit) = Limit::shared(self.report, series) {
-            let limit = if series.measure.is_annual() { limit.per_year(&series.measure) } else { limit };
-            let text = if limit.value > end { format!("{} →", limit.label) } else { limit.label };
-            write(area, &NOTE.fit(&text, frame.width() + 20.0), (frame.left, frame.top + 12 + LINE), HPos::Left, NOTE)?;
+        let lines = limit(self.report, series).map(|limit| limit_lines(limit, end, frame.width())).unwrap_or_default();
+        for (number, line) in (1..).zip(&lines) {
+            write(area, line, (frame.left, frame.top + 12 + number * LINE), HPos::Left, NOTE)?;
         }
         for (y, point) in positions(&series.points).filter_map(|(y, point)| Some((y, point.as_ref()?))) {
             let [value, low, high] = point.figure.extent().map(|value| x(value).min(longest));
