@@ -1,5 +1,6 @@
 //! Escapes text for Markdown, and finds the keys and names that hadr has put in backticks.
 
+use crate::phrase::one_line;
 use crate::results::{Metric, Report};
 
 /// Tells the backticks of hadr from those of a user, which stay as they are.
@@ -38,24 +39,32 @@ impl Backticks {
         let quoted = |(part, is_code): (&str, bool)| if is_code { format!("“{part}”") } else { part.into() };
         self.split(text).into_iter().map(quoted).collect()
     }
+
+    /// Markdown that shows a text literally, also inside a table, with code for what hadr has put in backticks.
+    pub fn markdown(self, text: &str) -> String {
+        let line = one_line(text);
+        // Adjacent backticks would form one delimiter, and a bar ends a cell even in code.
+        let parts = self.split(&line);
+        if line.contains("``") || parts.iter().any(|(part, is_code)| *is_code && part.contains('|')) {
+            return escaped(&line);
+        }
+        parts.into_iter().map(|(part, is_code)| if is_code { format!("`{part}`") } else { escaped(part) }).collect()
+    }
+
+    /// Like `markdown`, for a text that may start a line or a list item. There, `1.`, `-` or an indent opens a block.
+    pub fn paragraph(self, text: &str) -> String {
+        let escaped = self.markdown(text);
+        let text = escaped.trim_start_matches(' ');
+        let (digits, rest) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
+        let markers: &[char] = if digits.is_empty() { &['-', '+'] } else { &['.', ')'] };
+        let is_marker =
+            rest.strip_prefix(markers).is_some_and(|after| after.is_empty() || after.starts_with([' ', '-']));
+        if is_marker { format!("{digits}\\{rest}") } else { text.to_owned() }
+    }
 }
 
-/// Escapes a text so that Markdown shows it literally, also inside a table.
-pub fn markdown(text: &str) -> String {
+fn escaped(text: &str) -> String {
     let is_markup =
         |letter| matches!(letter, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '&' | '$' | '|' | '~' | '#');
-    crate::phrase::one_line(text)
-        .chars()
-        .flat_map(|letter| is_markup(letter).then_some('\\').into_iter().chain([letter]))
-        .collect()
-}
-
-/// Like [`markdown`], for a text that may start a line or a list item. There, `1.`, `-` or an indent opens a block.
-pub fn paragraph(text: &str) -> String {
-    let escaped = markdown(text);
-    let text = escaped.trim_start_matches(' ');
-    let (digits, rest) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
-    let markers: &[char] = if digits.is_empty() { &['-', '+'] } else { &['.', ')'] };
-    let is_marker = rest.strip_prefix(markers).is_some_and(|after| after.is_empty() || after.starts_with([' ', '-']));
-    if is_marker { format!("{digits}\\{rest}") } else { text.to_owned() }
+    text.chars().flat_map(|letter| is_markup(letter).then_some('\\').into_iter().chain([letter])).collect()
 }

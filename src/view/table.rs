@@ -3,7 +3,7 @@
 #[cfg(feature = "charts")]
 mod html;
 
-use super::markup;
+use super::markup::Backticks;
 use crate::phrase::{cut, length, one_line, prefix};
 
 /// The width of terminal output, in columns.
@@ -62,9 +62,9 @@ impl Cell {
         (text, (self.text.len() - text.len()).saturating_sub(2) / 2)
     }
 
-    fn markdown(&self) -> String {
+    fn markdown(&self, backticks: Backticks) -> String {
         let (text, indent) = self.indented();
-        let text = "\u{2003}".repeat(indent) + &markup::markdown(text);
+        let text = "\u{2003}".repeat(indent) + &backticks.markdown(text);
         let stands_out = matches!(self.ink, Ink::Bad | Ink::Good | Ink::Heading) && !text.is_empty();
         if stands_out { format!("**{text}**") } else { text }
     }
@@ -158,24 +158,24 @@ impl Table {
     }
 
     /// Renders the table in GitHub Flavored Markdown. Spanning rows other than headings become paragraphs below it.
-    pub fn markdown(&self) -> String {
+    pub fn markdown(&self, backticks: Backticks) -> String {
         let columns = self.shown_columns();
         let line = |cell: &dyn Fn(usize) -> String| {
             let cells: Vec<String> = columns.iter().map(|&at| cell(at)).collect();
             format!("| {} |\n", cells.join(" | "))
         };
-        let mut text = line(&|at| markup::markdown(&self.head[at].text));
+        let mut text = line(&|at| backticks.markdown(&self.head[at].text));
         text += &line(&|at| if self.is_text(at) { "---".into() } else { "--:".into() });
         let mut notes = String::new();
         for row in &self.rows {
             match &row[..] {
                 [note] if note.ink != Ink::Heading => {
-                    let note = note.markdown();
+                    let note = note.markdown(backticks);
                     if !note.is_empty() {
                         notes += &format!("\n{note}\n");
                     }
                 }
-                cells => text += &line(&|at| cells.get(at).map(Cell::markdown).unwrap_or_default()),
+                cells => text += &line(&|at| cells.get(at).map(|cell| cell.markdown(backticks)).unwrap_or_default()),
             }
         }
         text + &notes

@@ -75,6 +75,13 @@ fn html_has_code_for_the_backticks_of_hadr_but_not_for_those_of_a_name() {
 }
 
 #[test]
+fn markdown_has_code_for_the_backticks_of_hadr_but_not_for_those_of_a_name() {
+    let text = view::markdown(&mean_times(SHOP));
+    assert!(text.contains("is a `needs` or") && !text.contains("\\`"), "{text}");
+    assert_says(&view::markdown(&mean_times(&SHOP.replace("ransomware", "'`a` or b'"))), &["\\`a\\` or b"]);
+}
+
+#[test]
 fn a_load_table_without_a_move_or_a_rise_is_left_out() {
     let text = "{hadr: 1, services: {web: {}}, users: {staff: {count: 25, enter: web}}}";
     assert!(!view::answer(&mean_times(text), false).contains("LOAD"));
