@@ -1,6 +1,6 @@
 //! Failbacks that wait for a window.
 
-use super::{assert_near, downtime, estimate, hours_until, verdict};
+use super::{HOUR, assert_near, downtime, estimate, hours_until, verdict};
 use crate::support::{assert_says, model, study_mean_times, try_read};
 use hadr::results::Metric;
 
@@ -70,6 +70,16 @@ study: {year: {trials: 60, sampling: plain}}";
         let causes = report.rows.iter().filter(|row| row.metric == Metric::Unavailability);
         let of_db = causes.filter(|row| row.because.as_deref().is_some_and(|cause| cause.starts_with("db")));
         assert_near(of_db.map(|row| row.value).sum(), total, 1e-6);
+    }
+}
+
+/// No trial sees the primary fail by itself. Each forced failure costs 10 min twice, and some 10 s of detection.
+#[test]
+fn a_forced_failure_is_followed_until_its_failback() {
+    for kind in [AUTOMATIC, MANUAL] {
+        let scenario = pair(kind, "study: {year: {horizon: 10 years, trials: 40}}");
+        let report = estimate(&scenario.replace("1 year, mttr: 2 h", "10000 years, mttr: {uniform: [2 h, 2 h]}"));
+        assert_near(downtime(&report, None), 1_210.0 / (10_000.0 * 8_766.0 * HOUR), 0.1);
     }
 }
 

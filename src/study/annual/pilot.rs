@@ -12,7 +12,7 @@ use super::plan::{Candidate, Plan, Proposal};
 use super::sampler::{MIN_TRIALS, MIN_WORK, Sample, Sampler};
 use super::shape::Shape;
 use super::survey::Survey;
-use super::weights::COOLDOWN;
+use super::weights::cooldown;
 use crate::ordering::CollectTree;
 use crate::record::annual::{Estimates, Window};
 use crate::sim::engine::{Chance, Draw};
@@ -267,7 +267,7 @@ impl Pilot<'_> {
             let failures =
                 proposal.draw(DrawnAt { start: 0.0, choice, chance: Chance::Expected }, classes, &mut random);
             let length = failures.iter().map(|failure| failure.at + failure.repair).fold(0.0, f64::max);
-            (1.25 * length + COOLDOWN).min(horizon / 2.0)
+            (1.25 * length + cooldown(self.sampler.context.system)).min(horizon / 2.0)
         });
         let mut natural = self.trial_work / horizon * lengths.sum::<f64>() / f64::from(DRAWS);
         if let Some(window) = proposal.round_window() {

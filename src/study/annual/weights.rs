@@ -21,12 +21,13 @@ use super::plan::{Plan, Proposal};
 use super::shape::{Failures, Observed, Shape};
 use crate::record::annual::Ledger;
 use crate::sim::engine::{Chance, TICK};
+use crate::sim::system::System;
 use crate::sim::{AttemptId, Failure, Observer, Occurrence, Source, Trial};
 use smallvec::SmallVec;
 use std::rc::Rc;
 
-/// A cluster outlasts its repairs by this time and a quarter of its length, to cover catch-up and failback.
-pub(super) const COOLDOWN: f64 = 6.0 * HOUR;
+/// Enough for catch-up, and for a failback that has no window.
+const COOLDOWN: f64 = 6.0 * HOUR;
 /// Below this, the trials sample the failures far better than the episodes do, and no cluster is opened.
 const MIN_EXPOSURE: f64 = 0.02;
 /// The cluster of a failed attempt waits for the repairs of the moment, but for no hidden failure.
@@ -256,7 +257,7 @@ impl<'a> Weighted<'a> {
             if cluster.unrepaired.iter().any(|&source| !trial.health.has_failed(source, system)) {
                 cluster.unrepaired.retain(|source| trial.health.has_failed(*source, system));
                 if cluster.unrepaired.is_empty() {
-                    let cooled_at = now + COOLDOWN + (now - cluster.began) / 4.0;
+                    let cooled_at = now + cooldown(system) + (now - cluster.began) / 4.0;
                     match &mut cluster.lasting {
                         Some(lasting) => lasting.review_at = cooled_at,
                         None => cluster.cooled_at = cooled_at,
@@ -421,6 +422,11 @@ impl<'a> Weighted<'a> {
         }
         cluster
     }
+}
+
+/// A cluster outlasts its repairs by these seconds and a quarter of its length, so that it includes its failback.
+pub(super) fn cooldown(system: &System) -> f64 {
+    COOLDOWN + system.window_allowance()
 }
 
 fn is_down(observed: &Observed, trial: &Trial) -> bool {
