@@ -240,3 +240,28 @@ fn a_png_warns_only_of_text_that_it_cannot_show() {
     assert_eq!(png[16..24], [2560_u32, 1440].map(u32::to_be_bytes).concat());
     assert!(chart::warning(&png).is_some_and(|text| text.contains('ع') && !text.contains(['ü', '→', 'М'])));
 }
+
+#[test]
+fn a_long_target_above_one_of_four_panels_is_wrapped() {
+    let report = super::simulate(
+        "
+hadr: 1
+places: {office: {failures: {}}}
+services:
+  web: {instances: 2, capacity_each: 100 users, mtbf: 1 year, mttr: 1 h, needs: db}
+  db: {instances: 2, mtbf: 1 month, failover: {voters: managed, promotion: 30 min, replication: {async: {lag: 5 s}}}}
+users: {staff: {count: 90, enter: web}}
+objectives:
+  sla: {availability: {at_least: 99.99%, hours: Mon-Fri 07:00-19:00, planned: excluded}}
+  dr: {rto: 4 min, rpo: 1 s}
+  room: {utilization: 80%}
+study: {incidents: {trials: 2}, year: {trials: 8, horizon: 1 year, sampling: plain}}
+what_if:
+  bigger: {services: {web: {instances: 3}, db: {failover: {promotion: 1 s, replication: synchronous}}}}
+",
+    );
+    let svg = Svg::new(chart::designs(&report, Format::Svg));
+    let first = svg.text("Target 99.99% in service hours");
+    assert_near(first.y, svg.text("RTO 4 min").y);
+    assert_near(first.x, svg.text("excluding maintenance (19 min)").x);
+}
