@@ -129,7 +129,11 @@ users: {batch: {rate: 50 jobs/s, enter: cron}, customers: {rate: 4000 req/s, ent
 #[test]
 fn a_failed_cache_is_the_cause_of_what_the_database_refuses() {
     let refusing = model(SHOP).set("services.db.overload", "refuse").unwrap();
-    let refusing = refusing.set("places", "{dc: {failures: {}}}").unwrap().set("study.year.trials", 20).unwrap();
+    let refusing = refusing
+        .set("places", "{dc: {failures: {}}}")
+        .unwrap()
+        .set("study.year", "{trials: 20, horizon: 1 year}")
+        .unwrap();
     let report = Study::new(&refusing).trials(0).threads(1).run().unwrap();
     let refused = 1.0 - 1000.0 / 4400.0;
     let down = figure(&report, "instance cache/1", "jobs", Metric::Out);
@@ -175,6 +179,13 @@ fn an_incident_multiplies_demand_for_a_while() {
         &view::timeline(&report, Some("sale"), false, false).unwrap(),
         &["demand of customers changes to 300% of normal", "demand of customers returns to normal", "1,600 (160%)"],
     );
+
+    let json: serde_json::Value = serde_json::from_str(&view::json(&report)).unwrap();
+    let recording = &json["replay"]["recording"];
+    let sale = recording["failures"].as_array().unwrap().iter().find(|failure| failure["when"] == "sale").unwrap();
+    let served = sale["changes"]["users"]["customers"]["served"].as_u64().unwrap() as usize;
+    let points = [0.0, 4000.0, 0.0, 12_000.0, 3600.0, 12_000.0, 3600.0, 4000.0];
+    assert_eq!(recording["tracks"][served], serde_json::json!(points), "the replay follows the demand");
 
     // 1,000 of 1,600 requests/s are served for an hour.
     let report = run(SHOP, &[incidents, "services.db.overload=refuse"]);

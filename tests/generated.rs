@@ -43,6 +43,11 @@ fn loads_by_caller_keep_the_invariants_in_combination() {
     check_all(DEFAULT_COUNT / 40, |seed| load::with_factors(&mut Generator(mix(seed))), &check_system);
 }
 
+#[test]
+fn backlogs_keep_the_invariants_in_combination() {
+    check_all(DEFAULT_COUNT / 80, |seed| load::with_backlogs(&mut Generator(mix(seed))), &check_system);
+}
+
 fn load_system(seed: u64) -> String {
     load::scenario(&mut Generator(mix(seed)))
 }

@@ -5,6 +5,7 @@
 mod admission;
 mod annual;
 mod answers;
+mod backlog;
 mod calendar;
 mod callers;
 mod cli;

@@ -210,6 +210,12 @@ pub(crate) enum EventKind {
     DemandChanged {
         factor: f64,
     },
+    /// The backlog of the subject enters a state, with so much work in it.
+    Backlog {
+        state: BacklogState,
+        amount: f64,
+        unit: String,
+    },
     Routed {
         routes: Vec<Route>,
     },
@@ -223,6 +229,19 @@ pub(crate) enum EventKind {
     },
     ServiceRestored,
     FullServiceRestored,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum BacklogState {
+    #[default]
+    Empty,
+    Growing,
+    /// It is at its limit, and rejects work.
+    Full,
+    /// Work leaves just as fast as it arrives.
+    Steady,
+    Draining,
 }
 
 /// What becomes of diverged writes.

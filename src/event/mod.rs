@@ -9,7 +9,7 @@ mod subject;
 mod text;
 
 pub(crate) use blocker::Blocker;
-pub(crate) use kind::{Action, EventKind, FailureKey, Fate, Futility, Route, StepFault};
+pub(crate) use kind::{Action, BacklogState, EventKind, FailureKey, Fate, Futility, Route, StepFault};
 pub(crate) use subject::{Subject, SubjectKind};
 
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use super::TimelineEvent;
 use super::blocker::Blocker;
-use super::kind::{Action, EventKind, FailureKey, Fate, Futility, Route, StepFault};
+use super::kind::{Action, BacklogState, EventKind, FailureKey, Fate, Futility, Route, StepFault};
 use super::subject::Subject;
 use crate::numerals::count;
 use crate::phrase::{all, plural, quote};
@@ -116,6 +116,7 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
 
         DemandChanged { factor } if *factor == 1.0 => format!("demand of {it} returns to normal"),
         DemandChanged { factor } => format!("demand of {it} changes to {} of normal", Share(*factor)),
+        Backlog { state, amount, unit } => format!("backlog of {it} {}", backlog(*state, *amount, unit)),
         Routed { routes } => format!("traffic of {it} is routed to {}", destinations(routes)),
         UsersDown { users, unit } => format!("{it}: {} {unit} down", count(*users)),
         UsersDownOrDegraded { users, unit } => format!("{it}: {} {unit} down or degraded", count(*users)),
@@ -140,6 +141,18 @@ impl Action {
             Self::RepointTo(target) => format!("repoints clients of {it} to {target}"),
             Self::RepointBack => format!("repoints clients back to {it}"),
         }
+    }
+}
+
+fn backlog(state: BacklogState, amount: f64, unit: &str) -> String {
+    let size = format!("{} {unit}", count(amount));
+    match state {
+        BacklogState::Empty => "is drained".into(),
+        BacklogState::Growing if amount == 0.0 => "begins to grow".into(),
+        BacklogState::Growing => format!("grows from {size}"),
+        BacklogState::Full => format!("is full at {size}: further work is rejected"),
+        BacklogState::Steady => format!("stays at {size}: there is no spare capacity"),
+        BacklogState::Draining => format!("drains from {size}"),
     }
 }
 

@@ -4,7 +4,7 @@ use super::curve::Curve;
 use super::load::{JudgedLoads, Transients};
 use crate::sim::system::graph::UserGroupSpec;
 use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Service, System};
-use crate::sim::{LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
+use crate::sim::{BacklogFigures, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 
@@ -97,6 +97,8 @@ pub struct TrialRecord {
     pub(crate) judged_loads: JudgedLoads,
     /// By service, in seconds: (writes missing on the new primary, writes lost permanently, time in split brain).
     pub data: Vec<(f64, f64, f64)>,
+    /// Of each user group that has a backlog.
+    pub(crate) backlogs: Vec<(Kind, BacklogFigures)>,
     /// The executed runbooks.
     #[doc(alias = "runbooks")]
     pub works: Vec<Work>,
@@ -231,6 +233,7 @@ impl TrialRecord {
         self.attempt_risk = trial.at.attempts.risk();
         self.has_called = !trial.at.calls.is_empty();
         self.demand_until = trial.traffic.demand_until();
+        self.backlogs = trial.traffic.backlog_outlook(system);
         self.judged_loads.advance(f64::INFINITY, trial, &self.transients, &self.peaks);
         // An outage that is open at the end of the trial never ends.
         self.watched.iter_mut().for_each(|(_, levels)| levels.push((f64::INFINITY, Level::Full)));

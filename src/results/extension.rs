@@ -7,6 +7,7 @@
 //! Callers may edit the public vectors, so nothing here is keyed by position. The key of an entry's data is what the
 //! entry says: data follows an entry that is moved, and is not found for one that is rewritten.
 
+use super::backlog::Backlog;
 use super::cut_set::CutSet;
 use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
@@ -40,6 +41,7 @@ pub(crate) struct Extension {
     /// Batch means of the cost of downtime and data loss, for paired comparisons. Not saved.
     pub(super) cost_batches: Vec<f64>,
     pub data_risks: Vec<DataRisk>,
+    pub(super) backlogs: Vec<Backlog>,
     /// None in results of earlier releases, and in studies that show no failure.
     pub replay: Option<Replay>,
     /// Saved only in the scorecard of the design.

@@ -66,6 +66,8 @@ pub enum Condition {
     TotalLoss,
     /// The figure is how often per year more than so many seconds of writes are lost; by default, more than the RPO.
     WriteLoss(Option<f64>),
+    /// The figure is the longest time for which work waits in a backlog.
+    BacklogDelay,
 }
 
 /// Identifies one figure of a study.

@@ -93,9 +93,10 @@ impl Scorecard {
         self.unjudged_overload().is_some()
     }
 
-    /// Without a study of several designs, it is known only if there is no utilization objective at all.
+    /// Without a study of several designs, it is known only if there is no objective on utilization or delay at all.
     pub(crate) fn unjudged_overload(&self) -> Option<&Row> {
-        let limits_load = self.objectives.iter().any(|objective| objective.metric == Metric::Utilization);
+        let limits_load =
+            self.objectives.iter().any(|objective| matches!(objective.metric, Metric::Utilization | Metric::DoneAfter));
         self.standing.overload.as_ref().or(self.utilization.as_ref().filter(|_| self.is_overloaded() && !limits_load))
     }
 

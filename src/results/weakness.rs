@@ -48,6 +48,10 @@ pub(crate) enum WeaknessKind {
     CrashLoop {
         when: Option<String>,
     },
+    /// The backlog of the subject remains although nothing is down.
+    EndlessBacklog {
+        when: String,
+    },
     UndrainedMaintenance {
         when: String,
         #[serde(deserialize_with = "endless")]
@@ -149,6 +153,7 @@ impl Weakness {
         use WeaknessKind::*;
         match &self.kind {
             CrashLoop { .. } => "; add capacity, or set `overload: refuse`".into(),
+            EndlessBacklog { .. } => "; add capacity, or raise `drain`".into(),
             UndrainedMaintenance { .. } => "; set `drain` to move them before each shutdown".into(),
             AssumedRepair { .. } => "; state `for` or `restart`".into(),
             StretchedCluster { .. } => "; if they cannot, set `placement.within: site`".into(),
@@ -182,6 +187,12 @@ impl Weakness {
                 "{}: {it} is in a crash loop, as each instance that returns is overloaded again",
                 when.as_deref().map_or_else(|| "in the annual estimate".into(), failure)
             ),
+            EndlessBacklog { when } => {
+                format!(
+                    "the backlog of {it} never drains {}: there is no spare capacity",
+                    label::occasion(report, when)
+                )
+            }
             UndrainedMaintenance { when, downtime } => {
                 format!("{when}: users are down for {} in each round", time(*downtime))
             }

@@ -99,6 +99,7 @@ event: {at: 1 min}
 rto: {level: limited, since: failure, until: 99% of users, confidence: 95%}
 utilization: {confidence: 95%}
 rpo: {confidence: 95%}
+backlog_delay: {confidence: 95%}
 availability: {level: limited, planned: counts}
 study: {seed: 1}
 horizon: {trials: 1000}

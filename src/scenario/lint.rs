@@ -34,7 +34,8 @@ pub fn value(node: &Node<'_>, of: &Text, problems: &mut Problems) {
 fn separator(node: &Node<'_>, text: &str, of: &Text, problems: &mut Problems) {
     let number = text.trim_start_matches(|c: char| !c.is_ascii_digit());
     let is_time = ["Span", "Moment", "FailureRate"].contains(&&*of.name) && !text.starts_with('P');
-    let is_amount = ["Amount", "DataRate", "DataSize", "Load", "LoadRatio", "Price", "Money"].contains(&&*of.name);
+    let is_amount =
+        ["Amount", "DataRate", "DataSize", "Load", "LoadRatio", "QueueLimit", "Price", "Money"].contains(&&*of.name);
     let unit = || format!("1{}", number.trim_start_matches(|c: char| !c.is_alphabetic())).parse().ok();
     // Seconds with milliseconds, and thousands of hours, users or dollars, are too common to question.
     let (separator, reading) = match value::ambiguous_separator(number) {

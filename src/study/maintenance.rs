@@ -9,7 +9,7 @@ use crate::sim::ScriptAction;
 use crate::sim::system::{Command, MaintenanceSpec, System};
 use std::cell::LazyCell;
 
-/// The periodic rounds that affect users in the trial with mean times.
+/// The periodic rounds that affect users, or leave work waiting, in the trial with mean times.
 pub(super) fn cases(system: &System) -> Vec<Case> {
     let mut cases = Vec::new();
     // Finding the peaks takes a trial.
@@ -19,8 +19,9 @@ pub(super) fn cases(system: &System) -> Vec<Case> {
             continue;
         }
         let Some(case) = round(number, &peaks, system) else { continue };
-        let (_, record) = simulate(system, &case.script, case.at + LONG_FOLLOW_UP);
-        if record.severity() > 0.0 {
+        let (trial, record) = simulate(system, &case.script, case.at + LONG_FOLLOW_UP);
+        let delays_work = trial.traffic.backlog_outlook(system).iter().any(|(_, own)| own.peak > 0.0);
+        if record.severity() > 0.0 || delays_work {
             cases.push(case);
         }
     }

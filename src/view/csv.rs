@@ -31,7 +31,7 @@ pub fn csv(report: &Report) -> String {
     for (metric, row) in report.capacity.iter().flat_map(super::capacity::rows) {
         records.push(with_metric(metric, variant, &row));
     }
-    for (metric, row) in data_risk::rows(report.data_risks()) {
+    for (metric, row) in data_risk::rows(report.data_risks()).into_iter().chain(super::backlog::rows(report)) {
         records.push(with_metric(metric, variant, &row));
     }
     for objective in &report.objectives {

@@ -33,6 +33,8 @@ pub struct FailureSummary<'a> {
     pub time_degraded: f64,
     /// Seconds of writes that are lost permanently.
     pub data_loss: f64,
+    /// The longest wait in a backlog that the failure adds to, in seconds.
+    pub delay: f64,
     /// The highest utilization that the failure raises, and its pool.
     pub utilization: f64,
     pub pool: &'a str,
@@ -45,13 +47,26 @@ pub struct FailureSummary<'a> {
 }
 
 impl<'a> FailureSummary<'a> {
-    /// Whether the failure affects users, loses data or overloads a pool.
+    /// Whether the failure affects users, loses data, overloads a pool or delays work.
     pub fn has_impact(&self) -> bool {
-        !self.affected.is_empty() || self.loses_data() || self.is_overloaded()
+        !self.affected.is_empty() || self.loses_data() || self.is_overloaded() || self.delays_work()
     }
 
     pub(super) fn loses_data(&self) -> bool {
         self.data_loss > NEGLIGIBLE_SECONDS
+    }
+
+    pub(super) fn delays_work(&self) -> bool {
+        self.delay > NEGLIGIBLE_SECONDS
+    }
+
+    /// `work waits up to 5 min`.
+    pub(super) fn delay_text(&self) -> String {
+        if self.delay.is_finite() {
+            format!("work waits up to {}", time(self.delay))
+        } else {
+            "work waits for good".into()
+        }
     }
 
     pub fn is_overloaded(&self) -> bool {
@@ -61,8 +76,9 @@ impl<'a> FailureSummary<'a> {
     /// Whether this can represent `other` in a table: it has the same kind and phase, and figures that are at least as
     /// high, but at most `factor` times as high.
     pub fn covers(&self, other: &Self, factor: f64) -> bool {
-        let figures =
-            |summary: &Self| [summary.recovery_time, summary.time_degraded, summary.data_loss, summary.utilization];
+        let figures = |summary: &Self| {
+            [summary.recovery_time, summary.time_degraded, summary.data_loss, summary.utilization, summary.delay]
+        };
         let bounds = |(own, other): (f64, f64)| other <= own * FULL && (factor.is_infinite() || own <= factor * other);
         (self.failure.kind, self.failure.any_of == 0, self.is_severe)
             == (other.failure.kind, other.failure.any_of == 0, other.is_severe)
@@ -75,7 +91,7 @@ impl<'a> FailureSummary<'a> {
     /// `2,600 users affected, recovery time 5 min`.
     pub fn describe(&self) -> String {
         if self.affected.is_empty() {
-            return "no users affected".into();
+            return if self.delays_work() { self.delay_text() } else { "no users affected".into() };
         }
         let degraded = (self.time_degraded > 0.0).then(|| format!("degraded {}", lasting(self.time_degraded)));
         if self.stages.is_empty() {
@@ -161,6 +177,7 @@ impl<'a> FailureSummary<'a> {
             worst_recovery_time,
             time_degraded,
             data_loss,
+            delay: 0.0,
             utilization: peak.utilization,
             pool: peak.pool,
             reason,
@@ -170,13 +187,14 @@ impl<'a> FailureSummary<'a> {
     }
 
     /// Greater for a worse failure, by the first figure that differs.
-    fn severity(&self) -> [f64; 6] {
+    fn severity(&self) -> [f64; 7] {
         [
             f64::from(self.failure.is_standard()),
             f64::from(self.data_loss.is_infinite()),
             self.total_wait,
             self.time_degraded,
             self.data_loss,
+            self.delay,
             self.utilization,
         ]
     }
@@ -283,13 +301,19 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
     let awaiting_repair: BTreeSet<&str> =
         until_repaired(report).map(|(_, recovery_time)| &*recovery_time.when).collect_tree();
     let peaks = raised_peaks(report);
+    let mut delays: BTreeMap<&str, f64> = BTreeMap::new();
+    for backlog in report.backlogs() {
+        let longest = delays.entry(&backlog.when).or_default();
+        *longest = longest.max(backlog.longest_delay);
+    }
     let mut summaries = Vec::new();
     for failure in &report.losses {
         let name = &*failure.name;
         let own_rows = rows.get(name).map(Vec::as_slice).unwrap_or_default();
         let own_curves = curves.get(name).copied().unwrap_or_default();
         let peak = peaks.get(name).copied().unwrap_or_default();
-        summaries.push(FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name)));
+        let summary = FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name));
+        summaries.push(FailureSummary { delay: delays.get(name).copied().unwrap_or_default(), ..summary });
     }
     summaries.shared_sort_by(|a, b| b.severity().partial_cmp(&a.severity()).unwrap_or(Ordering::Equal));
     summaries

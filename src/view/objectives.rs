@@ -160,6 +160,7 @@ pub(super) fn result(report: &Report, objective: &Verdict) -> String {
     let target = report.target_of(objective);
     let metric = match objective.metric {
         Metric::Unavailability => "availability".into(),
+        Metric::DoneAfter => "longest delay".into(),
         other => terms::metric(other),
     };
     let value = beside(objective.metric, &objective.unit, objective.value, objective.limit);
@@ -175,6 +176,7 @@ pub(super) fn result(report: &Report, objective: &Verdict) -> String {
         (.., Some((_, high))) => format!("no outage observed: over {}", availability(high)),
         _ if objective.value.is_finite() => format!("{metric} {value}"),
         _ if objective.metric == Metric::DataLost => "all data lost".into(),
+        _ if objective.metric == Metric::DoneAfter => "the backlog never drains".into(),
         _ => "no recovery".into(),
     };
     format!("{figure}, target {target}")

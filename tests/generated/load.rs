@@ -19,6 +19,18 @@ pub fn with_factors(generator: &mut Generator) -> String {
     with_needs(generator, &needs).replace("i0: [", &format!("i0: [{{at: 90 s, {surge}}}, "))
 }
 
+/// All demand is a rate, and the equal groups have a backlog.
+pub fn with_backlogs(generator: &mut Generator) -> String {
+    let backlog = generator.pick(&["unlimited", "20000", "{limit: 20000, drain: 900 users/s}"]);
+    let mut text = with_factors(generator).replace("00 users", "00 users/s");
+    for (group, keys) in [("a", backlog), ("m", "null"), ("z", backlog)] {
+        let (before, rest) = text.split_once(&format!("  {group}: {{count: ")).expect("each group has a count");
+        let (count, rest) = rest.split_once(',').expect("and an entry");
+        text = format!("{before}  {group}: {{rate: {count} users/s, backlog: {keys},{rest}");
+    }
+    text
+}
+
 fn with_needs(generator: &mut Generator, needs: &[&str]) -> String {
     let retry = generator.pick(&["0 s", "{uniform: [5 s, 60 s]}", "{triangular: [0 s, 10 s, 60 s]}"]);
     let links = generator.pick(&["", "links: {east to west: {between: [east, west]}, spur: {between: [north, west]}}"]);

@@ -439,3 +439,14 @@ fn a_horizon_does_not_limit_the_delay_of_a_second_failure() {
     let value = study_mean_times(&model(scenario)).objectives[0].value;
     assert!((30.0 * HOUR..=32.0 * HOUR).contains(&value), "{value}");
 }
+
+/// From 10:00 to 12:00, 50 jobs/s arrive and 40 leave, so the last one waits 30 min. A failure adds its hour.
+#[test]
+fn a_failure_adds_to_the_delay_that_a_peak_has_left() {
+    let scenario = "
+        hadr: 1
+        services: {worker: {capacity_each: 40 jobs/s, mttr: {uniform: [1 h, 1 h]}}}
+        users: {mails: {rate: 50 jobs/s, enter: worker, backlog: unlimited, demand: {base: 20%, periods: [10:00-12:00]}}}
+        objectives: {prompt: {delay: 80 min}}";
+    assert_missed_with(scenario, 1.5 * HOUR);
+}

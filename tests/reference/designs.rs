@@ -66,7 +66,7 @@ fn near_limits(design: &Tree, rule: &Limits, random: &mut Random) -> Result<Vec<
         let limit = highest * random.pick(&rule.factors);
         let text = match objective.figure {
             Figure::Utilization => format!("{:.1}%", (100.0 * limit).clamp(1.0, 100.0)),
-            Figure::Rto | Figure::Rpo => format!("{limit:.2} s"),
+            Figure::Rto | Figure::Rpo | Figure::Delay => format!("{limit:.2} s"),
         };
         limits.push(format!("objectives.{}.{}.at_most: {text}", objective.name, objective.figure.key()));
     }

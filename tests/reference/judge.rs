@@ -62,6 +62,8 @@ impl Judge {
             let hours = hours.get(name.as_str()).copied();
             objectives.push(Objective::new(name, stated, hours, windows.confine_maintenance(scenario)));
         }
+        objectives.extend(design.keys("objectives").into_iter().filter_map(|name| Objective::delay(name, design)));
+        objectives.sort_by(|a, b| a.name.cmp(&b.name));
         let simulation = Simulation::new(scenario, windows.clone());
         let modes = failure_modes(scenario, &simulation.system);
         let with_fixed_repairs = Simulation::new(scenario, windows).with_fixed_repairs();

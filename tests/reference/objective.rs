@@ -1,10 +1,11 @@
-//! An RTO, RPO or utilization objective, and the cases that its words cover.
+//! An objective on single failures or pairs, and the cases that its words cover.
 
 use super::failures::{Case, Cause, Step};
+use super::tree::Tree;
 use super::week::is_within;
 use hadr::results::Kind;
 use hadr::scenario::model::{self, Rpo, Rto};
-use hadr::scenario::value::Hours;
+use hadr::scenario::value::{Hours, Share, Span};
 
 pub struct Objective {
     pub name: String,
@@ -24,6 +25,7 @@ pub enum Figure {
     Rto,
     Rpo,
     Utilization,
+    Delay,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,6 +41,7 @@ impl Figure {
             Self::Rto => "rto",
             Self::Rpo => "rpo",
             Self::Utilization => "utilization",
+            Self::Delay => "delay",
         }
     }
 }
@@ -78,6 +81,26 @@ impl Objective {
         }
     }
 
+    /// The objective of this name, if it is one on a delay. No public type has those, so it is read from the design.
+    pub fn delay(name: &str, design: &Tree) -> Option<Self> {
+        let text = |key: &str| design.text(&format!("objectives.{name}.delay.{key}"));
+        let limit = text("at_most")?.parse::<Span>().expect("a duration").0;
+        let confidence = text("confidence").expect("a confidence").parse::<Share>().expect("a percentage").0;
+        let after = text("after").map(|kind| serde_json::from_value(kind.into()).expect("a kind"));
+        let figure = Figure::Delay;
+        Some(Self {
+            name: name.into(),
+            figure,
+            scope: Scope::Singles,
+            limit,
+            confidence,
+            after,
+            then: None,
+            hours: None,
+            is_confined: false,
+        })
+    }
+
     /// The hours in which load counts, whenever a failure began.
     pub fn load_hours(&self) -> Option<Hours> {
         self.hours.filter(|_| self.figure == Figure::Utilization)
@@ -86,7 +109,7 @@ impl Objective {
     pub fn covers(&self, case: &Case) -> bool {
         match (case, self.scope) {
             (Case::Normal | Case::Single(_), _) if self.is_confined => false,
-            (Case::Normal, _) => self.figure == Figure::Utilization && self.after.is_none(),
+            (Case::Normal, _) => matches!(self.figure, Figure::Utilization | Figure::Delay) && self.after.is_none(),
             (Case::Single(step), _) => self.covers_alone(step) && self.starts_in_time(step),
             (Case::Pair(..), Scope::Singles) => false,
             // Corruption is not combined.

@@ -73,6 +73,11 @@ class Report:
         return self._entries("data_risks")
 
     @property
+    def backlogs(self) -> Table:
+        """The peak, the longest delay and the time to drain of each backlog, by failure."""
+        return self._entries("backlogs")
+
+    @property
     def designs(self) -> Table:
         """The settings and scorecard of each compared design, or of each candidate of `optimize`."""
         return _tables.designs(self.data)

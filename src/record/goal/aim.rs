@@ -1,7 +1,7 @@
 //! An objective of any kind. `Objective` is exhaustive, and so has only the released kinds.
 
 use crate::ordering::SharedSort;
-use crate::scenario::model::{Availability, LossLimit, Objective, Rpo, Rto, Scenario, Utilization};
+use crate::scenario::model::{Availability, BacklogDelay, LossLimit, Objective, Rpo, Rto, Scenario, Utilization};
 
 #[derive(Clone, Copy)]
 pub(super) enum Aim<'s> {
@@ -10,6 +10,7 @@ pub(super) enum Aim<'s> {
     Availability(&'s Availability),
     Utilization(&'s Utilization),
     LossFrequency(LossLimit<'s>),
+    Delay(&'s BacklogDelay),
 }
 
 impl<'s> Aim<'s> {
@@ -26,6 +27,7 @@ impl<'s> Aim<'s> {
             all.push((name.as_str(), aim));
         }
         all.extend(scenario.loss_limits().map(|(name, limit)| (name.as_str(), Self::LossFrequency(limit))));
+        all.extend(scenario.delay_limits().map(|(name, delay)| (name.as_str(), Self::Delay(delay))));
         all.shared_sort_by_key(|(name, _)| *name);
         all
     }
@@ -36,6 +38,7 @@ impl<'s> Aim<'s> {
             Self::Rto(Rto { of, .. })
             | Self::Rpo(Rpo { of, .. })
             | Self::Availability(Availability { of, .. })
+            | Self::Delay(BacklogDelay { of, .. })
             | Self::Utilization(Utilization { of, .. }) => of.as_deref(),
             Self::LossFrequency(limit) => limit.of,
         }

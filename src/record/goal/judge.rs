@@ -8,7 +8,7 @@ use crate::results::frequency::PER_YEAR;
 use crate::results::note::Note;
 use crate::results::target::Target;
 use crate::results::{ALWAYS, FailureVerdict, FigureId, Held, LostData, Measure, Metric, Report, Statistic, Verdict};
-use crate::scenario::model::{Availability, Lost, Planned, Rpo, Rto};
+use crate::scenario::model::{Availability, BacklogDelay, Lost, Planned, Rpo, Rto};
 use crate::sim::system::{Service, System};
 use std::cmp::Reverse;
 
@@ -71,6 +71,7 @@ impl Goal<'_> {
         match self.objective {
             Aim::Rto(rto) => rto.at_most.0,
             Aim::Rpo(rpo) => rpo.at_most.0,
+            Aim::Delay(delay) => delay.at_most.0,
             Aim::Utilization(own) => own.at_most.0,
             Aim::Availability(own) => 1.0 - own.at_least.0,
             Aim::LossFrequency(limit) => YEAR / limit.mean_time.0,
@@ -80,7 +81,9 @@ impl Goal<'_> {
     pub(crate) fn target(&self) -> Target {
         let in_service_hours = self.hours.is_some();
         match self.objective {
-            Aim::Rto(Rto { at_most, confidence, .. }) | Aim::Rpo(Rpo { at_most, confidence, .. }) => {
+            Aim::Rto(Rto { at_most, confidence, .. })
+            | Aim::Rpo(Rpo { at_most, confidence, .. })
+            | Aim::Delay(BacklogDelay { at_most, confidence, .. }) => {
                 Target::Time { at_most: at_most.0, confidence: confidence.0, in_service_hours }
             }
             Aim::Utilization(own) => {
@@ -134,12 +137,15 @@ impl Goal<'_> {
         }
     }
 
-    /// A utilization objective without `after` also covers normal operation, unless it is confined to windows.
+    /// An objective on utilization or delay without `after` also covers normal operation, unless it is confined
+    /// to windows.
     pub(crate) fn judge_normal_load(&self, verdict: &mut Verdict, normal: &TrialRecord, system: &System) {
-        if !matches!(self.objective, Aim::Utilization(limit) if limit.after.is_none()) || self.is_confined {
+        if self.after.is_some() || self.is_confined || !matches!(self.objective, Aim::Utilization(_) | Aim::Delay(_)) {
             return;
         }
-        let Some((pool, value)) = self.worst_subject(normal, system).filter(|(_, value)| *value > verdict.value) else {
+        // No failure is to blame for a backlog that grows without end anyway.
+        let is_worst = |value: f64| value > verdict.value || value.is_infinite();
+        let Some((pool, value)) = self.worst_subject(normal, system).filter(|(_, value)| is_worst(*value)) else {
             return;
         };
         let is_missed = value > verdict.limit + 1e-9;

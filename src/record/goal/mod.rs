@@ -11,7 +11,7 @@ use super::binomial::BinomialTest;
 use super::{Key, Outcome, TrialRecord};
 use crate::results::stress::Step;
 use crate::results::{Condition, Kind, Loss, Measure, Metric, Statistic};
-use crate::scenario::model::{Coverage, Lost, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
+use crate::scenario::model::{BacklogDelay, Coverage, Lost, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
 use crate::scenario::value::{Hours, WEEK};
 use crate::sim::system::{Service, System};
 use aim::Aim;
@@ -46,7 +46,10 @@ impl<'s> Goal<'s> {
         let goal = |(name, objective): (&'s str, Aim<'s>)| Self {
             name,
             objective,
-            after: scenario.objectives.get(name).and_then(Objective::after),
+            after: match objective {
+                Aim::Delay(delay) => delay.after,
+                _ => scenario.objectives.get(name).and_then(Objective::after),
+            },
             coverage: coverage(name),
             is_confined: has_windows && coverage(name) == Coverage::DuringMaintenance,
             hours: scenario.hours_of(name),
@@ -180,6 +183,13 @@ impl<'s> Goal<'s> {
                 let (pool, utilization) = self.busiest(record, system)?;
                 consider(name(pool), utilization);
             }
+            Aim::Delay(_) => {
+                for &(group, figures) in &record.backlogs {
+                    if self.covers_group(group) {
+                        consider(&system.kinds[group as usize].name, figures.longest_delay);
+                    }
+                }
+            }
             Aim::Availability(_) | Aim::LossFrequency(_) => {}
         }
         worst
@@ -193,6 +203,7 @@ impl<'s> Goal<'s> {
             Aim::Utilization(own) => (Metric::Utilization, ServedAt::Limited, Some(own.confidence)),
             Aim::Availability(own) => (Metric::Unavailability, own.level, None),
             Aim::LossFrequency(_) => (Metric::DataLost, ServedAt::Limited, None),
+            Aim::Delay(own) => (Metric::DoneAfter, ServedAt::Limited, Some(own.confidence)),
         };
         let conditions = match self.objective {
             Aim::Rto(rto) => [
@@ -206,6 +217,7 @@ impl<'s> Goal<'s> {
                 Lost::AllData => [Some(Condition::TotalLoss), None],
                 Lost::Writes { beyond } => [Some(Condition::WriteLoss(beyond.map(|span| span.0))), None],
             },
+            Aim::Delay(_) => [Some(Condition::BacklogDelay), None],
             Aim::Rpo(_) | Aim::Utilization(_) => [None; 2],
         };
         let after = self.after.map(Condition::After);
@@ -246,9 +258,27 @@ impl<'s> Goal<'s> {
         busiest
     }
 
-    /// The pools whose load it limits.
+    /// The pools for which it says how much load is acceptable.
     pub(crate) fn limited_pools(&self, system: &System) -> Vec<Service> {
-        if self.limits_load() { self.covered_pools(system) } else { Vec::new() }
+        match self.objective {
+            Aim::Utilization(_) => self.covered_pools(system),
+            Aim::Delay(_) => self.pure_consumers(system),
+            _ => Vec::new(),
+        }
+    }
+
+    /// The pools that take only work from the backlogs that it covers. More than they can take merely waits.
+    fn pure_consumers(&self, system: &System) -> Vec<Service> {
+        let graph = &system.graph;
+        let covered = graph.backlogs.iter().filter(|spec| self.covers_group(spec.group.0));
+        let queued: Vec<_> = covered.flat_map(|spec| &spec.consumers).collect();
+        let pure =
+            graph.consumers.iter().filter(|&&id| graph.pools[id].flows.iter().all(|flow| queued.contains(&&flow)));
+        pure.map(|pool| pool.0).collect()
+    }
+
+    fn covers_group(&self, group: u32) -> bool {
+        !matches!(self.of, Subject::Users(only) if only != group as usize)
     }
 
     /// The services that the objective names, with their members at any depth; all services if it names none.
@@ -300,9 +330,9 @@ impl<'s> Goal<'s> {
     /// An empty test of an objective that is judged for each failure.
     pub(crate) fn test(&self) -> Option<BinomialTest> {
         match self.objective {
-            Aim::Rto(Rto { at_most, confidence, .. }) | Aim::Rpo(Rpo { at_most, confidence, .. }) => {
-                Some(BinomialTest::new(at_most.0, confidence.0))
-            }
+            Aim::Rto(Rto { at_most, confidence, .. })
+            | Aim::Rpo(Rpo { at_most, confidence, .. })
+            | Aim::Delay(BacklogDelay { at_most, confidence, .. }) => Some(BinomialTest::new(at_most.0, confidence.0)),
             Aim::Utilization(own) => Some(BinomialTest::new(rounded(own.at_most.0), own.confidence.0)),
             Aim::Availability(_) | Aim::LossFrequency(_) => None,
         }

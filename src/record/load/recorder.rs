@@ -178,7 +178,7 @@ fn snapshot(service: Service, exceptions: &[Instance], trial: &Trial) -> PoolLoa
     let system = trial.system;
     let mut pool = trial.traffic.pool_load_with(service, exceptions, system, &trial.stages());
     // A profile at zero is simulated with a token demand.
-    if pool.groups.iter().all(|&(group, _)| trial.traffic.active_users(group, system) == 0.0) {
+    if pool.groups.iter().all(|&(group, _)| trial.traffic.is_idle(group, system)) {
         pool.classes.iter_mut().for_each(|class| class.load = 0.0);
     }
     if system.hosts.contains_key(&service) {

@@ -67,7 +67,7 @@ impl ServiceSample {
         pool.classes.extend(copies_without_clients(id, trial));
         let mut inbound = trial.traffic.inbound(id, |spot| owner(spot, id, system), system, &stages);
         // A profile at zero is simulated with a token demand.
-        let is_active = pool.groups.iter().any(|&(group, _)| trial.traffic.active_users(group, system) > 0.0);
+        let is_active = pool.groups.iter().any(|&(group, _)| !trial.traffic.is_idle(group, system));
         let is_idle = !is_active && !pool.groups.is_empty() && !system.hosts.contains_key(&id);
         if is_idle {
             inbound.clear();

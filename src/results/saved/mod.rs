@@ -3,6 +3,7 @@
 mod beside;
 mod entries;
 
+use super::backlog::Backlog;
 use super::calibration::Calibration;
 use super::extension::Extension;
 use super::replay::Replay;
@@ -54,6 +55,8 @@ struct Saved<'a> {
     disasters: Cow<'a, [Disaster]>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     data_risks: Cow<'a, [DataRisk]>,
+    #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
+    backlogs: Cow<'a, [Backlog]>,
     assumed: Cow<'a, [Assumption]>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     comparison: Option<Cow<'a, Comparison>>,
@@ -98,6 +101,7 @@ impl<'a> Saved<'a> {
             redistribution: Borrowed(&report.redistribution),
             disasters: Borrowed(&report.disasters),
             data_risks: Borrowed(report.data_risks()),
+            backlogs: Borrowed(report.backlogs()),
             assumed: Borrowed(&report.assumed),
             comparison: report.comparison.as_ref().map(Borrowed),
             inventory: report.inventory.as_ref().map(Borrowed),
@@ -114,6 +118,7 @@ impl<'a> Saved<'a> {
         let mut extension = Extension {
             replay: self.replay.map(Cow::into_owned),
             data_risks: self.data_risks.into_owned(),
+            backlogs: self.backlogs.into_owned(),
             ..Extension::default()
         };
         for limit in self.exceeded {

@@ -5,6 +5,7 @@
 //! its fields to the keys of `X`; a field that `X` also has only leads to the next extension. Keys then get their short
 //! forms, defaults, messages, variants and JSON Schema like any others. `scenario/deserialize.rs` has an example.
 
+use super::backlog::{Backlog, BacklogDelay};
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
 use super::names::AnyName;
 use super::operations::Response;
@@ -28,6 +29,8 @@ pub(crate) struct ScenarioExtension {
     pub runbooks: super::Map<RunbookExtension>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub maintenance: super::Map<MaintenanceExtension>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub users: super::Map<UsersExtension>,
 }
 
 impl ScenarioExtension {
@@ -43,6 +46,7 @@ impl ScenarioExtension {
         self.runbooks.retain(|_, runbook| *runbook != RunbookExtension::default());
         self.maintenance.retain(|_, maintenance| *maintenance != MaintenanceExtension::default());
         self.services.retain(|_, service| *service != ServiceExtension::default());
+        self.users.retain(|_, users| *users != UsersExtension::default());
         self.incidents.retain(|_, events| events.iter().any(|event| *event != EventExtension::default()));
         self
     }
@@ -101,6 +105,12 @@ impl NeedExtension {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct UsersExtension {
+    /// Their work waits in a queue while the entry point is down or too slow.
+    pub backlog: Option<Backlog>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct EventExtension {
     /// Demand is multiplied by this factor.
     pub demand: Option<Factor>,
@@ -149,6 +159,9 @@ pub(crate) struct ObjectiveExtension {
     /// How often acknowledged writes beyond the RPO may be lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_loss: Option<WriteLoss>,
+    /// How long work may wait in a backlog.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delay: Option<BacklogDelay>,
     /// A new kind of objective.
     #[cfg(test)]
     pub example: Option<example::Example>,
@@ -165,6 +178,7 @@ impl ObjectiveExtension {
             return false;
         }
         self.loss_limit().is_none()
+            && self.delay.is_none()
             && self.rto.iter().all(|rto| *rto == RtoExtension::default())
             && self.rpo.iter().all(|rpo| *rpo == RpoExtension::default())
     }
@@ -212,8 +226,11 @@ impl FileOrder {
     }
 
     /// `is_kept` takes the name of an objective, and its `of`.
-    pub(super) fn retain_loss_limits(&mut self, is_kept: impl Fn(&str, Option<&str>) -> bool) {
+    pub(super) fn retain_newer_kinds(&mut self, is_kept: impl Fn(&str, Option<&str>) -> bool) {
         self.extension.objectives.retain(|name, own| own.loss_limit().is_none_or(|limit| is_kept(name, limit.of)));
+        self.extension
+            .objectives
+            .retain(|name, own| own.delay.as_ref().is_none_or(|delay| is_kept(name, delay.of.as_deref())));
     }
 
     /// The entries of the map at a path, such as `["links"]` or `["services", "db", "copies"]`, in file order.

@@ -4,6 +4,7 @@
 //! Short forms, `like`, `in_each`, product profiles and defaults are expanded before these types are deserialized, so a
 //! field with a default always has a value. Times are in seconds, and shares are fractions from 0 to 1.
 
+mod backlog;
 mod data_loss;
 mod detection;
 pub(super) mod extension;
@@ -23,6 +24,7 @@ mod study;
 mod users;
 
 use crate::scenario::value::{Hours, Law};
+pub(crate) use backlog::{Backlog, BacklogDelay};
 pub(crate) use data_loss::{DataLossCost, LossLimit, Lost};
 pub use detection::*;
 use extension::{FileOrder, ScenarioExtension};
@@ -147,8 +149,17 @@ impl Scenario {
         self.extension().objectives.iter().filter_map(|(name, objective)| Some((name, objective.loss_limit()?)))
     }
 
+    /// The objectives that limit the wait in a backlog, which it cannot hold either.
+    pub(crate) fn delay_limits(&self) -> impl Iterator<Item = (&String, &BacklogDelay)> {
+        self.extension().objectives.iter().filter_map(|(name, objective)| Some((name, objective.delay.as_ref()?)))
+    }
+
+    pub(crate) fn backlog_of(&self, users: &str) -> Option<&Backlog> {
+        self.extension().users.get(users)?.backlog.as_ref()
+    }
+
     pub(crate) fn has_objectives(&self) -> bool {
-        !self.objectives.is_empty() || self.loss_limits().next().is_some()
+        !self.objectives.is_empty() || self.loss_limits().next().is_some() || self.delay_limits().next().is_some()
     }
 
     /// Whether the annual estimate judges some objective.
@@ -160,7 +171,7 @@ impl Scenario {
     /// Keeps the objectives of any kind whose name and `of` pass a test.
     pub(crate) fn retain_objectives(&mut self, is_kept: impl Fn(&str, Option<&str>) -> bool) {
         self.objectives.retain(|name, objective| is_kept(name, objective.of()));
-        self.order.retain_loss_limits(is_kept);
+        self.order.retain_newer_kinds(is_kept);
     }
 
     /// Replaces all objectives by those of another scenario.

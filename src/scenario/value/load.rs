@@ -1,9 +1,10 @@
-//! The load that a caller puts on a dependency.
+//! The load that a caller puts on a dependency, and the size of a queue.
 
 use super::amount::{Amount, singular};
 use super::duration::unit;
 use super::growth::Factor;
 use super::number::{NUMBER, number};
+use super::pattern::{any_of, same_word};
 use serde::{Deserialize, Serialize};
 
 /// The load that a caller puts on a service: `10%`, `3 queries per job`, `60 calls per 1000 users`.
@@ -96,6 +97,39 @@ impl LoadRatio {
 
     pub(super) fn pattern() -> String {
         format!(r"{0}\s+per\s+({0}|[^\d\s].*)|,?{NUMBER}\s*[x%]|x,?{NUMBER}\s*x?", Amount::pattern())
+    }
+}
+
+/// The most work in a queue: `100k messages`, `5000` or `unlimited`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct QueueLimit {
+    /// Positive; none if there is no limit.
+    pub most: Option<f64>,
+    pub unit: Option<String>,
+}
+
+impl QueueLimit {
+    /// Whether it counts what arrives at a rate in this unit.
+    pub fn counts(&self, rate: &str) -> bool {
+        self.unit.as_deref().is_none_or(|unit| noun_of(unit) == noun_of(rate))
+    }
+
+    pub(super) fn read(text: &str) -> Option<Self> {
+        if same_word("unlimited", text) {
+            return Some(Self { most: None, unit: None });
+        }
+        let (most, unit) = match number(text)? {
+            (most, "") => (most, None),
+            _ => Amount::read(text)
+                .filter(|amount| !amount.unit.ends_with("/s"))
+                .map(|own| (own.value, Some(own.unit)))?,
+        };
+        (most > 0.0 && most.is_finite()).then_some(Self { most: Some(most), unit })
+    }
+
+    pub(super) fn pattern() -> String {
+        format!("{}|{NUMBER}|{}", any_of(["unlimited"]), Amount::pattern())
     }
 }
 

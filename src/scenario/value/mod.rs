@@ -24,7 +24,7 @@ pub(crate) use frequency::FailureRate;
 pub use growth::{Factor, Growth};
 pub use law::{Law, Lognormal, Weibull};
 pub use load::Load;
-pub(crate) use load::LoadRatio;
+pub(crate) use load::{LoadRatio, QueueLimit};
 pub(super) use number::{ambiguous_separator, count, count_pattern, number};
 pub(super) use pattern::{same_word, word_pattern};
 pub(super) use respell::{number_word, range, respell};
@@ -81,6 +81,7 @@ quantities! {
     DataSize "an amount of data" ["2 TB", "500 GiB"];
     Load "a load" ["10%", "3 queries per job", "60 calls per 1000 users"];
     LoadRatio "a load" ["100%", "3 queries per job", "60 calls per 1000 users"];
+    QueueLimit "the size of a queue" ["unlimited", "100k messages"];
     Price "a price with its period" ["$400/month", "5000 EUR/year"];
     Money "an amount of money" ["$2M", "50000 EUR"];
     Until "a recovery criterion" ["service", "all users", "99% of users"];

@@ -1,4 +1,5 @@
-//! Load that depends on which requests succeed. It is found by iteration, after demand has been routed.
+//! Load that depends on which requests succeed: cache misses and the pull from a backlog. It is found by iteration,
+//! after demand has been routed.
 
 use super::Traffic;
 use super::context::Context;
@@ -12,12 +13,16 @@ const MAX_ROUNDS: u32 = 64;
 impl Traffic {
     #[inline(never)]
     pub(super) fn settle_feedback(&mut self, at: &mut Moment, cx: &Context) {
-        for _ in 0..MAX_ROUNDS {
-            if !self.follow_misses(cx) {
+        self.advance_backlogs(at.now);
+        for round in 0..MAX_ROUNDS {
+            let has_missed = self.follow_misses(cx);
+            let has_pulled = self.follow_backlogs(round, cx);
+            if !has_missed && !has_pulled {
                 break;
             }
             self.propagate(at, cx);
         }
+        self.finish_backlogs(at, cx);
     }
 
     /// Returns whether a factor has changed.

@@ -15,7 +15,7 @@ pub(super) fn absorbs_peak(id: PoolId, demand: &Demand, pools: &Pools, views: &V
     let peak: f64 = pool.flows.iter().map(|id| pools.flows[id].demand * pools.flows[id].weight * factor(id)).sum();
 
     let has_queue = pools.flows[pool.flows].iter().any(|flow| flow.waiting > 0.0);
-    let overloads = pool.overload != Overload::Serve
+    let overloads = (pool.overload != Overload::Serve || graph.is_consumer(id))
         && pool.classes.iter().enumerate().any(|(class, spec)| {
             let load = pools.per_instance(pool, class, views, graph, |flow, cell| cell.sessions * factor(flow));
             load > pool.capacity * spec.size + NEGLIGIBLE

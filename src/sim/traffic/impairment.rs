@@ -70,6 +70,11 @@ impl Impairments {
         }
     }
 
+    /// A backlog that rejects work counts like an impaired flow.
+    pub fn note_overflow(&mut self, group: UserGroupId, before: bool, now: bool) {
+        self.groups[group] = self.groups[group] + u32::from(now) - u32::from(before);
+    }
+
     /// `step` is 1 if the flow has become affected, and -1 if it no longer is.
     fn notify_callers(&mut self, flow: FlowId, step: i32, graph: &Graph) {
         for &caller in &graph.flows[flow].callers {

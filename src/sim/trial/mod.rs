@@ -313,8 +313,10 @@ impl<'s> Trial<'s> {
             self.watch.start(system, &self.health, &self.serve);
         }
         // Otherwise the start changes other stages, depends on random numbers, or schedules events.
-        let is_repeatable =
-            system.graph.autoscalers.is_empty() && !self.health.has_network_split() && !self.traffic.flows();
+        let is_repeatable = system.graph.autoscalers.is_empty()
+            && system.graph.backlogs.is_empty()
+            && !self.health.has_network_split()
+            && !self.traffic.flows();
         if std::mem::replace(&mut self.has_started, true) && is_repeatable {
             self.settled = Some(Arc::new(Settled { demand, traffic: self.traffic.clone() }));
         }

@@ -2,8 +2,8 @@
 
 use super::{exceeds, is_covered};
 use crate::ordering::CollectTree;
-use crate::record::{Key, figures};
-use crate::results::ALWAYS;
+use crate::record::{Key, Of, TrialRecord, figures};
+use crate::results::{ALWAYS, Metric};
 use crate::sim::Trial;
 use crate::study::case::Case;
 use crate::study::context::Context;
@@ -91,11 +91,21 @@ fn figures_of_rivals(singles: &[Single], study: &FailureStudy) -> BTreeMap<usize
 
     let work = |context: &Context, trial: &mut Trial, (index, single): (usize, &Single)| {
         let record = FailureStudy { context, ..*study }.mean_times(trial, &single.case, None);
-        (index, figures(&record, system))
+        let mut figures = figures(&record, system);
+        figures.extend(backlog_figures(&record));
+        (index, figures)
     };
     let mut all = BTreeMap::new();
     study.context.share(rivals, || Trial::new(system), work, |(index, figures)| _ = all.insert(index, figures));
     all
+}
+
+/// The peak and the longest delay of each backlog. The keys serve only to compare them.
+fn backlog_figures(record: &TrialRecord) -> impl Iterator<Item = (Key, f64)> {
+    record.backlogs.iter().flat_map(|&(group, own)| {
+        let key = |metric| Key { of: Of::Users(group), metric, feature: None, because: None };
+        [(key(Metric::Count), own.peak), (key(Metric::DoneAfter), own.longest_delay)]
+    })
 }
 
 fn are_equal(first: &Figures, second: &Figures) -> bool {

@@ -8,7 +8,7 @@ use crate::view::failure_summary::FailureSummary;
 use crate::view::table::Ink;
 use crate::view::timeline::{events, impact_sentence};
 use crate::view::topology::{self, scene::Scene};
-use crate::view::{assumed, disaster, findings, impact, load, objectives, outages, sampling, year};
+use crate::view::{assumed, backlog, disaster, findings, impact, load, objectives, outages, sampling, year};
 use std::collections::BTreeSet;
 
 /// With more failures, similar ones share a row and a panel, except in the full text.
@@ -34,6 +34,7 @@ pub(super) fn failures(report: &Report, summaries: &[FailureSummary], detail: De
         blocks.push(Block::chart(Picture::RecoveryTimes, [impact::table(summaries, [rows; 2], REST)]));
     }
     blocks.extend(objectives::replays(report).into_iter().map(|how| Block::Paragraph(Ink::Faint, how)));
+    blocks.extend(backlog::table(report).map(|table| Block::Table(detail.shorten(table))));
     blocks.extend(disaster::table(report).map(|table| Block::Table(detail.shorten(table))));
     if let Some(worst) = load::worst(report, summaries) {
         blocks.push(Block::Heading(load::heading(report, worst)));

@@ -7,6 +7,7 @@ use crate::results::replay::caption::{Captions, EventCaption, EventClass, Failur
 use crate::results::replay::{Recording, rounded_time};
 use crate::results::timeline::TimelineEntry;
 use crate::results::{Held, Redistribution, Report, Timeline, Verdict};
+use crate::view::backlog;
 use crate::view::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
 use crate::view::markup::Backticks;
 use crate::view::topology::cards::utilization;
@@ -79,6 +80,7 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
         ("recovery", Some(recovery.clone()).filter(|text| !text.is_empty())),
         ("degraded", (summary.time_degraded > 0.0).then(|| time(summary.time_degraded))),
         ("data loss", summary.loses_data().then(|| data(summary.data_loss))),
+        ("longest delay", summary.delays_work().then(|| backlog::delay(summary.delay))),
         ("peak utilization", (summary.utilization > 0.0).then(|| utilization(summary.utilization))),
     ];
     FailureCaption {
@@ -104,6 +106,7 @@ fn impact(summary: &FailureSummary) -> String {
         Some(DEGRADED) => format!("degraded {}", lasting(summary.time_degraded)),
         Some(feature) => format!("{feature} {}", lasting(summary.time_degraded)),
         None if summary.loses_data() => format!("data loss: {}", data(summary.data_loss)),
+        None if summary.delays_work() => summary.delay_text(),
         None if summary.is_overloaded() => format!("{} at {}", summary.pool, utilization(summary.utilization)),
         None if summary.has_impact() => "users are affected in some random trials".into(),
         None => "no impact".into(),

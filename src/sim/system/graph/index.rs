@@ -43,6 +43,7 @@ ids! {
     OverlapId
     MissId
     SurgeId
+    BacklogId
     /// One instance class in one view.
     TargetId
     /// One instance class in one flow.

@@ -4,6 +4,7 @@
 //! of the pool, a branch has an *edge* for each dependency, and an edge has a *route* to each pool that can satisfy it.
 //! A *pool* is a service as traffic sees it, and has the same index.
 
+mod backlogs;
 mod build;
 mod index;
 mod loads;
@@ -18,6 +19,7 @@ mod traversal;
 use super::{Group, Instance, NeedSpec, Place, Site, Spot};
 use crate::scenario::model::{Overload, ReadFrom};
 use crate::sim::engine::Law;
+pub(crate) use backlogs::BacklogSpec;
 pub(super) use build::build;
 pub(crate) use index::*;
 pub(crate) use loads::{Basis, Meter, MissSpec, Multiplier, StatedLoad, Term};
@@ -43,6 +45,9 @@ pub(crate) struct Graph {
     pub overlaps: Table<OverlapId, OverlapSpec>,
     pub misses: Table<MissId, MissSpec>,
     pub surges: Table<SurgeId, SurgeSpec>,
+    pub backlogs: Table<BacklogId, BacklogSpec>,
+    /// The pools that take work from those, in order.
+    pub consumers: Vec<PoolId>,
     /// By placement and position of the dependency. It is input for building the graph.
     pub stated_loads: BTreeMap<(Spot, usize), StatedLoad>,
     pub target_count: usize,
@@ -76,7 +81,7 @@ impl Graph {
     /// Whether some load depends on which requests succeed.
     #[inline]
     pub fn has_feedback(&self) -> bool {
-        !self.misses.is_empty()
+        !self.misses.is_empty() || !self.backlogs.is_empty()
     }
 
     pub fn autoscaler(&self, pool: PoolId) -> Option<&AutoscalerSpec> {
@@ -108,6 +113,7 @@ pub(crate) struct UserGroupSpec {
     pub profile: Option<Profile>,
     /// Whether a profile or an incident changes its demand.
     pub varies: bool,
+    pub has_backlog: bool,
     /// The entry point, then the dependencies of the users themselves.
     pub entries: Ids<EntryId>,
     /// When users follow a change of entry.

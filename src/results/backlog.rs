@@ -1,0 +1,40 @@
+//! The work that waits for its consumer.
+
+use super::Report;
+use crate::numerals::endless;
+use serde::{Deserialize, Serialize};
+
+/// The backlog of one user group in the trial with mean times of one failure. Each figure can be infinite.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Backlog {
+    /// The failure, or normal operation, as in [`Row::when`](super::Row::when).
+    pub when: String,
+    /// The user group.
+    pub of: String,
+    /// What it counts, such as `messages`.
+    pub unit: String,
+    /// The most work that waits at once.
+    #[serde(deserialize_with = "endless")]
+    pub peak_backlog: f64,
+    /// The longest wait of any work that it accepts, in seconds.
+    #[serde(deserialize_with = "endless")]
+    pub longest_delay: f64,
+    /// The seconds from the end of a peak until no work waits.
+    #[serde(deserialize_with = "endless")]
+    pub time_to_drain: f64,
+    /// The work that finds it full.
+    #[serde(deserialize_with = "endless")]
+    pub rejected: f64,
+}
+
+impl Report {
+    /// The backlogs in which any work waits: in normal operation, and then in each failure.
+    pub fn backlogs(&self) -> &[Backlog] {
+        &self.extension().backlogs
+    }
+
+    pub(crate) fn add_backlog(&mut self, backlog: Backlog) {
+        self.extension_mut().expect("the report of a study has an inventory").backlogs.push(backlog);
+    }
+}

@@ -1,0 +1,77 @@
+//! Checks backlogs, and the objectives on their delay.
+
+use super::Checker;
+use crate::phrase::{instead, quote};
+use crate::scenario::find::find;
+use crate::scenario::model::{Backlog, Scenario, Users};
+use std::collections::BTreeSet;
+
+pub fn check(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    let mut queued = BTreeSet::new();
+    for (name, users) in &scenario.users {
+        let Some(backlog) = scenario.backlog_of(name) else { continue };
+        queued.insert(name.as_str());
+        if !checker.is_broken(&format!("users.{name}")) {
+            check_backlog(checker, &format!("users.{name}.backlog"), backlog, users);
+        }
+    }
+    if checker.is_broken("users") {
+        return;
+    }
+    for (name, delay) in scenario.delay_limits() {
+        let path = format!("objectives.{name}.delay");
+        if queued.is_empty() {
+            checker.error(&path, "no user group has a backlog", "add `backlog: unlimited` to a group with a `rate`");
+        } else if let Some(of) = delay.of.as_deref().filter(|of| !queued.contains(of)) {
+            let message = format!("{} is not a user group with a backlog", quote(of));
+            checker.error(&format!("{path}.of"), message, instead(of, queued.iter().copied()));
+        }
+    }
+}
+
+fn check_backlog(checker: &mut Checker<'_>, path: &str, backlog: &Backlog, users: &Users) {
+    let Some(rate) = &users.rate else {
+        return checker.error(
+            path,
+            "only work that arrives at a rate can wait",
+            "replace `count` by `rate: 50 jobs/s`",
+        );
+    };
+    let unit = quote(&rate.unit);
+    if backlog.limit.as_ref().is_some_and(|limit| !limit.counts(&rate.unit)) {
+        let help = format!("write the most {} that can wait", rate.unit.trim_end_matches("/s"));
+        checker.error(&format!("{path}.limit"), format!("the limit does not count what arrives in {unit}"), help);
+    }
+    if let Some(drain) = &backlog.drain {
+        if drain.unit != rate.unit {
+            let message = format!("`drain` is in {}, and the rate in {unit}", quote(&drain.unit));
+            checker.error(&format!("{path}.drain"), message, "use the same unit for both");
+        }
+    } else if let Some(consumer) = unlimited_consumer(checker.scenario, users) {
+        let help = format!("add `capacity_each` to it, or `drain: {} {}` to the backlog", 2.0 * rate.value, rate.unit);
+        if !checker.is_broken(&format!("services.{consumer}")) {
+            checker.error(path, format!("{} has no capacity, so it would drain at once", quote(consumer)), help);
+        }
+    }
+}
+
+/// An entry point, or a member of one, without a capacity.
+fn unlimited_consumer<'s>(scenario: &'s Scenario, users: &Users) -> Option<&'s str> {
+    let entries = users.split.keys().map(String::as_str).chain(users.split.is_empty().then_some(&*users.enter));
+    let entries = entries.chain(users.fallback.iter().map(|name| &**name));
+    let mut open: Vec<&str> =
+        entries.flat_map(|name| find(scenario, name, users.place.as_deref()).unwrap_or_default()).collect();
+    let mut seen = BTreeSet::new();
+    while let Some(name) = open.pop() {
+        let service = &scenario.services[name];
+        if service.members.is_empty() && service.smallest_capacity().is_none() {
+            return Some(name);
+        }
+        if seen.insert(name) {
+            let here = service.in_each.keys().next().map(String::as_str);
+            open.extend(service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default()));
+        }
+    }
+    None
+}

@@ -1,0 +1,31 @@
+//! Work that waits for its consumer, and the objective on its delay.
+
+use super::names::AnyName;
+use super::objectives::Kind;
+use crate::scenario::value::{Amount, QueueLimit, Share, Span};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A queue in front of the entry point, in which work waits while that is down or too slow.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-bare" = "limit", "x-positive" = ["drain"]))]
+pub(crate) struct Backlog {
+    /// The most work that can wait; by default, any amount. Further work is rejected, which is downtime.
+    pub limit: Option<QueueLimit>,
+    /// The highest rate at which work is taken from it; by default, all the spare capacity of the entry point.
+    pub drain: Option<Amount>,
+}
+
+/// A limit on how long work waits in a backlog.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-bare" = "at_most", "x-positive" = ["confidence"]))]
+pub(crate) struct BacklogDelay {
+    /// The longest acceptable wait.
+    pub at_most: Span,
+    /// Only for failures of this kind.
+    pub after: Option<Kind>,
+    /// A user group; by default, all that have a backlog.
+    pub of: Option<AnyName>,
+    /// The share of each failure's trials in which it must hold.
+    pub confidence: Share,
+}

@@ -1,0 +1,40 @@
+//! Divides the spare capacity of consumers among backlogs: max-min fairness by progressive filling (Bertsekas and
+//! Gallager, Data Networks), weighted by the peak rate of each.
+
+use crate::sim::system::graph::{BacklogId, Table};
+
+/// One class of instances of a consumer.
+pub(super) struct Limit {
+    /// What other callers leave of the capacity of an instance.
+    pub spare: f64,
+    /// The positive load on it per unit of work from a backlog.
+    pub costs: Vec<(BacklogId, f64)>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Claim {
+    /// Work per second; can be infinite.
+    pub wanted: f64,
+    pub weight: f64,
+}
+
+/// The rate of each backlog. It is infinite if nothing limits it.
+pub(super) fn share(claims: &Table<BacklogId, Claim>, limits: &[Limit]) -> Table<BacklogId, f64> {
+    let mut rates: Table<BacklogId, Option<f64>> = Table::with_len(claims.len());
+    for _ in claims.ids() {
+        let mut ceilings: Table<BacklogId, f64> = claims.iter().map(|claim| claim.wanted).collect();
+        for limit in limits {
+            let taken: f64 = limit.costs.iter().filter_map(|&(id, cost)| Some(cost * rates[id]?)).sum();
+            let open = limit.costs.iter().filter(|(id, _)| rates[*id].is_none());
+            let weight: f64 = open.clone().map(|&(id, cost)| cost * claims[id].weight).sum();
+            for &(id, _) in open {
+                ceilings[id] = ceilings[id].min((limit.spare - taken).max(0.0) * claims[id].weight / weight);
+            }
+        }
+        let level = |id: &BacklogId| ceilings[*id] / claims[*id].weight;
+        let open = claims.ids().filter(|&id| rates[id].is_none());
+        let lowest = open.min_by(|a, b| level(a).total_cmp(&level(b))).expect("each round settles one rate");
+        rates[lowest] = Some(ceilings[lowest]);
+    }
+    rates.iter().flatten().copied().collect()
+}

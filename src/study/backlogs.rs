@@ -1,0 +1,53 @@
+//! The backlogs of a report, and the finding on one that never drains.
+
+use super::coverage::exceeds;
+use crate::event::Subject;
+use crate::record::{Outcome, TrialRecord};
+use crate::results::weakness::{Weakness, WeaknessKind};
+use crate::results::{ALWAYS, Backlog, Report};
+use crate::sim::system::System;
+use std::collections::BTreeSet;
+
+/// Adds those of normal operation, and those that a failure makes worse.
+pub(super) fn report(normal: &TrialRecord, outcomes: &[Outcome], system: &System, report: &mut Report) {
+    let failures = outcomes.iter().map(|outcome| (&*outcome.loss.name, &outcome.history));
+    for (when, record) in std::iter::once((ALWAYS, normal)).chain(failures) {
+        for (&(group, own), (_, usual)) in record.backlogs.iter().zip(&normal.backlogs) {
+            let is_worse = exceeds(own.peak, usual.peak)
+                || exceeds(own.longest_delay, usual.longest_delay)
+                || exceeds(own.time_to_drain, usual.time_to_drain);
+            if is_worse || when == ALWAYS && own.peak > 0.0 {
+                let users = &system.kinds[group as usize];
+                report.add_backlog(Backlog {
+                    when: when.into(),
+                    of: users.name.clone(),
+                    unit: users.unit.trim_end_matches("/s").into(),
+                    peak_backlog: own.peak,
+                    longest_delay: own.longest_delay,
+                    time_to_drain: own.time_to_drain,
+                    rejected: own.rejected,
+                });
+            }
+        }
+    }
+}
+
+/// For each backlog, the first case in which it outlasts all repairs for good.
+pub(super) fn findings(normal: &TrialRecord, outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
+    let repaired = outcomes
+        .iter()
+        .filter(|outcome| outcome.history.start.unwrap_or(0.0) + outcome.loss.lasts <= outcome.history.end + 1.0);
+    let cases = std::iter::once((ALWAYS, normal)).chain(repaired.map(|own| (&*own.loss.name, &own.history)));
+    let mut seen = BTreeSet::new();
+    let mut all = Vec::new();
+    for (when, record) in cases {
+        for &(group, _) in
+            record.backlogs.iter().filter(|(group, own)| own.time_to_drain.is_infinite() && seen.insert(*group))
+        {
+            let name = &system.kinds[group as usize].name;
+            let kind = WeaknessKind::EndlessBacklog { when: when.into() };
+            all.push(kind.of(Subject::users(name), format!("users.{name}.backlog")));
+        }
+    }
+    all
+}

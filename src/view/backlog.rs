@@ -1,0 +1,80 @@
+//! The backlogs: how large each gets, how long work waits in it, and how long it takes to drain.
+
+use super::table::{Cell, Ink, Table, WIDTH};
+use super::terms;
+use crate::ordering::SharedSort;
+use crate::results::amount::{count, time};
+use crate::results::{ALWAYS, Backlog, Metric, Report, Row};
+
+/// Backlogs on the first screen.
+pub(super) const ROWS: usize = 4;
+const UNBOUNDED: &str = "unbounded";
+
+/// The first `rows` of `table`.
+pub(super) fn print(report: &Report, rows: usize, color: bool) -> String {
+    let mut all = worst_first(report);
+    let hidden = all.split_off(rows.min(all.len()));
+    let Some(mut table) = table_of(report, &all) else { return String::new() };
+    table.more(hidden.len(), "see --full");
+    format!("\n{}", table.print(WIDTH, color))
+}
+
+/// None if no work ever waits.
+pub(super) fn table(report: &Report) -> Option<Table> {
+    table_of(report, &worst_first(report))
+}
+
+/// Those of one failure.
+pub(super) fn of_failure(report: &Report, when: &str) -> Option<Table> {
+    table_of(report, &report.backlogs().iter().filter(|own| own.when == when).collect::<Vec<_>>())
+}
+
+/// For CSV: each figure, with the name that replaces the row's metric.
+pub(super) fn rows(report: &Report) -> Vec<(&'static str, Row)> {
+    let mut rows = Vec::new();
+    for own in report.backlogs() {
+        let row = |value, unit| Row::new(&own.when, &own.of, Metric::Count, value, unit);
+        rows.push(("peak_backlog", row(own.peak_backlog, &own.unit)));
+        rows.push(("longest_delay", row(own.longest_delay, "s")));
+        rows.push(("time_to_drain", row(own.time_to_drain, "s")));
+        rows.push(("rejected", row(own.rejected, &own.unit)));
+    }
+    rows
+}
+
+pub(super) fn delay(seconds: f64) -> String {
+    if seconds.is_finite() { time(seconds) } else { UNBOUNDED.into() }
+}
+
+/// Normal operation, and then by delay.
+fn worst_first(report: &Report) -> Vec<&Backlog> {
+    let mut all: Vec<&Backlog> = report.backlogs().iter().collect();
+    all.shared_sort_by(|a, b| {
+        (b.when == ALWAYS).cmp(&(a.when == ALWAYS)).then(b.longest_delay.total_cmp(&a.longest_delay))
+    });
+    all
+}
+
+fn table_of(report: &Report, backlogs: &[&Backlog]) -> Option<Table> {
+    let rejects = backlogs.iter().any(|own| own.rejected > 0.0);
+    let mut columns = vec!["BACKLOG", "of", "peak", "longest delay", "time to drain"];
+    columns.extend(rejects.then_some("rejected"));
+    let mut table = Table::text(&columns).keeping(1);
+    for own in backlogs {
+        let when = if own.when == ALWAYS { "normal operation".into() } else { terms::failure(report, &own.when) };
+        let mut cells = vec![
+            format!("  {when}").into(),
+            own.of.as_str().into(),
+            cell(own.peak_backlog, UNBOUNDED, |amount| format!("{} {}", count(amount), own.unit)),
+            cell(own.longest_delay, UNBOUNDED, time),
+            cell(own.time_to_drain, "never drains", time),
+        ];
+        cells.extend(rejects.then(|| cell(own.rejected, UNBOUNDED, count)));
+        table.row(cells);
+    }
+    (!backlogs.is_empty()).then_some(table)
+}
+
+fn cell(value: f64, if_infinite: &str, text: impl Fn(f64) -> String) -> Cell {
+    if value.is_finite() { text(value).into() } else { Cell::new(if_infinite, Ink::Bad) }
+}
