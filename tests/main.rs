@@ -35,6 +35,7 @@ mod placement;
 mod plan;
 mod products;
 mod reference;
+mod repeated;
 mod replay;
 mod restores;
 mod routing;

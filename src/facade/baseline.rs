@@ -175,7 +175,7 @@ fn failure_modes<'a>(scenario: &'a Scenario, system: &'a System) -> BTreeMap<Own
 
 /// Whether a scenario has a user group, feature or service of this name.
 fn has_subject(scenario: &Scenario, name: &str) -> bool {
-    scenario.users.contains_key(name)
+    scenario.users.keys().any(|users| users == name || without_place(users) == name)
         || scenario.features.contains_key(name)
         || scenario.services.keys().any(|service| service == name || without_place(service) == name)
 }

@@ -12,6 +12,7 @@ use super::cut_set::CutSet;
 use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
 use super::note::Note;
+use super::repeated::Repeated;
 use super::replay::Replay;
 use super::row::Row;
 use super::standing::Standing;
@@ -42,6 +43,7 @@ pub(crate) struct Extension {
     pub(super) cost_batches: Vec<f64>,
     pub data_risks: Vec<DataRisk>,
     pub(super) backlogs: Vec<Backlog>,
+    pub repeated: Repeated,
     /// None in results of earlier releases, and in studies that show no failure.
     pub replay: Option<Replay>,
     /// Saved only in the scorecard of the design.

@@ -51,7 +51,8 @@ impl Inventory {
     pub(crate) fn add_downtime(&mut self, scenario: &Scenario, rows: &[Row]) {
         let is_total =
             |row: &&Row| row.metric == Metric::Unavailability && row.because.is_none() && row.feature.is_none();
-        let with_price = |row| Some((row, price(row, scenario)?));
+        let groups = |row: &Row| f64::from(self.extension.0.repeated.user_groups(&row.of));
+        let with_price = |row| Some((row, groups(row) * price(row, scenario)?));
         let priced: Vec<(&Row, f64)> = rows.iter().filter(is_total).filter_map(with_price).collect();
         let Some(cost) = self.cost.as_mut().filter(|_| !priced.is_empty()) else { return };
         cost.downtime = Some(priced.iter().map(|(row, price)| row.value * price).sum());

@@ -2,6 +2,7 @@
 
 use super::amount::{count, percent, time};
 use super::cut_set::CutSet;
+use super::repeated::with_others;
 use super::{Report, label};
 use crate::event::{Subject, TimelineEvent};
 use crate::numerals::endless;
@@ -113,6 +114,12 @@ pub(crate) enum WeaknessKind {
     Unreached {
         others: Vec<String>,
     },
+    /// Implied links cause this `share` of a user group's downtime, or `downtime` per year, and `link` the most.
+    ImpliedLinks {
+        link: String,
+        downtime: f64,
+        share: f64,
+    },
 }
 
 /// The recovery phases whose duration a scenario key sets.
@@ -160,6 +167,7 @@ impl Weakness {
             TransientPeak { when: Some(when), trial, .. } => how_to_replay(&label::failure(report, when), *trial),
             GuessedCause { others, .. } => also_guessed(others),
             Unreached { .. } => ": is a `needs` or `fallback` missing?".into(),
+            ImpliedLinks { .. } => "; state the real ones under `links`".into(),
             _ => String::new(),
         }
     }
@@ -168,7 +176,7 @@ impl Weakness {
     pub(super) fn statement(&self, report: &Report) -> String {
         use WeaknessKind::*;
         let it = &self.subject;
-        let failure = |when: &str| label::failure(report, when);
+        let failure = |when: &str| with_others(&label::failure(report, when), report.repeated().failure_count(when));
         match &self.kind {
             DownUntilRepair { when, other_failures, other_groups, users, unit, recovery } => {
                 let failures = failure(when) + &and_others(*other_failures, "other failure");
@@ -241,6 +249,11 @@ impl Weakness {
             GuessedEntry { value, source } => {
                 format!("the entry point {value} is a guess, and all figures depend on it: {source}")
             }
+            ImpliedLinks { link, downtime, share } => format!(
+                "assumed links, such as {link}, cause {} of the downtime of {it}, or {} a year",
+                percent(*share),
+                time(*downtime)
+            ),
             Unreached { others } => {
                 let (named, unnamed) = others.split_at(others.len().min(NAMED - 1));
                 let named: String = named.iter().map(|name| format!(", {name}")).collect();

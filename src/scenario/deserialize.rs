@@ -11,7 +11,8 @@ use serde_json::Value;
 /// Both types read the same values, and each ignores the keys of the other.
 pub(super) fn scenario(tree: &Node<'_>, names: NameOrder) -> serde_json::Result<Scenario> {
     let mut values = tree.json();
-    let extension = ScenarioExtension::deserialize(&values)?.without_defaults();
+    let mut extension = ScenarioExtension::deserialize(&values)?.without_defaults();
+    extension.repeated = names.counts().clone();
     // An enum cannot ignore a variant, so objectives of a new kind are in the extension alone.
     if let Some(Value::Object(objectives)) = values.get_mut("objectives") {
         objectives.retain(|_, objective| !has_new_kind(objective));

@@ -25,6 +25,8 @@ pub fn overridden(name: &str, keys: &[&str], value: &Node<'_>, services: &Node<'
     let is_template = || services.children().any(|other| other.get("like").and_then(Node::text) == Some(name));
     if keys.is_empty()
         || places.is_empty()
+        // With `in`, they are the exceptions among the sites of a repeated place.
+        || lineage(services, name).any(|(_, service)| service.get("in").is_some())
         || !places.iter().all(|own| replaces(&own.value, keys, value))
         || is_template()
     {

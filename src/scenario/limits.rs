@@ -11,6 +11,8 @@ pub const DEPTH: usize = 64;
 pub const VALUES: usize = 500_000;
 /// Characters of a name.
 pub const NAME: usize = 256;
+/// Sites and zones. Every two sites may have a link, and every place is looked up by name.
+pub const PLACES: usize = 1_000;
 /// Entries of all sections, in all designs of a file.
 const ENTRIES: usize = 60_000;
 /// Values in all designs of a file.

@@ -3,7 +3,7 @@
 //! The maps of a scenario are sorted by name, but a name must never decide a result. Where equal candidates cannot
 //! share, the one that the file declares first wins.
 
-use super::model::without_place;
+use super::model::{Map, site_number, without_place};
 use super::problem::Place;
 use super::tree::Node;
 use crate::ordering::SharedSort;
@@ -21,6 +21,8 @@ const ORDERED: [&str; 11] =
 pub(crate) struct NameOrder {
     position: Position,
     children: BTreeMap<String, NameOrder>,
+    /// Only at the top: the `count` of each place. Its sites share its position, and follow their numbers.
+    counts: Map<u32>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,17 +44,23 @@ impl NameOrder {
     }
 
     /// The order of a design. Names that only it has come last.
-    pub(super) fn extended(&self, design: &Node<'_>) -> Self {
+    pub(super) fn extended(&self, design: &Node<'_>, counts: Map<u32>) -> Self {
         let mut order = Self::default();
         order.record(design, Position::Added, DEPTH);
-        order.inherit(self);
-        order
+        order.inherit(self, &counts);
+        Self { counts, ..order }
     }
 
-    fn inherit(&mut self, file: &Self) {
+    pub(super) fn counts(&self) -> &Map<u32> {
+        &self.counts
+    }
+
+    fn inherit(&mut self, file: &Self, counts: &Map<u32>) {
         self.position = file.position;
         for (name, child) in &mut self.children {
-            file.children.get(name).into_iter().for_each(|declared| child.inherit(declared));
+            let place = site_number(name, counts).and_then(|(place, _)| file.children.get(place));
+            let own = file.children.get(name).filter(|_| site_number(name, counts).is_none());
+            place.or(own).into_iter().for_each(|declared| child.inherit(declared, counts));
         }
     }
 
@@ -71,7 +79,7 @@ impl NameOrder {
         if path == [SERVICES] {
             entries.shared_sort_by_key(|(name, _)| self.service(name));
         } else if let Some(parent) = self.at(path) {
-            entries.shared_sort_by_key(|(name, _)| parent.position_of(name));
+            entries.shared_sort_by_key(|(name, _)| (parent.position_of(name), self.number(name)));
         }
         entries
     }
@@ -80,7 +88,13 @@ impl NameOrder {
     pub(crate) fn service(&self, name: &str) -> impl Ord + use<> {
         let position = |path: &[&str]| self.at(path).map_or(Position::Unknown, |own| own.position);
         let place = name.split_once('@').map(|(_, place)| position(&[SERVICES, name, "in_each", place]));
-        (position(&[SERVICES, name]), place)
+        (position(&[SERVICES, name]), place, self.number(name))
+    }
+
+    /// That of the repeated site which a name is, or ends with.
+    fn number(&self, name: &str) -> Option<u32> {
+        let site = name.rsplit_once('@').map_or(name, |(_, site)| site);
+        site_number(site, &self.counts).map(|(_, number)| number)
     }
 
     /// All names outside one section, depth first. Equal for designs that break their ties alike.

@@ -73,6 +73,8 @@ pub struct Problems {
     known: BTreeSet<(Place, String)>,
     /// The variant being read, which new messages name. Empty for the baseline.
     pub(super) variant: String,
+    /// The `count` of each of its places. A problem that the sites of one have in common is kept only once.
+    pub(super) repeated: BTreeMap<String, u32>,
     errors: usize,
 }
 
@@ -111,13 +113,23 @@ impl Problems {
     #[track_caller]
     pub(super) fn push(&mut self, severity: Severity, place: Place, message: String, help: String) {
         let count = if severity == Severity::Error { self.errors() } else { self.warnings() };
-        if count >= KEPT || !self.known.insert((place, message.clone())) {
+        if count >= KEPT || !self.known.insert((place, self.without_site_numbers(&message))) {
             return;
         }
         let variant = quote(&self.variant);
         let message = if self.variant.is_empty() { message } else { format!("{message}, in the variant {variant}") };
         let is_new = self.list.insert(Problem { place, severity, message, help }, Location::caller()).is_none();
         self.errors += usize::from(is_new && severity == Severity::Error);
+    }
+
+    fn without_site_numbers(&self, message: &str) -> String {
+        let mut message = message.to_owned();
+        for prefix in self.repeated.keys().map(|place| format!("{place}-")) {
+            let parts: Vec<&str> =
+                message.split(&prefix).map(|rest| rest.trim_start_matches(char::is_numeric)).collect();
+            message = parts.join(&prefix);
+        }
+        message
     }
 
     /// Attaches the source text that the positions refer to.

@@ -276,6 +276,14 @@ fn shorthands(name: &str, all: &Value) -> Vec<Field> {
     if ["Scenario", "Place", "Link", "Service", "Users", "Feature", "Person", "Maintenance"].contains(&name) {
         fields.push(guessed());
     }
+    if name == "Place" {
+        let description = "Repeats the site, with the services, links and users in it, as `NAME-1` and so on.";
+        fields.push(Field::optional("count", description, Shape::Integer(1)));
+    }
+    if name == "Users" {
+        let description = "Makes a separate user group in each of these places, such as `staff@lisbon`.";
+        fields.push(Field::optional("in_each", description, Shape::Names(Box::new(Shape::Overrides("users".into())))));
+    }
     if name == "Instances" {
         fields.push(Field::optional("$names", "A count for each place.", Shape::Names(Box::new(Shape::Integer(0)))));
     }

@@ -160,6 +160,11 @@ impl Case {
         })
     }
 
+    /// What fails, if this is a single failure.
+    pub fn single_component(&self, system: &System) -> Option<Component> {
+        self.failures(system).next().filter(|_| self.loss.kind != Kind::Incident).map(|(_, component)| component)
+    }
+
     /// The time of the last action that is not a repair.
     pub fn last_failure(&self) -> f64 {
         let last = self.script.iter().rfind(|(_, action)| !matches!(action, ScriptAction::Mend(_)));

@@ -59,6 +59,29 @@ impl Context<'_> {
         (result, (unsettled, own.exceeded_limit.into_inner(), own.crash_loops.into_inner().unwrap_or_default()))
     }
 
+    /// Does some work on a system that has only a part of the services of this one.
+    pub fn with_part<T>(&self, system: &System, goals: &[Goal], compute: impl FnOnce(&Context) -> T) -> T {
+        let part = Context {
+            system,
+            goals,
+            unsettled: Mutex::new(self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).clone()),
+            exceeded_limit: self.exceeded_limit.clone(),
+            crash_loops: Mutex::default(),
+            ..*self
+        };
+        let result = compute(&part);
+        let crash_loops = part.crash_loops.into_inner().unwrap_or_default();
+        let is_in_loop = |name: &str| crash_loops.iter().any(|&own| system.services[own as usize].name == name);
+        let own_loops = (0..).zip(&self.system.services).filter(|(_, own)| is_in_loop(&own.name));
+        let own_loops = own_loops.map(|(service, _)| service).collect();
+        self.add_problems((
+            part.unsettled.into_inner().unwrap_or_default(),
+            part.exceeded_limit.into_inner(),
+            own_loops,
+        ));
+        result
+    }
+
     fn add_problems(&self, (mut unsettled, exceeded_limit, mut crash_loops): Problems) {
         self.unsettled.lock().unwrap_or_else(PoisonError::into_inner).append(&mut unsettled);
         exceeded_limit.into_iter().for_each(|trial| _ = self.exceeded_limit.set(trial));

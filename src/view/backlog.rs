@@ -4,6 +4,7 @@ use super::table::{Cell, Ink, Table, WIDTH};
 use super::terms;
 use crate::ordering::SharedSort;
 use crate::results::amount::{count, time};
+use crate::results::repeated::with_others;
 use crate::results::{ALWAYS, Backlog, Metric, Report, Row};
 
 /// Backlogs on the first screen.
@@ -60,11 +61,12 @@ fn table_of(report: &Report, backlogs: &[&Backlog]) -> Option<Table> {
     let mut columns = vec!["BACKLOG", "of", "peak", "longest delay", "time to drain"];
     columns.extend(rejects.then_some("rejected"));
     let mut table = Table::text(&columns).keeping(1);
-    for own in backlogs {
+    let are_alike = |one: &&Backlog, other: &&Backlog| **one == Backlog { of: one.of.clone(), ..(*other).clone() };
+    for (own, groups) in report.repeated().counterparts().fold(backlogs.iter().copied(), |own| &own.of, are_alike) {
         let when = if own.when == ALWAYS { "normal operation".into() } else { terms::failure(report, &own.when) };
         let mut cells = vec![
             format!("  {when}").into(),
-            own.of.as_str().into(),
+            with_others(&own.of, groups).into(),
             cell(own.peak_backlog, UNBOUNDED, |amount| format!("{} {}", count(amount), own.unit)),
             cell(own.longest_delay, UNBOUNDED, time),
             cell(own.time_to_drain, "never drains", time),

@@ -2,6 +2,7 @@
 
 use super::data_risk;
 use crate::phrase::one_line;
+use crate::results::repeated::SiteTotal;
 use crate::results::{Change, Drawn, Metric, Report, Row, Scorecard, Verdict};
 
 const COLUMNS: &str = "variant,when,of,feature,because,metric,value,unit,low,high,trials,p5,median,p95,worst,limit,verdict,inputs_low,inputs_high,before,judged";
@@ -39,6 +40,9 @@ pub fn csv(report: &Report) -> String {
             let row = Row { when: "service hours".into(), of: objective.name.clone(), ..row.clone() };
             records.push(fields(variant, &row, None, None));
         }
+    }
+    for (metric, row) in report.repeated().totals.iter().flat_map(SiteTotal::rows) {
+        records.push(with_metric(metric, variant, &row));
     }
     debug_assert!(records.iter().all(|record| record.len() == COLUMNS.split(',').count()));
     write(COLUMNS, records.into_iter())

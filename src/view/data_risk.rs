@@ -15,7 +15,7 @@ pub(super) const ROWS: usize = 4;
 pub(super) fn print(report: &Report, rows: usize, color: bool) -> String {
     let mut risks = headlines(report);
     let hidden = risks.split_off(rows.min(risks.len()));
-    let Some(mut table) = frequencies(&risks) else { return String::new() };
+    let Some(mut table) = frequencies(report, &risks) else { return String::new() };
     table.more(hidden.len(), "see --full");
     format!("\n{}", table.print(WIDTH, color))
 }
@@ -24,15 +24,15 @@ pub(super) fn print(report: &Report, rows: usize, color: bool) -> String {
 pub(super) fn sentence(report: &Report) -> Option<String> {
     let risk = headlines(report).into_iter().find(|risk| risk.per_year > 0.0)?;
     let frequency = estimate_text(risk.per_year, Some(risk.interval));
-    Some(format!("Data loss: {} loses {} {frequency}", risk.service, extent(risk)))
+    Some(format!("Data loss: {} loses {} {frequency}", report.repeated().service_label(&risk.service), extent(risk)))
 }
 
 /// Every risk of every service, and their causes.
 pub(super) fn blocks(report: &Report, detail: Detail) -> Vec<Block> {
     let risks: Vec<&DataRisk> = report.data_risks().iter().collect();
-    let Some(table) = frequencies(&risks) else { return Vec::new() };
+    let Some(table) = frequencies(report, &risks) else { return Vec::new() };
     let mut blocks = vec![Block::Table(detail.shorten(table))];
-    blocks.extend(causes(&risks).map(|table| Block::Table(detail.shorten(table))));
+    blocks.extend(causes(report, &risks).map(|table| Block::Table(detail.shorten(table))));
     blocks.push(Block::Paragraph(Ink::Faint, legend(&risks)));
     blocks
 }
@@ -61,7 +61,7 @@ fn headlines(report: &Report) -> Vec<&DataRisk> {
 }
 
 /// None without risks.
-fn frequencies(risks: &[&DataRisk]) -> Option<Table> {
+fn frequencies(report: &Report, risks: &[&DataRisk]) -> Option<Table> {
     let mut table = Table::text(&["DATA LOSS", "how often", "95% CI", "top cause"]).keeping(1);
     for risk in risks {
         let is_observed = risk.per_year > 0.0;
@@ -74,7 +74,7 @@ fn frequencies(risks: &[&DataRisk]) -> Option<Table> {
         let ink =
             if matches!(risk.evidence, Evidence::Rough | Evidence::NotObserved) { Ink::Doubtful } else { Ink::Plain };
         table.row(vec![
-            name(risk).into(),
+            name(report, risk).into(),
             Cell::new(estimate_text(risk.per_year, Some(risk.interval)), ink),
             interval.into(),
             top_cause(risk).unwrap_or_default().into(),
@@ -92,13 +92,13 @@ fn top_cause(risk: &DataRisk) -> Option<String> {
 }
 
 /// None unless some risk has several causes.
-fn causes(risks: &[&DataRisk]) -> Option<Table> {
+fn causes(report: &Report, risks: &[&DataRisk]) -> Option<Table> {
     let mut table = Table::text(&["CAUSES OF DATA LOSS", "cause", "how often", "share"]);
     for risk in risks {
         for cause in &risk.causes {
             let share = percent(cause.per_year / risk.per_year);
             table.row(vec![
-                name(risk).into(),
+                name(report, risk).into(),
                 cause.cut_set.label().into(),
                 how_often(cause.per_year, 2).into(),
                 share.into(),
@@ -120,8 +120,8 @@ fn legend(risks: &[&DataRisk]) -> String {
     text
 }
 
-fn name(risk: &DataRisk) -> String {
-    format!("  {}, {}", risk.service, extent(risk))
+fn name(report: &Report, risk: &DataRisk) -> String {
+    format!("  {}, {}", report.repeated().service_label(&risk.service), extent(risk))
 }
 
 /// `all data`, `over 15 min of writes` or `any writes`.

@@ -12,9 +12,9 @@ pub(super) fn table(report: &Report) -> Option<Table> {
     let mut table = heading(report)?;
     for disaster in &report.disasters {
         if disaster.services.is_empty() {
-            table.row(unaffected(disaster));
+            table.row(unaffected(report, disaster));
         }
-        disaster.services.iter().for_each(|loss| table.row(cells(disaster, loss, &loss.service)));
+        disaster.services.iter().for_each(|loss| table.row(cells(report, disaster, loss, &loss.service)));
     }
     Some(table)
 }
@@ -24,12 +24,12 @@ pub(super) fn print(report: &Report, sites: usize, color: bool) -> String {
     let Some(mut table) = heading(report) else { return String::new() };
     for disaster in report.disasters.iter().take(sites) {
         let Some(worst) = disaster.services.first() else {
-            table.row(unaffected(disaster));
+            table.row(unaffected(report, disaster));
             continue;
         };
         let others = disaster.services[1..].iter().filter(|other| other.mean > 0.0).count();
         let more = if others > 0 { format!(" (+{others})") } else { String::new() };
-        table.row(cells(disaster, worst, &format!("{}{more}", worst.service)));
+        table.row(cells(report, disaster, worst, &format!("{}{more}", worst.service)));
     }
     table.more(report.disasters.len().saturating_sub(sites), "see --full");
     format!("\n{}", table.print(WIDTH, color))
@@ -40,11 +40,11 @@ fn heading(report: &Report) -> Option<Table> {
     (!report.disasters.is_empty()).then(|| Table::text(&columns).keeping(1))
 }
 
-fn unaffected(disaster: &Disaster) -> Vec<Cell> {
-    vec![format!("  {}", disaster.site).into(), "none".into(), "".into(), "".into()]
+fn unaffected(report: &Report, disaster: &Disaster) -> Vec<Cell> {
+    vec![format!("  {}", report.repeated().site_label(&disaster.site)).into(), "none".into(), "".into(), "".into()]
 }
 
-fn cells(disaster: &Disaster, loss: &DisasterLoss, service: &str) -> Vec<Cell> {
+fn cells(report: &Report, disaster: &Disaster, loss: &DisasterLoss, service: &str) -> Vec<Cell> {
     let amount = match loss.mean {
         0.0 => "none".into(),
         f64::INFINITY => Cell::new("all data", Ink::Bad),
@@ -52,7 +52,7 @@ fn cells(disaster: &Disaster, loss: &DisasterLoss, service: &str) -> Vec<Cell> {
         mean => time(mean).into(),
     };
     vec![
-        format!("  {}", disaster.site).into(),
+        format!("  {}", report.repeated().site_label(&disaster.site)).into(),
         amount,
         service.into(),
         loss.survivor.as_deref().unwrap_or("none").into(),

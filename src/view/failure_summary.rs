@@ -20,6 +20,8 @@ pub(super) const DEGRADED: &str = "degraded";
 #[derive(Clone, Debug)]
 pub struct FailureSummary<'a> {
     pub failure: &'a Loss,
+    /// The failures that it stands for: itself, and the same one in each equal site.
+    pub count: u32,
     /// The peak number of users who are down or degraded, by unit.
     pub affected: BTreeMap<&'a str, f64>,
     /// The stages of a partial recovery, by unit: (upper bound on the users down, seconds). Empty if all recover
@@ -171,6 +173,7 @@ impl<'a> FailureSummary<'a> {
         let affected = affected_users(rows);
         Self {
             failure,
+            count: 1,
             stages: partial_recovery(&affected, curves),
             affected,
             recovery_time,
@@ -313,7 +316,8 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
         let own_curves = curves.get(name).copied().unwrap_or_default();
         let peak = peaks.get(name).copied().unwrap_or_default();
         let summary = FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name));
-        summaries.push(FailureSummary { delay: delays.get(name).copied().unwrap_or_default(), ..summary });
+        let count = report.repeated().failure_count(name);
+        summaries.push(FailureSummary { count, delay: delays.get(name).copied().unwrap_or_default(), ..summary });
     }
     summaries.shared_sort_by(|a, b| b.severity().partial_cmp(&a.severity()).unwrap_or(Ordering::Equal));
     summaries

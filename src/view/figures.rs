@@ -3,7 +3,8 @@
 use super::table::{Cell, Table};
 use super::terms;
 use crate::results::amount::{by_inputs, figure, percent, times, yearly};
-use crate::results::{Metric, Report, Row};
+use crate::results::repeated::with_others;
+use crate::results::{Metric, Report, Row, Scope};
 use std::collections::BTreeMap;
 
 /// One table of rows for each failure, in report order, then those for normal operation and the annual estimate.
@@ -13,19 +14,26 @@ pub(super) fn tables(report: &Report) -> Vec<Table> {
         rows.entry(&row.when).or_default().push(row);
     }
     let failures = report.losses.iter().filter_map(|failure| rows.remove_entry(&*failure.name)).collect::<Vec<_>>();
+    let counterparts = report.repeated().counterparts();
     let table = |(when, rows): (&str, Vec<&Row>)| {
         let trials = rows.iter().filter_map(|row| row.drawn).map(|drawn| drawn.trials).max().unwrap_or(0);
         let worst = format!("worst of {trials}");
         let mut table = Table::new(&[&terms::failure(report, when), "", "95% CI", "p5", "median", "p95", &worst, ""]);
-        for row in rows {
-            table.row(cells(report, row));
+        for (row, count) in counterparts.fold(rows, |row| &row.of, |one, other| have_same_figures(one, other)) {
+            let count = if row.scope() == Scope::Year { report.repeated().user_groups(&row.of) } else { count };
+            table.row(cells(report, row, count));
         }
         table
     };
     failures.into_iter().chain(rows).map(table).collect()
 }
 
-fn cells(report: &Report, row: &Row) -> Vec<Cell> {
+fn have_same_figures(one: &Row, other: &Row) -> bool {
+    *one == Row { of: one.of.clone(), ..other.clone() }
+}
+
+/// The row stands for so many in equal sites.
+fn cells(report: &Report, row: &Row, count: u32) -> Vec<Cell> {
     let because = row.because.as_deref().map(|because| match row.metric {
         Metric::Waiting => format!(", {}", terms::phase(because)),
         Metric::Unavailability => format!(", {}", terms::cause(report, because)),
@@ -40,7 +48,8 @@ fn cells(report: &Report, row: &Row) -> Vec<Cell> {
     let between: Vec<String> =
         Some(between).filter(|text| !text.is_empty()).into_iter().chain(by_inputs(row)).collect();
     let between = between.join(", ");
-    let name = format!("  {}: {}{}", terms::subject(row), terms::metric(row.metric), because.unwrap_or_default());
+    let subject = with_others(&terms::subject(row), count);
+    let name = format!("  {subject}: {}{}", terms::metric(row.metric), because.unwrap_or_default());
     let Some(drawn) = row.drawn else { return [name, figure(row, row.value), between].map(Cell::from).into() };
     let [value, quantiles @ ..] =
         [row.value, drawn.p5, drawn.median, drawn.p95, drawn.worst].map(|own| figure(row, own));

@@ -242,9 +242,11 @@ fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
     }
     let id = objective.figure.as_ref().filter(|id| id.measure.only.is_none())?;
     if objective.is_frequency() {
-        return id.of.clone().filter(|worst| report.data_risks().iter().any(|risk| risk.service != *worst));
+        let worst = id.of.as_ref().filter(|&worst| report.data_risks().iter().any(|risk| risk.service != *worst))?;
+        return Some(report.repeated().service_label(worst));
     }
-    report.rows.iter().filter(|row| row.metric == Metric::Count).nth(1).and(id.of.clone())
+    report.rows.iter().filter(|row| row.metric == Metric::Count).nth(1)?;
+    Some(report.repeated().users_label(id.of.as_ref()?))
 }
 
 /// The complete table of objectives; none if there are none.

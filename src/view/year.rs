@@ -5,7 +5,9 @@ use super::table::{Cell, Ink, Table, WIDTH};
 use super::terms;
 use crate::ordering::SharedSort;
 use crate::phrase::cut;
-use crate::results::amount::{Yearly, by_inputs, percent, yearly, yearly_in_table};
+use crate::results::amount::{YEAR, Yearly, by_inputs, count, percent, time, yearly, yearly_in_table};
+use crate::results::frequency::how_often;
+use crate::results::repeated::SiteTotal;
 use crate::results::series::Series;
 use crate::results::{FULL_SERVICE, Metric, OmittedCause, PLANNED, Report, Row, Scorecard};
 use std::collections::BTreeMap;
@@ -58,7 +60,7 @@ fn all(report: &Report) -> Vec<Downtime<'_>> {
             let name = match &row.feature {
                 Some(feature) => format!("    {}", terms::feature(feature)),
                 None if is_planned(row) => format!("    {}", terms::cause(report, PLANNED)),
-                None => format!("  {}", row.of),
+                None => format!("  {}", report.repeated().users_label(&row.of)),
             };
             all.push(Downtime { row, cause, name });
         }
@@ -124,12 +126,46 @@ fn render(report: &Report, heading: &str, lines: &[Downtime], max_rows: usize) -
     let fitting = || (20..WIDTH / 2).rev().find(|width| with_causes(*width).width() <= WIDTH).unwrap_or(20);
     let mut table = with_causes(if max_rows == usize::MAX { max_rows } else { fitting() });
     table.more(lines.len().saturating_sub(max_rows), "see --full");
+    report.repeated().totals.iter().flat_map(total_rows).for_each(|cells| table.row(cells));
     let is_fitted_by_log = |cause: &_| matches!(cause, OmittedCause::BadChanges | OmittedCause::SoftwareFaults);
     let hint = if report.omitted_causes.iter().any(is_fitted_by_log) { "; see `hadr fit`" } else { "" };
     if let Some(text) = terms::omitted_causes(report) {
         table.row(vec![Cell::new(format!("  {text}{hint}"), Ink::Faint)]);
     }
     (!lines.is_empty()).then_some(table)
+}
+
+/// The totals of a repeated place, for a reader of the first page.
+pub(super) fn total_sentence(total: &SiteTotal) -> String {
+    let SiteTotal { of, sites, all_down, .. } = total;
+    let sum = count(total.unavailability * YEAR / 3_600.0);
+    let together = if all_down.is_bound {
+        format!("for under {} a year", time(all_down.interval.1 * YEAR))
+    } else {
+        format!("{}, for {} a year on average", how_often(all_down.per_year, 2), time(all_down.unavailability * YEAR))
+    };
+    format!("The {sites} sites of {of} are down for {sum} h a year in total, and all together {together}")
+}
+
+/// The sum over the sites of a repeated place, and the time in which all of them are down.
+fn total_rows(total: &SiteTotal) -> [Vec<Cell>; 2] {
+    let SiteTotal { of, sites, all_down, .. } = total;
+    let hours = |unavailability: f64| count(unavailability * YEAR / 3_600.0);
+    let (low, high) = total.interval;
+    let sum = [
+        format!("  {of}, sum of {sites} sites"),
+        format!("{} h", hours(total.unavailability)),
+        format!("{} to {}", hours(low), hours(high)),
+    ];
+
+    let mut together = vec![format!("  {of}, all {sites} at once")];
+    if all_down.is_bound {
+        together.push(format!("under {}", time(all_down.interval.1 * YEAR)));
+    } else {
+        let Yearly { time, between, availability } = yearly_in_table(all_down.unavailability, Some(all_down.interval));
+        together.extend([time, between, availability, format!("({})", how_often(all_down.per_year, 2))]);
+    }
+    [sum.map(Cell::from).into(), together.into_iter().map(Cell::from).collect()]
 }
 
 impl Downtime<'_> {

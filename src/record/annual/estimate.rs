@@ -5,10 +5,12 @@ use super::losses::LossEstimate;
 use super::measure::{Counted, Measures, PERIODS, Window};
 use super::survival::Survival;
 use super::tally::{BATCHES, Tally};
+use super::together::RANKS;
 use crate::results::LIMITS;
 use crate::results::amount::YEAR;
 use crate::results::spread::Mean;
 use crate::sim::system::graph::Profile;
+use crate::sim::system::repeats::Standing;
 use crate::sim::system::{Component, Kind, System};
 
 /// The estimates of one measure. A saved one is only merged into another, so it omits what is measured.
@@ -19,6 +21,9 @@ pub(crate) struct Estimate {
     pub measure: Counted,
     #[serde(skip)]
     demand: Option<Profile>,
+    /// The first of equal user groups has the mean of all, and the others are not reported.
+    #[serde(skip)]
+    pub standing: Standing,
     pub unavailability: Mean,
     /// Interruptions per user and year.
     pub frequency: Mean,
@@ -204,6 +209,8 @@ pub(crate) struct Estimates {
     pub all: Vec<Estimate>,
     /// By position in `LossMeasures::all`.
     pub losses: Vec<LossEstimate>,
+    /// By position in `Repeats::users`, then by rank: see `Together`.
+    pub together: Vec<Estimate>,
     pub trials: u32,
     /// Measured seconds in all trials.
     pub simulated: f64,
@@ -211,20 +218,25 @@ pub(crate) struct Estimates {
 
 impl Estimates {
     pub fn new(measures: &Measures) -> Self {
-        let all = measures.iter().map(|(group, &measure)| Estimate {
+        let estimate = |group, measure| Estimate {
             group,
             measure,
             demand: measures.demand(group).cloned(),
+            standing: measures.repeats.groups.of(group),
             ..Estimate::default()
-        });
+        };
+        let all = measures.iter().map(|(group, &measure)| estimate(group, measure));
+        let together =
+            measures.repeats.users.iter().flat_map(|own| vec![estimate(own.groups[0], Counted::default()); RANKS]);
         let losses = vec![LossEstimate::default(); measures.losses.all.len()];
-        Self { all: all.collect(), losses, ..Self::default() }
+        Self { all: all.collect(), losses, together: together.collect(), ..Self::default() }
     }
 
     pub fn add(&mut self, trial: u32, tallies: Vec<Tally>, window: Window) {
         let mut tallies = tallies.into_iter();
         self.all.iter_mut().zip(&mut tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
-        self.losses.iter_mut().zip(tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
+        self.losses.iter_mut().zip(&mut tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
+        self.together.iter_mut().zip(tallies).for_each(|(estimate, tally)| estimate.add(trial, tally, window));
         self.trials += 1;
         self.simulated += window.length();
     }
@@ -233,8 +245,14 @@ impl Estimates {
     pub fn merge(&mut self, other: Self) {
         self.all.iter_mut().zip(other.all).for_each(|(own, other)| own.merge(other));
         self.losses.iter_mut().zip(other.losses).for_each(|(own, other)| own.merge(other));
+        self.together.iter_mut().zip(other.together).for_each(|(own, other)| own.merge(other));
         self.trials += other.trials;
         self.simulated += other.simulated;
+    }
+
+    /// Without those for which an equal user group stands.
+    pub fn distinct(&self) -> impl Iterator<Item = &Estimate> {
+        self.all.iter().filter(|estimate| !estimate.standing.is_follower())
     }
 
     pub fn of(&self, group: Kind) -> &[Estimate] {

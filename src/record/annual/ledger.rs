@@ -6,9 +6,10 @@ use super::losses::{DataLosses, LossMeasures, Tracker};
 use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
 use super::planned::{Change, Planned, PlannedMoves};
 use super::tally::{Period, Tally};
+use super::together::{RANKS, Together};
 use crate::results::amount::YEAR;
 use crate::sim::system::graph::UserGroupId;
-use crate::sim::system::{Component, Kind};
+use crate::sim::system::{Component, Kind, System};
 use crate::sim::{Observer, Trial, TrialOptions};
 use smallvec::SmallVec;
 
@@ -81,6 +82,8 @@ pub(crate) struct Ledger<'c> {
     recent: Option<RecentCauses>,
     moves: PlannedMoves,
     tracker: Tracker<'c>,
+    /// Their tallies are the last.
+    together: Vec<Together<'c>>,
 }
 
 impl<'c> Ledger<'c> {
@@ -95,7 +98,17 @@ impl<'c> Ledger<'c> {
             recent: Some(RecentCauses::default()),
             moves: PlannedMoves::default(),
             tracker,
+            together: Vec::new(),
         }
+    }
+
+    /// Also books the time in which the users of a repeated place are down in all its sites.
+    pub fn with_repeated_users(mut self, system: &'c System) -> Self {
+        for users in &system.repeats.users {
+            self.together.push(Together::new(users, self.books.window.from));
+            self.books.tallies.extend(vec![Tally::default(); RANKS]);
+        }
+        self
     }
 
     /// A faster ledger, which takes all downtime for unplanned, and books no loss of data.
@@ -119,7 +132,14 @@ impl<'c> Ledger<'c> {
             account.weighted = 0.0;
             account.unweighted = 0.0;
         }
-        Self { books, outages, recent: self.recent.clone(), moves: self.moves.clone(), tracker: self.tracker.clone() }
+        Self {
+            books,
+            outages,
+            recent: self.recent.clone(),
+            moves: self.moves.clone(),
+            tracker: self.tracker.clone(),
+            together: self.together.iter().map(Together::fork).collect(),
+        }
     }
 
     /// Nothing can be booked until they are put back.
@@ -141,9 +161,29 @@ impl<'c> Ledger<'c> {
 
     /// Brings the tallies up to date.
     pub fn flush(&mut self, now: f64) {
+        self.accrue_together(now);
         for outage in &mut self.outages {
             self.books.accrue(outage, now);
             self.books.book_all(outage);
+        }
+    }
+
+    fn accrue_together(&mut self, now: f64) {
+        let Books { measures, weight, tallies, .. } = &mut self.books;
+        let first = measures.len() + measures.losses.all.len();
+        for (position, together) in self.together.iter_mut().enumerate() {
+            let last =
+                together.smallest(|group| service_account(group, &self.outages).map_or(0.0, |own| own.share_after));
+            // With the weight 0, the tallies may be away.
+            let own = tallies.get_mut(first + RANKS * position..).unwrap_or_default();
+            together.accrue(now, last, *weight, measures, own);
+        }
+    }
+
+    fn update_together(&mut self) {
+        for together in &mut self.together {
+            let shares = together.smallest(|group| service_account(group, &self.outages).map_or(0.0, |own| own.share));
+            together.set_shares(shares);
         }
     }
 
@@ -174,6 +214,7 @@ impl<'c> Ledger<'c> {
     pub fn close(&mut self, now: f64) {
         self.flush(now);
         self.outages.drain(..).for_each(|outage| self.books.close(&outage));
+        self.update_together();
     }
 
     /// Books the losses whose damage began by `end`, at which the trial has arrived, with the weight that it has then.
@@ -380,7 +421,15 @@ impl Observer for Ledger<'_> {
         if self.tracker.is_concerned(trial) {
             self.books.book_losses(self.tracker.observe(trial), f64::INFINITY);
         }
-        trial.traffic.changed().iter().for_each(|&group| self.update(group, trial));
+        let changed = trial.traffic.changed();
+        let concerns_together = !self.together.is_empty() && !changed.is_empty();
+        if concerns_together {
+            self.accrue_together(trial.at.now);
+        }
+        changed.iter().for_each(|&group| self.update(group, trial));
+        if concerns_together {
+            self.update_together();
+        }
     }
 }
 
@@ -400,6 +449,12 @@ impl Observer for Overtime<'_, '_> {
     fn deadline(&self) -> f64 {
         if self.ledger.tracker.last_notice(self.end).is_some() { f64::INFINITY } else { f64::NEG_INFINITY }
     }
+}
+
+/// The account of a group's users without any service, during its outage.
+fn service_account(group: Kind, outages: &[Outage]) -> Option<&Account> {
+    let at = outages.binary_search_by_key(&group, |outage| outage.group).ok()?;
+    Some(&outages[at].accounts[Counted::ANY_SERVICE])
 }
 
 /// The part of its column's share that a measure counts.

@@ -6,6 +6,7 @@ use crate::results::amount::YEAR;
 use crate::scenario::value::{Hours, WEEK};
 use crate::sim::Lacks;
 use crate::sim::system::graph::Profile;
+use crate::sim::system::repeats::Repeats;
 use crate::sim::system::{Kind, System};
 use std::ops::Range;
 use std::sync::Arc;
@@ -90,6 +91,7 @@ pub(crate) struct Measures<'c> {
     /// The first position of each group, and the number of measures.
     offsets: Vec<usize>,
     profiles: Arc<[Option<Profile>]>,
+    pub(super) repeats: Arc<Repeats>,
     /// Their tallies follow those of the user groups, from `len` on.
     pub losses: &'c LossMeasures,
 }
@@ -101,7 +103,7 @@ impl<'c> Measures<'c> {
             offsets.push(offsets[group] + own.len());
         }
         let profiles = system.graph.groups.iter().map(|group| group.profile.clone()).collect();
-        Self { by_group, offsets, profiles, losses: LossMeasures::none() }
+        Self { by_group, offsets, profiles, repeats: Arc::clone(&system.repeats), losses: LossMeasures::none() }
     }
 
     pub fn with_losses(self, losses: &'c LossMeasures) -> Self {

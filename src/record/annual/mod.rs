@@ -4,6 +4,7 @@
 
 mod attribution;
 mod cut_set;
+mod equal_sites;
 mod estimate;
 mod ledger;
 mod losses;
@@ -13,7 +14,9 @@ mod pooling;
 mod rows;
 mod survival;
 mod tally;
+mod together;
 
+pub(crate) use equal_sites::average_equal_sites;
 pub(crate) use estimate::{Estimate, Estimates};
 pub(crate) use ledger::Ledger;
 pub(crate) use losses::{LossEstimate, LossKind, LossMeasure, LossMeasures, add_risks};

@@ -7,6 +7,7 @@
 use super::estimate::{Estimate, Estimates, Uncertainty};
 use super::measure::MeasureId;
 use crate::results::spread::{student, student_quantile};
+use crate::sim::system::repeats::Standing;
 
 /// The significance level of the test of equality, over all estimates (Bonferroni).
 const LEVEL: f64 = 0.01;
@@ -23,7 +24,9 @@ impl Estimates {
         let level = LEVEL / families.iter().map(Vec::len).sum::<usize>() as f64;
         for family in families {
             let has_downtime = |measure: &MeasureId| self.all[measure.0].downtime > 0.0;
-            if !family.iter().all(has_downtime) {
+            // The mean of equal sites has a smaller variance than any one of them.
+            let is_alone = |measure: &MeasureId| self.all[measure.0].standing == Standing::Alone;
+            if !family.iter().all(|measure| has_downtime(measure) && is_alone(measure)) {
                 continue;
             }
             let pool = Pool::new(family.iter().map(|measure| &self.all[measure.0]).collect());

@@ -1,5 +1,6 @@
 //! Turns annual estimates into rows.
 
+use super::equal_sites;
 use super::estimate::{Estimate, Estimates};
 use super::measure::Counted;
 use crate::ordering::SharedSort;
@@ -25,7 +26,7 @@ pub(crate) fn label(estimate: &Estimate, system: &System) -> (String, Option<Str
 impl Estimates {
     /// The estimates that appear in a row or a verdict. Full service is left out where it equals any service.
     pub(crate) fn reported(&self) -> impl Iterator<Item = &Estimate> {
-        self.all.iter().filter(|estimate| !self.repeats_any_service(estimate))
+        self.distinct().filter(|estimate| !self.repeats_any_service(estimate))
     }
 
     fn repeats_any_service(&self, estimate: &Estimate) -> bool {
@@ -42,7 +43,7 @@ pub(crate) fn add_rows(estimates: &Estimates, system: &System, report: &mut Repo
     for total in &totals {
         report.rows.push(Row { each: total.batch_means(), ..unavailability(total, system) });
     }
-    for estimate in &estimates.all {
+    for estimate in estimates.distinct() {
         if estimate.measure.planned == Some(true) && estimate.downtime > 0.0 {
             report.rows.push(Row { because: Some(PLANNED.into()), ..unavailability(estimate, system) });
         }
@@ -62,6 +63,9 @@ pub(crate) fn add_rows(estimates: &Estimates, system: &System, report: &mut Repo
     }
     for total in &totals {
         report.rows.extend(outages(total, system));
+    }
+    if let Some(extension) = report.extension_mut() {
+        extension.repeated.totals = equal_sites::totals(estimates, system);
     }
 }
 

@@ -29,6 +29,10 @@ impl Bin {
 pub(super) struct Crossings(Vec<(Bin, f64)>);
 
 impl Crossings {
+    pub fn add_scaled(&mut self, other: &Self, factor: f64) {
+        self.0.extend(other.0.iter().map(|&(bin, step)| (bin, factor * step)));
+    }
+
     /// Records that a year's downtime rose between two values.
     pub fn add(&mut self, from: f64, to: f64, weight: f64) {
         let from = Bin::of(from);

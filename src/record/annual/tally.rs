@@ -58,6 +58,41 @@ impl Period {
 }
 
 impl Tally {
+    /// Adds all but the causes of another tally. In a mean, `largest` and the squares are then upper bounds.
+    pub(super) fn add_scaled(&mut self, other: &Self, factor: f64) {
+        let Self {
+            downtime,
+            outages,
+            largest,
+            squares,
+            own_squares,
+            weighted_squares,
+            time_with_data,
+            exceeded,
+            own_exceeded,
+            breached,
+            windows_breached,
+            late,
+            crossings,
+            causes: _,
+        } = other;
+        self.downtime += factor * downtime;
+        self.outages += factor * outages;
+        self.largest += factor * largest;
+        self.squares += factor * squares;
+        self.own_squares += factor * own_squares;
+        self.weighted_squares += factor * weighted_squares;
+        self.time_with_data += factor * time_with_data;
+        self.windows_breached += factor * windows_breached;
+        self.late += factor * late;
+        let add =
+            |sums: &mut [f64], added: &[f64]| sums.iter_mut().zip(added).for_each(|(sum, own)| *sum += factor * own);
+        add(&mut self.exceeded, exceeded);
+        add(&mut self.own_exceeded, own_exceeded);
+        add(&mut self.breached, breached);
+        self.crossings.add_scaled(crossings, factor);
+    }
+
     /// Books a loss of data that counts `amount`, in the trial itself or in a copy of it.
     pub(super) fn add_loss(&mut self, amount: f64, weight: f64, cut_set: &[Component], is_copy: bool) {
         let weighted = weight * amount;

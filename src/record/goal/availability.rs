@@ -18,7 +18,7 @@ impl Goal<'_> {
             Subject::Feature(feature) => {
                 Counted::FIRST_FEATURE + system.kinds[user_group].features.iter().position(|&one| one == feature)?
             }
-            Subject::Users(own) if own != user_group => return None,
+            Subject::Users(ref own) if !own.contains(&user_group) => return None,
             _ if objective.level == ServedAt::Full => Counted::FULL_SERVICE,
             _ => Counted::ANY_SERVICE,
         };
@@ -54,7 +54,7 @@ impl Goal<'_> {
 
     /// The estimates of the user groups that an availability objective covers.
     fn covered<'e>(&self, estimates: &'e Estimates, system: &System) -> impl Iterator<Item = &'e Estimate> {
-        estimates.all.iter().filter(|own| self.measure_for(own.group as usize, system) == Some(own.measure))
+        estimates.distinct().filter(|own| self.measure_for(own.group as usize, system) == Some(own.measure))
     }
 
     fn worst<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {

@@ -18,7 +18,8 @@ impl Goal<'_> {
     ) -> Option<Note> {
         let Aim::LossFrequency(limit) = self.objective else { return None };
         let mut covered = Vec::new();
-        for set in measures.sets.iter().filter(|set| set.is_covered_by(limit.of, system)) {
+        for set in measures.sets.iter().filter(|set| !set.standing.is_follower() && set.is_covered_by(limit.of, system))
+        {
             let position = measures.position(set, set.limited_by(limit));
             covered.extend(measures.all[position].is_possible.then_some((set.service, &estimates[position])));
         }

@@ -13,6 +13,7 @@ use crate::results::stress::Step;
 use crate::results::{Condition, Kind, Loss, Measure, Metric, Statistic};
 use crate::scenario::model::{BacklogDelay, Coverage, Lost, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since};
 use crate::scenario::value::{Hours, WEEK};
+use crate::scenario::without_place;
 use crate::sim::system::{Service, System};
 use aim::Aim;
 
@@ -32,7 +33,8 @@ pub struct Goal<'s> {
 
 enum Subject {
     All,
-    Users(usize),
+    /// The named user group, or those that its `in_each` makes.
+    Users(Vec<usize>),
     Feature(u32),
     /// The named service, or its copies in each place.
     Services(Vec<Service>),
@@ -57,7 +59,7 @@ impl<'s> Goal<'s> {
                 // Its data sets are found by name.
                 (Aim::LossFrequency(_), _) | (_, None) => Subject::All,
                 (Aim::Utilization(_), Some(of)) => services(of, system),
-                (_, Some(of)) => subject(of, system),
+                (_, Some(of)) => subject(of, objective, system),
             },
         };
         Aim::all(scenario).into_iter().map(goal).collect()
@@ -278,7 +280,7 @@ impl<'s> Goal<'s> {
     }
 
     fn covers_group(&self, group: u32) -> bool {
-        !matches!(self.of, Subject::Users(only) if only != group as usize)
+        !matches!(&self.of, Subject::Users(only) if !only.contains(&(group as usize)))
     }
 
     /// The services that the objective names, with their members at any depth; all services if it names none.
@@ -313,7 +315,7 @@ impl<'s> Goal<'s> {
     ) -> bool {
         match (self.objective, &self.of) {
             (Aim::Rto(_), Subject::Services(services)) => !services.iter().any(|&service| has_service(service)),
-            (Aim::Rto(_), &Subject::Users(group)) => !has_users(group as u32),
+            (Aim::Rto(_), Subject::Users(groups)) => !groups.iter().any(|&group| has_users(group as u32)),
             _ => false,
         }
     }
@@ -344,14 +346,21 @@ fn rounded(utilization: f64) -> f64 {
     (utilization * 1e9).round() / 1e9
 }
 
-fn subject(name: &str, system: &System) -> Subject {
+fn subject(name: &str, objective: Aim, system: &System) -> Subject {
     if let Some(user_group) = system.kinds.iter().position(|user_group| user_group.name == name) {
-        return Subject::Users(user_group);
+        return Subject::Users(vec![user_group]);
     }
     if let Some(feature) = system.features.iter().position(|feature| feature.name == name) {
         return Subject::Feature(feature as u32);
     }
-    services(name, system)
+    // An availability or a delay cannot be that of a service.
+    if !matches!(objective, Aim::Availability(_) | Aim::Delay(_))
+        && system.services.iter().any(|own| own.name == name || own.base == name)
+    {
+        return services(name, system);
+    }
+    let groups = system.kinds.iter().enumerate().filter(|(_, own)| without_place(&own.name) == name);
+    Subject::Users(groups.map(|(group, _)| group).collect())
 }
 
 fn services(name: &str, system: &System) -> Subject {

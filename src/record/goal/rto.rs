@@ -123,7 +123,7 @@ impl Goal<'_> {
         }
         for (number, (group, spec)) in record.kinds.iter().zip(&system.kinds).enumerate() {
             match self.of {
-                Subject::Users(only) if only != number => {}
+                Subject::Users(ref only) if !only.contains(&number) => {}
                 Subject::Feature(feature) => {
                     if let Some(position) = spec.features.iter().position(|&one| one == feature) {
                         add(&spec.name, &group.features[position].times);

@@ -59,7 +59,43 @@ impl<'a> DesignRows<'a> {
         let rows = reports.iter().flat_map(|(_, report)| &report.rows);
         let degraded = rows.filter(|row| row.scope() == Scope::Year && row.feature.as_deref() == Some(FULL_SERVICE));
         let degraded = degraded.map(|row| &*row.of).collect_tree();
-        reports.iter().map(|(title, report)| Self::new(title, report, &degraded)).collect()
+        let mut all: Vec<Self> = reports.iter().map(|(title, report)| Self::new(title, report, &degraded)).collect();
+        if reports.iter().any(|(_, report)| !report.repeated().equal_sites.is_empty()) {
+            let distinct: BTreeSet<&str> = all.iter().flat_map(Self::distinct_subjects).collect_tree();
+            all.iter_mut().for_each(|design| design.keep_subjects(&distinct));
+        }
+        all
+    }
+
+    /// The user groups and services for which no equal site stands, or that some failure hits harder than that one.
+    fn distinct_subjects(&self) -> BTreeSet<&'a str> {
+        let counterparts = self.report.repeated().counterparts();
+        let mut distinct = BTreeSet::new();
+        for (&(when, (of, feature, metric)), row) in &self.rows {
+            let first = counterparts.first(of);
+            let rows: &BTreeMap<(Option<&str>, Subject), Row> = &self.rows;
+            if first == of || rows.get(&(when, (&*first, feature, metric))).is_none_or(|own| row.value > own.value) {
+                distinct.insert(of);
+            }
+        }
+        distinct
+    }
+
+    /// Compares just these. One that is distinct only in another design has the annual figures of its first site.
+    fn keep_subjects(&mut self, subjects: &BTreeSet<&'a str>) {
+        self.rows.retain(|(_, (of, _, _)), _| subjects.contains(of));
+        let counterparts = self.report.repeated().counterparts();
+        for &of in subjects.iter().filter(|of| counterparts.is_follower(of)) {
+            let first = counterparts.first(of);
+            let annual = self.annual.iter().filter(|((own, _), _)| *own == first);
+            let annual: Vec<_> = annual.map(|(&key, row)| (key, Row { of: of.into(), ..row.clone() })).collect();
+            for ((first, feature), row) in annual {
+                if self.rows.contains_key(&(None, (first, feature, row.metric))) {
+                    self.rows.insert((None, (of, feature, row.metric)), row.clone());
+                }
+                self.annual.insert((of, feature), row);
+            }
+        }
     }
 
     /// `degraded` are the user groups that have degraded service in some design.
@@ -172,8 +208,22 @@ impl<'a> DesignRows<'a> {
             own == subject || own.2 == subject.2 && matches!(own.2, Metric::PeakLoad | Metric::DataLost)
         };
         let own = self.rows.iter().filter(|((when, own), _)| is_same_subject(own) && when.is_none() == is_annual);
-        let worst = own.map(|(_, row)| row).reduce(|worst, next| if next.value > worst.value { next } else { worst });
-        worst.cloned()
+        let own = own.map(|(_, row)| row.clone());
+        let shared = self.rows_of_first_site(subject).into_iter().filter(|_| !is_annual);
+        own.chain(shared).reduce(|worst, next| if next.value > worst.value { next } else { worst })
+    }
+
+    /// The failures of the first of some equal sites, as they would affect `subject` in another of them.
+    fn rows_of_first_site(&self, &(of, feature, metric): &Subject) -> Vec<Row> {
+        let repeated = self.report.repeated();
+        let first = repeated.counterparts().first(of);
+        if first == of {
+            return Vec::new();
+        }
+        let rows = self.rows.iter().filter(|((_, own), _)| *own == (&*first, feature, metric)).map(|(_, row)| row);
+        rows.filter(|row| repeated.failure_count(&row.when) > 1)
+            .map(|row| Row { of: of.into(), ..row.clone() })
+            .collect()
     }
 
     /// All visible differences from the baseline `first`. They are ordered by importance, metric and size.
@@ -275,7 +325,10 @@ impl<'a> DesignRows<'a> {
         let sign = if has_risen(largest) { 1.0 } else { -1.0 };
         let contribution = |cause: &str| sign * (now.get(cause).unwrap_or(&0.0) - before.get(cause).unwrap_or(&0.0));
         let cause = before.keys().chain(now.keys()).max_by(|a, b| contribution(a).total_cmp(&contribution(b)));
-        if let Some(cause) = cause.filter(|cause| contribution(cause) > 0.0) {
+        // A site for which another stands has no causes to compare.
+        let has_causes =
+            [first, self].iter().all(|own| !own.report.repeated().counterparts().is_follower(&largest.row.of));
+        if let Some(cause) = cause.filter(|cause| has_causes && contribution(cause) > 0.0) {
             let owner = if now.contains_key(cause) { self.report } else { first.report };
             return format!(", due to {}", owner.cause_label(cause));
         }

@@ -53,16 +53,24 @@ struct Outage<'a> {
 }
 
 /// Failures that keep users down until the repair. User groups with the same worst failure share one finding.
-fn outages_until_repair(report: &Report) -> Vec<Candidate> {
+fn outages_until_repair<'a>(report: &'a Report) -> Vec<Candidate> {
     let mut outages: Vec<Outage> =
         until_repaired(report).map(|(waited, affected)| Outage { waited, affected }).collect();
-    outages.shared_sort_by(|a, b| b.waited.total_cmp(&a.waited));
 
-    let mut worst_failures: BTreeMap<&str, &str> = BTreeMap::new();
+    // The groups of equal sites count as one, since only the first site has failures of its own.
+    let counterparts = report.repeated().counterparts();
+    let mut totals: BTreeMap<_, f64> = BTreeMap::new();
+    for Outage { waited, affected } in outages.iter().copied() {
+        *totals.entry((&affected.when, counterparts.first(&affected.of))).or_default() += waited;
+    }
+    let total = |outage: &Outage<'a>| totals[&(&outage.affected.when, counterparts.first(&outage.affected.of))];
+    outages.shared_sort_by(|a, b| total(b).total_cmp(&total(a)));
+
+    let mut worst_failures: BTreeMap<_, &str> = BTreeMap::new();
     let mut groups: BTreeMap<_, Vec<Outage>> = BTreeMap::new();
     for outage in outages {
         let Row { when, of, unit, .. } = outage.affected;
-        let worst_failure = *worst_failures.entry(of).or_insert(when);
+        let worst_failure = *worst_failures.entry(counterparts.first(of)).or_insert(when);
         groups.entry((worst_failure, unit)).or_default().push(outage);
     }
     groups.into_values().map(|outages| worst_outage(&outages, report)).collect()

@@ -6,6 +6,7 @@ mod entries;
 use super::backlog::Backlog;
 use super::calibration::Calibration;
 use super::extension::Extension;
+use super::repeated::Repeated;
 use super::replay::Replay;
 use super::stress::Stress;
 use super::topology::Topology;
@@ -57,6 +58,8 @@ struct Saved<'a> {
     data_risks: Cow<'a, [DataRisk]>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     backlogs: Cow<'a, [Backlog]>,
+    #[serde(default, skip_serializing_if = "Repeated::is_empty")]
+    repeated: Cow<'a, Repeated>,
     assumed: Cow<'a, [Assumption]>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     comparison: Option<Cow<'a, Comparison>>,
@@ -102,6 +105,7 @@ impl<'a> Saved<'a> {
             disasters: Borrowed(&report.disasters),
             data_risks: Borrowed(report.data_risks()),
             backlogs: Borrowed(report.backlogs()),
+            repeated: Borrowed(report.repeated()),
             assumed: Borrowed(&report.assumed),
             comparison: report.comparison.as_ref().map(Borrowed),
             inventory: report.inventory.as_ref().map(Borrowed),
@@ -119,6 +123,7 @@ impl<'a> Saved<'a> {
             replay: self.replay.map(Cow::into_owned),
             data_risks: self.data_risks.into_owned(),
             backlogs: self.backlogs.into_owned(),
+            repeated: self.repeated.into_owned(),
             ..Extension::default()
         };
         for limit in self.exceeded {

@@ -4,6 +4,7 @@ use super::Checker;
 use crate::phrase::{instead, quote};
 use crate::scenario::find::find;
 use crate::scenario::model::{Backlog, Scenario, Users};
+use crate::scenario::without_place;
 use std::collections::BTreeSet;
 
 pub fn check(checker: &mut Checker<'_>) {
@@ -11,7 +12,7 @@ pub fn check(checker: &mut Checker<'_>) {
     let mut queued = BTreeSet::new();
     for (name, users) in &scenario.users {
         let Some(backlog) = scenario.backlog_of(name) else { continue };
-        queued.insert(name.as_str());
+        queued.extend([without_place(name), name]);
         if !checker.is_broken(&format!("users.{name}")) {
             check_backlog(checker, &format!("users.{name}.backlog"), backlog, users);
         }

@@ -181,7 +181,8 @@ fn is_member(number: &str, service: &Service, scenario: &Scenario) -> bool {
 fn check_objective(checker: &mut Checker<'_>, name: &str, objective: &Objective) {
     let scenario = checker.scenario;
     let services = scenario.services.keys().flat_map(|name| [without_place(name), name]);
-    let others = scenario.users.keys().chain(scenario.features.keys()).map(String::as_str);
+    let users = scenario.users.keys().flat_map(|name| [without_place(name), name]);
+    let others = users.chain(scenario.features.keys().map(String::as_str));
     let (word, of, known): (_, _, BTreeSet<&str>) = match objective {
         Objective::Rto(rto) => ("rto", &rto.of, services.chain(others).collect_tree()),
         Objective::Rpo(rpo) => ("rpo", &rpo.of, services.collect_tree()),

@@ -29,7 +29,7 @@ pub fn others<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
     for (path, kind, name) in &notes.names {
         match *kind {
             "PlaceName" => places::known(checker, path, name),
-            "LinkName" if !is_implied(scenario, name) && !scenario.links.contains_key(name) => {
+            "LinkName" if !is_implied(checker, name) && !scenario.links.contains_key(name) => {
                 match link_between(scenario, name) {
                     Some(meant) => {
                         let help = format!("write {}", quote(&meant));
@@ -67,12 +67,17 @@ pub fn others<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
 }
 
 /// Whether `link` names an implicit link, such as `lisbon to porto`. A site without declared links has one to every
-/// other site.
-fn is_implied(scenario: &Scenario, link: &str) -> bool {
+/// other site, unless both are repeated and never call each other.
+fn is_implied(checker: &Checker<'_>, link: &str) -> bool {
+    let scenario = checker.scenario;
     let Some((one, other)) = link.split_once(" to ") else { return false };
     let named = |site: &str| scenario.links.values().flat_map(|link| &link.between).any(|end| **end == *site);
     let known = |site: &str| scenario.places.contains_key(site);
-    one != other && known(one) && known(other) && !(named(one) && named(other))
+    one != other
+        && known(one)
+        && known(other)
+        && !(named(one) && named(other))
+        && !checker.repeated.are_apart(one, other)
 }
 
 /// The declared link between the two sites of a name such as `porto to lisbon`.

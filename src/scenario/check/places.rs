@@ -2,9 +2,9 @@
 
 use super::Checker;
 use crate::ordering::CollectTree;
-use crate::phrase::quote;
+use crate::phrase::{plural, quote};
 use crate::scenario::find::{site, zones};
-use crate::scenario::model::{Place, Zones};
+use crate::scenario::model::{Place, Zones, numbered_site};
 use std::collections::BTreeMap;
 
 pub fn check(checker: &mut Checker<'_>) {
@@ -52,7 +52,10 @@ pub fn check(checker: &mut Checker<'_>) {
 /// Reports `name` unless it is a site or a zone.
 pub fn known(checker: &mut Checker<'_>, path: &str, name: &str) {
     let scenario = checker.scenario;
-    if site(scenario, name).is_none() && !checker.is_broken("places") {
+    if let Some(&count) = scenario.extension().repeated.get(name) {
+        let help = format!("name one, such as {}, or repeat this entry with `in_each`", quote(&numbered_site(name, 1)));
+        checker.error(path, format!("{} stands for {}", quote(name), plural(count as usize, "site")), help);
+    } else if site(scenario, name).is_none() && !checker.is_broken("places") {
         let zones = scenario.places.iter().flat_map(|(site, place)| zones(site, place));
         let all: Vec<String> = scenario.places.keys().cloned().chain(zones).collect();
         checker.unknown(path, name, "place", all.iter());

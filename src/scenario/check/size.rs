@@ -3,11 +3,10 @@
 use super::Checker;
 use crate::ordering::CollectTree;
 use crate::scenario::find::{MAX_NESTING, host_pools, zones};
+use crate::scenario::limits::PLACES;
 use crate::scenario::model::{Map, Need, Scenario, Service};
 use std::collections::BTreeMap;
 
-/// Every two sites may have a link, and every place is looked up by name.
-const PLACES: usize = 1_000;
 const INSTANCES: usize = 1_000_000;
 const DEPENDENCIES: usize = 1_000_000;
 const PARTITIONS: usize = 100_000;

@@ -31,6 +31,14 @@ pub(crate) struct ScenarioExtension {
     pub maintenance: super::Map<MaintenanceExtension>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub users: super::Map<UsersExtension>,
+    /// The `count` of each place that has one. The scenario has its sites instead.
+    #[serde(skip_deserializing, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(skip)]
+    pub repeated: super::Map<u32>,
+    /// Only in a sample: by the first of some equal sites, those that are left out.
+    #[serde(skip_deserializing, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(skip)]
+    pub omitted_sites: super::Map<Vec<String>>,
 }
 
 impl ScenarioExtension {
@@ -223,6 +231,13 @@ impl FileOrder {
     /// Takes the newer keys of another scenario's objectives in place of its own.
     pub(super) fn adopt_objectives(&mut self, other: &Self) {
         self.extension.objectives.clone_from(&other.extension.objectives);
+    }
+
+    /// `is_kept` takes the name of a service or a user group.
+    pub(in crate::scenario) fn omit_sites(&mut self, sites: super::Map<Vec<String>>, is_kept: &dyn Fn(&str) -> bool) {
+        self.extension.services.retain(|name, _| is_kept(name));
+        self.extension.users.retain(|name, _| is_kept(name));
+        self.extension.omitted_sites = sites;
     }
 
     /// `is_kept` takes the name of an objective, and its `of`.

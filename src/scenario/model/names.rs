@@ -12,6 +12,31 @@ pub(crate) fn without_place(service: &str) -> &str {
     service.split_once('@').map_or(service, |(name, _)| name)
 }
 
+/// The parts of a reference such as `till@branch-1/2` or `branch-1 to hq`, each with the separator after it.
+pub(crate) fn name_parts(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    let mut rest = Some(text);
+    std::iter::from_fn(move || {
+        let text = rest.take()?;
+        let separators = ["@", "/", " to "].into_iter().filter_map(|own| Some((text.find(own)?, own)));
+        let Some((at, separator)) = separators.min() else { return Some((text, "")) };
+        rest = Some(&text[at + separator.len()..]);
+        Some((&text[..at], separator))
+    })
+}
+
+/// One site of a place with a `count`, numbered from 1.
+pub(crate) fn numbered_site(place: &str, number: u32) -> String {
+    format!("{place}-{number}")
+}
+
+/// The place and the number of such a site. `counts` are by place.
+pub(crate) fn site_number<'s>(site: &'s str, counts: &Map<u32>) -> Option<(&'s str, u32)> {
+    let (place, digits) = site.rsplit_once('-')?;
+    let count = *counts.get(place)?;
+    let number: u32 = digits.parse().ok()?;
+    ((1..=count).contains(&number) && number.to_string() == digits).then_some((place, number))
+}
+
 /// The name in results of one of the `outages` of some services: `web outage: deployment`.
 pub(crate) fn outage_name(services: &str, outage: &str) -> String {
     format!("{services} outage: {outage}")

@@ -75,9 +75,15 @@ impl Warnings {
     }
 }
 
-/// Whether a path leaves out the place of a service with `in_each`. It then repeats the position of one that has it.
+/// Whether a path leaves out the place of an entry such as `web@lisbon`. It then repeats the position of one that has it.
 fn is_alias(path: &str, scenario: &Scenario) -> bool {
-    let Some(rest) = path.strip_prefix("services.") else { return false };
+    let Some((section, rest)) = path.split_once('.') else { return false };
+    let exists = |name: &str| match section {
+        "services" => scenario.services.contains_key(name),
+        "users" => scenario.users.contains_key(name),
+        "links" => scenario.links.contains_key(name),
+        _ => true,
+    };
     let mut ends = rest.match_indices('.').map(|(end, _)| end).chain([rest.len()]);
-    !ends.any(|end| scenario.services.contains_key(&rest[..end]))
+    !ends.any(|end| exists(&rest[..end]))
 }

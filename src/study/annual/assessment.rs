@@ -5,7 +5,7 @@ use super::loss_assessment;
 use super::sampler::{Block, Sampler};
 use super::strategy::Strategy;
 use crate::ordering::SharedSort;
-use crate::record::annual::{Estimate, Estimates, label};
+use crate::record::annual::{Estimate, Estimates, MeasureId, label};
 use crate::results::amount::YEAR;
 use crate::results::spread::student;
 use crate::results::{Caveat, CaveatKind, SamplingSummary};
@@ -89,13 +89,13 @@ fn bound_untried(estimates: &mut Estimates, sampler: Sampler, strategy: &Strateg
         if estimate.measure.planned == Some(true) {
             continue;
         }
-        let total = total_of(estimate, sampler);
+        let total = MeasureId(total_of(estimate, sampler));
         let unexplored = if estimate.downtime > 0.0 {
-            strategy.survey.unexplored[total].min(unseen)
+            sampler.measures.mean_of_sites(total, |own| strategy.survey.unexplored[own.0]).min(unseen)
         } else {
             (unseen * estimates.simulated / estimate.unavailability.weight()).min(1.0)
         };
-        estimate.untried = unsampled[total] + unexplored;
+        estimate.untried = sampler.measures.mean_of_sites(total, |own| unsampled[own.0]) + unexplored;
     }
 }
 

@@ -3,7 +3,7 @@
 use super::doubt::Doubt;
 use super::sampler::Sampler;
 use super::strategy::Strategy;
-use crate::record::annual::{Estimates, LossEstimate, LossKind, LossMeasure};
+use crate::record::annual::{Estimates, LossEstimate, LossKind, LossMeasure, MeasureId};
 use crate::results::CaveatKind;
 use crate::results::amount::YEAR;
 
@@ -20,18 +20,22 @@ pub(super) fn bound_untried(estimates: &mut Estimates, sampler: Sampler, strateg
     for position in positions {
         let measure = &losses.all[position];
         let estimate = &estimates.losses[position];
+        let id = sampler.measures.of_loss(position);
+        let unexplored = |MeasureId(own)| {
+            survey.unexplored.get(own - sampler.measures.len()).map_or(f64::INFINITY, |rate| rate * YEAR)
+        };
         let unseen = if measure.kind == LossKind::WrittenYears {
             // A number of events bounds no amount. The price of a total loss stands for what was not seen.
             0.0
         } else if estimate.count() > 0.0 {
-            survey.unexplored.get(position).map_or(f64::INFINITY, |rate| rate * YEAR).min(estimate.unseen_bound())
+            sampler.measures.mean_of_sites(id, unexplored).min(estimate.unseen_bound())
         } else {
             let precursor = measure.kind.precursor().map(|kind| losses.position(&losses.sets[measure.set], kind));
             let of_precursor = precursor.and_then(|own| estimates.losses[own].bound_on_outcome());
             of_precursor.unwrap_or(f64::INFINITY).min(estimate.unseen_bound())
         };
-        let id = sampler.measures.of_loss(position);
-        let unsampled = survey.unsampled(id, &strategy.plan, estimates.simulated, sampler.classes);
+        let unsampled = |own| survey.unsampled(own, &strategy.plan, estimates.simulated, sampler.classes);
+        let unsampled = sampler.measures.mean_of_sites(id, unsampled);
         estimates.losses[position].untried = unseen + unsampled * YEAR;
     }
 }
@@ -42,7 +46,8 @@ pub(super) fn demanded<'a>(
     sampler: Sampler<'a>,
 ) -> impl Iterator<Item = (usize, &'a LossMeasure, &'a LossEstimate)> {
     let all = sampler.measures.losses.all.iter().zip(&estimates.losses).enumerate();
-    all.filter(|(_, (own, _))| own.is_demanded && own.is_possible)
+    let is_distinct = move |own: &LossMeasure| !sampler.measures.losses.sets[own.set].standing.is_follower();
+    all.filter(move |(_, (own, _))| own.is_demanded && own.is_possible && is_distinct(own))
         .map(|(position, (own, estimate))| (position, own, estimate))
 }
 

@@ -14,7 +14,7 @@ use super::shape::Shape;
 use super::survey::Survey;
 use super::weights::cooldown;
 use crate::ordering::CollectTree;
-use crate::record::annual::{Estimates, Window};
+use crate::record::annual::{Counted, Estimates, Window};
 use crate::sim::engine::{Chance, Draw};
 use crate::sim::system::Component;
 use crate::study::context::Context;
@@ -165,8 +165,10 @@ pub(super) fn choose(sampler: Sampler, survey: &Survey, trial_work: f64) -> Choi
     let classes = sampler.classes;
     let site_pairs = site_pairs(sampler);
     classes.ids().for_each(|class| pilot.admit(&FailureSet::from_iter([class]), NEGLIGIBLE));
+    let all_down = shares_of_all_down(survey, sampler);
     for (set, guesses) in &survey.harmful {
         let share = guesses.iter().map(|(measure, guess)| guess / survey.totals[measure.0]).fold(0.0, f64::max);
+        let share = all_down.get(set).map_or(share, |own| own.max(share));
         let share = (share * classes.probability_bound(set) / classes.probability(set)).min(1.0);
         if share > NEGLIGIBLE / 10.0 {
             pilot.admit_with_subsets(set, share);
@@ -504,6 +506,25 @@ impl Pilot<'_> {
         self.per_trial(&self.plain_squares, &totals).iter().all(|variance| variance * work < cost)
             && self.downtime.iter().all(|downtime| unseen <= 0.02 * downtime / self.simulated)
     }
+}
+
+/// The guessed share that each set has in the time for which repeated users are down in all their sites.
+fn shares_of_all_down<'s>(survey: &'s Survey, sampler: Sampler) -> BTreeMap<&'s FailureSet, f64> {
+    let mut shares = BTreeMap::new();
+    for users in &sampler.context.system.repeats.users {
+        let measures = || users.groups.iter().map(|&group| sampler.measures.total(group, Counted::ANY_SERVICE));
+        let mut guessed = Vec::new();
+        for (set, guesses) in &survey.harmful {
+            let least = measures().try_fold(1.0, |least: f64, measure| Some(least.min(*guesses.get(&measure)?)));
+            guessed.extend(least.map(|least| (set, least)));
+        }
+        let total: f64 = guessed.iter().map(|(_, guess)| guess).sum();
+        for (set, guess) in guessed {
+            let share = shares.entry(set).or_insert(0.0);
+            *share = (guess / total).max(*share);
+        }
+    }
+    shares
 }
 
 /// Whether a shortened trial shows what a branch contributes. It cuts off harm that takes a tenth of it to begin.

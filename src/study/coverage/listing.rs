@@ -5,6 +5,7 @@ use crate::ordering::CollectTree;
 use crate::record::{Key, Of, TrialRecord, figures};
 use crate::results::{ALWAYS, Metric};
 use crate::sim::Trial;
+use crate::spelling::folded;
 use crate::study::case::Case;
 use crate::study::context::Context;
 use crate::study::failures::FailureStudy;
@@ -28,11 +29,19 @@ pub(in crate::study) struct Unlisted {
 type Figures = Vec<(Key, f64)>;
 
 impl Listing {
-    pub fn new(study: &FailureStudy) -> Self {
-        Self::of(study, |_| true)
+    /// The first of equal sites fails for all, unless the name of a failure is `typed` with another of them.
+    pub fn new(study: &FailureStudy, typed: Option<&str>) -> Self {
+        let system = study.context.system;
+        let repeats = &system.repeats;
+        let is_typed = |component| {
+            let name = system.name_of(component);
+            typed.zip(repeats.sites.site_of(&name)).is_some_and(|(typed, site)| mentions(typed, site))
+        };
+        let is_wanted = |own| !repeats.standing(own, system).is_follower() || is_typed(own);
+        Self::of(study, |case| case.single_component(system).is_none_or(is_wanted))
     }
 
-    /// Only the failures that an objective covers.
+    /// Only the failures that an objective covers, in every site.
     pub fn covered(study: &FailureStudy) -> Self {
         Self::of(study, |case| is_covered(case, study))
     }
@@ -77,6 +86,11 @@ impl Listing {
             self.listed.push(event);
         }
     }
+}
+
+/// Whether a typed name has that of a site, and not just the start of one with a longer number.
+fn mentions(typed: &str, site: &str) -> bool {
+    folded(typed).split(&*folded(site)).skip(1).any(|rest| !rest.starts_with(char::is_numeric))
 }
 
 /// By index: the figures with mean times of each failure that shares its key with another.

@@ -181,6 +181,11 @@ impl First {
         &self.case.loss.sequence[0]
     }
 
+    /// For how many equal sites its pairs stand; 0 if those of another site stand for them.
+    pub fn sites(&self, system: &System) -> u32 {
+        self.candidate.map_or(1, |own| system.repeats.standing(own.failure.component, system).weight())
+    }
+
     /// The share of the time in which one of its windows is open.
     pub fn share_of_time(&self) -> f64 {
         self.rate * self.windows.all.iter().map(|window| window.length).sum::<f64>()

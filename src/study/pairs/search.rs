@@ -206,6 +206,9 @@ impl<'a> Pruner<'a> {
 
     /// Returns how many of the removed second failures are independent of the first.
     fn prune(&self, first: &mut First) -> u64 {
+        if first.sites(self.context.system) == 0 {
+            first.windows.all.clear();
+        }
         let mut judged = BTreeSet::new();
         let mut decisions = BTreeMap::new();
         for window in &first.windows.all {

@@ -151,7 +151,7 @@ impl PairRunner<'_> {
             Some(first) if window.phase == Phase::Simultaneous => self.candidates.common_rate(first, second),
             _ => 0.0,
         };
-        YEAR * (independent + common_cause)
+        f64::from(self.first.sites(self.study.context.system)) * YEAR * (independent + common_cause)
     }
 
     /// Where a trial is worse than the sum of its parts.

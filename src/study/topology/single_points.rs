@@ -68,12 +68,15 @@ pub(super) fn find(context: &Context, cases: &[Case]) -> Vec<SinglePoint> {
 }
 
 /// Each place, link and class of instances, at each time at which a case fails it or its service.
-fn removals<'a>(cases: &'a [Case], system: &System) -> Vec<Removal<'a>> {
+fn removals<'a>(cases: &'a [Case], system: &'a System) -> Vec<Removal<'a>> {
     let depends_on_time = !system.graph.profiled.is_empty() && !system.graph.load_dependent.is_empty();
     let mut planned: Vec<(f64, Subject)> = Vec::new();
     for case in cases.iter().filter(|case| case.loss.names_component()) {
         let at = if depends_on_time { case.at } else { 0.0 };
-        planned.push((at, (SinglePoint::kind_of(&case.loss), &case.loss.of)));
+        let kind = SinglePoint::kind_of(&case.loss);
+        planned.push((at, (kind, &case.loss.of)));
+        let followers = case.single_component(system).map(|component| followers(component, system));
+        planned.extend(followers.into_iter().flatten().map(|name| (at, (kind, name))));
     }
     planned.shared_sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
     planned.dedup();
@@ -90,6 +93,22 @@ fn removals<'a>(cases: &'a [Case], system: &System) -> Vec<Removal<'a>> {
         }
     }
     removals
+}
+
+/// The services, places or links in equal sites that a component stands for. A diagram marks each of them.
+fn followers(component: Component, system: &System) -> Vec<&str> {
+    let repeats = &system.repeats;
+    match component {
+        Component::Instance(instance) => {
+            let services = repeats.services.followers(system.service_of(instance));
+            services.map(|own| &*system.services[own as usize].name).collect()
+        }
+        Component::Place(place) => {
+            repeats.places.followers(place).map(|own| &*system.places[own as usize].name).collect()
+        }
+        Component::Link(link) => repeats.links.followers(link).map(|own| &*system.links[own as usize].name).collect(),
+        Component::Work(_) | Component::Release(_) => Vec::new(),
+    }
 }
 
 /// The components of a subject, in classes whose failures are equivalent.

@@ -51,7 +51,9 @@ fn downtime(report: &Report) -> Option<String> {
         let share = if row.value > 0.5 * figure.value { "mostly" } else { "above all" };
         Some(format!(", {share} due to {}", terms::cause(report, row.because.as_ref()?)))
     });
+    let groups = figure.id.of.as_ref().map_or(1, |of| report.repeated().user_groups(of));
     let subject = terms::subject_of(&figure.id);
+    let subject = if groups > 1 { format!("{subject} and each of {} equal groups", groups - 1) } else { subject };
     Some(format!("the most downtime is {} a year ({subject}){}", terms::amount(figure), cause.unwrap_or_default()))
 }
 

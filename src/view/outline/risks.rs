@@ -2,6 +2,7 @@
 
 use crate::ordering::SharedSort;
 use crate::results::amount::{YEAR, time};
+use crate::results::repeated::with_others;
 use crate::results::{FULL_SERVICE, Report, Row};
 use crate::scenario::without_place;
 use crate::view::alike::{MANY_PLACES, together};
@@ -35,7 +36,11 @@ pub(super) fn table(report: &Report, most: usize) -> Option<Table> {
     for (row, places) in lines.iter().take(most) {
         let cause = terms::cause(report, row.because.as_deref().unwrap_or_default());
         let cause = if *places > 1 { format!("{cause} (the worst of {places} places)") } else { cause };
-        table.row(vec![cause.into(), time(row.value * YEAR).into(), terms::subject(row).into()]);
+        table.row(vec![
+            cause.into(),
+            time(row.value * YEAR).into(),
+            with_others(&terms::subject(row), report.repeated().user_groups(&row.of)).into(),
+        ]);
     }
     (!lines.is_empty()).then_some(table)
 }

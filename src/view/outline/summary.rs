@@ -12,7 +12,7 @@ use crate::view::table::Ink;
 use crate::view::timeline::impact_sentence;
 use crate::view::title::{inventory, reliability_warnings};
 use crate::view::topology::single_point_names;
-use crate::view::{assumed, capacity, data_risk, impact, objectives, sampling, terms};
+use crate::view::{assumed, capacity, data_risk, impact, objectives, sampling, terms, year};
 
 // These limits keep the summary on one printed page. Later sections are complete.
 const RISKS: usize = 6;
@@ -82,7 +82,8 @@ fn top_risks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block> {
     let causes = risks::table(report, RISKS);
     let incident = worst_incident(summaries).filter(|_| causes.is_some());
     let table = causes.unwrap_or_else(|| impact::table(summaries, IMPACT_ROWS, "see “Failures”"));
-    let mut items = Vec::from_iter(single_points(report));
+    let mut items: Vec<String> = report.repeated().totals.iter().map(year::total_sentence).collect();
+    items.extend(single_points(report));
     items.extend(data_risk::sentence(report));
     items.extend(total_data_loss(report));
     items.extend(incident);
@@ -112,7 +113,7 @@ fn total_data_loss(report: &Report) -> Option<String> {
         let lost = disaster.services.iter().filter(|loss| loss.mean.is_infinite());
         let services: Vec<&str> = lost.map(|loss| &*loss.service).collect();
         if !services.is_empty() {
-            sites.push(format!("{} ({})", disaster.site, some_of(services, NAMES)));
+            sites.push(format!("{} ({})", report.repeated().site_label(&disaster.site), some_of(services, NAMES)));
         }
     }
     (!sites.is_empty()).then(|| format!("Total data loss if a site is destroyed: {}", some_of(sites, NAMES)))

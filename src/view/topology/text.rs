@@ -7,8 +7,9 @@ use crate::phrase::{one_line, plural, some_of};
 use crate::results::Report;
 use crate::results::amount::{count, percent, time};
 use crate::results::overload::FULL;
+use crate::results::repeated::with_others;
 use crate::results::topology::{
-    Caller, Dependency, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Usage,
+    Caller, Dependency, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Traffic, Usage,
 };
 use crate::view::load;
 use crate::view::table::{Cell, Ink, Table, WIDTH};
@@ -57,33 +58,50 @@ fn item(name: &str) -> Cell {
     format!("  {name}").into()
 }
 
+/// One of the items that equal sites have in common, with their number.
+fn fold<T>(
+    scene: &Scene,
+    items: impl IntoIterator<Item = T>,
+    name_of: impl Fn(&T) -> &str,
+    are_alike: impl Fn(&T, &T) -> bool,
+) -> std::vec::IntoIter<(T, u32)> {
+    scene.report.repeated().counterparts().fold(items, name_of, are_alike).into_iter()
+}
+
+fn items(name: &str, count: u32) -> Cell {
+    item(&with_others(name, count))
+}
+
 fn note(text: &str) -> Vec<Cell> {
     vec![Cell::new(format!("  {text}"), Ink::Faint)]
 }
 
 fn sites(scene: &Scene) -> Option<Table> {
     let sites = scene.topology.sites.iter().filter(|site| !site.external);
-    table(&["SITES", "zones"], sites.map(|site| vec![item(&site.name), site.zones.join(", ").into()]))
+    let sites = fold(scene, sites, |site| &site.name, |_, _| true);
+    table(&["SITES", "zones"], sites.map(|(site, count)| vec![items(&site.name, count), site.zones.join(", ").into()]))
 }
 
 fn links(scene: &Scene) -> Option<Table> {
     let links = &scene.topology.links;
-    let rows = links.iter().map(|link| {
+    let rows = fold(scene, links, |link| &link.name, |_, _| true).map(|(link, count)| {
         let latency = if link.latency > 0.0 { time(link.latency) } else { String::new() };
         let implied = Cell::new(if link.implied { "implied" } else { "" }, Ink::Doubtful);
-        vec![item(&link.name), link.between.join(", ").into(), latency.into(), implied]
+        vec![items(&link.name, count), link.between.join(", ").into(), latency.into(), implied]
     });
     let rule = "A site that no link names gets an implied link to every other site.";
     table(&["LINKS", "between", "latency", ""], rows.chain(links.iter().any(|link| link.implied).then(|| note(rule))))
 }
 
 fn users(scene: &Scene) -> Option<Table> {
-    let rows = scene.topology.users.iter().map(|users| {
+    let all = &scene.topology.users;
+    let groups = fold(scene, all, |users| &users.name, |one, other| impact(one, scene) == impact(other, scene));
+    let rows = groups.map(|(users, groups)| {
         let served = (Ink::Good, scene.when.map_or("", |_| "served").into());
         let (ink, status) = impact(users, scene).unwrap_or(served);
         let size = format!("{} {}", count(users.count), users.unit);
         vec![
-            item(&users.name),
+            items(&users.name, groups),
             size.into(),
             users.place.as_deref().unwrap_or("anywhere").into(),
             Cell::new(status, ink),
@@ -111,20 +129,28 @@ fn down(scene: &Scene) -> Option<Table> {
 
 fn placement(scene: &Scene) -> Option<Table> {
     let mut rows = Vec::new();
-    for service in &scene.topology.services {
-        let groups = &scene.service(&service.name).instances;
-        if scene.when.is_none() || *groups != scene.normally(&service.name).instances {
-            rows.extend(groups.iter().map(|group| instances(group, service)));
+    let is_normal =
+        |service: &Service| scene.service(&service.name).instances == scene.normally(&service.name).instances;
+    let services = scene.topology.services.iter().filter(|service| scene.when.is_none() || !is_normal(service));
+    for (service, count) in fold(scene, services, |service| &service.name, |_, _| scene.when.is_none()) {
+        for group in &scene.service(&service.name).instances {
+            rows.push(instances(group, service, count));
         }
         for (name, place) in service.backups.iter().filter(|_| scene.when.is_none()) {
-            rows.push(vec![item(&service.name), "".into(), place.into(), "".into(), format!("backup: {name}").into()]);
+            rows.push(vec![
+                items(&service.name, count),
+                "".into(),
+                place.into(),
+                "".into(),
+                format!("backup: {name}").into(),
+            ]);
         }
     }
     let heading = if scene.when.is_some() { "CHANGED SERVICES" } else { "PLACEMENT" };
     table(&[heading, "count", "place", "host", "role", "load per instance"], rows)
 }
 
-fn instances(group: &InstanceGroup, service: &Service) -> Vec<Cell> {
+fn instances(group: &InstanceGroup, service: &Service, sites: u32) -> Vec<Cell> {
     let role = match &group.role {
         Some(Role::Partitions { primary, replica }) => {
             let lists = [("primary", primary), ("replica", replica)].into_iter().filter(|(_, list)| list.count > 0);
@@ -138,7 +164,7 @@ fn instances(group: &InstanceGroup, service: &Service) -> Vec<Cell> {
     let count = count(group.count.into());
     let host = group.host.as_deref().unwrap_or_default();
     vec![
-        item(&group.name),
+        items(&group.name, sites),
         count.into(),
         (&group.place).into(),
         host.into(),
@@ -168,11 +194,18 @@ fn dependencies(scene: &Scene) -> Option<Table> {
         scene.topology.services.iter().map(|own| Caller::Service(own.name.clone())).zip(0..).collect_tree();
     let mut all: Vec<_> = scene.topology.dependencies.iter().collect();
     all.shared_sort_by_key(|dependency| ranks.get(&dependency.from));
-    let rows = all.chunk_by(|a, b| a.from == b.from).flat_map(|own| own.iter().enumerate()).map(|(index, own)| {
-        let from = if index == 0 { item(own.from.name()) } else { Cell::default() };
-        vec![from, relation(&own.kind).into(), targets(own, scene).into(), own.places.join(", ").into()]
-    });
-    table(&["DEPENDENCIES", "type", "on (in order of preference)", "for instances in"], rows.chain([note(TIE_BREAK)]))
+    let by_caller = all.chunk_by(|a, b| a.from == b.from);
+    let mut rows = Vec::new();
+    for (dependencies, count) in
+        fold(scene, by_caller, |own| own[0].from.name(), |one, other| one[0].kind == other[0].kind)
+    {
+        for (index, own) in dependencies.iter().enumerate() {
+            let from = if index == 0 { items(own.from.name(), count) } else { Cell::default() };
+            rows.push(vec![from, relation(&own.kind).into(), targets(own, scene).into(), own.places.join(", ").into()]);
+        }
+    }
+    rows.push(note(TIE_BREAK));
+    table(&["DEPENDENCIES", "type", "on (in order of preference)", "for instances in"], rows)
 }
 
 /// With the share of each, if users or a group split their traffic.
@@ -209,11 +242,12 @@ fn relation(kind: &DependencyKind) -> String {
 fn cross_site(scene: &Scene) -> Option<Table> {
     let rows = scene.topology.services.iter().flat_map(|service| {
         let inbound = &scene.service(&service.name).inbound;
-        inbound.iter().filter_map(move |traffic| {
+        let are_alike = |one: &&Traffic, other: &&Traffic| one.load == other.load && one.to_site == other.to_site;
+        fold(scene, inbound, |traffic| traffic.from.name(), are_alike).filter_map(move |(traffic, callers)| {
             let (from, to) = traffic.crossing()?;
             let total: f64 = inbound.iter().filter(|other| other.from == traffic.from).map(|other| other.load).sum();
             Some(vec![
-                item(&format!("{} → {}", traffic.from.name(), service.name)),
+                item(&format!("{} → {}", with_others(traffic.from.name(), callers), service.name)),
                 format!("{from} → {to}").into(),
                 format!("{} {}", count(traffic.load), service.unit).into(),
                 percent(traffic.load / total.max(f64::MIN_POSITIVE)).into(),
@@ -238,7 +272,10 @@ fn unreached(scene: &Scene) -> Option<Table> {
 fn single_points(scene: &Scene) -> Option<Table> {
     let list = |names: &BTreeSet<String>| Vec::from_iter(names.iter().cloned()).join(", ");
     let points = &scene.topology.single_points;
-    let rows = points.iter().zip(single_point_names(points)).map(|(point, name)| {
+    let named = points.iter().zip(single_point_names(points));
+    let folded = fold(scene, named, |(point, _)| &point.of, |(one, _), (other, _)| one.kind == other.kind);
+    let rows = folded.map(|((point, name), count)| {
+        let name = with_others(&name, count);
         let users =
             if point.users.len() > GROUPS_NAMED { plural(point.users.len(), "user group") } else { list(&point.users) };
         let effect =

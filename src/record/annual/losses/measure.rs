@@ -6,6 +6,7 @@ use crate::results::amount::YEAR;
 use crate::results::{Inventory, LostData};
 use crate::scenario::model::{DataLossCost, LossLimit, Lost, Objective, Scenario};
 use crate::sim::Exposure;
+use crate::sim::system::repeats::Standing;
 use crate::sim::system::{Component, Service, System};
 use std::collections::BTreeSet;
 
@@ -79,6 +80,8 @@ pub(crate) struct LossMeasure {
 /// The data of one service, which a replicated service shares with its members.
 pub(crate) struct DataSet {
     pub service: Service,
+    /// The first of equal data sets has the mean of all, and the others are not reported.
+    pub standing: Standing,
     /// The service, and its members at any depth.
     pub services: Vec<Service>,
     /// What holds or connects its copies, and what corrupts it. Their failures are the causes of its losses.
@@ -207,6 +210,7 @@ impl DataSet {
         };
         let mut set = Self {
             service,
+            standing: system.repeats.services.of(service),
             is_exposed: components.iter().any(is_harmful),
             is_replicated: services.iter().any(|&own| system.replicates(own)),
             services,

@@ -13,7 +13,7 @@ pub(crate) fn add_risks(estimates: &[LossEstimate], measures: &LossMeasures, sys
     assert_eq!(estimates.len(), measures.all.len(), "each measure has its estimate");
     let inventory = report.inventory.as_mut().expect("the report of a study starts with its inventory");
     let mut risks = Vec::new();
-    for set in &measures.sets {
+    for set in measures.sets.iter().filter(|set| !set.standing.is_follower()) {
         add_cost(set, estimates, measures, inventory);
         for kind in [LossKind::AllData, set.beyond_rpo()] {
             let position = measures.position(set, kind);
@@ -48,6 +48,7 @@ fn risk(set: &DataSet, lost: LostData, is_demanded: bool, estimate: &LossEstimat
 
 fn add_cost(set: &DataSet, estimates: &[LossEstimate], measures: &LossMeasures, inventory: &mut Inventory) {
     for (kind, price) in set.prices() {
+        let price = price * f64::from(set.standing.weight());
         let estimate = &estimates[measures.position(set, kind)];
         let (low, high) = estimate.interval();
         let batches: Vec<f64> = estimate.batch_means().iter().map(|mean| price * mean).collect();

@@ -13,6 +13,7 @@ mod users;
 
 use super::*;
 use crate::ordering::CollectTree;
+use crate::scenario::RepeatedSites;
 use crate::scenario::hosts::Hosting;
 use crate::scenario::model::Scenario;
 
@@ -37,7 +38,8 @@ impl System {
         builder.system.recovery_windows = scenario.extension().recovery_windows().collect();
         builder.ranks();
         builder.places();
-        builder.links();
+        let repeated = RepeatedSites::of(scenario);
+        builder.links(&repeated);
         scenario.services.iter().for_each(|(name, service)| builder.service(name, service));
         scenario.services.values().zip(0..).for_each(|(service, id)| builder.relations(id, service));
         scenario.services.iter().zip(0..).for_each(|((name, service), id)| builder.hosts(id, name, service));
@@ -62,6 +64,7 @@ impl System {
             &mut builder.system,
         );
         let system = &mut builder.system;
+        system.repeats = Arc::new(repeats::Repeats::new(repeated, system));
         for spec in &mut system.services {
             spec.each_counts = spec.spots.len() > 1 || !spec.groups.is_empty() || spec.data.is_some();
         }

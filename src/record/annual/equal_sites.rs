@@ -1,0 +1,111 @@
+//! One estimate for equal sites, and the totals of repeated users.
+//!
+//! The mean over equal sites in one trial is one observation. Trials are independent, so its interval holds however much
+//! the sites have in common.
+
+use super::estimate::{Estimate, Estimates};
+use super::measure::{Counted, MeasureId, Measures};
+use super::tally::Tally;
+use super::together::RANKS;
+use crate::results::repeated::{AllDown, SiteTotal};
+use crate::scenario::SAMPLE_SIZE;
+use crate::sim::system::System;
+use crate::sim::system::repeats::RepeatedUsers;
+
+/// The time in which all sites are down is only an upper bound if omitted sites could take this share of it away.
+const LOOSE: f64 = 0.1;
+
+impl Measures<'_> {
+    /// The same measure in the sites for which its own stands.
+    pub fn followers(&self, MeasureId(position): MeasureId) -> Vec<MeasureId> {
+        let repeats = &self.repeats;
+        if let Some(loss) = position.checked_sub(self.len()) {
+            let losses = self.losses;
+            let measure = &losses.all[loss];
+            let services: Vec<u32> = repeats.services.followers(losses.sets[measure.set].service).collect();
+            let sets = losses.sets.iter().filter(|set| services.contains(&set.service));
+            return sets.map(|set| self.of_loss(losses.position(set, measure.kind))).collect();
+        }
+        let Some(first) = repeats.groups.firsts().find(|&first| self.positions(first).contains(&position)) else {
+            return Vec::new();
+        };
+        let offset = position - self.positions(first).start;
+        repeats.groups.followers(first).map(|own| MeasureId(self.positions(own).start + offset)).collect()
+    }
+
+    /// The mean of a figure over a measure and its followers.
+    pub fn mean_of_sites(&self, measure: MeasureId, figure: impl Fn(MeasureId) -> f64) -> f64 {
+        let followers = self.followers(measure);
+        let sum = followers.iter().fold(figure(measure), |sum, &own| sum + figure(own));
+        sum / (1 + followers.len()) as f64
+    }
+}
+
+/// Gives each measure of the first of some equal sites the mean of all their tallies.
+pub(crate) fn average_equal_sites(tallies: &mut [Tally], measures: &Measures, system: &System) {
+    if system.repeats.sites.equal.is_empty() {
+        return;
+    }
+    for position in 0..measures.len() + measures.losses.all.len() {
+        average(tallies, position, &measures.followers(MeasureId(position)), system);
+    }
+}
+
+fn average(tallies: &mut [Tally], first: usize, followers: &[MeasureId], system: &System) {
+    if followers.is_empty() {
+        return;
+    }
+    let repeats = &system.repeats;
+    let factor = ((1 + followers.len()) as f64).recip();
+    let mut mean = Tally::default();
+    for tally in followers.iter().map(|own| own.0).chain([first]).map(|position| &tallies[position]) {
+        mean.add_scaled(tally, factor);
+        for (set, downtime) in tally.causes.iter() {
+            let mut set = set.clone();
+            set.iter_mut().for_each(|component| *component = repeats.first_component(*component, system));
+            set.sort_unstable();
+            mean.causes.add(&set, factor * downtime);
+        }
+        for (service, downtime) in tally.causes.data_losses() {
+            mean.causes.add_data_loss(repeats.first_service(service), factor * downtime);
+        }
+    }
+    tallies[first] = mean;
+}
+
+pub(super) fn totals(estimates: &Estimates, system: &System) -> Vec<SiteTotal> {
+    let all = system.repeats.users.iter().zip(estimates.together.chunks(RANKS));
+    all.map(|(users, together)| total(users, together, estimates, system)).collect()
+}
+
+fn total(users: &RepeatedUsers, together: &[Estimate], estimates: &Estimates, system: &System) -> SiteTotal {
+    let mut sites = 0;
+    let mut unavailability = 0.0;
+    let mut interval = (0.0, 0.0);
+    let mut untried = f64::INFINITY;
+    for &group in &users.groups {
+        let estimate = &estimates.of(group)[Counted::ANY_SERVICE];
+        let weight = estimate.standing.weight();
+        let (low, high) = estimate.interval();
+        sites += weight;
+        unavailability += f64::from(weight) * estimate.value();
+        // The sum of intervals holds for any correlation.
+        interval = (interval.0 + f64::from(weight) * low, interval.1 + f64::from(weight) * high);
+        untried = untried.min(estimate.untried);
+    }
+
+    let [all, all_but_one] = together else { unreachable!("each rank has an estimate") };
+    let unseen = if all.downtime > 0.0 { untried } else { estimates.unseen_bound(system) };
+    let (low, high) = all.interval();
+    // Given the shared components, a site is down with some probability q. An omitted one is up while the k simulated
+    // ones are down for E[qᵏ(1 − q)] of the time, which is at most 1/k of the time in which exactly one of those is up.
+    let omitted = f64::from(sites) - users.groups.len() as f64;
+    let slack = omitted / SAMPLE_SIZE as f64 * (all_but_one.value() - all.value()).max(0.0);
+    let all_down = AllDown {
+        unavailability: all.value(),
+        interval: ((low - slack).max(0.0), (high + unseen).min(1.0)),
+        per_year: all.frequency.mean,
+        is_bound: all.downtime == 0.0 || slack > LOOSE * all.value(),
+    };
+    SiteTotal { of: users.name.clone(), place: users.place.clone(), sites, unavailability, interval, all_down }
+}

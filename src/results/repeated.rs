@@ -1,0 +1,174 @@
+//! What a report says about places with a `count`: which figures stand for several equal sites, and the totals.
+
+use super::{Metric, Report, Row, Scope, Timeline};
+use crate::scenario::model::name_parts;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Repeated {
+    /// Lists of equal sites. Only the first of each has its own failures, annual rows and risks.
+    pub equal_sites: Vec<Vec<String>>,
+    /// By name: how many equal ones a single failure, a user group or a service stands for, itself included.
+    pub failures: BTreeMap<String, u32>,
+    pub users: BTreeMap<String, u32>,
+    pub services: BTreeMap<String, u32>,
+    /// Empty without an annual estimate.
+    pub totals: Vec<SiteTotal>,
+}
+
+/// The annual downtime of the user groups that one entry has in the sites of one place.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SiteTotal {
+    pub of: String,
+    pub place: String,
+    pub sites: u32,
+    /// The sum over the sites: the mean number of them that are down.
+    pub unavailability: f64,
+    pub interval: (f64, f64),
+    pub all_down: AllDown,
+}
+
+/// The users of all sites are down at once.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct AllDown {
+    pub unavailability: f64,
+    pub interval: (f64, f64),
+    pub per_year: f64,
+    /// Whether only the upper end of the interval is known.
+    pub is_bound: bool,
+}
+
+impl SiteTotal {
+    /// For CSV, each with the name of its metric.
+    pub fn rows(&self) -> Vec<(&'static str, Row)> {
+        let row = |value, interval, unit| Row {
+            because: Some(self.place.clone()),
+            interval,
+            ..Row::new(Scope::Year.as_str(), &self.of, Metric::Unavailability, value, unit)
+        };
+        let AllDown { unavailability, interval, per_year, .. } = self.all_down;
+        vec![
+            ("sites_down", row(self.unavailability, Some(self.interval), "sites")),
+            ("all_sites_down", row(unavailability, Some(interval), "1")),
+            ("all_sites_outages_per_year", row(per_year, None, "1/year")),
+        ]
+    }
+}
+
+impl Repeated {
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// How many user groups an annual row stands for.
+    pub fn user_groups(&self, name: &str) -> u32 {
+        self.users.get(name).copied().unwrap_or(1)
+    }
+
+    pub fn failure_count(&self, name: &str) -> u32 {
+        self.failures.get(name).copied().unwrap_or(1)
+    }
+
+    /// `shop@branch-1 (+39)`.
+    pub fn users_label(&self, name: &str) -> String {
+        with_others(name, self.user_groups(name))
+    }
+
+    pub fn service_label(&self, name: &str) -> String {
+        with_others(name, self.services.get(name).copied().unwrap_or(1))
+    }
+
+    pub fn site_label(&self, name: &str) -> String {
+        let equal = self.equal_sites.iter().find(|sites| sites.first().is_some_and(|first| first == name));
+        with_others(name, equal.map_or(1, |sites| sites.len() as u32))
+    }
+
+    /// Whether another site stands for this one.
+    pub fn is_follower(&self, site: &str) -> bool {
+        self.equal_sites.iter().any(|sites| sites.iter().skip(1).any(|own| own == site))
+    }
+
+    pub fn counterparts(&self) -> Counterparts<'_> {
+        let mut firsts = BTreeMap::new();
+        for sites in &self.equal_sites {
+            firsts.extend(sites.iter().map(|site| (&**site, &*sites[0])));
+        }
+        Counterparts(firsts)
+    }
+}
+
+/// By site: the first of those that it is equal to.
+pub(crate) struct Counterparts<'r>(BTreeMap<&'r str, &'r str>);
+
+impl Counterparts<'_> {
+    /// `till@branch-1/2` for `till@branch-7/2`. A name that belongs to no equal site stays.
+    pub fn first<'n>(&self, name: &'n str) -> Cow<'n, str> {
+        if !self.is_follower(name) {
+            return name.into();
+        }
+        let parts = name_parts(name).flat_map(|(part, separator)| [*self.0.get(part).unwrap_or(&part), separator]);
+        parts.collect::<String>().into()
+    }
+
+    /// Whether another site stands for the one that a name belongs to.
+    pub fn is_follower(&self, name: &str) -> bool {
+        !self.0.is_empty() && name_parts(name).any(|(part, _)| self.0.get(part).is_some_and(|first| *first != part))
+    }
+
+    /// Merges the items that equal sites have in common, at the position of the first. Each comes with their number.
+    pub fn fold<T>(
+        &self,
+        items: impl IntoIterator<Item = T>,
+        name_of: impl Fn(&T) -> &str,
+        are_alike: impl Fn(&T, &T) -> bool,
+    ) -> Vec<(T, u32)> {
+        let mut folded: Vec<(T, u32)> = Vec::new();
+        // By the name in the first site: the position of each item that stays, and the names merged into it.
+        let mut known: BTreeMap<String, Vec<(usize, BTreeSet<String>)>> = BTreeMap::new();
+        for item in items {
+            if !self.0.is_empty() {
+                let name = name_of(&item);
+                let kept = known.entry(self.first(name).into()).or_default();
+                let alike =
+                    kept.iter_mut().find(|(at, names)| !names.contains(name) && are_alike(&folded[*at].0, &item));
+                if let Some((at, names)) = alike {
+                    names.insert(name.into());
+                    folded[*at].1 += 1;
+                    continue;
+                }
+                kept.push((folded.len(), BTreeSet::from([name.into()])));
+            }
+            folded.push((item, 1));
+        }
+        folded
+    }
+}
+
+/// The name of the first of so many.
+pub(crate) fn with_others(name: &str, count: u32) -> String {
+    if count > 1 { format!("{name} (+{})", count - 1) } else { name.into() }
+}
+
+impl Report {
+    pub(crate) fn repeated(&self) -> &Repeated {
+        &self.extension().repeated
+    }
+
+    /// The moments of a timeline, with one for what happens in several equal sites at once.
+    pub(crate) fn folded_moments(&self, timeline: &Timeline) -> Vec<(f64, String)> {
+        let events = self.events(timeline);
+        // Results of earlier releases have only the text.
+        if events.len() < timeline.moments.len() {
+            return timeline.moments.clone();
+        }
+        let folded = self.repeated().counterparts().fold(
+            events,
+            |entry| &entry.event.subject.name,
+            |one, other| one.at == other.at && one.event.kind == other.event.kind && one.repetition == other.repetition,
+        );
+        folded.into_iter().map(|(entry, count)| (entry.at, with_others(&entry.text, count))).collect()
+    }
+}

@@ -1,0 +1,150 @@
+//! The components and user groups of repeated places, and which of them stand for which.
+//!
+//! A trial simulates them all. Only studies use this, to share their work among equal sites.
+
+use super::{Component, Kind, Service, System};
+use crate::ordering::CollectTree;
+use crate::scenario::{EqualSites, RepeatedSites};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The part that something plays among its counterparts in equal sites.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) enum Standing {
+    /// It has no counterpart.
+    #[default]
+    Alone,
+    /// It stands for so many: itself, its followers, and those that a sample leaves out.
+    First { count: u32 },
+    /// The one with this index stands for it.
+    Follower { first: u32 },
+}
+
+impl Standing {
+    /// How many times its figures count in a total.
+    pub fn weight(self) -> u32 {
+        match self {
+            Self::Alone => 1,
+            Self::First { count } => count,
+            Self::Follower { .. } => 0,
+        }
+    }
+
+    pub fn is_follower(self) -> bool {
+        matches!(self, Self::Follower { .. })
+    }
+
+    /// The index that stands for the `own` one.
+    fn first(self, own: u32) -> u32 {
+        if let Self::Follower { first } = self { first } else { own }
+    }
+}
+
+/// The user groups that one entry of a file has in the sites of one place, whether they are equal or not.
+pub(crate) struct RepeatedUsers {
+    pub name: String,
+    pub place: String,
+    pub groups: Vec<Kind>,
+}
+
+/// By index. Those that stand alone are absent.
+#[derive(Default)]
+pub(crate) struct Standings(BTreeMap<u32, Standing>);
+
+impl Standings {
+    fn new<'n>(names: impl Iterator<Item = &'n String>, repeated: &RepeatedSites) -> Self {
+        let mut by_site: BTreeMap<&str, BTreeMap<String, u32>> = BTreeMap::new();
+        for (index, name) in (0..).zip(names) {
+            if let Some(site) = repeated.site_of(name) {
+                by_site.entry(site).or_default().insert(repeated.neutral(name, site), index);
+            }
+        }
+        let mut standings = BTreeMap::new();
+        for EqualSites { sites, omitted } in &repeated.equal {
+            for (name, &first) in by_site.get(&*sites[0]).into_iter().flatten() {
+                let followers: Vec<u32> =
+                    sites[1..].iter().filter_map(|site| by_site.get(&**site)?.get(name).copied()).collect();
+                standings.insert(first, Standing::First { count: (1 + followers.len() + omitted.len()) as u32 });
+                standings.extend(followers.into_iter().map(|index| (index, Standing::Follower { first })));
+            }
+        }
+        Self(standings)
+    }
+
+    pub fn of(&self, index: u32) -> Standing {
+        self.0.get(&index).copied().unwrap_or_default()
+    }
+
+    /// Those that stand for others.
+    pub fn firsts(&self) -> impl Iterator<Item = u32> {
+        self.0.iter().filter(|(_, own)| !own.is_follower()).map(|(&index, _)| index)
+    }
+
+    pub fn followers(&self, first: u32) -> impl Iterator<Item = u32> {
+        self.0.iter().filter(move |(_, own)| **own == Standing::Follower { first }).map(|(&index, _)| index)
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct Repeats {
+    pub sites: RepeatedSites,
+    pub places: Standings,
+    pub links: Standings,
+    pub services: Standings,
+    pub groups: Standings,
+    pub users: Vec<RepeatedUsers>,
+}
+
+impl Repeats {
+    pub(super) fn new(sites: RepeatedSites, system: &System) -> Self {
+        let mut users = Vec::new();
+        for (place, own_sites) in &sites.places {
+            let mut by_name: BTreeMap<&str, Vec<Kind>> = BTreeMap::new();
+            let own_sites: BTreeSet<&str> = own_sites.iter().map(String::as_str).collect_tree();
+            for (group, spec) in (0..).zip(&system.kinds) {
+                if let Some((name, _)) = spec.name.rsplit_once('@').filter(|(_, site)| own_sites.contains(site)) {
+                    by_name.entry(name).or_default().push(group);
+                }
+            }
+            for (name, groups) in by_name.into_iter().filter(|(_, groups)| groups.len() > 1) {
+                users.push(RepeatedUsers { name: name.into(), place: place.clone(), groups });
+            }
+        }
+        Self {
+            places: Standings::new(system.places.iter().map(|own| &own.name), &sites),
+            links: Standings::new(system.links.iter().map(|own| &own.name), &sites),
+            services: Standings::new(system.services.iter().map(|own| &own.name), &sites),
+            groups: Standings::new(system.kinds.iter().map(|own| &own.name), &sites),
+            users,
+            sites,
+        }
+    }
+
+    pub fn standing(&self, component: Component, system: &System) -> Standing {
+        match component {
+            Component::Instance(own) | Component::Work(own) => self.services.of(system.service_of(own)),
+            Component::Place(place) => self.places.of(place),
+            Component::Link(link) => self.links.of(link),
+            Component::Release(_) => Standing::Alone,
+        }
+    }
+
+    /// The component that stands for this one, which may be itself.
+    pub fn first_component(&self, component: Component, system: &System) -> Component {
+        let start = |service: Service| system.services[service as usize].instances.start;
+        let instance = |own| {
+            let service = system.service_of(own);
+            own - start(service) + start(self.first_service(service))
+        };
+        match component {
+            Component::Instance(own) => Component::Instance(instance(own)),
+            Component::Work(own) => Component::Work(instance(own)),
+            Component::Place(place) => Component::Place(self.places.of(place).first(place)),
+            Component::Link(link) => Component::Link(self.links.of(link).first(link)),
+            Component::Release(_) => component,
+        }
+    }
+
+    pub fn first_service(&self, service: Service) -> Service {
+        self.services.of(service).first(service)
+    }
+}
