@@ -57,6 +57,16 @@ fn run_agrees_on_contracts_and_failbacks() {
     );
 }
 
+#[test]
+fn run_agrees_on_repeated_places() {
+    let design = |seed: u64| {
+        let objectives = if seed % 3 == 2 { "objectives on pairs" } else { "objectives" };
+        with_near_limits(draw(seed, Options::Regular, &["repeated places", objectives, objectives], 400), &LIMITS, seed)
+    };
+    Check::new("repeated", "run --trials 0", 6)
+        .run(design, |design, random| compare(design, random, || product::run(design, &[])));
+}
+
 fn design_with_pairs(seed: u64) -> Tree {
     with_near_limits(draw(seed, Options::Any, &["objectives on pairs"; 2], 400), &LIMITS, seed)
 }
