@@ -115,6 +115,7 @@ impl Note {
                 format!("{subject} at {} ({asks})", beside(Metric::Utilization, "1", *value, *limit))
             }
             Self::NoOutage { bound } => format!("no outage observed: over {} ({asks})", availability(*bound)),
+            Self::TooClose { trials: 0, .. } => "no random trial has been run".into(),
             Self::TooClose { met, trials, share, required } => {
                 let met = share.map_or(count((*met).into()), |share| format!("{:.2}%", 100.0 * share));
                 format!("met in {met} of {} trials, {} required", count((*trials).into()), Share(*required))

@@ -76,7 +76,9 @@ study: {year: {trials: 60, sampling: plain}}";
 /// No trial sees the primary fail by itself. Each forced failure costs 10 min twice, and some 10 s of detection.
 #[test]
 fn a_forced_failure_is_followed_until_its_failback() {
-    for kind in [AUTOMATIC, MANUAL] {
+    let delayed = ("failback: never", "{return: {when: {back: db, for: 2 days}, steps: [{fail_back: db}]}}");
+    let periodic = ("failback: immediate, failback_check: 2 days", "{}");
+    for kind in [AUTOMATIC, MANUAL, delayed, periodic] {
         let scenario = pair(kind, "study: {year: {horizon: 10 years, trials: 40}}");
         let report = estimate(&scenario.replace("1 year, mttr: 2 h", "10000 years, mttr: {uniform: [2 h, 2 h]}"));
         assert_near(downtime(&report, None), 1_210.0 / (10_000.0 * 8_766.0 * HOUR), 0.1);

@@ -10,9 +10,9 @@ use crate::sim::system::{Component, Kind, Service, System};
 use crate::sim::{Lacks, Trial};
 use std::cmp::Ordering;
 
-/// How long after its repair a failure can still explain a failback, in seconds: a weekend, and the wait for a window.
+/// How long after its repair a failure can still explain a failback, in seconds: at least a weekend.
 pub(super) fn aftermath(system: &System) -> f64 {
-    3.0 * DAY + system.window_allowance()
+    (3.0 * DAY).max(2.0 * system.failback_delay) + system.window_allowance()
 }
 
 /// The cause of an ongoing outage.

@@ -1,7 +1,7 @@
 //! What can fail, in which modes, and what its repair or maintenance needs.
 
 use super::System;
-use super::{Crew, Instance, Link, Part, Person, Place, Service, Spares};
+use super::{Crew, Instance, Link, Part, Person, Place, Service, Spares, When};
 use crate::scenario::value::{WEEK, WorkWindow};
 use crate::sim::engine::Law;
 
@@ -126,6 +126,14 @@ impl System {
     /// The seconds to allow for a failback to wait for its window: two weeks, since it may miss the first.
     pub(crate) fn window_allowance(&self) -> f64 {
         if self.recovery_windows.is_empty() { 0.0 } else { 2.0 * WEEK }
+    }
+
+    /// The value of `failback_delay`.
+    pub(super) fn longest_failback_delay(&self) -> f64 {
+        let runbooks = self.runbooks.iter().filter(|runbook| matches!(runbook.when, When::Back(_)));
+        let manual = runbooks.map(|runbook| runbook.longest_delay(&self.people[runbook.by as usize]));
+        let automatic = self.groups.iter().filter_map(|group| group.failback_check);
+        manual.chain(automatic).fold(0.0, f64::max)
     }
 
     /// The mean time for which a failure waits for the `response` of its quickest repairer, in seconds.

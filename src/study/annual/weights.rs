@@ -26,7 +26,7 @@ use crate::sim::{AttemptId, Failure, Observer, Occurrence, Source, Trial};
 use smallvec::SmallVec;
 use std::rc::Rc;
 
-/// Enough for catch-up, and for a failback that has no window.
+/// Enough for catch-up, and for a failback that does not wait.
 const COOLDOWN: f64 = 6.0 * HOUR;
 /// Below this, the trials sample the failures far better than the episodes do, and no cluster is opened.
 const MIN_EXPOSURE: f64 = 0.02;
@@ -426,7 +426,7 @@ impl<'a> Weighted<'a> {
 
 /// A cluster outlasts its repairs by these seconds and a quarter of its length, so that it includes its failback.
 pub(super) fn cooldown(system: &System) -> f64 {
-    COOLDOWN + system.window_allowance()
+    COOLDOWN.max(2.0 * system.failback_delay) + system.window_allowance()
 }
 
 fn is_down(observed: &Observed, trial: &Trial) -> bool {

@@ -68,6 +68,7 @@ impl System {
         for spec in &mut system.services {
             spec.each_counts = spec.spots.len() > 1 || !spec.groups.is_empty() || spec.data.is_some();
         }
+        system.failback_delay = system.longest_failback_delay();
         system.is_plain = system.crews.is_empty() && system.maintenance.is_empty() && system.commons.is_empty();
         system.is_plain &= system.runbooks.is_empty() && system.graph.autoscalers.is_empty();
         system.is_plain &= system.corruptions.is_empty();

@@ -49,6 +49,14 @@ pub struct RunbookSpec {
 }
 
 impl RunbookSpec {
+    /// The seconds from its trigger to its end, with mean times and at the end of a shift. Work per user is left out.
+    pub(super) fn longest_delay(&self, person: &PersonSpec) -> f64 {
+        let waits = person.hours.iter().flat_map(|hours| hours.boundaries().map(|time| hours.wait(time)));
+        let off_duty = waits.fold(0.0, f64::max).min(person.call_in.as_ref().map_or(f64::INFINITY, Law::mean));
+        let steps: f64 = self.steps.iter().map(|step| step.takes.mean()).sum();
+        self.lasts + off_duty + person.notice.mean() + person.decide.mean() + steps
+    }
+
     /// The commands with which a `back` runbook returns a primary or a dependency.
     pub(crate) fn failbacks(&self) -> impl Iterator<Item = Command> {
         let steps = if matches!(self.when, When::Back(_)) { &self.steps[..] } else { &[] };
