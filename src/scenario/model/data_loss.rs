@@ -21,7 +21,7 @@ pub(crate) struct Corruption {
 pub(crate) struct DataLossCost {
     /// The cost of losing all data.
     pub total: Money,
-    /// The cost of any loss of acknowledged writes, whatever its size.
+    /// The cost of losing acknowledged writes, however many.
     pub event: Option<Money>,
     /// The cost of each hour, or other period, of writes that a partial loss takes.
     pub writes: Option<Price>,

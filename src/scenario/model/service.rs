@@ -113,7 +113,7 @@ pub struct Service {
     pub start: Option<Law>,
     /// The cost of one instance, and of each of its `copies`.
     pub cost_each: Option<Price>,
-    /// What a loss of its data costs.
+    /// The cost of losing its data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) data_loss_cost: Option<DataLossCost>,
 }
