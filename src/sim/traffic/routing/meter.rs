@@ -22,7 +22,7 @@ impl Routing {
         if let Some(meter) = spec.meter.as_ref().filter(|_| demand > 0.0) {
             let sent = |scale: f64| meter.terms.iter().map(|term| self.sent(term, scale)).sum::<f64>() / demand;
             own.load = sent(1.0);
-            weight = meter.scale.map_or(distinct, sent);
+            weight = if let Some(scale) = meter.scale { sent(scale) } else { distinct };
         }
         if std::mem::replace(&mut self.per_user[flow], own) != own {
             spec.metered_callees.iter().for_each(|&callee| self.invalidate_demand(callee, graph));
