@@ -48,6 +48,11 @@ fn backlogs_keep_the_invariants_in_combination() {
     check_all(DEFAULT_COUNT / 80, |seed| load::with_backlogs(&mut Generator(mix(seed))), &check_system);
 }
 
+#[test]
+fn repeated_places_keep_the_invariants_in_combination() {
+    check_all(DEFAULT_COUNT / 80, |seed| load::with_repeated_place(&mut Generator(mix(seed))), &check_system);
+}
+
 fn load_system(seed: u64) -> String {
     load::scenario(&mut Generator(mix(seed)))
 }

@@ -31,6 +31,17 @@ pub fn with_backlogs(generator: &mut Generator) -> String {
     text
 }
 
+/// Equal shops, each with a till and its users, send further load to `front`.
+pub fn with_repeated_place(generator: &mut Generator) -> String {
+    let count = generator.pick(&["2", "3"]);
+    let needs = generator.pick(&["front", "{front: {tolerate: 1 min}}", "{front: {then: limited}}"]);
+    scenario(generator)
+        .replacen("places: {", &format!("places: {{shop: {{count: {count}}}, "), 1)
+        .replacen("links: {", "links: {line: {between: [east, shop]}, ", 1)
+        .replacen("services:\n", &format!("services:\n  till: {{in: shop, needs: {needs}}}\n"), 1)
+        .replacen("users:\n", "users:\n  clerks: {in: shop, count: 100, enter: till}\n", 1)
+}
+
 fn with_needs(generator: &mut Generator, needs: &[&str]) -> String {
     let retry = generator.pick(&["0 s", "{uniform: [5 s, 60 s]}", "{triangular: [0 s, 10 s, 60 s]}"]);
     let links = generator.pick(&["", "links: {east to west: {between: [east, west]}, spur: {between: [north, west]}}"]);
