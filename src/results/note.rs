@@ -135,7 +135,8 @@ impl Note {
             Self::NoCapacity => "no pool that it covers has a `capacity_each`".into(),
             Self::NoDataProtection => "no replication or backup is defined".into(),
             Self::NoRandomLoss => {
-                "no random failure can cause such data loss: add `corruptions`, or a failure mode with `destroys`".into()
+                "no random failure can cause such data loss: add `corruptions`, or a failure mode with `destroys`"
+                    .into()
             }
             Self::HoursOutsideHorizon => "its service hours are outside `study.year.horizon`".into(),
             Self::LimitExceeded => "a trial exceeds a limit".into(),

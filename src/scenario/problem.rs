@@ -73,9 +73,9 @@ pub struct Problems {
     known: BTreeSet<(Place, String)>,
     /// The variant being read, which new messages name. Empty for the baseline.
     pub(super) variant: String,
-    /// The `count` of each of its places. A problem that the sites of one have in common is kept only once.
-    pub(super) repeated: BTreeMap<String, u32>,
-    errors: usize,
+    /// Whether a place has a `count`. Its sites share their source positions, and each would repeat a problem.
+    pub(super) has_repeated_places: bool,
+    errors: u32,
 }
 
 /// The kind of a problem: the check that reports it, identified by its position in the code.
@@ -113,23 +113,20 @@ impl Problems {
     #[track_caller]
     pub(super) fn push(&mut self, severity: Severity, place: Place, message: String, help: String) {
         let count = if severity == Severity::Error { self.errors() } else { self.warnings() };
-        if count >= KEPT || !self.known.insert((place, self.without_site_numbers(&message))) {
+        let is_repeated = self.has_repeated_places && self.has_reported(Location::caller(), severity, place);
+        if count >= KEPT || is_repeated || !self.known.insert((place, message.clone())) {
             return;
         }
         let variant = quote(&self.variant);
         let message = if self.variant.is_empty() { message } else { format!("{message}, in the variant {variant}") };
         let is_new = self.list.insert(Problem { place, severity, message, help }, Location::caller()).is_none();
-        self.errors += usize::from(is_new && severity == Severity::Error);
+        self.errors += u32::from(is_new && severity == Severity::Error);
     }
 
-    fn without_site_numbers(&self, message: &str) -> String {
-        let mut message = message.to_owned();
-        for prefix in self.repeated.keys().map(|place| format!("{place}-")) {
-            let parts: Vec<&str> =
-                message.split(&prefix).map(|rest| rest.trim_start_matches(char::is_numeric)).collect();
-            message = parts.join(&prefix);
-        }
-        message
+    /// Whether a check has found a problem at this position of the user's file.
+    fn has_reported(&self, rule: Rule, severity: Severity, place: Place) -> bool {
+        let is_same = |(own, by): (&Problem, &Rule)| own.place == place && own.severity == severity && *by == rule;
+        place.file == File::Own && place != Place::default() && self.list.iter().any(is_same)
     }
 
     /// Attaches the source text that the positions refer to.
@@ -156,7 +153,7 @@ impl Problems {
 
     /// How many errors there are. The scenario is valid if there are none.
     pub fn errors(&self) -> usize {
-        self.errors
+        self.errors as usize
     }
 
     /// How many of the problems are only warnings.
