@@ -4,7 +4,10 @@ use crate::support::{assert_says, model, read, run_mean_times, study_mean_times,
 use hadr::results::{Held, Metric, Report};
 use hadr::sim::engine::mix;
 use hadr::{Study, read_report, view};
+use std::collections::VecDeque;
+use std::ops::Range;
 
+const HOUR: f64 = 3600.0;
 const NEVER: f64 = f64::INFINITY;
 
 const QUEUE: &str = "
@@ -151,6 +154,8 @@ fn a_consumer_stops_with_its_dependency_and_work_with_its_producer() {
 fn maintenance_that_only_delays_work_is_reported() {
     let text = format!("{QUEUE}maintenance: {{patch: {{of: worker, every: 1 month, duration: 10 min}}}}");
     assert_close(figures(&run_text(&text, &[]), "maintenance patch", "orders"), [30_000.0, 600.0, 200.0, 0.0]);
+    let report = run_text(&text, &["objectives.prompt.delay=5 min"]);
+    assert_says(&view::answer(&report, false), &["PASS", "exceeded in maintenance, which it does not cover: patch"]);
 }
 
 /// Nobody is down in either failure, and no load rises. Only `worker/2` is in reach of the orders.
@@ -199,6 +204,85 @@ fn a_daily_peak_drains_when_demand_falls() {
     assert_close(figures(&report, "always", "orders"), [72_000.0, 1800.0, 2400.0, 0.0]);
     // The outage finds the backlog of an hour, adds 200 × 40, and is repaired during the peak.
     assert_close(figures(&report, "outage", "orders"), [80_000.0, 2000.0, 80_000.0 / 30.0, 0.0]);
+}
+
+/// While the staff work, 5 of 10 jobs a second are done. The job that is due when they stop has waited half their shift.
+const SHARED: &str = "
+hadr: 1
+assume: {health_check: {noticed_after: 0 s}}
+places: {dc: {failures: {}}}
+services: {worker: {capacity_each: 100 jobs/s, failures: {}}}
+users:
+  staff: {rate: 95 jobs/s, enter: worker, demand: {base: 0%, periods: [Mon-Fri 08:00-18:00]}}
+  batch: {rate: 10 jobs/s, enter: worker, backlog: unlimited}
+objectives: {prompt: {delay: 6 h}}
+";
+
+/// A group at 0% keeps a token load, so the delay is right to 0.1%.
+#[track_caller]
+fn assert_delay(settings: &[&str], hours: f64) {
+    let verdict = run_text(SHARED, settings).objectives.remove(0);
+    let found = verdict.value / HOUR;
+    assert!(found == hours || (found / hours - 1.0).abs() < 1e-3, "{found} h, not {hours} h, with {settings:?}");
+    assert_eq!(verdict.verdict, if hours > 6.0 { Held::Missed } else { Held::Met });
+}
+
+#[test]
+fn a_failure_begins_with_the_backlog_that_other_users_cause() {
+    assert_delay(&["incidents={stop: {at: Wed 18:00, crash: worker, for: 2 h}}"], 7.0);
+    // The staff take the capacity for ten hours a day, and not for the whole week before the failure.
+    let own_profile = "users.batch.demand={base: 99%, periods: [Sat 01:00-02:00]}";
+    let done = 5.0 * (10.0 - 1.0 / 60.0);
+    assert_delay(&[own_profile, "incidents={stop: {at: Wed 09:00, crash: worker, for: 1 min}}"], 10.0 - done / 9.9);
+}
+
+#[test]
+fn the_worst_time_for_a_failure_depends_on_the_days_before_it() {
+    // Only Thursday's shift, which ends like all others, is twelve hours long.
+    let shifts = "users.staff.demand.periods=[08:00-18:00, Thu 06:00-08:00]";
+    assert_delay(&[shifts, "services.worker={failures: null, mtbf: 1 month, mttr: 1 h}"], 7.0);
+}
+
+#[test]
+fn a_backlog_is_followed_across_the_end_of_the_week_and_of_the_trial() {
+    assert_delay(&[], 5.0);
+    assert_delay(&["users.staff.demand.periods=[20:00-06:00]"], 5.0);
+    assert_delay(&["users.staff.demand.periods=[Sun 20:00-06:00]"], 5.0);
+    // The trial ends at 07:46, when the consumer is fast. By 08:00 it has done the jobs up to 06:30, and by 18:00 five hours more.
+    let short = [
+        "users.staff.demand.periods=[08:00-18:00]",
+        "incidents={stop: {at: Wed 04:00, crash: worker, for: 225 min}}",
+        "study={incidents: {horizon: 226 min}}",
+        "objectives.prompt.delay={at_most: 6 h, after: incident}",
+    ];
+    assert_delay(&short, 6.5);
+    // Nights do not make up for these days, although the week ends in one.
+    assert_delay(&["users.batch.rate=80 jobs/s"], NEVER);
+}
+
+#[test]
+fn a_lasting_failure_meets_the_next_peak() {
+    let halves = ["services.worker.instances=2", "services.worker.capacity_each=100 jobs/s"];
+    assert_delay(&halves, 0.0);
+    assert_delay(&[halves[0], halves[1], "incidents={stop: {at: Wed 20:00, crash: worker/1}}"], 5.0);
+}
+
+#[test]
+fn the_lag_of_an_autoscaler_does_not_depend_on_the_day() {
+    let run_on = |day: &str| {
+        let demand = format!("users.orders.demand={{base: 5%, periods: [{day} 00:00-04:00]}}");
+        let outage = format!("incidents.outage={{at: {day} 00:10, crash: db, for: 1 s}}");
+        let pool = "services.worker={capacity_each: 10 messages/s, failures: {}, autoscale: {max: 10, delay: 30 min}}";
+        run(&[pool, &demand, &outage, "objectives.late={delay: {at_most: 1 h, after: incident}}"])
+    };
+    let monday = run_on("Mon");
+    let usual = figures(&monday, "always", "orders");
+    assert!(usual[0] >= 40.0 * 1800.0 && usual[2].is_finite(), "{usual:?}");
+    assert_close(figures(&run_on("Wed"), "always", "orders"), usual);
+    // A failure of a second finds the pool as small, and its launches as far along, as they usually are.
+    for verdict in &monday.objectives {
+        assert!((verdict.value - usual[1]).abs() <= 1.0, "{} s, not {} s", verdict.value, usual[1]);
+    }
 }
 
 /// A failure every 100 h lasts 1 h, and the queue holds the work of 45 min.
@@ -255,7 +339,7 @@ fn random_outages_agree_with_a_stepped_queue() {
             .map(|(action, span)| format!("{{{action}, at: {} s, for: {} s}}", span.start, span.len()))
             .collect();
 
-        let mut waiting = std::collections::VecDeque::new();
+        let mut waiting = VecDeque::new();
         let mut right = [0_usize; 4];
         let mut crest = (0, 0);
         for second in 0..SECONDS {
@@ -287,6 +371,104 @@ fn random_outages_agree_with_a_stepped_queue() {
         let agrees =
             found.iter().zip(right).zip(tolerances).all(|((found, right), most)| (found - right as f64).abs() <= most);
         assert!(agrees, "{found:?}, not {right:?}, with {each} each, a limit of {limit} and {events:?}");
+    }
+}
+
+/// The peak, the longest delay and the time to drain of a queue that is stepped in minutes, with `rates` of arrival and
+/// service per second. They count from the start of `watched` until the queue stays empty after its end.
+fn stepped_figures(rates: impl Fn(usize) -> [usize; 2], limit: usize, watched: Range<usize>) -> [f64; 3] {
+    let mut batches: VecDeque<(usize, usize)> = VecDeque::new();
+    let mut amount = 0;
+    let mut crest = (0, 0);
+    let mut worst = [0; 3];
+    for minute in 0.. {
+        let [arriving, mut capacity] = rates(minute).map(|rate| 60 * rate);
+        if minute == watched.start {
+            worst = [amount, 0, 0];
+        }
+        if minute >= watched.end && amount == 0 && arriving <= capacity {
+            break;
+        }
+        let accepted = arriving.min(limit + capacity - amount);
+        batches.extend((accepted > 0).then_some((minute, accepted)));
+        amount += accepted;
+        while let Some((arrival, left)) = batches.front_mut().filter(|_| capacity > 0) {
+            let taken = capacity.min(*left);
+            worst[1] = worst[1].max(60 * (minute - *arrival));
+            capacity -= taken;
+            amount -= taken;
+            *left -= taken;
+            if *left == 0 {
+                batches.pop_front();
+            }
+        }
+        worst[0] = worst[0].max(amount);
+        if amount == 0 && crest.0 > 0 {
+            worst[2] = worst[2].max(60 * (minute - crest.1));
+            crest = (0, 0);
+        } else if amount >= crest.0 {
+            crest = (amount, minute);
+        }
+    }
+    worst.map(|figure| figure as f64)
+}
+
+#[test]
+fn random_weeks_with_other_users_agree_with_a_stepped_queue() {
+    const DAY: usize = 24 * 60;
+    const WEEK: usize = 7 * DAY;
+    const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+    let clock = |minute: usize| format!("{:02}:{:02}", minute % DAY / 60, minute % 60);
+    for seed in 0..40 {
+        let draw = |stream: u64, count: usize| (mix(mix(seed + 1) ^ stream) % count as u64) as usize;
+        let limit = [200_000, 100_000_000][draw(0, 2)];
+        let peaks = [50, [40, 60, 70][draw(1, 3)]];
+        let bases = [10, [20, 50, 90][draw(2, 3)]];
+        // The daily peaks of the staff and of the orders, on the first days of the week. They can pass midnight.
+        let shifts = [3, 6].map(|own| (60 * draw(own, 24), 60 + 60 * draw(own + 1, 10), 2 + draw(own + 2, 6)));
+        let demand = |group: usize, minute: usize| {
+            let (start, length, days) = shifts[group];
+            let since = (minute + WEEK - start) % WEEK;
+            if since / DAY < days && since % DAY < length { peaks[group] } else { peaks[group] * bases[group] / 100 }
+        };
+        let [staff, orders] = [0, 1].map(|group| {
+            let (start, length, days) = shifts[group];
+            let hours = format!("Mon-{} {}-{}", DAYS[days - 1], clock(start), clock(start + length));
+            format!("rate: {} messages/s, demand: {{base: {}%, periods: [{hours}]}}", peaks[group], bases[group])
+        });
+        // Each stops one consumer in the second week.
+        let first = WEEK + 1 + draw(9, WEEK - 200);
+        let spans = [(first, 10), (first + draw(11, 180), 12)].map(|(at, own)| at..at + 10 + draw(own, 600));
+        let [one, two] = [0, 1].map(|own| {
+            let Range { start, end } = spans[own];
+            let day = DAYS[start % WEEK / DAY];
+            format!("{{crash: worker/{}, at: {day} {}, for: {} min}}", own + 1, clock(start), end - start)
+        });
+
+        let rates = |minute, down: usize| [demand(1, minute), (100 - 50 * down).saturating_sub(demand(0, minute))];
+        let usual = stepped_figures(|minute| rates(minute, 0), limit, WEEK..2 * WEEK);
+        let failing = |minute| rates(minute, spans.iter().filter(|span| span.contains(&minute)).count());
+        let outage = stepped_figures(failing, limit, first..spans[0].end.max(spans[1].end));
+
+        let settings: [&str; 4] = [
+            "services.worker={instances: 2, capacity_each: 50 messages/s, failures: {}}",
+            &format!("users.orders={{{orders}, backlog: {limit}}}"),
+            &format!("incidents.outage=[{one}, {two}]"),
+            "objectives.prompt.delay={at_most: 1 h, after: incident}",
+        ];
+        let report = run_text(&with_entry("users", &format!("staff: {{{staff}, enter: worker}}")), &settings);
+        let context = format!("with staff of {staff} and {settings:?}");
+        let delay = report.objectives[0].value;
+        assert!((delay - outage[1]).abs() <= 60.1, "{delay} s, not {} s, {context}", outage[1]);
+        // A failure has a row only if it is worse than usual.
+        let found = ["always", "outage"].map(|when| figures(&report, when, "orders"));
+        for (figure, most) in [1.0, 60.1, 60.1].into_iter().enumerate() {
+            let errors = [
+                found[0][figure] - usual[figure],
+                found[0][figure].max(found[1][figure]) - usual[figure].max(outage[figure]),
+            ];
+            assert!(errors.iter().all(|error| error.abs() <= most), "{found:?}, not {usual:?} {outage:?}, {context}");
+        }
     }
 }
 

@@ -233,7 +233,7 @@ impl TrialRecord {
         self.attempt_risk = trial.at.attempts.risk();
         self.has_called = !trial.at.calls.is_empty();
         self.demand_until = trial.traffic.demand_until();
-        self.backlogs = trial.traffic.backlog_outlook(system);
+        self.backlogs = trial.backlog_outlook();
         self.judged_loads.advance(f64::INFINITY, trial, &self.transients, &self.peaks);
         // An outage that is open at the end of the trial never ends.
         self.watched.iter_mut().for_each(|(_, levels)| levels.push((f64::INFINITY, Level::Full)));

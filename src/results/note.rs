@@ -39,6 +39,10 @@ pub(crate) enum Note {
     OutsideHours {
         incidents: Vec<String>,
     },
+    /// The rounds of maintenance in which work waits longer than a `delay` allows.
+    MaintenanceNotCovered {
+        rounds: Vec<String>,
+    },
     UncertainInputs,
     PairSearchCutShort,
     PairsPartlySampled {
@@ -126,6 +130,9 @@ impl Note {
             }
             Self::OutsideHours { incidents } => {
                 format!("outside its hours, and not covered: {}", some_of(incidents.iter().cloned(), NAMED))
+            }
+            Self::MaintenanceNotCovered { rounds } => {
+                format!("exceeded in maintenance, which it does not cover: {}", some_of(rounds.iter().cloned(), NAMED))
             }
             Self::UncertainInputs => "the verdict depends on uncertain inputs".into(),
             Self::PairSearchCutShort => PAIR_SEARCH_CUT_SHORT.into(),

@@ -28,14 +28,19 @@ pub(super) struct Calendar {
     duty: Vec<Hours>,
     /// The last second of each period in which an objective covers the start of a failure.
     last_covered: Vec<f64>,
+    /// Whether a trial also depends on the demand before it and after its end.
+    has_backlogs: bool,
 }
 
 impl Calendar {
-    /// Leaves out demand if no pool has a capacity or depends on its load, and duty hours without `has_operators`.
+    /// Leaves out demand if no pool has a capacity or depends on its load and no work can wait, and duty
+    /// hours without `has_operators`.
     pub fn new(system: &System, goals: &[Goal], has_operators: bool) -> Self {
         let mut profiles: Vec<&Profile> =
             system.graph.groups.iter().filter_map(|group| group.profile.as_ref()).collect();
-        if system.graph.load_dependent.is_empty() && system.services.iter().all(|pool| pool.capacity.is_infinite()) {
+        let has_backlogs = !system.graph.backlogs.is_empty();
+        let has_capacities = system.services.iter().any(|pool| pool.capacity.is_finite());
+        if system.graph.load_dependent.is_empty() && !has_capacities && !has_backlogs {
             profiles.clear();
         }
         let shifts = system.people.iter().filter_map(|person| person.hours).filter(|_| has_operators);
@@ -67,7 +72,7 @@ impl Calendar {
         for hours in goals.iter().filter(|goal| !goal.limits_load()).filter_map(Goal::hours) {
             last_covered.extend(hours.boundaries().filter(|&time| !hours.contains(time)).map(|end| end - 1.0));
         }
-        Self { periods, levels, duty, last_covered }
+        Self { periods, levels, duty, last_covered, has_backlogs }
     }
 
     pub fn is_constant(&self) -> bool {
@@ -95,8 +100,9 @@ impl Calendar {
 
     /// Whether the calendar is the same for so many seconds after two times.
     pub fn agrees(&self, times: [f64; 2], duration: f64) -> bool {
+        let duration = if self.has_backlogs && self.has_varying_demand() { WEEK } else { duration.min(WEEK) };
         let mut elapsed = 0.0;
-        while elapsed <= duration.min(WEEK) {
+        while elapsed <= duration {
             let [(first, first_lasts), (second, second_lasts)] = times.map(|time| self.period(time + elapsed));
             if first != second {
                 return false;
@@ -124,22 +130,23 @@ impl Calendar {
     }
 
     /// One start time for each situation, except where another has the same hours and at least the same demand. If pools
-    /// scale, less demand can be worse, and so can its rise.
+    /// scale or work waits, less demand can be worse, and so can its rise.
     pub fn distinct_times(&self, has_autoscaling: bool) -> Vec<f64> {
+        let lags = has_autoscaling || self.has_backlogs;
         let starts = self.by_wait(self.periods.iter().map(|(start, _)| *start));
         let mut times = Vec::new();
         let mut seen = Vec::new();
         for &start in &starts {
             let own = self.situation(start);
             let is_exceeded = || starts.iter().any(|&other| self.exceeds(self.situation(other), own));
-            if !seen.contains(&[own, own]) && (has_autoscaling || !is_exceeded()) {
+            if !seen.contains(&[own, own]) && (lags || !is_exceeded()) {
                 seen.push([own, own]);
                 times.push(start);
             }
 
             let before = within_week(start - MINUTE);
             let change = [self.situation(before), own];
-            if has_autoscaling && !self.is_at_least(change[0], own) && !seen.contains(&change) {
+            if lags && !self.is_at_least(change[0], own) && !seen.contains(&change) {
                 seen.push(change);
                 times.push(before);
             }

@@ -20,7 +20,7 @@ pub(super) fn cases(system: &System) -> Vec<Case> {
         }
         let Some(case) = round(number, &peaks, system) else { continue };
         let (trial, record) = simulate(system, &case.script, case.at + LONG_FOLLOW_UP);
-        let delays_work = trial.traffic.backlog_outlook(system).iter().any(|(_, own)| own.peak > 0.0);
+        let delays_work = trial.backlog_outlook().iter().any(|(_, own)| own.peak > 0.0);
         if record.severity() > 0.0 || delays_work {
             cases.push(case);
         }

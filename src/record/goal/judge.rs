@@ -143,8 +143,10 @@ impl Goal<'_> {
         if self.after.is_some() || self.is_confined || !matches!(self.objective, Aim::Utilization(_) | Aim::Delay(_)) {
             return;
         }
+        // A delay of 0 is a result, while a load of 0 tests nothing.
+        let is_only_result = verdict.verdict == Held::Untested && matches!(self.objective, Aim::Delay(_));
         // No failure is to blame for a backlog that grows without end anyway.
-        let is_worst = |value: f64| value > verdict.value || value.is_infinite();
+        let is_worst = |value: f64| is_only_result || value > verdict.value || value.is_infinite();
         let Some((pool, value)) = self.worst_subject(normal, system).filter(|(_, value)| is_worst(*value)) else {
             return;
         };
@@ -174,6 +176,22 @@ impl Goal<'_> {
             }
         }
         (!incidents.is_empty()).then_some(Note::OutsideHours { incidents })
+    }
+
+    /// The rounds of maintenance that exceed a limit on delay which the failures meet.
+    pub(crate) fn delays_in_maintenance(
+        &self,
+        verdict: &Verdict,
+        outcomes: &[Outcome],
+        system: &System,
+    ) -> Option<Note> {
+        if !matches!(self.objective, Aim::Delay(_)) || verdict.verdict != Held::Met {
+            return None;
+        }
+        let rounds = outcomes.iter().filter(|outcome| outcome.loss.is_maintenance());
+        let late = rounds.filter(|round| self.measure(&round.history, system) > self.limit() + 1e-9);
+        let rounds: Vec<String> = late.map(|round| round.loss.of.clone()).collect();
+        (!rounds.is_empty()).then_some(Note::MaintenanceNotCovered { rounds })
     }
 
     /// `judge_failure` if another failure is the worst. Where that has cut its trials short, mean times decide.

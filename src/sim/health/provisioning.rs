@@ -10,6 +10,10 @@ impl Health {
         self.instances[instance as usize].provisioning == Provisioning::Provisioned
     }
 
+    pub(crate) fn provisioning(&self, instance: Instance) -> Provisioning {
+        self.instances[instance as usize].provisioning
+    }
+
     pub(crate) fn is_launching(&self, instance: Instance) -> bool {
         self.instances[instance as usize].provisioning == Provisioning::Launching
     }

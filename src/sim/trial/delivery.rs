@@ -24,6 +24,8 @@ impl Trial<'_> {
             Event::RolloutWave(release) => self.health.roll_out(release, at, system),
             Event::HealthCheck(belief) => self.watch.checks.turn(belief, at, system, &self.health),
             Event::AdmissionTimer(service) => self.traffic.wake(service, system),
+            // The outlook of a backlog continues a trial without its script.
+            Event::Script(_) if script.is_empty() => {}
             Event::Script(index) => match script[index as usize].1 {
                 ScriptAction::Lose(component, refuses) => {
                     at.log_event(|| EventKind::Failed.of(system.subject(component)));

@@ -8,6 +8,7 @@ macro_rules! stages {
     };
 }
 
+mod backlogs;
 mod crash_loop;
 mod delivery;
 mod options;
@@ -24,6 +25,7 @@ use super::storage::DataStage;
 use super::system::{Component, NodeSet, Service, System, Who};
 use super::traffic::{Lacks, Stages, Traffic, Window};
 use super::watch::Watch;
+use backlogs::{Past, UsualWeek};
 use crash_loop::CrashLoops;
 pub use options::{ScriptAction, TrialOptions};
 use std::sync::Arc;
@@ -67,6 +69,8 @@ pub struct Trial<'s> {
     /// The start of the last trial, if the next one may begin from it.
     settled: Option<Arc<Settled>>,
     has_started: bool,
+    /// What backlogs begin with, once a trial has needed it.
+    usual_week: Option<Arc<UsualWeek>>,
 }
 
 /// The routed traffic at the start of a trial.
@@ -94,6 +98,7 @@ impl<'s> Trial<'s> {
             crash_loops: CrashLoops::default(),
             settled: None,
             has_started: false,
+            usual_week: None,
         }
     }
 
@@ -115,6 +120,7 @@ impl<'s> Trial<'s> {
             crash_loops,
             settled: _,
             has_started: _,
+            usual_week: _,
         } = source;
         self.system = system;
         self.is_projected = *is_projected;
@@ -263,6 +269,12 @@ impl<'s> Trial<'s> {
 
     /// Puts all stages into their initial state, and schedules the script. Returns whether that state is stable.
     fn reset(&mut self, options: &TrialOptions) -> bool {
+        let window = options.demand_window(self.at.follows_demand_until, self.system);
+        let past = self.past(window, options);
+        self.reset_to(options, window, past.as_ref())
+    }
+
+    fn reset_to(&mut self, options: &TrialOptions, window: Window, past: Option<&Past>) -> bool {
         let at = &mut self.at;
         let system = self.system;
         at.calendar.clear();
@@ -275,7 +287,7 @@ impl<'s> Trial<'s> {
         at.ramps.reset();
         self.events = EventCount::default();
         self.crash_loops = CrashLoops::default();
-        at.now = options.start;
+        at.now = past.map_or(options.start, |past| past.first_instant(options.start));
         at.chance = options.chance;
         at.story = options.story.then(Vec::new);
         self.health.start(at, system, options.failures);
@@ -283,7 +295,11 @@ impl<'s> Trial<'s> {
         self.watch.start(system, &self.health, &self.serve);
         self.lead.reset();
         self.autoscaling.start(system);
-        self.start_traffic(options.demand_window(self.at.follows_demand_until, system));
+        if let Some(past) = past.filter(|past| !past.scaling.is_empty()) {
+            self.autoscaling.inherit(&past.scaling, at, system, &mut self.health);
+            self.watch.start(system, &self.health, &self.serve);
+        }
+        self.start_traffic(window, past);
         let at = &mut self.at;
         self.people.start(options.failures, at, system);
         for (index, (time, _)) in (0..).zip(options.script) {
@@ -293,7 +309,7 @@ impl<'s> Trial<'s> {
     }
 
     /// Routes all users. That takes longer than most failures do, so a value that runs many trials keeps the result.
-    fn start_traffic(&mut self, window: Window) {
+    fn start_traffic(&mut self, window: Window, past: Option<&Past>) {
         let at = &mut self.at;
         let system = self.system;
         let demand = (!system.graph.profiled.is_empty()).then_some((window, at.now));
@@ -305,7 +321,10 @@ impl<'s> Trial<'s> {
         // Autoscaled pools begin at the size that their demand calls for, one tier after the other.
         loop {
             self.traffic.start(at, system, &stages!(self));
-            let shortfall = Autoscaling::shortfall(system, &stages!(self), &self.traffic);
+            if let Some(past) = past {
+                self.traffic.inherit_backlogs(&past.queues, at, system, &stages!(self));
+            }
+            let shortfall = self.autoscaling.shortfall(system, &stages!(self), &self.traffic);
             if shortfall.is_empty() {
                 break;
             }

@@ -7,28 +7,26 @@
 mod queue;
 mod sharing;
 
-use super::context::{Context, NEGLIGIBLE};
+use super::context::{Context, NEGLIGIBLE, Stages};
 use super::impact::Impact;
 use super::pool::Cell;
 use super::{MIN_LEVEL, Traffic, Window};
 use crate::event::{BacklogState, EventKind, Subject};
-use crate::scenario::value::WEEK;
 use crate::sim::order::{Event, Moment};
-use crate::sim::system::graph::{BacklogId, BacklogSpec, FlowId, Graph, Id, PoolId, Profile, UserGroupId};
+use crate::sim::system::graph::{BacklogId, FlowId, Graph, Id, PoolId};
 use crate::sim::system::{Kind, System};
 pub(crate) use queue::BacklogFigures;
-use queue::{Queue, Rates, resolution};
+pub(in crate::sim) use queue::Queue;
+use queue::{Rates, resolution};
 use sharing::{Claim, Limit};
 
 /// Rates that differ by less than this fraction are equal.
 const ROUNDING: f64 = 1e-9;
 /// A consumer that has not kept up after so many corrections of its pull is behind.
 const RETRY_ROUNDS: u32 = 8;
-/// For how long after the end of a trial the outlook follows a demand profile, before it takes the mean.
-const OUTLOOK: f64 = 4.0 * WEEK;
 
 #[derive(Clone, Default)]
-pub(super) struct Backlog {
+pub(in crate::sim) struct Backlog {
     queue: Queue,
     rates: Rates,
     state: BacklogState,
@@ -42,26 +40,30 @@ pub(super) struct Backlog {
 }
 
 impl Traffic {
-    /// Starts each queue as a week of normal operation leaves it. It rests until demand begins to follow its profile.
+    /// Starts each queue empty. It rests until demand begins to follow its profile.
     pub(super) fn start_backlogs(&mut self, now: f64, cx: &Context) {
-        let graph = cx.graph;
         let start = if let Window::Between(start, _) = self.demand.window { start.max(now) } else { now };
-        let claim = |spec: &BacklogSpec| Claim { wanted: spec.drain, weight: graph.groups[spec.group].peak };
-        let capacities = sharing::share(&graph.backlogs.iter().map(claim).collect(), &self.limits(cx));
         self.backlogs.clear();
-        for (spec, &service) in graph.backlogs.iter().zip(capacities.iter()) {
-            let group = &graph.groups[spec.group];
-            let mut queue = Queue::new(start, spec.limit);
-            // The present size of a pool that scales says nothing of its size at the last peak.
-            let scales = spec.consumers.iter().any(|&flow| graph.autoscaler(graph.flows[flow].pool).is_some());
-            if let Some(profile) = group.profile.as_ref().filter(|_| self.demand.window != Window::Peak && !scales) {
-                queue.time -= WEEK;
-                follow(&mut queue, start, profile, Rates { arrival: group.peak, service }, |_| false);
-                queue.figures = BacklogFigures { peak: queue.amount, ..BacklogFigures::default() };
-            }
-            self.backlogs.push(Backlog { queue, ..Backlog::default() });
+        for spec in cx.graph.backlogs.iter() {
+            self.backlogs.push(Backlog { queue: Queue::new(start, spec.limit), ..Backlog::default() });
             self.groups[spec.group].queued_share = Some(1.0);
         }
+    }
+
+    /// Replaces the empty queues of a trial that has just started.
+    pub(in crate::sim) fn inherit_backlogs(
+        &mut self,
+        queues: &[Queue],
+        at: &mut Moment,
+        system: &System,
+        stages: &Stages,
+    ) {
+        for (backlog, queue) in self.backlogs.iter_mut().zip(queues) {
+            backlog.queue.clone_from(queue);
+        }
+        self.starting = true;
+        self.settle_feedback(at, &Context::new(system, stages));
+        self.starting = false;
     }
 
     /// Brings the queues up to this instant, at the rates of the last one.
@@ -174,7 +176,10 @@ impl Traffic {
         // What is offered to a consumer can change while its pull does not.
         self.changed_pools.extend(&cx.graph.consumers);
         let is_waiting = self.backlogs.iter().any(|backlog| backlog.state != BacklogState::Empty);
-        self.demand.keep_following(is_waiting, at.now, cx.graph);
+        // A queue may drain only when demand falls, and a failure may fill it only when demand rises.
+        let may_fill = || !self.backlogs.is_empty() && !cx.graph.profiled.is_empty() && cx.health.has_failure();
+        let is_open = is_waiting || may_fill();
+        self.demand.keep_following(is_open, at.now, cx.graph);
     }
 
     /// Whether no backlog would grow at the peak, provided that its consumers have the capacity.
@@ -207,30 +212,31 @@ impl Traffic {
             && !backlogs.any(|(backlog, spec)| spec.group.0 == group && backlog.state != BacklogState::Empty)
     }
 
-    /// The figures of each backlog if no further event occurs.
-    pub(crate) fn backlog_outlook(&self, system: &System) -> Vec<(Kind, BacklogFigures)> {
-        let outlook = |(backlog, spec): (&Backlog, &BacklogSpec)| {
-            (spec.group.0, self.outlook(backlog, spec.group, &system.graph))
-        };
-        self.backlogs.iter().zip(system.graph.backlogs.iter()).map(outlook).collect()
+    /// Whether a profile or an autoscaler can still change what a queue of a scripted trial comes to.
+    pub(in crate::sim) fn backlog_rates_may_change(&self, graph: &Graph) -> bool {
+        let is_open = matches!(self.demand.window, Window::Between(..)) && self.demand.until().is_infinite();
+        let varies = !graph.profiled.is_empty() || !graph.autoscalers.is_empty();
+        !self.backlogs.is_empty() && is_open && varies
     }
 
-    fn outlook(&self, backlog: &Backlog, id: UserGroupId, graph: &Graph) -> BacklogFigures {
-        let group = &graph.groups[id];
-        let mut queue = backlog.queue.clone();
-        let mut rates = backlog.rates;
-        let varies = backlog.state != BacklogState::Empty && self.demand.window != Window::Peak;
-        if let Some(profile) = group.profile.as_ref().filter(|_| varies) {
-            rates.arrival = group.peak * self.demand.surge(id) * backlog.accepted;
-            let until = queue.time + OUTLOOK;
-            follow(&mut queue, until, profile, rates, |queue| queue.amount == 0.0);
-            rates.arrival *= if queue.amount == 0.0 { 0.0 } else { profile.mean() };
-        }
-        queue.outlook(rates)
+    /// The figures of each backlog if its rates apply for good.
+    pub(in crate::sim) fn outlook_at_present_rates(&self) -> impl Iterator<Item = BacklogFigures> {
+        self.backlogs.iter().map(|backlog| backlog.queue.clone().outlook(backlog.rates))
+    }
+
+    pub(in crate::sim) fn backlogs(&self) -> &[Backlog] {
+        &self.backlogs
     }
 }
 
 impl Backlog {
+    /// The queue at a time before the next event.
+    pub fn queue_at(&self, time: f64) -> Queue {
+        let mut queue = self.queue.clone();
+        queue.advance(time, self.rates);
+        queue
+    }
+
     fn next_state(&self) -> BacklogState {
         match self.rates.arrival - self.rates.service {
             growth if growth > 0.0 && self.queue.is_full() => BacklogState::Full,
@@ -246,19 +252,4 @@ impl Backlog {
 fn source(flow: FlowId, graph: &Graph) -> Option<BacklogId> {
     let position = graph.backlogs.binary_search_by_key(&graph.flows[flow].group, |spec| spec.group).ok()?;
     Some(BacklogId::new(position)).filter(|&id| graph.backlogs[id].consumers.contains(&flow))
-}
-
-/// Lets the arrivals follow a profile from their `peak`, until a time or the end of a step in which it `is_done`.
-fn follow(queue: &mut Queue, until: f64, profile: &Profile, peak: Rates, is_done: impl Fn(&Queue) -> bool) {
-    // The profile has no negative times.
-    let shift = WEEK * (-queue.time / WEEK).ceil().max(0.0);
-    let mut time = queue.time + shift;
-    while queue.time < until {
-        let arrival = peak.arrival * profile.level(time);
-        time = profile.next_step(time);
-        queue.advance((time - shift).min(until), Rates { arrival, ..peak });
-        if is_done(queue) {
-            return;
-        }
-    }
 }

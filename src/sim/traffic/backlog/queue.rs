@@ -5,6 +5,8 @@ use std::collections::VecDeque;
 
 /// Amounts that differ by less than this fraction are equal.
 const ROUNDING: f64 = 1e-9;
+/// Queues whose amounts differ by less than the arrivals of so many seconds are equal. Event times are rounded.
+const SLACK: f64 = 1e-3;
 
 /// Work per second.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -34,7 +36,7 @@ struct Batch {
 }
 
 #[derive(Clone, Default)]
-pub(super) struct Queue {
+pub(in crate::sim) struct Queue {
     /// Nothing happens before this time.
     pub time: f64,
     pub amount: f64,
@@ -43,6 +45,11 @@ pub(super) struct Queue {
     /// The highest amount since it was last empty, and the last time at which it had that.
     crest: f64,
     crest_at: f64,
+    /// The last time at which it was empty.
+    empty_at: f64,
+    /// The integrals of the two rates.
+    offered: f64,
+    capacity: f64,
     pub figures: BacklogFigures,
 }
 
@@ -51,17 +58,51 @@ impl Queue {
         Self { time, limit, ..Self::default() }
     }
 
+    /// The same waiting work on a clock that shows `time`, with figures that begin there.
+    pub fn restarted_at(mut self, time: f64) -> Self {
+        let shift = time - self.time;
+        for batch in &mut self.batches {
+            batch.from += shift;
+            batch.to += shift;
+        }
+        let figures = BacklogFigures { peak: self.amount, ..BacklogFigures::default() };
+        Self { time, crest_at: self.crest_at + shift, empty_at: self.empty_at + shift, figures, ..self }
+    }
+
+    /// Whether it holds as much as at an earlier time.
+    pub fn repeats(&self, earlier: &Self) -> bool {
+        (self.amount - earlier.amount).abs() <= SLACK * self.mean_rates(earlier).arrival
+    }
+
+    /// The figures if the rates since an earlier time recur for good.
+    pub fn outlook_since(self, earlier: &Self) -> BacklogFigures {
+        let repeats = self.repeats(earlier);
+        if self.empty_at > earlier.time && (repeats || self.amount < earlier.amount) {
+            return self.figures;
+        }
+        let mut rates = self.mean_rates(earlier);
+        if repeats && self.figures.rejected == earlier.figures.rejected {
+            rates.arrival = rates.service;
+        }
+        self.outlook(rates)
+    }
+
+    fn mean_rates(&self, earlier: &Self) -> Rates {
+        let span = self.time - earlier.time;
+        Rates { arrival: (self.offered - earlier.offered) / span, service: (self.capacity - earlier.capacity) / span }
+    }
+
     pub fn is_full(&self) -> bool {
         self.amount >= self.limit
     }
 
     /// When it becomes empty or full at these rates.
-    pub fn next_bound(&self, rates: Rates) -> f64 {
+    pub(super) fn next_bound(&self, rates: Rates) -> f64 {
         self.time + self.time_to_bound(rates)
     }
 
     /// Lets the rates apply until a time. An event for `next_bound` reaches that, although its time is rounded.
-    pub fn advance(&mut self, to: f64, rates: Rates) {
+    pub(super) fn advance(&mut self, to: f64, rates: Rates) {
         if to < self.time {
             return;
         }
@@ -74,7 +115,7 @@ impl Queue {
     }
 
     /// The figures if the rates apply for good.
-    pub fn outlook(mut self, rates: Rates) -> BacklogFigures {
+    pub(super) fn outlook(mut self, rates: Rates) -> BacklogFigures {
         let grows = rates.arrival > rates.service;
         let bound = self.next_bound(rates);
         if bound.is_finite() {
@@ -111,7 +152,13 @@ impl Queue {
     /// No bound lies before `to`.
     fn flow(&mut self, to: f64, Rates { arrival, service }: Rates) {
         let from = std::mem::replace(&mut self.time, to);
-        if to == from || self.amount == 0.0 && arrival <= service {
+        self.offered += arrival * (to - from);
+        self.capacity += service * (to - from);
+        if self.amount == 0.0 && arrival <= service {
+            self.empty_at = to;
+            return;
+        }
+        if to == from {
             return;
         }
         let accepted = if self.is_full() { arrival.min(service) } else { arrival };
@@ -161,6 +208,7 @@ impl Queue {
     fn empty(&mut self) {
         self.figures.time_to_drain = self.figures.time_to_drain.max(self.time - self.crest_at);
         self.amount = 0.0;
+        self.empty_at = self.time;
         self.crest = 0.0;
         self.batches.clear();
     }

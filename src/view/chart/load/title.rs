@@ -29,7 +29,9 @@ pub(super) fn titles(
     let feature = features.filter(|(_, seconds)| *seconds > longest + NEGLIGIBLE);
     let feature = feature.max_by(|a, b| a.1.total_cmp(&b.1));
     let mut feature = feature.map(|(name, seconds)| format!("no {} {}", cut(name, 24), lasting(seconds)));
-    let outage = if down > 0.0 { format!("down for {}", time(down)) } else { "no outage".into() };
+    let mut delay = summary.delays_work().then(|| summary.delay_text());
+    let without_outage = delay.take_if(|_| down == 0.0).unwrap_or_else(|| "no outage".into());
+    let outage = if down > 0.0 { format!("down for {}", time(down)) } else { without_outage };
     let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
     let is_immediate = longest_outage.is_none_or(|[from, _]| !begins_later(from, down));
     let recovery = match feature.take_if(|_| !is_degraded && down.is_finite()) {
@@ -49,7 +51,7 @@ pub(super) fn titles(
 
     let affected = Some(summary.affected_text()).filter(|users| !users.is_empty());
     let data_loss = (summary.data_loss > 0.0).then(|| format!("data loss: {}", data(summary.data_loss)));
-    let facts = [affected.map(|users| format!("{users} affected")), feature, data_loss];
+    let facts = [affected.map(|users| format!("{users} affected")), feature, delay, data_loss];
     [title, facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")].map(|text| one_line(&text))
 }
 

@@ -1,0 +1,153 @@
+//! Backlogs before the start of a trial and after its end. What a consumer can take depends on its other users, its
+//! dependencies and its autoscaler, so both are simulated in full, by a trial that nobody observes.
+
+use super::{Observer, Trial, TrialOptions};
+use crate::scenario::value::WEEK;
+use crate::sim::autoscale::ScalingState;
+use crate::sim::engine::TICK;
+use crate::sim::system::{Kind, System};
+use crate::sim::traffic::{Backlog, BacklogFigures, Queue, Window};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
+
+/// The most weeks that are simulated until the queues repeat themselves. One that is ever empty does so after a week.
+const MAX_WEEKS: u32 = 4;
+/// For how many seconds a trial with inherited pool sizes runs before its script, so that there is a state before that.
+const LEAD: f64 = 1.0;
+/// In seconds: the events of one time can be this much later on the calendar.
+const MARGIN: f64 = 2.0 * TICK;
+
+/// What normal operation leaves at one time.
+pub(super) struct Past {
+    time: f64,
+    pub queues: Vec<Queue>,
+    /// Of each consumer that autoscales.
+    pub scaling: Vec<ScalingState>,
+}
+
+impl Past {
+    /// When the clock of a trial starts. A pool that lags behind its demand must not rest in that state for days.
+    pub fn first_instant(&self, earliest: f64) -> f64 {
+        if self.scaling.is_empty() { earliest } else { earliest.max(self.time - LEAD) }
+    }
+}
+
+/// A week of normal operation that repeats the one before it.
+#[derive(Default)]
+pub(super) struct UsualWeek {
+    /// A Monday 00:00 on the clock of the snapshots.
+    start: f64,
+    /// In order. The first one holds at `start`.
+    snapshots: Vec<Snapshot>,
+}
+
+struct Snapshot {
+    time: f64,
+    backlogs: Vec<Backlog>,
+    scaling: Vec<ScalingState>,
+}
+
+impl UsualWeek {
+    fn simulate(system: &System, stop: &AtomicBool) -> Self {
+        let options = TrialOptions::mean_times(&[], stop);
+        let mut trial = Trial::new(system);
+        // The trials of the failures report a system that does not settle.
+        _ = trial.reset_to(&options, Window::Between(0.0, f64::INFINITY), None);
+        let mut week = Self::default();
+        let mut queues = trial.queues_at(WEEK, &options, &mut Unobserved);
+        for _ in 0..MAX_WEEKS {
+            week = Self { start: week.start + WEEK, snapshots: Vec::new() };
+            week.after(&trial);
+            let later = trial.queues_at(week.start + WEEK, &options, &mut week);
+            if repeat(&later, &queues) {
+                break;
+            }
+            queues = later;
+        }
+        week
+    }
+
+    /// The state after the events at a time of any week.
+    fn past(&self, time: f64) -> Past {
+        let own_time = self.start + time % WEEK;
+        let reached = self.snapshots.partition_point(|snapshot| snapshot.time < own_time + MARGIN);
+        let snapshot = &self.snapshots[reached - 1];
+        let queues = snapshot.backlogs.iter().map(|backlog| backlog.queue_at(own_time).restarted_at(time)).collect();
+        let scaling = snapshot.scaling.iter().map(|state| state.shifted(time - own_time)).collect();
+        Past { time, queues, scaling }
+    }
+}
+
+impl Observer for UsualWeek {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        let scaling = trial.autoscaling.of_consumers(trial.system, &trial.health);
+        self.snapshots.push(Snapshot { time: trial.at.now, backlogs: trial.traffic.backlogs().to_vec(), scaling });
+    }
+}
+
+struct Unobserved;
+
+impl Observer for Unobserved {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, _: &Trial) {}
+}
+
+impl Trial<'_> {
+    /// The state in which the demand of a trial begins to follow its profiles; none if no backlog can have one.
+    pub(super) fn past(&mut self, window: Window, options: &TrialOptions) -> Option<Past> {
+        let system = self.system;
+        let graph = &system.graph;
+        let time = match window {
+            _ if graph.backlogs.is_empty() || graph.profiled.is_empty() => return None,
+            Window::Peak => return None,
+            Window::Between(start, _) => start.max(options.start),
+            Window::Always => options.start,
+        };
+        let week = self.usual_week.get_or_insert_with(|| Arc::new(UsualWeek::simulate(system, options.stop)));
+        let past = week.past(time);
+        // A week that was cut short must not serve a later trial.
+        if options.stop.load(Relaxed) {
+            self.usual_week = None;
+        }
+        Some(past)
+    }
+
+    /// The figures of each backlog if no further action of the script occurs.
+    pub(crate) fn backlog_outlook(&self) -> Vec<(Kind, BacklogFigures)> {
+        let graph = &self.system.graph;
+        let groups = graph.backlogs.iter().map(|spec| spec.group.0);
+        if !self.traffic.backlog_rates_may_change(graph) {
+            return groups.zip(self.traffic.outlook_at_present_rates()).collect();
+        }
+
+        let stop = AtomicBool::new(false);
+        let options = TrialOptions::mean_times(&[], &stop);
+        let mut trial = self.clone();
+        trial.at.story = None;
+        let mut queues = trial.queues_at(trial.at.now, &options, &mut Unobserved);
+        let mut earlier = Vec::new();
+        let mut now = queues.iter().map(|queue| queue.time).fold(trial.at.now, f64::max);
+        for _ in 0..MAX_WEEKS {
+            now += WEEK;
+            earlier = std::mem::replace(&mut queues, trial.queues_at(now, &options, &mut Unobserved));
+            if repeat(&queues, &earlier) {
+                break;
+            }
+        }
+        groups.zip(queues.into_iter().zip(&earlier).map(|(queue, earlier)| queue.outlook_since(earlier))).collect()
+    }
+
+    /// Continues up to a time and through its events.
+    fn queues_at(&mut self, time: f64, options: &TrialOptions, observer: &mut impl Observer) -> Vec<Queue> {
+        _ = self.resume(options, time + MARGIN, observer);
+        self.traffic.backlogs().iter().map(|backlog| backlog.queue_at(time)).collect()
+    }
+}
+
+fn repeat(queues: &[Queue], earlier: &[Queue]) -> bool {
+    queues.iter().zip(earlier).all(|(queue, earlier)| queue.repeats(earlier))
+}
