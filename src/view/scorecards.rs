@@ -82,7 +82,9 @@ impl Column {
             let is_alone =
                 columns.iter().filter(|other| other.series.measure.quantity() == own.series.measure.quantity()).count()
                     == 1;
-            (is_annual && (decides || differs), decides, fails, differs, is_judged || is_alone, is_annual)
+            // A risk of data loss that no objective limits must not displace the reason for a verdict.
+            let leads = is_annual && (is_judged || !own.series.measure.is_frequency());
+            (leads && (decides || differs), decides, fails, differs, is_judged || is_alone, is_annual)
         };
         let least = (0..columns.len()).rev().min_by_key(|at| worth(&columns[*at])).filter(|_| columns.len() > 1);
         least.map(|at| columns.remove(at)).is_some()
