@@ -367,3 +367,39 @@ fn the_retail_chain_agrees_with_arithmetic() {
     // The precision of a run is that of each site, of whose downtime this is 2%.
     assert_estimates(interval(&saved(&report)["repeated"]["totals"][0]["all_down"]), head_office / HOURS_PER_YEAR, 2.0);
 }
+
+/// A spare that one site has failed to start is down for all, so four sites cannot stand for twelve.
+#[test]
+fn a_shared_spare_that_can_fail_to_start_needs_all_sites() {
+    let text = "
+hadr: 1
+places: {hq: {failures: {}}, branch: {count: 12, failures: {}}}
+links: {wan: {between: [hq, branch], failures: {}}}
+assume: {server: {mttr: 10 days}}
+services:
+  cloud: {in: hq, failures: {}, start: 1 s, fails_to_start: 30%}
+  local: {in: branch, mtbf: 1 month, mttr: 2 h}
+  till: {in_each: branch, members: [local, cloud]}
+users: {shop: {in: branch, count: 3, enter: till}}
+study: {year: {trials: 4, horizon: 2 years, sampling: plain}}";
+    // Spares make the estimate simulate every site, although nothing needs them.
+    let all = study(text, &["spares.unused={count: 1, turnaround: 1 day}"]);
+    assert_eq!(downtimes(&study(text, &[]))[0].value, downtimes(&all)[0].value);
+}
+
+/// An order makes one site differ, so the variant cannot take the estimate of the baseline.
+#[test]
+fn a_drill_at_one_site_does_not_change_the_cost() {
+    let text = "
+hadr: 1
+places: {branch: {count: 6, failures: {}}}
+services: {db: {in: branch, instances: 2, mtbf: 1 month, mttr: 8 h, failover: {quorum: 1}}}
+users: {shop: {in: branch, count: 3, enter: db, downtime_cost: $10000/h}}
+study: {year: {trials: 8, sampling: plain}}
+what_if: {drill: {incidents: {drill: {fail_over: db@branch-2}}}}";
+    let model = crate::support::model(text);
+    let report = hadr::Study::new(&model).trials(0).threads(1).run().expect("a report");
+    let designs = &saved(&report)["comparison"]["designs"];
+    let cost = |design: usize| designs[design]["scorecard"]["inventory"]["cost"]["downtime"].as_f64().expect("a cost");
+    assert!((cost(1) / cost(0) - 1.0).abs() < 0.1, "{} against {}", cost(1), cost(0));
+}

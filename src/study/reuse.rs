@@ -3,6 +3,7 @@
 
 use crate::checkpoint::digest_of;
 use crate::scenario::Scenario;
+use crate::scenario::model::Event;
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -21,8 +22,10 @@ impl Memo {
         let mut rest = scenario.clone();
         // These events add routes and data tracking to the system itself.
         let events = std::mem::take(&mut rest.incidents).into_values().flatten();
-        let events: Vec<_> =
-            events.filter(|event| event.orders.repoint.is_some() || !event.destroy.is_empty()).collect();
+        let changes_system = |event: &Event| event.orders.repoint.is_some() || !event.destroy.is_empty();
+        // Any order can make one of several equal sites differ.
+        let has_equal_sites = !scenario.extension().repeated.is_empty();
+        let events: Vec<_> = events.filter(|event| has_equal_sites || changes_system(event)).collect();
         let order = scenario.order.names_without("incidents");
         Self { system: digest_of(&(rest, events, order, seed)), results: Mutex::default() }
     }
