@@ -137,8 +137,11 @@ impl Hours {
 
     /// The first time within these hours by which so many seconds of them have passed since `from`.
     pub(crate) fn after(&self, from: f64, seconds: f64) -> f64 {
+        let per_week = self.between(0.0, WEEK);
+        let weeks = if seconds.is_finite() && per_week > 0.0 { (seconds / per_week).floor() } else { 0.0 };
+        let from = from + weeks * WEEK;
         let mut shift = self.shift(from);
-        let mut time = from.max(shift.start) + seconds;
+        let mut time = from.max(shift.start) + (seconds - weeks * per_week).max(0.0);
         while time >= shift.end && time.is_finite() {
             let next = self.shift(shift.end);
             time += next.start - shift.end;
