@@ -450,3 +450,37 @@ fn a_failure_adds_to_the_delay_that_a_peak_has_left() {
         objectives: {prompt: {delay: 80 min}}";
     assert_missed_with(scenario, 1.5 * HOUR);
 }
+
+/// The backup of 22:00 is complete at 23:00, and the one before it is then 25 h old. At 17:00 it is 19 h old.
+#[test]
+fn a_destruction_is_judged_at_the_worst_time_for_its_backups() {
+    let design = |backups: &str, rpo: &str| {
+        format!(
+            "hadr: 1
+places: [office, vault]
+services: {{files: {{in: office, backups: {{{backups}}}, corruptions: {{attack: {{mtbf: 9 years, noticed_after: 1 h}}}}}}}}
+users: {{staff: {{count: 25, enter: files}}}}
+objectives: {{data: {{rpo: {{{rpo}}}}}}}"
+        )
+    };
+    let nightly = "nightly: {every: 1 day, at: '22:00', duration: 1 h, in: vault}";
+    let twice = format!("{nightly}, daily: {{every: 1 day, at: '12:00', in: vault}}");
+    for (backups, rpo, hours, expected) in [
+        (nightly, "at_most: 24 h, after: disaster", 25.0, Held::Missed),
+        (nightly, "at_most: 24 h, after: disaster, hours: 22:05-23:05", 25.0, Held::Missed),
+        (nightly, "at_most: 20 h, after: disaster, hours: Mon-Fri 09:00-17:00", 19.0, Held::Met),
+        (nightly, "at_most: 24.5 h, after: data", 25.0, Held::Missed),
+        (&twice, "at_most: 15 h, after: disaster", 14.0, Held::Met),
+        (
+            "weekly: {every: 7 days, at: Sat 02:00, in: vault}",
+            "at_most: 6.9 days, after: disaster",
+            168.0,
+            Held::Missed,
+        ),
+        ("monthly: {every: 30 days, at: '02:00', in: vault}", "at_most: 29 days, after: disaster", 720.0, Held::Missed),
+    ] {
+        let verdict = with_random_trials(&design(backups, rpo));
+        assert!((verdict.value - hours * HOUR).abs() < MINUTE, "{backups}, {rpo}: {verdict:?}");
+        assert_eq!(verdict.verdict, expected, "{backups}, {rpo}");
+    }
+}

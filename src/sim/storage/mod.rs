@@ -309,16 +309,15 @@ impl Storage {
         let spec = &system.services[service as usize];
         let Some(stored) = &spec.data else { return };
         let found = at.now + at.sample(&stored.noticed_after, spec.key);
-        self.corrupt_until(service, found, self.data[&service].backups.timing, at, system);
+        self.corrupt_until(service, found, at, system);
     }
 
     /// `corrupt`, to be noticed at `found`.
-    pub fn corrupt_until(&mut self, service: Service, found: f64, timing: Timing, at: &mut Moment, system: &System) {
+    pub fn corrupt_until(&mut self, service: Service, found: f64, at: &mut Moment, system: &System) {
         let spec = &system.services[service as usize];
         let Some(data) = self.data.get_mut(&service) else { return };
         if data.corruption.is_none() {
             let detected_at = at.schedule_at(found, Event::ServiceTimer(service));
-            data.backups.timing = timing;
             data.corruption = Some(Corruption::new(at.now, detected_at));
             self.has_corruption = true;
             data.backups.corrupt.set(true, at.now);

@@ -116,11 +116,11 @@ impl Trial<'_> {
                     self.serve.destroy(component, timing, at, system, health);
                     health.note_destruction(component, at, system);
                 }
-                Order::Corrupt(part, found, timing) => {
+                Order::Corrupt(part, found) => {
                     let spec =
                         system.corruption(system.parts[part as usize].what).expect("only corruptions order this");
                     for &service in &spec.services {
-                        self.serve.corrupt_until(service, found, timing, at, system);
+                        self.serve.corrupt_until(service, found, at, system);
                     }
                 }
                 Order::Relaunch(instance, spot) if health.spot_of(instance, system) == spot => {}

@@ -1,5 +1,6 @@
 //! Tries a failure at all times of the week, with mean times, and keeps those that need a verdict of their own.
 
+use super::backup_times::BackupTimes;
 use super::{Variation, exceeds, is_covered};
 use crate::ordering::SharedSort;
 use crate::record::{Key, TrialRecord};
@@ -50,15 +51,16 @@ impl Sweep {
         let is_wanted = is_covered(case, study) || is_single && calendar.has_varying_demand();
         // A name that was typed with mean repair times states its own time, and the search for pairs tries each window.
         let is_fixed = !case.is_movable() || case.has_mean_repairs || case.window(study.context.system).is_some();
-        if calendar.is_constant() || !is_wanted || is_fixed {
+        let backups = BackupTimes::of(case, study.context.system);
+        if calendar.is_constant() && backups.is_empty() || !is_wanted || is_fixed {
             return Vec::new();
         }
 
-        let tried = try_all(origin, case, calendar, study, trial);
+        let tried = try_all(origin, case, calendar, &backups, study, trial);
         let leading = leading(&tried, study);
         let mut kept = leading.clone();
         // The search for pairs has already tried each situation.
-        if is_single {
+        if is_single && !calendar.is_constant() {
             kept.extend(one_for_each_situation(&tried, calendar, study));
             kept.extend(highest_loads(&tried, study.context.system));
         }
@@ -77,11 +79,19 @@ impl Sweep {
 
 /// The usual time first. A failure can take another course at its worst time, so the events of that trial are aligned
 /// with the calendar in turn, until no time is worse.
-fn try_all(origin: usize, case: &Case, calendar: &Calendar, study: &FailureStudy, trial: &mut Trial) -> Vec<Tried> {
+fn try_all(
+    origin: usize,
+    case: &Case,
+    calendar: &Calendar,
+    backups: &BackupTimes,
+    study: &FailureStudy,
+    trial: &mut Trial,
+) -> Vec<Tried> {
     let mut search =
-        Search { origin, case, calendar, study, tried: Vec::new(), leads: Vec::new(), times: VecDeque::new() };
+        Search { origin, case, calendar, backups, study, tried: Vec::new(), leads: Vec::new(), times: VecDeque::new() };
     search.times.push_back(case.at);
     search.times.extend(calendar.start_times());
+    search.times.extend(backups.worst_starts());
     search.try_times(trial);
 
     let mut aligned = BTreeSet::from([0]);
@@ -100,6 +110,7 @@ struct Search<'a> {
     origin: usize,
     case: &'a Case,
     calendar: &'a Calendar,
+    backups: &'a BackupTimes,
     study: &'a FailureStudy<'a>,
     tried: Vec<Tried>,
     /// How long before each change of the calendar a start has been planned, in seconds.
@@ -109,10 +120,15 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// A time is skipped if the calendar after it repeats one that was tried, for that whole trial.
+    /// A time is skipped if the calendar after it repeats one that was tried, for that whole trial, and the
+    /// backups are as old.
     fn try_times(&mut self, trial: &mut Trial) {
         while let Some(at) = self.times.pop_front().filter(|_| !self.study.context.is_stopped()) {
-            let is_repeat = |known: &Tried| self.calendar.agrees([known.variation.case.at, at], known.duration);
+            let is_repeat = |known: &Tried| {
+                let times = [known.variation.case.at, at];
+                self.backups.agree(times)
+                    && (self.calendar.is_constant() || self.calendar.agrees(times, known.duration))
+            };
             if !self.tried.iter().any(is_repeat) {
                 self.try_time(at, trial);
             }
