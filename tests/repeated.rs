@@ -383,7 +383,7 @@ services:
 users: {shop: {in: branch, count: 3, enter: till}}
 study: {year: {trials: 4, horizon: 2 years, sampling: plain}}";
     // Spares make the estimate simulate every site, although nothing needs them.
-    let all = study(text, &["spares.unused={count: 1, turnaround: 1 day}"]);
+    let all = study(&format!("{text}\nspares: {{unused: {{count: 1, turnaround: 1 day}}}}"), &[]);
     assert_eq!(downtimes(&study(text, &[]))[0].value, downtimes(&all)[0].value);
 }
 

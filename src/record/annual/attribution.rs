@@ -4,7 +4,7 @@
 //! an outage, and too few while it outlasts a repair or during a failback.
 
 use super::cut_set::{Components, generalize};
-use super::losses::Tracker;
+use super::data_loss::Tracker;
 use crate::scenario::value::DAY;
 use crate::sim::system::{Component, Kind, Service, System};
 use crate::sim::{Lacks, Trial};

@@ -1,7 +1,7 @@
 //! Estimates over independent trials. They can be merged, and their size does not depend on the number of trials.
 
 use super::cut_set::CutSets;
-use super::losses::LossEstimate;
+use super::data_loss::LossEstimate;
 use super::measure::{Counted, Measures, PERIODS, Window};
 use super::survival::Survival;
 use super::tally::{BATCHES, Tally};

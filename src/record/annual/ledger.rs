@@ -2,7 +2,7 @@
 
 use super::attribution::{Cause, Damage, RecentCauses, aftermath, drains, is_planned};
 use super::cut_set::Components;
-use super::losses::{DataLosses, LossMeasures, Tracker};
+use super::data_loss::{DataLosses, LossMeasures, Tracker};
 use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
 use super::planned::{Change, Planned, PlannedMoves};
 use super::tally::{Period, Tally};

@@ -1,6 +1,6 @@
 //! What the annual estimate measures, and over which time.
 
-use super::losses::LossMeasures;
+use super::data_loss::LossMeasures;
 use crate::results::Scope;
 use crate::results::amount::YEAR;
 use crate::scenario::value::{Hours, WEEK};

@@ -4,10 +4,10 @@
 
 mod attribution;
 mod cut_set;
+mod data_loss;
 mod equal_sites;
 mod estimate;
 mod ledger;
-mod losses;
 mod measure;
 mod planned;
 mod pooling;
@@ -16,10 +16,10 @@ mod survival;
 mod tally;
 mod together;
 
+pub(crate) use data_loss::{LossEstimate, LossKind, LossMeasure, LossMeasures, add_risks};
 pub(crate) use equal_sites::average_equal_sites;
 pub(crate) use estimate::{Estimate, Estimates};
 pub(crate) use ledger::Ledger;
-pub(crate) use losses::{LossEstimate, LossKind, LossMeasure, LossMeasures, add_risks};
 pub use measure::Counted;
 pub(crate) use measure::{MIN_WINDOW, MeasureId, Measures, PERIODS, Window};
 pub(crate) use rows::{add_rows, add_rows_in_hours, label};

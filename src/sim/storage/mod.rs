@@ -15,7 +15,7 @@ use super::change::Change;
 use super::failover::{Clusters, PartitionView};
 use super::health::Health;
 use super::order::{Event, Moment};
-use super::system::data::{DataSpec, Holds, Timing};
+use super::system::data::{DataSpec, Holds};
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Service, Site, Spot, System, Who};
 use crate::event::{EventKind, Subject};
 use crate::ordering::CollectTree;

@@ -33,6 +33,7 @@ fn risk(set: &DataSet, lost: LostData, is_demanded: bool, estimate: &LossEstimat
         per_year: per_year * count / estimate.count(),
         cut_set,
     });
+    let evidence = Evidence::of(per_year, interval);
     DataRisk {
         service: system.services[set.service as usize].name.clone(),
         lost,
@@ -40,8 +41,8 @@ fn risk(set: &DataSet, lost: LostData, is_demanded: bool, estimate: &LossEstimat
         per_year,
         interval,
         inputs: None,
-        evidence: Evidence::of(per_year, interval),
-        headline: is_demanded || set.is_exposed || beyond.is_some() && per_year > 0.0,
+        evidence,
+        headline: is_demanded || set.is_exposed || beyond.is_some() && evidence == Evidence::Estimated,
         causes: causes.collect(),
     }
 }
