@@ -30,7 +30,7 @@ pub struct DataRisk {
     /// How far the estimate can be trusted.
     pub evidence: Evidence,
     /// Whether summaries and comparisons show it: a key asks for it, random failures destroy or corrupt the data, or
-    /// they break its RPO.
+    /// they break its RPO often enough for an estimate that is not rough.
     pub(crate) headline: bool,
     /// The most frequent first. Empty in a scorecard.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

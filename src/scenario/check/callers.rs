@@ -28,11 +28,15 @@ fn loads_without(checker: &mut Checker<'_>, caller: &str, service: &Service, nee
     let usual = scenario.load_of(caller, need).unwrap_or(LoadRatio::WHOLE);
     for (name, load) in scenario.loads_without(caller, need) {
         let path = format!("{path}.load_without.{name}");
-        let caller = quote(without_place(caller));
+        let owner = caller;
+        let caller = quote(without_place(owner));
         match service.need_named(name).filter(|(other, spec)| *other != need && spec.only.is_none()) {
             None => {
                 let others = service.needs.iter().filter(|(other, spec)| *other != need && spec.only.is_none());
-                let others: BTreeSet<&str> = others.map(|(other, _)| other.as_str()).collect_tree();
+                let mut others: BTreeSet<&str> = others.map(|(other, _)| other.as_str()).collect_tree();
+                for (listed, _) in scenario.loads_without(owner, need) {
+                    others.remove(listed.as_str());
+                }
                 let help = if others.is_empty() { "add it to `needs`".into() } else { instead(name, others) };
                 checker.error(&path, format!("{} is not another dependency of {caller}", quote(name)), help);
             }
