@@ -206,7 +206,7 @@ fn a_surge_multiplies_the_level_of_a_profile() {
 #[test]
 fn a_load_that_cannot_apply_is_refused() {
     for (setting, message) in [
-        ("services.api.needs.db.load_without={cach: 100%}", "did you mean `cache`?"),
+        ("services.api.needs.db.load_without={cache: null, cach: 100%}", "did you mean `cache`?"),
         ("services.api.needs.cache.then=null", "`api` is down without `cache`"),
         ("services.api.needs.db.load_without.cache=2 queries per request", "not in the units of `load`"),
         ("services.worker.needs.db.load=50%", "`load: 1 requests/s per 1 jobs/s`"),

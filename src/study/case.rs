@@ -70,7 +70,10 @@ impl Case {
 
     /// The same case at another time of the week, which its name states.
     pub fn shifted(&self, at: f64) -> Self {
-        let actions = self.actions.iter().map(|action| action.moved(self.at, at)).collect();
+        let moved = self.actions.iter().map(|action| action.moved(self.at, at));
+        // The search for pairs tries few start times, so a pair still stands for every age of the backups.
+        let actions =
+            if self.loss.is_standard() { moved.map(Action::with_exact_time).collect() } else { moved.collect() };
         let [first, rest] = &self.name;
         let loss = Loss { name: at_time(first, at) + rest, ..self.loss.clone() };
         Self { name: self.name.clone(), has_mean_repairs: self.has_mean_repairs, ..Self::new(loss, actions) }

@@ -74,7 +74,7 @@ impl Failure {
     }
 
     /// From its beginning at `at` to its repair, if it has one.
-    pub fn actions(self, at: f64, timing: Timing, system: &System) -> Vec<Action> {
+    pub fn actions(self, at: f64, system: &System) -> Vec<Action> {
         // The simulator knows when a hidden or gray failure is found.
         let is_hidden = |part| self.effect == Effect::Gray || system.mode_of(part).found.is_some();
         if let Some(part) = self.part.filter(|&part| self.is_stated(system) && is_hidden(part)) {
@@ -82,7 +82,7 @@ impl Failure {
         }
         let repair = self.part.map(|part| repair(part, at, system));
         if self.effect == Effect::Destruction {
-            return destruction(self.component, at, timing, repair);
+            return destruction(self.component, at, Timing::Any, repair);
         }
         std::iter::once(Action::new(at, ScriptAction::Lose(self.component, false))).chain(repair).collect()
     }

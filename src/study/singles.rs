@@ -9,7 +9,6 @@ use super::symmetry::{Outline, Role, Symmetry};
 use crate::ordering::SharedSort;
 use crate::results::label::split_time;
 use crate::results::{Kind, Loss};
-use crate::sim::Timing;
 use crate::sim::Trial;
 use crate::sim::system::{Component, Instance, Service, System};
 use crate::spelling::folded;
@@ -98,7 +97,7 @@ impl<'a> Singles<'a> {
         let at = self.peaks.time_for(component, system);
         let mut singles = Vec::new();
         for (mode, failure) in failures.into_iter().enumerate() {
-            let case = Case::new(self.describe(failure, count), failure.actions(at, Timing::Exact, system));
+            let case = Case::new(self.describe(failure, count), failure.actions(at, system));
             let row_key = instance(component).map(|instance| RowKey {
                 service: system.service_of(instance),
                 kind: case.loss.kind,

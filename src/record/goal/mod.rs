@@ -325,6 +325,10 @@ impl<'s> Goal<'s> {
         matches!(self.objective, Aim::Rto(_))
     }
 
+    pub(crate) fn limits_data_loss(&self) -> bool {
+        matches!(self.objective, Aim::Rpo(_))
+    }
+
     pub(crate) fn limits_load(&self) -> bool {
         matches!(self.objective, Aim::Utilization(_))
     }

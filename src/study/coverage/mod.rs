@@ -4,7 +4,6 @@
 //! its row, either of them at another time of the week, or any of these with mean repair times. Objectives judge each
 //! variation separately, and the report gains only those that are worse.
 
-mod backup_times;
 mod listing;
 mod start_times;
 mod worst;

@@ -1,11 +1,11 @@
 //! Tries a failure at all times of the week, with mean times, and keeps those that need a verdict of their own.
 
-use super::backup_times::BackupTimes;
 use super::{Variation, exceeds, is_covered};
 use crate::ordering::SharedSort;
 use crate::record::{Key, TrialRecord};
 use crate::sim::Trial;
 use crate::sim::system::System;
+use crate::study::backup_times::BackupTimes;
 use crate::study::calendar::{Calendar, MINUTE, Situation};
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;

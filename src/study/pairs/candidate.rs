@@ -3,8 +3,8 @@
 use crate::results::Kind;
 use crate::results::stress::{Step, timing};
 use crate::scenario::Scenario;
+use crate::sim::Trial;
 use crate::sim::system::{Component, Instance, Part, Service, System};
-use crate::sim::{Timing, Trial};
 use crate::study::case::Case;
 use crate::study::kinds::kind;
 use crate::study::modes::{Effect, Failure};
@@ -111,8 +111,7 @@ impl<'a> Candidates<'a> {
     }
 
     fn actions(&self, failure: Failure, at: f64) -> Vec<Action> {
-        // The search tries few start times, so a pair stands for every point of the backup schedules.
-        let mut actions = failure.actions(at, Timing::Any, self.system);
+        let mut actions = failure.actions(at, self.system);
         if failure.part.is_none() {
             actions.extend(usual_repair(failure.component, at, self.scenario, self.system));
         }

@@ -1,9 +1,9 @@
 //! The backups that begin at a stated time. The data loss of a failure then depends on its own time.
 
 use crate::scenario::value::WEEK;
-use crate::sim::ScriptAction;
 use crate::sim::system::data::Holds;
 use crate::sim::system::{Command, System};
+use crate::sim::{ScriptAction, Timing};
 use crate::study::case::Case;
 use crate::study::peaks::after_start;
 
@@ -39,6 +39,13 @@ impl BackupTimes {
             Holds::Delayed(_) => None,
         });
         Self(schedules.collect())
+    }
+
+    /// Whether a case averages over the ages of these backups. An RPO then judges its stated times instead.
+    pub fn are_averaged(case: &Case, system: &System) -> bool {
+        let is_at_any_time =
+            |(_, action): &(f64, ScriptAction)| matches!(action, ScriptAction::Destroy(_, Timing::Any));
+        case.script.iter().any(is_at_any_time) && !Self::of(case, system).is_empty()
     }
 
     pub fn is_empty(&self) -> bool {
