@@ -21,7 +21,7 @@ services:
   till:   {in: branch, instances: 3, mtbf: 2 years, mttr: 1 day, needs: store}
 
 users:
-  shop: {in: branch, count: 3, enter: till, downtime_cost: $6,000/day}   # $500 for each open hour
+  shop: {in: branch, count: 3, enter: till, downtime_cost: $6000/day}   # $500 for each open hour
 
 incidents:
   the DSL carrier fails: {cut: dsl, for: 8 h}
