@@ -364,8 +364,12 @@ fn the_retail_chain_agrees_with_arithmetic() {
     let hours = 24.0 / 3.0 + 24.0 / 5.0 * (-1.0_f64 / 6.0).exp() + 14.0 / 43.0 + head_office + lines;
     let report = study(&text, &[]);
     assert_estimates(downtimes(&report)[0].interval, hours / HOURS_PER_YEAR, 0.2);
-    // The precision of a run is that of each site, of whose downtime this is 2%.
-    assert_estimates(interval(&saved(&report)["repeated"]["totals"][0]["all_down"]), head_office / HOURS_PER_YEAR, 2.0);
+
+    // Double failures of the head office's servers add about 8% to this figure, and have no closed form.
+    let perfect = ["services.vpn.failures={}", "services.app.failures={}", "services.db.failures={}"];
+    let report = study(&text, &[&perfect[..], &["study.year.trials=100"][..]].concat());
+    let all_down = interval(&saved(&report)["repeated"]["totals"][0]["all_down"]);
+    assert_estimates(all_down, head_office / HOURS_PER_YEAR, 0.25);
 }
 
 /// A spare that one site has failed to start is down for all, so four sites cannot stand for twelve.
