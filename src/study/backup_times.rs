@@ -52,12 +52,14 @@ impl BackupTimes {
         self.0.is_empty()
     }
 
-    /// The last second before each backup of a week is complete, for a destruction, and before it begins, for a corruption.
+    /// When each backup of a week is complete, for a destruction, and when it begins, for a corruption; and a second
+    /// earlier, since the backup may come first at the same instant.
     pub fn worst_starts(&self) -> Vec<f64> {
         let mut times = Vec::new();
         for &Schedule { begins, every, lasts } in &self.0 {
-            for change in [begins + lasts, begins] {
-                let first = (change - 1.0).rem_euclid(every);
+            let ends = begins + lasts;
+            for start in [ends, ends - 1.0, begins, begins - 1.0] {
+                let first = start.rem_euclid(every);
                 let all = (0_u32..).map(|number| first + f64::from(number) * every);
                 times.extend(all.take_while(|time| *time < WEEK).take(MAX_PER_WEEK).map(after_start));
             }

@@ -108,6 +108,6 @@ fn is_covered(case: &Case, study: &FailureStudy) -> bool {
 
 /// Whether a time in seconds or a utilization is higher than another by more than rounding error.
 pub(super) fn exceeds(value: f64, other: f64) -> bool {
-    const RELATIVE: f64 = 1e-5;
+    const RELATIVE: f64 = 1e-6;
     value > other * (1.0 + RELATIVE) + 1e-9
 }
