@@ -234,7 +234,8 @@ impl TrialRecord {
         self.has_called = !trial.at.calls.is_empty();
         self.demand_until = trial.traffic.demand_until();
         self.backlogs = trial.backlog_outlook();
-        self.judged_loads.advance(f64::INFINITY, trial, &self.transients, &self.peaks);
+        // The last loads hold only as long as the last demand.
+        self.judged_loads.advance(trial.traffic.next_demand_step(), trial, &self.transients, &self.peaks);
         // An outage that is open at the end of the trial never ends.
         self.watched.iter_mut().for_each(|(_, levels)| levels.push((f64::INFINITY, Level::Full)));
         for user_group in 0..self.kinds.len() as Kind {

@@ -484,3 +484,16 @@ objectives: {{data: {{rpo: {{{rpo}}}}}}}"
         assert_eq!(verdict.verdict, expected, "{backups}, {rpo}");
     }
 }
+
+/// On Thursday, 15 users meet a capacity of 60. The peak in which a trial reaches its horizon is on Saturday.
+#[test]
+fn the_last_load_of_a_trial_does_not_last_into_other_hours() {
+    let scenario = "
+        hadr: 1
+        services: {web: {instances: 2, capacity_each: 60 users, mttr: 6 days}}
+        users: {staff: {count: 50, enter: web, demand: {base: 30%, periods: [Sat 20:00-04:00]}}}
+        study: {incidents: {horizon: 2 h}}
+        objectives: {room: {utilization: {at_most: 50%, hours: Thu 09:00-12:00}}}";
+    let verdict = &study_mean_times(&model(scenario)).objectives[0];
+    assert!(!differs(verdict.value, 0.25), "{verdict:?}");
+}

@@ -9,7 +9,7 @@ use super::product;
 use super::random::Random;
 use super::simulation::{Measured, Simulation, State};
 use super::tree::Tree;
-use super::week::{DAY, Windows, start_times};
+use super::week::{DAY, Windows, backup_times, start_times};
 use hadr::results::Kind;
 use hadr::scenario::Setting;
 use hadr::sim::engine::Chance;
@@ -123,6 +123,13 @@ impl Judge {
             let disasters = further_disasters(system).into_iter().map(Cause::Disaster);
             let at_any_time = rounds.clone().filter(|&round| openings(round).is_none()).map(Cause::Maintenance);
             steps.extend(disasters.chain(at_any_time).map(|cause| self.step(cause, at, &state)));
+        }
+        for at in backup_times(scenario) {
+            let state = self.simulation.state_before(at, None);
+            let damages_data = |step: &Step| step.kinds.contains(&Kind::Disaster) || step.kinds.contains(&Kind::Data);
+            steps.extend(self.possible_failures(at, &state).into_iter().filter(damages_data));
+            steps
+                .extend(further_disasters(system).into_iter().map(|site| self.step(Cause::Disaster(site), at, &state)));
         }
         for round in rounds {
             for at in openings(round).unwrap_or_default() {

@@ -19,11 +19,14 @@ pub struct Script<'a> {
     scenario: &'a Scenario,
     system: &'a System,
     chance: Chance,
+    /// A single failure meets the backups of its own time, and a pair stands for any age of them.
+    timing: Timing,
 }
 
 impl<'a> Script<'a> {
     pub fn new(case: &Case, chance: Chance, scenario: &'a Scenario, system: &'a System) -> Self {
-        let mut script = Self { actions: Vec::new(), scenario, system, chance };
+        let timing = if matches!(case, Case::Pair(..)) { Timing::Any } else { Timing::Exact };
+        let mut script = Self { actions: Vec::new(), scenario, system, chance, timing };
         if matches!(case, Case::Normal) {
             script.actions = vec![(0.0, NO_ACTION), (WEEK, NO_ACTION)];
         }
@@ -70,7 +73,7 @@ impl<'a> Script<'a> {
         let at = step.at;
         match &step.cause {
             Cause::Mode(part) => self.fail_in_mode(*part, at),
-            Cause::Disaster(site) => self.destroy(Component::Place(*site), Timing::Any, at),
+            Cause::Disaster(site) => self.destroy(Component::Place(*site), self.timing, at),
             Cause::Maintenance(index) => self.actions.push((at, ScriptAction::Order(Command::Maintain(*index)))),
             Cause::Incident(name) => {
                 self.scenario.incidents[name].iter().for_each(|event| self.add_event(event));
@@ -93,7 +96,7 @@ impl<'a> Script<'a> {
             return self.actions.push((at, ScriptAction::Order(Command::Fail(part))));
         }
         if mode.destroys {
-            self.destroy(component, Timing::Any, at);
+            self.destroy(component, self.timing, at);
         } else {
             self.actions.push((at, ScriptAction::Lose(component, false)));
         }

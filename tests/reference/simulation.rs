@@ -5,7 +5,7 @@ use super::fault::{Fault, Problem, Stop};
 use super::objective::{Figure, Objective};
 use super::observer::Recorder;
 use super::script::{NO_ACTION, Script};
-use super::week::{WEEK, Windows};
+use super::week::{WEEK, Windows, next_demand_step};
 use crate::support::NEVER;
 use hadr::results::Goal;
 use hadr::scenario::Scenario;
@@ -128,7 +128,9 @@ impl Simulation {
                 Some(hours) => {
                     let mut record = recorder.record.clone();
                     let longer = following_week.as_ref().expect("a trial for load within hours");
-                    record.peaks = longer.peaks_within(hours, script.start(), script.demand_until());
+                    // The last loads of a trial hold only as long as its last demand.
+                    let known_until = script.demand_until().min(next_demand_step(&self.scenario, horizon));
+                    record.peaks = longer.peaks_within(hours, script.start(), known_until);
                     goal.measure(&record, system)
                 }
             });

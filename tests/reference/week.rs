@@ -77,6 +77,27 @@ pub fn start_times(scenario: &Scenario, hours: Option<Hours>, windows: &Windows)
     times.into_iter().map(within_first_week).collect()
 }
 
+/// At and a minute before the start and the end of each backup that has a stated time.
+pub fn backup_times(scenario: &Scenario) -> Vec<f64> {
+    let mut times = Vec::new();
+    for backup in scenario.services.values().flat_map(|service| service.backups.values()) {
+        let Some(first) = backup.at else { continue };
+        for start in full_hours().filter(|time| (time - first.0) % backup.every.0 == 0.0) {
+            let end = start + backup.duration.0;
+            times.extend([start - MINUTE, start, end - MINUTE, end]);
+        }
+    }
+    times.into_iter().map(within_first_week).collect()
+}
+
+/// When demand first changes after a time; infinite if it is constant.
+pub fn next_demand_step(scenario: &Scenario, after: f64) -> f64 {
+    let profiles: Vec<&Demand> = scenario.users.values().flat_map(|users| &users.demand).collect();
+    let next_hour = (after / HOUR).floor() * HOUR + HOUR;
+    let differs = |time: &f64| profiles.iter().any(|profile| level(profile, *time) != level(profile, after));
+    full_hours().map(|offset| next_hour + offset).find(differs).unwrap_or(f64::INFINITY)
+}
+
 /// A trial begins at 0, so a failure at that time of the week comes a week later.
 pub fn within_first_week(time: f64) -> f64 {
     let time = time.rem_euclid(WEEK);
