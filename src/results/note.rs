@@ -73,7 +73,7 @@ pub(crate) enum Note {
     },
     /// An RPO is met only because none of its failures destroys data.
     DisksComeBack(Destruction),
-    /// What an untested RPO is exposed to.
+    /// What an RPO is exposed to, if it is untested or covers only other destructions.
     Exposed(Destruction),
 }
 

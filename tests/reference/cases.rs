@@ -497,3 +497,22 @@ fn the_last_load_of_a_trial_does_not_last_into_other_hours() {
     let verdict = &study_mean_times(&model(scenario)).objectives[0];
     assert!(!differs(verdict.value, 0.25), "{verdict:?}");
 }
+
+/// In the morning the backup is at most 8.5 h old, although the disk is lost. At other times it is older.
+#[test]
+fn an_rpo_that_holds_after_a_destruction_is_not_put_down_to_disks_that_return() {
+    let verdict = with_random_trials(
+        "
+        hadr: 1
+        places: [office, vault]
+        services:
+          files:
+            in: office
+            failures: {disk: {mtbf: 3 years, mttr: 4 h, destroys: true}}
+            backups: {nightly: {every: 1 day, at: '03:30', duration: 2 h, in: vault}}
+        users: {staff: {count: 25, enter: files}}
+        objectives: {data: {rpo: {at_most: 10 h, after: instance, hours: 08:00-12:00}}}",
+    );
+    assert_eq!(verdict.verdict, Held::Met);
+    assert_eq!(verdict.note.as_deref(), Some("destroying files/1 loses up to 26 h of files"));
+}
