@@ -53,6 +53,18 @@ fn a_variant_has_single_points_by_the_same_rule() {
 }
 
 #[test]
+fn a_replica_that_every_write_waits_for_is_a_new_single_point() {
+    let scenario = "hadr: 1
+services: {db: {instances: 1}}
+users: {all: {count: 100, enter: db}}
+what_if:
+  mirrored: {services: {db: {instances: 2, failover: {voters: managed, replication: {synchronous: {at_least: 2}}}}}}";
+    let designs = study_mean_times(&model(scenario)).comparison.unwrap().designs;
+    assert_eq!(designs[0].single_points, ["db/1"]);
+    assert_eq!(designs[1].single_points, ["db/1", "db/2"]);
+}
+
+#[test]
 fn each_instance_that_differs_is_tried() {
     let only_voter = "hadr: 1
 services: {store: {instances: 3}, db: {instances: 2, failover: {like: patroni, voters: store/3}}}

@@ -177,14 +177,14 @@ impl<'a> DesignRows<'a> {
         }
     }
 
-    /// The components whose failure keeps users down. The first instance of a service stands for all.
+    /// The components whose failure keeps users down. An instance stands for those that share its row.
     fn single_points(&self) -> Vec<String> {
         let Some(topology) = &self.report.topology else { return self.awaited_repairs() };
         let mut names = BTreeSet::new();
         for point in topology.single_points.iter().filter(|point| point.is_outage()) {
             if point.instances.is_empty() {
-                let first = self.report.losses.iter().find(|failure| point.concerns(failure));
-                names.extend(first.map(failed_component));
+                let failures = self.report.losses.iter().filter(|failure| point.concerns(failure));
+                names.extend(failures.map(|failure| split_variation(failed_component(failure)).0));
             }
             names.extend(point.instances.iter().map(String::as_str));
         }
