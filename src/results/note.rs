@@ -39,7 +39,7 @@ pub(crate) enum Note {
     OutsideHours {
         incidents: Vec<String>,
     },
-    /// The rounds of maintenance in which work waits longer than a `delay` allows.
+    /// The rounds of maintenance that exceed the limit of a `delay` or a `utilization`.
     MaintenanceNotCovered {
         rounds: Vec<String>,
     },
@@ -126,7 +126,7 @@ impl Note {
             }
             Self::RefusedDemand => "this counts refused demand, while tables and charts show the load carried".into(),
             Self::RepairTimesVary => {
-                "missed only because repair times vary; for a fixed time, write `mttr: {uniform: [4 h, 4 h]}`".into()
+                "missed only because repair times vary; a fixed time looks like `mttr: {uniform: [4 h, 4 h]}`".into()
             }
             Self::OutsideHours { incidents } => {
                 format!("outside its hours, and not covered: {}", some_of(incidents.iter().cloned(), NAMED))

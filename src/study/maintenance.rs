@@ -1,16 +1,20 @@
 //! One round of each periodic maintenance, as a case of the failure study.
 
 use super::case::{Case, LONG_FOLLOW_UP};
+use super::failures::FailureStudy;
 use super::peaks::{Peaks, busiest_opening, simulate};
 use super::script::Action;
+use crate::record::{Goal, TrialRecord};
+use crate::results::overload::FULL;
 use crate::results::{Kind, Loss};
 use crate::scenario::value::WEEK;
-use crate::sim::ScriptAction;
 use crate::sim::system::{Command, MaintenanceSpec, System};
+use crate::sim::{ScriptAction, Trial};
 use std::cell::LazyCell;
 
-/// The periodic rounds that affect users, or leave work waiting, in the trial with mean times.
-pub(super) fn cases(system: &System) -> Vec<Case> {
+/// The periodic rounds that affect users, leave work waiting, or put too much load on a pool, in the trial with mean times.
+pub(super) fn cases(study: &FailureStudy) -> Vec<Case> {
+    let system = study.context.system;
     let mut cases = Vec::new();
     // Finding the peaks takes a trial.
     let peaks = LazyCell::new(|| Peaks::new(system));
@@ -21,11 +25,27 @@ pub(super) fn cases(system: &System) -> Vec<Case> {
         let Some(case) = round(number, &peaks, system) else { continue };
         let (trial, record) = simulate(system, &case.script, case.at + LONG_FOLLOW_UP);
         let delays_work = trial.backlog_outlook().iter().any(|(_, own)| own.peak > 0.0);
-        if record.severity() > 0.0 || delays_work {
+        if record.severity() > 0.0 || delays_work || overloads(&record, system) || exceeds_utilization(&case, study) {
             cases.push(case);
         }
     }
     cases
+}
+
+/// Whether a pool that had room gets more load than its capacity.
+fn overloads(record: &TrialRecord, system: &System) -> bool {
+    let mut pools = record.peaks.iter().zip(&record.normal).zip(&system.services);
+    pools.any(|((&peak, &normal), spec)| normal <= spec.capacity * FULL && peak > spec.capacity * FULL)
+}
+
+/// Whether a round takes a pool beyond the limit of an objective, which must then say that it does not cover the round.
+fn exceeds_utilization(round: &Case, study: &FailureStudy) -> bool {
+    let system = study.context.system;
+    let record = LazyCell::new(|| study.mean_times(&mut Trial::new(system), round, None));
+    let normal = LazyCell::new(|| study.normal_operation());
+    let is_exceeded = |goal: &Goal, record: &TrialRecord| goal.measure(record, system) > goal.limit() * FULL;
+    let mut goals = study.context.goals.iter().filter(|goal| goal.limits_load());
+    goals.any(|goal| is_exceeded(goal, &record) && !is_exceeded(goal, &normal))
 }
 
 /// One round of the maintenance with this index; none if it has no instances.

@@ -516,3 +516,27 @@ fn an_rpo_that_holds_after_a_destruction_is_not_put_down_to_disks_that_return() 
     assert_eq!(verdict.verdict, Held::Met);
     assert_eq!(verdict.note.as_deref(), Some("destroying files/1 loses up to 26 h of files"));
 }
+
+/// A failure leaves three servers, at 73%. Patching leaves two, at 110%, or at 85% with 1,700 users.
+#[test]
+fn a_utilization_says_that_maintenance_exceeds_its_limit() {
+    let scenario = "
+        hadr: 1
+        services: {web: {instances: 4, capacity_each: 1000 users}}
+        users: {staff: {count: USERS, enter: web}}
+        maintenance: {patching: {of: web, every: 1 month, at: DAY 10:00, duration: 30 min, drain: 5 min, max_unavailable: 2}}
+        objectives: {headroom: {utilization: {at_most: 80%, hours: Mon-Fri 08:00-18:00}}}";
+    for (users, day, is_exceeded, is_listed) in [
+        ("2200", "Tue", true, true),
+        ("1700", "Tue", true, true),
+        ("1500", "Tue", false, false),
+        ("2200", "Sat", false, true),
+    ] {
+        let report = study_mean_times(&model(&scenario.replace("USERS", users).replace("DAY", day)));
+        let verdict = &report.objectives[0];
+        let note = verdict.note.as_deref().unwrap_or_default();
+        assert_eq!(verdict.verdict, Held::Met);
+        assert_eq!(note.contains("which it does not cover: patching"), is_exceeded, "{users} on {day}: {note}");
+        assert_eq!(report.losses.iter().any(|loss| loss.name == "maintenance patching"), is_listed, "{users} on {day}");
+    }
+}

@@ -178,19 +178,19 @@ impl Goal<'_> {
         (!incidents.is_empty()).then_some(Note::OutsideHours { incidents })
     }
 
-    /// The rounds of maintenance that exceed a limit on delay which the failures meet.
-    pub(crate) fn delays_in_maintenance(
+    /// The rounds of maintenance that exceed a limit on delay or utilization which the failures meet.
+    pub(crate) fn exceeded_in_maintenance(
         &self,
         verdict: &Verdict,
         outcomes: &[Outcome],
         system: &System,
     ) -> Option<Note> {
-        if !matches!(self.objective, Aim::Delay(_)) || verdict.verdict != Held::Met {
+        if !matches!(self.objective, Aim::Delay(_) | Aim::Utilization(_)) || verdict.verdict != Held::Met {
             return None;
         }
         let rounds = outcomes.iter().filter(|outcome| outcome.loss.is_maintenance());
-        let late = rounds.filter(|round| self.measure(&round.history, system) > self.limit() + 1e-9);
-        let rounds: Vec<String> = late.map(|round| round.loss.of.clone()).collect();
+        let exceeding = rounds.filter(|round| self.measure(&round.history, system) > self.limit() + 1e-9);
+        let rounds: Vec<String> = exceeding.map(|round| round.loss.of.clone()).collect();
         (!rounds.is_empty()).then_some(Note::MaintenanceNotCovered { rounds })
     }
 

@@ -78,7 +78,7 @@ impl Listing {
         let reserved = [ALWAYS, "year", "month"].map(String::from);
         let singles = self.listed.iter().chain(self.unlisted.iter().map(|own| &own.case));
         let mut taken: BTreeSet<String> = singles.map(|case| case.loss.name.clone()).chain(reserved).collect_tree();
-        for mut event in incident::cases(study.scenario, system).into_iter().chain(maintenance::cases(system)) {
+        for mut event in incident::cases(study.scenario, system).into_iter().chain(maintenance::cases(study)) {
             let prefix = if event.loss.is_maintenance() { "planned " } else { "incident " };
             while !taken.insert(event.loss.name.clone()) {
                 event.add_prefix(prefix);
