@@ -38,9 +38,12 @@ impl fmt::Display for Share {
 pub struct Until(pub f64);
 
 impl Until {
+    /// The first user.
+    pub(crate) const SERVICE: Self = Self(1e-6);
+
     pub(super) fn read(text: &str) -> Option<Self> {
         match text {
-            "service" => Some(Self(1e-6)),
+            "service" => Some(Self::SERVICE),
             "all users" => Some(Self(1.0)),
             _ => Share::read(text.strip_suffix("of users")?.trim_end()).map(|Share(share)| Self(share)),
         }
