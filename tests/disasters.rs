@@ -63,8 +63,8 @@ fn a_simulated_disaster_loses_the_predicted_data() {
     let text = ERP.replace("{rpo: 15 min}", "{rpo: {at_most: 15 min, after: disaster}}, rto: {rto: 3 days}");
     for ((name, report), expected) in run_all(&text, 0, 0).iter().zip(ERP_DATA_LOSS) {
         let [rpo, rto] = &report.objectives[..] else { panic!("two objectives") };
-        // The objective is judged a second before the backup of 09:59, and not at the mean age of the backup.
-        let expected = if name == "1 remote backup" { 2.0 * expected - 1.0 } else { expected };
+        // The objective is judged as the backup of 09:59 is due, and not at the mean age of the backup.
+        let expected = if name == "1 remote backup" { 2.0 * expected } else { expected };
         assert!(is_close(rpo.value, expected), "{name}: {rpo:?}");
         assert_eq!(rpo.verdict == Held::Met, name.is_empty(), "{name}");
         // The site never returns, but the RTO does not cover disasters.
