@@ -107,8 +107,8 @@ pub struct Sampling {
     /// The random seed: the same seed gives the same result
     #[arg(long)]
     seed: Option<u64>,
-    /// Monte Carlo trials of each failure; RTO and RPO verdicts run more until they are conclusive. For the annual
-    /// estimate, use `-P study.year.trials=N`
+    /// Monte Carlo trials of each incident or the worst failure; other failures get at most 50, and verdicts run more
+    /// until they are conclusive. For the annual estimate, use `-P study.year.trials=N`
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub trials: Option<u32>,
     #[command(flatten)]
