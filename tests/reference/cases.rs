@@ -540,3 +540,17 @@ fn a_utilization_says_that_maintenance_exceeds_its_limit() {
         assert_eq!(report.losses.iter().any(|loss| loss.name == "maintenance patching"), is_listed, "{users} on {day}");
     }
 }
+
+/// A flood during the round destroys both copies, and there is no backup.
+#[test]
+fn the_only_site_can_be_destroyed_in_a_maintenance_window() {
+    let scenario = "
+        hadr: 1
+        places: {north: {failures: {power: {mtbf: 5 years, mttr: 10 min}, flood: {afr: 1%, mttr: 3 days, destroys: true}}}}
+        services: {orders: {instances: 2, failover: patroni}}
+        users: {staff: {count: 100, enter: orders}}
+        maintenance: {patching: {of: orders, duration: 3 h, at: Sat 22:00}}
+        objectives: {back: {rto: {at_most: 30 days, during: maintenance}}}";
+    let verdict = &study_mean_times(&model(scenario)).objectives[0];
+    assert_eq!((verdict.verdict, verdict.value), (Held::Missed, f64::INFINITY));
+}

@@ -35,14 +35,20 @@ pub(super) struct Candidates<'a> {
     scenario: &'a Scenario,
     system: &'a System,
     pub symmetry: Symmetry,
-    /// The failures of places, links and releases. Like the single failures, they leave out the only site.
+    /// The failures of places, links and releases. Those of the only site hide any other failure, and are left out,
+    /// except its destruction if maintenance has windows: no single failure then stands for one during a round.
     others: Vec<Failure>,
 }
 
 impl<'a> Candidates<'a> {
     pub fn new(scenario: &'a Scenario, system: &'a System) -> Self {
-        let others = other_components(system).filter(|&own| system.sites.len() > 1 || kind(own, system) != Kind::Site);
-        let others = others.flat_map(|component| Failure::all(component, system)).collect();
+        let has_windows = system.maintenance.iter().any(|round| system.window_of(round).is_some());
+        let is_combined = |failure: &Failure| {
+            let is_only_site = system.sites.len() == 1 && kind(failure.component, system) == Kind::Site;
+            !is_only_site || has_windows && failure.effect == Effect::Destruction
+        };
+        let failures = other_components(system).flat_map(|component| Failure::all(component, system));
+        let others = failures.filter(is_combined).collect();
         let symmetry = Symmetry::new(system).with_maintenance_order(system);
         Self { scenario, system, symmetry, others }
     }
