@@ -25,27 +25,26 @@ pub(super) fn cases(study: &FailureStudy) -> Vec<Case> {
         let Some(case) = round(number, &peaks, system) else { continue };
         let (trial, record) = simulate(system, &case.script, case.at + LONG_FOLLOW_UP);
         let delays_work = trial.backlog_outlook().iter().any(|(_, own)| own.peak > 0.0);
-        if record.severity() > 0.0 || delays_work || overloads(&record, system) || exceeds_utilization(&case, study) {
+        if record.severity() > 0.0 || delays_work || puts_too_much_load(&case, study) {
             cases.push(case);
         }
     }
     cases
 }
 
-/// Whether a pool that had room gets more load than its capacity.
-fn overloads(record: &TrialRecord, system: &System) -> bool {
-    let mut pools = record.peaks.iter().zip(&record.normal).zip(&system.services);
-    pools.any(|((&peak, &normal), spec)| normal <= spec.capacity * FULL && peak > spec.capacity * FULL)
-}
-
-/// Whether a round takes a pool beyond the limit of an objective, which must then say that it does not cover the round.
-fn exceeds_utilization(round: &Case, study: &FailureStudy) -> bool {
+/// Whether a round takes a pool beyond its capacity or the limit of an objective, which normal operation does not.
+/// Demand follows its profile, since a round can run into a peak.
+fn puts_too_much_load(round: &Case, study: &FailureStudy) -> bool {
     let system = study.context.system;
     let record = LazyCell::new(|| study.mean_times(&mut Trial::new(system), round, None));
     let normal = LazyCell::new(|| study.normal_operation());
+
+    let is_overloaded = |pool: usize, record: &TrialRecord| record.peaks[pool] > system.services[pool].capacity * FULL;
+    let mut pools = (0..system.services.len()).filter(|&pool| system.services[pool].capacity.is_finite());
     let is_exceeded = |goal: &Goal, record: &TrialRecord| goal.measure(record, system) > goal.limit() * FULL;
     let mut goals = study.context.goals.iter().filter(|goal| goal.limits_load());
-    goals.any(|goal| is_exceeded(goal, &record) && !is_exceeded(goal, &normal))
+    pools.any(|pool| is_overloaded(pool, &record) && !is_overloaded(pool, &normal))
+        || goals.any(|goal| is_exceeded(goal, &record) && !is_exceeded(goal, &normal))
 }
 
 /// One round of the maintenance with this index; none if it has no instances.

@@ -554,3 +554,16 @@ fn the_only_site_can_be_destroyed_in_a_maintenance_window() {
     let verdict = &study_mean_times(&model(scenario)).objectives[0];
     assert_eq!((verdict.verdict, verdict.value), (Held::Missed, f64::INFINITY));
 }
+
+/// The round begins at 10% of the demand. At 07:00, two servers are left for 2,200 users.
+#[test]
+fn a_round_that_runs_into_a_peak_is_listed_without_an_objective() {
+    let scenario = "
+        hadr: 1
+        services: {web: {instances: 4, capacity_each: 1000 users}}
+        users: {staff: {count: 2200, enter: web, demand: {base: 10%, periods: [Tue 07:00-17:00]}}}
+        maintenance:
+          patching: {of: web, every: 1 month, at: Tue 06:00-09:00, duration: 50 min, drain: 5 min, max_unavailable: 2}";
+    let report = study_mean_times(&model(scenario));
+    assert!(report.losses.iter().any(|loss| loss.name == "maintenance patching"));
+}
