@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 const NEGLIGIBLE_SHARE: f64 = 1e-6;
 /// How many actions without effect can become findings. The timeline shows further ones too.
 const NO_EFFECTS: usize = 16;
+/// How many `transitions` are kept. Later ones belong to a long round of maintenance, or to a crash loop.
+const TRANSITIONS: usize = 12;
 
 /// The state of a user group at one time.
 #[derive(Clone, Copy, Debug)]
@@ -120,6 +122,8 @@ pub struct TrialRecord {
     pub(crate) start: Option<f64>,
     /// When the last failure of a sequence occurs; none in any other case.
     pub(crate) last_failure: Option<f64>,
+    /// The first times after `last_failure` at which an instance stops, starts or moves.
+    pub(crate) transitions: Vec<f64>,
     /// From this time on, demand keeps its level.
     pub(crate) demand_until: f64,
     pub(crate) events: u64,
@@ -342,6 +346,10 @@ impl Observer for TrialRecord {
     }
 
     fn after(&mut self, trial: &Trial) {
+        let follows_last_failure = self.last_failure.is_some_and(|last| last < trial.at.now);
+        if follows_last_failure && self.transitions.len() < TRANSITIONS && !trial.health.changed().is_empty() {
+            self.transitions.push(trial.at.now);
+        }
         for (service, levels) in &mut self.watched {
             let level = trial.serve.level(*service, trial.system.anywhere(), trial.system, &trial.health);
             if levels.last().is_none_or(|last| last.1 != level) {

@@ -6,6 +6,7 @@ use crate::record::Goal;
 use crate::scenario::value::{Hours, WEEK, WorkWindow};
 use crate::sim::system::System;
 use crate::sim::system::graph::Profile;
+use std::ops::Range;
 
 pub(super) const MINUTE: f64 = 60.0;
 
@@ -122,6 +123,13 @@ impl Calendar {
                 .chain(middles)
                 .chain(self.last_covered.iter().copied()),
         )
+    }
+
+    /// When a period begins within a span of a trial's clock, in no order.
+    pub fn changes_within(&self, span: Range<f64>) -> Vec<f64> {
+        let next = |(start, _): &(f64, Situation)| start + ((span.start - start) / WEEK).ceil() * WEEK;
+        // The later weeks of a longer span repeat the first.
+        self.periods.iter().map(next).filter(|time| *time <= span.end).collect()
     }
 
     /// So many seconds before each period begins.

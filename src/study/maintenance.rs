@@ -1,8 +1,8 @@
 //! One round of each periodic maintenance, as a case of the failure study.
 
-use super::case::{Case, LONG_FOLLOW_UP};
+use super::case::Case;
 use super::failures::FailureStudy;
-use super::peaks::{Peaks, busiest_opening, simulate};
+use super::peaks::{Peaks, busiest_opening};
 use super::script::Action;
 use crate::record::{Goal, TrialRecord};
 use crate::results::overload::FULL;
@@ -23,9 +23,10 @@ pub(super) fn cases(study: &FailureStudy) -> Vec<Case> {
             continue;
         }
         let Some(case) = round(number, &peaks, system) else { continue };
-        let (trial, record) = simulate(system, &case.script, case.at + LONG_FOLLOW_UP);
-        let delays_work = trial.backlog_outlook().iter().any(|(_, own)| own.peak > 0.0);
-        if record.severity() > 0.0 || delays_work || puts_too_much_load(&case, study) {
+        // Demand follows its profile, since a round can run into a peak.
+        let record = study.mean_times(&mut Trial::new(system), &case, None);
+        let delays_work = record.backlogs.iter().any(|(_, own)| own.peak > 0.0);
+        if record.severity() > 0.0 || delays_work || puts_too_much_load(&record, study) {
             cases.push(case);
         }
     }
@@ -33,18 +34,16 @@ pub(super) fn cases(study: &FailureStudy) -> Vec<Case> {
 }
 
 /// Whether a round takes a pool beyond its capacity or the limit of an objective, which normal operation does not.
-/// Demand follows its profile, since a round can run into a peak.
-fn puts_too_much_load(round: &Case, study: &FailureStudy) -> bool {
+fn puts_too_much_load(round: &TrialRecord, study: &FailureStudy) -> bool {
     let system = study.context.system;
-    let record = LazyCell::new(|| study.mean_times(&mut Trial::new(system), round, None));
     let normal = LazyCell::new(|| study.normal_operation());
 
     let is_overloaded = |pool: usize, record: &TrialRecord| record.peaks[pool] > system.services[pool].capacity * FULL;
     let mut pools = (0..system.services.len()).filter(|&pool| system.services[pool].capacity.is_finite());
     let is_exceeded = |goal: &Goal, record: &TrialRecord| goal.measure(record, system) > goal.limit() * FULL;
     let mut goals = study.context.goals.iter().filter(|goal| goal.limits_load());
-    pools.any(|pool| is_overloaded(pool, &record) && !is_overloaded(pool, &normal))
-        || goals.any(|goal| is_exceeded(goal, &record) && !is_exceeded(goal, &normal))
+    pools.any(|pool| is_overloaded(pool, round) && !is_overloaded(pool, &normal))
+        || goals.any(|goal| is_exceeded(goal, round) && !is_exceeded(goal, &normal))
 }
 
 /// One round of the maintenance with this index; none if it has no instances.

@@ -149,3 +149,43 @@ fn a_window_that_does_not_fit_gets_a_message() {
     let error = try_read(&design("instances: 3", "duration: 1 h, at: 10 min", ""), &[]).err().expect("an error");
     assert_says(&error.render(false), &["expected a time of the week", "`Sat 22:00`"]);
 }
+
+/// The round ends by 06:57. A guest that is still starting when the second drain ends postpones it by over five minutes,
+/// so that one server meets the peak of 07:00. An earlier failure delays nothing, and a later one calls the round off.
+#[test]
+fn a_restart_can_postpone_a_round_into_a_peak() {
+    let scenario = "hadr: 1
+services:
+  web: {instances: 2, capacity_each: 2000 users, runs_on: metal}
+  metal: {instances: 3, reschedule: {like: vmware-ha}}
+users: {staff: {count: 2100, enter: web, demand: {base: 10%, periods: [Tue 07:00-17:00]}}}
+maintenance: {patching: {of: web, duration: 20 min, drain: 5 min, at: Tue 06:00}}
+objectives: {room: {utilization: {at_most: 60%, during: maintenance}}}";
+    assert_near(verdict(scenario).value, 1.05, 1e-6);
+    assert_near(verdict(&scenario.replace("Tue 06:00", "Tue 05:00")).value, 0.525, 1e-6);
+}
+
+/// The vendor hears of a failure after 50 min. At worst that is at 17:00 on Friday, 64 h before the repair of 1 h begins.
+#[test]
+fn a_call_during_a_round_can_just_miss_a_shift() {
+    let rest = "people: {vendor: {hours: Mon-Fri 09:00-17:00}}
+objectives: {back: {rto: {at_most: 40 h, of: clerks, during: maintenance}}}";
+    let hidden =
+        "{failures: {hang: {mtbf: 1 year, mttr: 1 h, tested: 1 month}}, reported_after: 50 min, repair: vendor}";
+    for (web, duration) in [("instances: 2", "3 h"), ("instances: 30", "12 min")] {
+        let scenario = design(web, &format!("duration: {duration}, at: Fri 13:00"), rest)
+            .replace("services: {", &format!("services: {{z: {hidden}, "))
+            .replace("users: {", "users: {clerks: {count: 5, enter: z}, ");
+        let at_any_time = verdict(&scenario.replace(", during: maintenance", "")).value;
+        assert_near(at_any_time, (65.0 + 50.0 / 60.0) * HOUR, 1e-4);
+        assert_near(verdict(&scenario).value, at_any_time, 1e-4);
+    }
+}
+
+/// Nobody works at 08:00, but the only server is still down at 09:00.
+#[test]
+fn a_round_that_affects_users_only_later_is_listed() {
+    let scenario = with_weekday_peak(&design("failures: {}", "every: 1 week, duration: 2 h, at: Mon 08:00", ""));
+    let report = study_mean_times(&model(&scenario.replace("base: 25%", "base: 0%")));
+    assert_eq!(report.failure("maintenance patching").unwrap().affected("staff"), Some(2_400.0));
+}

@@ -16,6 +16,7 @@ use crate::record::{Figures, Outcome, TrialRecord};
 use crate::sim::Trial;
 pub(super) use listing::{Listing, Unlisted};
 use start_times::Sweep;
+pub(super) use start_times::{ALIGNED_EVENTS, changes_of_state};
 use std::collections::BTreeSet;
 pub(super) use worst::worst;
 

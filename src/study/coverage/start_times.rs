@@ -13,7 +13,7 @@ use crate::study::independence::Influence;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The most events of one trial that are aligned with the calendar. Only a crash loop has more.
-const ALIGNED_EVENTS: usize = 12;
+pub(in crate::study) const ALIGNED_EVENTS: usize = 12;
 /// The most trials after the first whose events are aligned too, because each was the worst so far.
 const ALIGNED_TRIALS: usize = 8;
 
@@ -172,7 +172,12 @@ fn rounded_down(seconds: f64) -> f64 {
 
 /// When a second failure occurs and, if demand or the hours of an objective can matter, when load moves. The worst start
 /// is that for which a peak begins just then.
-fn changes_of_state(case: &Case, record: &TrialRecord, calendar: &Calendar, study: &FailureStudy) -> Vec<f64> {
+pub(in crate::study) fn changes_of_state(
+    case: &Case,
+    record: &TrialRecord,
+    calendar: &Calendar,
+    study: &FailureStudy,
+) -> Vec<f64> {
     let mut times = vec![case.last_failure()];
     let has_load_hours = study.context.goals.iter().any(|goal| goal.limits_load() && goal.hours().is_some());
     if calendar.has_varying_demand() || has_load_hours {

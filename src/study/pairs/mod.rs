@@ -1,5 +1,6 @@
 //! Double failures: the search for them, and those that join the cases of the failure study.
 
+mod alignment;
 mod block;
 mod candidate;
 mod effects;

@@ -1,5 +1,6 @@
 //! The trials of pairs that begin with one failure: every second failure at every delay, with mean times.
 
+use super::alignment::Alignment;
 use super::block::Block;
 use super::candidate::{Candidate, Candidates};
 use super::effects::TrialEffect;
@@ -9,17 +10,20 @@ use super::harm::Harm;
 use super::pair::{Pair, Worst};
 use super::peak;
 use super::windows::Window;
-use crate::record::TrialRecord;
+use crate::record::{Goal, TrialRecord};
 use crate::results::amount::YEAR;
 use crate::results::stress::{Effect, Phase};
 use crate::scenario::value::WEEK;
 use crate::sim::Trial;
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
+use crate::study::peaks;
 use std::collections::BTreeMap;
 
 /// A smaller rise of an objective's value is rounding error.
 const TOLERANCE: f64 = 1e-6;
+/// An aligned trial can take a new course, such as a postponed round, whose events are aligned in turn.
+const ALIGNMENT_PASSES: usize = 2;
 
 /// The pairs of a block, in its order; none if the study has stopped. Their effects have their frequencies only if it
 /// `needs_frequencies`.
@@ -33,7 +37,9 @@ pub(super) fn run(
 ) -> Option<Vec<Pair>> {
     let first = &firsts.all[block.first];
     let first_record = study.mean_times(trial, &first.case, None);
-    let runner = PairRunner { study, candidates, first, first_record: &first_record };
+    let alignment =
+        Alignment::new(&first.case, trial, study).filter(|_| study.context.goals.iter().any(Goal::covers_pairs));
+    let runner = PairRunner { study, candidates, first, first_record: &first_record, alignment };
 
     let mut pairs: Vec<Pair> = block.seconds.iter().map(|&second| Pair::new(block.first, second)).collect();
     for (number, window) in first.windows.all.iter().enumerate() {
@@ -71,6 +77,7 @@ struct PairRunner<'a> {
     first: &'a First,
     /// The trial of the first failure alone.
     first_record: &'a TrialRecord,
+    alignment: Option<Alignment>,
 }
 
 /// One trial of a pair.
@@ -90,8 +97,12 @@ impl PairRunner<'_> {
         let window = &self.first.windows.all[number];
         let per_year = self.frequency(window, second);
         let mut values: BTreeMap<usize, Vec<peak::Point>> = BTreeMap::new();
+        let mut consequences = Vec::new();
         for &delay in &window.delays {
             let tried = self.simulate(second, second_alone, delay, trial);
+            if let Some(alignment) = &self.alignment {
+                consequences.push(alignment.consequences(&tried.case, &tried.record, trial, self.study));
+            }
             for effect in self.effects(&tried, trial) {
                 let effect = Effect { phases: vec![window.phase], per_year, ..effect };
                 pair.effects.push(TrialEffect { effect, window: number, window_length: window.length });
@@ -101,12 +112,34 @@ impl PairRunner<'_> {
             }
         }
 
+        for alignment in self.alignment.iter().cycle().take(ALIGNMENT_PASSES) {
+            for delay in alignment.delays(window, &consequences) {
+                let is_inside = window.span.contains(&delay);
+                if !is_inside && !self.can_occur(second, delay) {
+                    continue;
+                }
+                let tried = self.simulate(second, second_alone, delay, trial);
+                consequences.push(alignment.consequences(&tried.case, &tried.record, trial, self.study));
+                for (objective, value) in self.measure_objectives(pair, &tried, window) {
+                    values.entry(objective).or_default().extend(is_inside.then_some((delay, value)));
+                }
+            }
+        }
+
         for (objective, tried) in values {
             peak::search(tried, &mut |delay| {
                 let tried = self.simulate(second, second_alone, delay, trial);
                 self.measure_objectives(pair, &tried, window).get(&objective).copied().unwrap_or(0.0)
             });
         }
+    }
+
+    /// Whether the component of a second failure is up after this delay, and has the same role.
+    fn can_occur(&self, second: Candidate, delay: f64) -> bool {
+        let first = &self.first.case;
+        let (state, _) = peaks::simulate(self.study.context.system, &first.script, first.at + delay);
+        !state.health.is_lost(second.failure.component)
+            && self.candidates.one(second.failure, &state).key() == second.key()
     }
 
     fn simulate<'a>(&self, second: Candidate, second_alone: &'a Alone, delay: f64, trial: &mut Trial) -> PairTrial<'a> {

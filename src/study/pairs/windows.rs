@@ -26,6 +26,8 @@ pub(super) struct Window {
     pub phase: Phase,
     /// In seconds after the last failure, like `delays`.
     pub span: Range<f64>,
+    /// The spans of the later windows for which it stands, if their time of the week can matter.
+    pub repeats: Vec<Range<f64>>,
     /// When to try the next failure.
     pub delays: Vec<f64>,
     /// In seconds, with that of the windows for which it stands.
@@ -34,6 +36,10 @@ pub(super) struct Window {
 }
 
 impl Window {
+    fn new(phase: Phase, span: Range<f64>, delays: Vec<f64>, candidates: Vec<Candidate>) -> Self {
+        Self { phase, length: span.end - span.start, span, repeats: Vec::new(), delays, candidates }
+    }
+
     /// Whether it is long, and a delay is in its second half.
     pub fn is_late(&self, delay: f64) -> bool {
         self.span.end - self.span.start > LONG && delay > self.span.start.midpoint(self.span.end)
@@ -41,7 +47,7 @@ impl Window {
 
     /// The instant of the last failure.
     fn simultaneous(candidates: Vec<Candidate>) -> Self {
-        Self { phase: Phase::Simultaneous, span: 0.0..0.0, delays: vec![0.0], length: 0.0, candidates }
+        Self::new(Phase::Simultaneous, 0.0..0.0, vec![0.0], candidates)
     }
 }
 
@@ -138,6 +144,8 @@ struct Open {
     /// Whether a round of maintenance is over, and only a failback still waits for its window.
     is_after_round: bool,
     subject: Subject,
+    /// Whether no earlier window of a maintenance has its subject.
+    is_first_turn: bool,
     /// Counts the windows that were opened.
     number: usize,
     /// None if it is expected to repeat an earlier window. Listing them takes time in proportion to the system.
@@ -199,12 +207,16 @@ impl<'a> Tracer<'a> {
         let Some(open) = self.open.take().filter(|open| !open.is_after_round) else { return };
         let phase = self.phase(&open, is_down);
         let length = end - open.start;
+        let from = open.start - self.start;
+        let to = end - self.start;
         let all = &mut self.windows.all;
         if self.is_maintenance {
-            let time = self.calendar.map(|calendar| calendar.neighborhood(open.start));
+            // The first turn stands for no other time, because each of its candidates is down in some later turn.
+            let time = self.calendar.filter(|_| !open.is_first_turn).map(|calendar| calendar.neighborhood(open.start));
             let position = *self.known.entry((open.subject, to_four_digits(length), time)).or_insert(all.len());
             if let Some(same) = all.get_mut(position) {
                 same.length += length;
+                same.repeats.extend(self.calendar.map(|_| from..to));
                 return;
             }
         }
@@ -214,15 +226,13 @@ impl<'a> Tracer<'a> {
             self.windows.is_complete = false;
         }
 
-        let from = open.start - self.start;
-        let to = end - self.start;
         let margin = (length / 2.0).min(MAX_MARGIN);
         let mut delays = vec![roundest(from, from + margin)];
         if length > LONG {
             delays.push(roundest(to - 2.0 * margin, to - margin / 2.0));
         }
         self.needed.extend(open.candidates.is_none().then_some(open.number));
-        all.push(Window { phase, span: from..to, delays, length, candidates: open.candidates.unwrap_or_default() });
+        all.push(Window::new(phase, from..to, delays, open.candidates.unwrap_or_default()));
     }
 
     /// A missed backup leaves the data exposed until the next one, which is no event of the trial. Only a failure that
@@ -248,7 +258,7 @@ impl<'a> Tracer<'a> {
         delays.shared_sort_by(f64::total_cmp);
         delays.dedup();
         if !candidates.is_empty() && !delays.is_empty() {
-            self.windows.all.push(Window { phase: Phase::CatchUp, span, delays, length: end - start, candidates });
+            self.windows.all.push(Window::new(Phase::CatchUp, span, delays, candidates));
         }
     }
 
@@ -295,7 +305,8 @@ impl<'a> Tracer<'a> {
 
         self.opened += 1;
         let number = self.opened;
-        let is_new = !self.is_maintenance || self.seen.insert(self.subject.clone()) || self.needed.contains(&number);
+        let is_first_turn = self.is_maintenance && self.seen.insert(self.subject.clone());
+        let is_new = !self.is_maintenance || is_first_turn || self.needed.contains(&number);
         let candidates = is_new.then(|| self.candidates.all(&self.changed, trial));
         let follows_outage = match &self.open {
             None => {
@@ -317,7 +328,16 @@ impl<'a> Tracer<'a> {
         };
         let is_after_round = self.is_maintenance && !state.is_catching_up && awaits_only_failback(trial);
         let subject = self.subject.clone();
-        self.open = Some(Open { start: now, state, follows_outage, is_after_round, subject, number, candidates });
+        self.open = Some(Open {
+            start: now,
+            state,
+            follows_outage,
+            is_after_round,
+            subject,
+            is_first_turn,
+            number,
+            candidates,
+        });
     }
 }
 
