@@ -43,6 +43,11 @@ pub(crate) enum Note {
     MaintenanceNotCovered {
         rounds: Vec<String>,
     },
+    /// An RTO is met, but a stated outage of the only site lasts longer on average.
+    OnlySiteNotCovered {
+        site: String,
+        duration: f64,
+    },
     UncertainInputs,
     PairSearchCutShort,
     PairsPartlySampled {
@@ -133,6 +138,9 @@ impl Note {
             }
             Self::MaintenanceNotCovered { rounds } => {
                 format!("exceeded in maintenance, which it does not cover: {}", some_of(rounds.iter().cloned(), NAMED))
+            }
+            Self::OnlySiteNotCovered { site, duration } => {
+                format!("not covered: an outage of the only site, {site}, which lasts {}", time(*duration))
             }
             Self::UncertainInputs => "the verdict depends on uncertain inputs".into(),
             Self::PairSearchCutShort => PAIR_SEARCH_CUT_SHORT.into(),

@@ -7,9 +7,11 @@ use crate::results::amount::YEAR;
 use crate::results::frequency::PER_YEAR;
 use crate::results::note::Note;
 use crate::results::target::Target;
-use crate::results::{ALWAYS, FailureVerdict, FigureId, Held, LostData, Measure, Metric, Report, Statistic, Verdict};
-use crate::scenario::model::{Availability, BacklogDelay, Lost, Planned, Rpo, Rto};
-use crate::sim::system::{Service, System};
+use crate::results::{
+    ALWAYS, FailureVerdict, FigureId, Held, Kind, LostData, Measure, Metric, Report, Statistic, Verdict,
+};
+use crate::scenario::model::{Availability, BacklogDelay, Lost, Planned, Rpo, Rto, Scenario};
+use crate::sim::system::{Component, Service, System};
 use std::cmp::Reverse;
 
 /// A failure that an objective covers.
@@ -192,6 +194,26 @@ impl Goal<'_> {
         let exceeding = rounds.filter(|round| self.measure(&round.history, system) > self.limit() + 1e-9);
         let rounds: Vec<String> = exceeding.map(|round| round.loss.of.clone()).collect();
         (!rounds.is_empty()).then_some(Note::MaintenanceNotCovered { rounds })
+    }
+
+    /// The longest stated outage of the only site, if it exceeds an RTO that is met. It is not simulated, since nothing
+    /// survives it.
+    pub(crate) fn exceeded_by_only_site(
+        &self,
+        verdict: &Verdict,
+        scenario: &Scenario,
+        system: &System,
+    ) -> Option<Note> {
+        let [place] = system.sites[..] else { return None };
+        let site = &system.places[place as usize].name;
+        let is_stated = scenario.places.get(site).is_some_and(|own| own.failures.is_some());
+        let would_cover = matches!(self.objective, Aim::Rto(_)) && self.after.is_none_or(|kind| kind == Kind::Site);
+        if !is_stated || !would_cover || verdict.verdict != Held::Met {
+            return None;
+        }
+        let outages = system.modes_of(Component::Place(place)).filter(|&part| !system.mode_of(part).destroys);
+        let duration = outages.map(|part| system.repair_time(part).mean()).fold(0.0, f64::max);
+        (duration > self.limit()).then(|| Note::OnlySiteNotCovered { site: site.clone(), duration })
     }
 
     /// `judge_failure` if another failure is the worst. Where that has cut its trials short, mean times decide.
