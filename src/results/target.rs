@@ -54,6 +54,16 @@ impl Target {
     }
 }
 
+/// A limit without rounding: `25 h 54 min` instead of `1554 min`, since the figure beside it is in hours.
+fn exact_time(seconds: f64) -> String {
+    const HOUR: f64 = 3_600.0;
+    let rest = seconds % HOUR;
+    if seconds < 2.0 * HOUR || rest == 0.0 {
+        return Span(seconds).to_string();
+    }
+    format!("{} {}", Span(seconds - rest), Span((rest * 1e3).round() / 1e3))
+}
+
 impl fmt::Display for Target {
     fn fmt(&self, to: &mut fmt::Formatter) -> fmt::Result {
         let in_trials = |confidence: f64| {
@@ -67,7 +77,9 @@ impl fmt::Display for Target {
         };
         let hours = if in_service_hours { " in service hours" } else { "" };
         match *self {
-            Self::Time { at_most, confidence, .. } => write!(to, "{}{hours}{}", Span(at_most), in_trials(confidence)),
+            Self::Time { at_most, confidence, .. } => {
+                write!(to, "{}{hours}{}", exact_time(at_most), in_trials(confidence))
+            }
             Self::Utilization { at_most, confidence, .. } => {
                 write!(to, "{}{hours}{}", Share(at_most), in_trials(confidence))
             }

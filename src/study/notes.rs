@@ -3,7 +3,9 @@
 
 use super::script::assumed_repair;
 use crate::event::{EventKind, Subject, SubjectKind, TimelineEvent};
+use crate::ordering::CollectTree;
 use crate::record::{Outcome, TrialRecord};
+use crate::results::label::split_variation;
 use crate::results::weakness::{Weakness, WeaknessKind};
 use crate::results::{Kind, Loss, Report, findings};
 use crate::scenario::{Design, Scenario};
@@ -107,7 +109,8 @@ fn failed_steps(outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
 
     let weakness = |(event, failures): (&TimelineEvent, Vec<&Loss>)| {
         let when = failures[0].name.clone();
-        let kind = WeaknessKind::FailedStep { when, other_failures: failures.len() - 1, event: event.clone() };
+        let distinct: BTreeSet<&str> = failures.iter().map(|failure| split_variation(&failure.name).0).collect_tree();
+        let kind = WeaknessKind::FailedStep { when, other_failures: distinct.len() - 1, event: event.clone() };
         kind.of(event.subject.clone(), "runbooks".into())
     };
     steps.into_iter().map(weakness).collect()

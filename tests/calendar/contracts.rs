@@ -101,3 +101,17 @@ fn a_contract_that_is_unclear_gets_a_message() {
     let warnings = read(&office("hours: 09:00-17:00, response: 1 day", ""), &[]).warnings.render(false);
     assert_says(&warnings, &["a day is 3.0 shifts", "`8 h` for each business day"]);
 }
+
+/// The outage is listed on Monday and at its worst time, but it is one failure.
+#[test]
+fn a_failure_at_two_times_counts_once_in_a_finding() {
+    let scenario = "hadr: 1
+services: {web: {mtbf: 1 year, mttr: 1 h, repair: vendor}}
+people: {vendor: {hours: Mon-Fri 09:00-17:00}}
+users: {staff: {count: 10, enter: web}}
+objectives: {back: {rto: 25.9 h}}";
+    let report = crate::support::study_mean_times(&crate::support::model(scenario));
+    assert_eq!(report.losses.len(), 2);
+    assert!(!report.findings[0].text.contains("other"), "{:?}", report.findings);
+    assert_eq!(report.objectives[0].asks, "at most 25 h 54 min");
+}

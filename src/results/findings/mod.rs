@@ -3,6 +3,7 @@
 mod assumptions;
 
 use super::amount::YEAR;
+use super::label::split_variation;
 use super::stages::stages;
 use super::weakness::{Weakness, WeaknessKind};
 use super::{Finding, Kind, Loss, Metric, Report, Row, Scope, overload};
@@ -79,7 +80,7 @@ fn outages_until_repair<'a>(report: &'a Report) -> Vec<Candidate> {
 /// `outages` are those of user groups with the same worst failure, the worst first.
 fn worst_outage(outages: &[Outage], report: &Report) -> Candidate {
     let Row { when, of, unit, .. } = outages[0].affected;
-    let failures: BTreeSet<&String> = outages.iter().map(|outage| &outage.affected.when).collect_tree();
+    let failures: BTreeSet<&str> = outages.iter().map(|outage| split_variation(&outage.affected.when).0).collect_tree();
     let of_worst: Vec<&Outage> = outages.iter().filter(|outage| outage.affected.when == *when).collect();
     let kind = WeaknessKind::DownUntilRepair {
         when: when.clone(),
