@@ -134,3 +134,15 @@ fn an_outage_that_begins_later_has_the_title_and_the_rto() {
     let bar = bars.iter().find(|bar| (label.y..label.y + 20.0).contains(&bar[1])).unwrap();
     assert!(bar[0] > 600.0 && (0.0..10.0).contains(&(label.x - bar[0])), "{label:?}, {bar:?}");
 }
+
+/// The site fails over in 1 min, but `index` is down until its repair.
+#[test]
+fn a_pass_for_one_failure_does_not_hide_that_the_objective_fails() {
+    let caption = |limit: &str| {
+        let objective = format!("objectives={{back: {{rto: {limit}}}}}");
+        let report = report(&["services={index: {in: west}}", "users={clerks: {count: 5, enter: index}}", &objective]);
+        load(&report).texts().into_iter().map(|text| text.content).find(|text| text.contains("RTO")).unwrap()
+    };
+    assert_says(&caption("2 min"), &["PASS, 1 min; FAIL for another failure"]);
+    assert!(caption("9 days").ends_with("PASS, 1 min"));
+}
