@@ -96,7 +96,7 @@ impl Cluster {
         }
     }
 
-    fn views(&self) -> impl Iterator<Item = PartitionView<'_>> {
+    pub fn views(&self) -> impl Iterator<Item = PartitionView<'_>> {
         self.partitions.ids().map(|id| self.view(id))
     }
 

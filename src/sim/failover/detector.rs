@@ -35,9 +35,12 @@ pub(crate) struct Detector {
 #[derive(Default)]
 pub(crate) struct Detectors {
     all: Table<NodeId, Detector>,
+    /// The nodes that suspect their primary, and those that wait for a time.
+    suspecting: NodeSet,
+    waiting: NodeSet,
 }
 
-clone_in_place!(Detectors { all });
+clone_in_place!(Detectors { all, suspecting, waiting });
 
 impl Index<NodeId> for Detectors {
     type Output = Detector;
@@ -51,6 +54,8 @@ impl Index<NodeId> for Detectors {
 impl Detectors {
     pub fn reset(&mut self, nodes: usize, primary: NodeId) {
         self.all.refill(std::iter::repeat_n(Detector::hearing(primary, 1, 0.0), nodes));
+        self.suspecting = NodeSet::EMPTY;
+        self.waiting = NodeSet::EMPTY;
     }
 
     /// Returns whether any node has changed its belief.
@@ -66,6 +71,8 @@ impl Detectors {
             }
             let before = *detector;
             detector.update(node, view, at);
+            self.suspecting.set(node, detector.suspects);
+            self.waiting.set(node, detector.next_due() < NEVER);
             if detector.next_due() < NEVER && detector.next_due() != before.next_due() {
                 at.schedule_at(detector.next_due(), Event::DetectionTimer(group));
             }
@@ -80,11 +87,11 @@ impl Detectors {
     }
 
     pub(super) fn any_suspects(&self) -> bool {
-        self.all.iter().any(|detector| detector.suspects)
+        !self.suspecting.is_empty()
     }
 
     pub fn has_timers(&self) -> bool {
-        self.all.iter().any(|detector| detector.next_due() < NEVER)
+        !self.waiting.is_empty()
     }
 }
 

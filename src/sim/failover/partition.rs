@@ -21,6 +21,9 @@ pub(super) struct Partition {
     pub write_quorum: NodeSet,
     /// The nodes whose role `claims` to be primary, running or not.
     claimants: NodeSet,
+    /// The nodes with these roles. With thousands of partitions, reading `members` would miss the cache.
+    suspended: NodeSet,
+    promoting: NodeSet,
     /// The primary of the highest term so far.
     pub last_primary: NodeId,
     pub last_term: u32,
@@ -52,6 +55,8 @@ clone_in_place!(Partition {
     holders,
     write_quorum,
     claimants,
+    suspended,
+    promoting,
     last_primary,
     last_term,
     was_forced,
@@ -155,9 +160,22 @@ impl Partition {
         self.claimants
     }
 
+    /// The nodes that accept writes, or would if they were up.
+    #[inline]
+    pub fn primaries(&self) -> NodeSet {
+        self.claimants - self.suspended
+    }
+
+    #[inline]
+    pub fn promoting(&self) -> NodeSet {
+        self.promoting
+    }
+
     fn set_role(&mut self, node: NodeId, role: Role) {
         self.is_dirty |= self.claimants.contains(node) != role.claims();
         self.claimants.set(node, role.claims());
+        self.suspended.set(node, matches!(role, Role::Suspended { .. }));
+        self.promoting.set(node, matches!(role, Role::Promoting(_)));
         self.members[node].role = role;
     }
 
@@ -266,6 +284,17 @@ impl Partition {
         let version = (term, if known.0 == term { known.1 + 1 } else { 0 });
         self.records[primary].in_sync = InSyncSet { version, members };
         self.share_in_sync(primary, recipients);
+    }
+
+    /// Each node that is up passes its in-sync set on.
+    pub fn exchange_in_sync(&mut self, nodes: &Nodes) {
+        let linked = nodes.up().iter().fold(NodeSet::EMPTY, |all, node| all | nodes.links(node));
+        let oldest = (linked - self.claimants).iter().map(|node| self.records[node].in_sync.version).min();
+        for node in nodes.up() {
+            if oldest.is_some_and(|oldest| oldest < self.records[node].in_sync.version) {
+                self.share_in_sync(node, nodes.links(node));
+            }
+        }
     }
 
     pub fn share_in_sync(&mut self, from: NodeId, recipients: NodeSet) {

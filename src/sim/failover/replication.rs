@@ -158,9 +158,7 @@ impl Cluster {
         // A node learns the set from any other. That matters without a primary, and where votes pass to nodes that were
         // absent when the set changed.
         if primaries.is_empty() || self.spec.rules.recounts() {
-            for node in self.nodes.up() {
-                self.partitions[id].share_in_sync(node, self.nodes.links(node));
-            }
+            self.partitions[id].exchange_in_sync(&self.nodes);
         }
     }
 

@@ -174,6 +174,9 @@ impl Layout {
 
     /// A set of nodes in order of preference.
     pub fn ordered(&self, nodes: NodeSet) -> SmallVec<[NodeId; 16]> {
+        if nodes.is_empty() {
+            return SmallVec::new();
+        }
         let ranks: NodeSet = nodes.iter().map(|node| NodeId(self.rank[node])).collect();
         ranks.iter().map(|rank| self.preference[rank.index()]).collect()
     }

@@ -73,13 +73,13 @@ impl<'a> PartitionView<'a> {
     /// Whether a node accepts writes, or would if it were up.
     #[inline]
     pub fn is_primary(self, node: NodeId) -> bool {
-        self.state.claimants().contains(node) && !matches!(self.member(node).role, Role::Suspended { .. })
+        self.state.primaries().contains(node)
     }
 
     /// The primaries that are up. Several mean split brain.
     #[inline]
     pub fn primaries(self) -> NodeSet {
-        (self.up() & self.state.claimants()).filter(|node| self.is_primary(node))
+        self.up() & self.state.primaries()
     }
 
     /// The running primary with the highest term.
@@ -98,7 +98,8 @@ impl<'a> PartitionView<'a> {
     /// Of some members or copies, the one with the highest term.
     #[inline]
     pub fn newest(self, nodes: NodeSet) -> Option<NodeId> {
-        nodes.iter().max_by_key(|&node| self.member(node).term)
+        // Unlike `max_by_key`, this reads no term if there is only one node.
+        nodes.iter().max_by(|&a, &b| self.member(a).term.cmp(&self.member(b).term))
     }
 
     /// The primary of the highest term so far, whatever has become of it.
@@ -120,7 +121,7 @@ impl<'a> PartitionView<'a> {
 
     /// The nodes that are being promoted.
     pub fn promoting(self) -> NodeSet {
-        self.stores().filter(|node| matches!(self.member(node).role, Role::Promoting(_)))
+        self.stores() & self.state.promoting()
     }
 
     /// Whether a promotion is running, or a switchover waits for its target.

@@ -57,8 +57,15 @@ impl WriteLog {
     /// Replicates the log of a primary up to the time `until`. The replica keeps later writes that it already shares
     /// with the primary, and discards those that the primary lacks.
     pub fn follow(&mut self, replica: NodeId, primary: NodeId, until: f64) {
+        let common = common_prefix(&self.logs[replica], &self.logs[primary]);
+        // Usually only the last segment has grown.
+        if let ([held], [source]) = (&self.logs[replica][common..], &self.logs[primary][common..])
+            && (held.term, held.from) == (source.term, source.from)
+        {
+            self.logs[replica][common].to = source.to.min(held.to.max(until));
+            return self.truncate();
+        }
         let mut log = std::mem::take(&mut self.logs[replica]);
-        let common = common_prefix(&log, &self.logs[primary]);
         let tail = SmallVec::<[Segment; 4]>::from_slice(&log[common..]);
         log.truncate(common);
         for &segment in &self.logs[primary][common..] {
