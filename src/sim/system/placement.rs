@@ -56,6 +56,7 @@ pub(crate) struct Recovery {
 }
 
 impl Rules {
+    #[inline]
     pub fn tenancy(&self, pool: Service) -> Option<&Tenancy> {
         self.pools.iter().find(|tenancy| tenancy.pool == pool)
     }
