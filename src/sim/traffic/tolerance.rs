@@ -7,14 +7,18 @@ use super::Traffic;
 use super::context::Stages;
 use crate::sim::engine::on_grid;
 use crate::sim::order::{Event, Moment};
-use crate::sim::system::graph::{BranchId, EdgeId, UserGroupId};
+use crate::sim::system::graph::{BranchId, EdgeId, FlowId, Table, UserGroupId};
 use crate::sim::system::{NeedSpec, System};
 use smallvec::SmallVec;
+use std::sync::Arc;
 
 #[derive(Clone)]
 pub(super) struct Tolerances {
     /// Whether any dependency has `tolerate` or `then`.
     is_used: bool,
+    /// The branches with such a dependency. Dependencies come before their callers, because what they tolerate does not
+    /// reach those.
+    branches: Arc<Table<UserGroupId, Vec<(FlowId, BranchId)>>>,
     /// False in the first instant. What fails then has always failed, and is no longer tolerated.
     has_started: bool,
     timers: Vec<Timer>,
@@ -37,7 +41,17 @@ pub(super) fn is_soft(need: &NeedSpec) -> bool {
 impl Tolerances {
     pub fn new(system: &System) -> Self {
         let is_used = system.spots.iter().flat_map(|spot| &spot.needs).any(is_soft);
-        Self { is_used, has_started: false, timers: Vec::new() }
+        let graph = &system.graph;
+        let has_soft_need = |&branch: &BranchId| {
+            graph.branches[branch].spot.is_some_and(|spot| system.spots[spot as usize].needs.iter().any(is_soft))
+        };
+        let mut branches: Table<UserGroupId, Vec<_>> = Table::with_len(graph.groups.len());
+        for group in graph.groups.ids().filter(|_| is_used) {
+            for &flow in graph.groups[group].flows.iter().rev() {
+                branches[group].extend(graph.flows[flow].branches.iter().filter(has_soft_need).map(|own| (flow, own)));
+            }
+        }
+        Self { is_used, branches: Arc::new(branches), has_started: false, timers: Vec::new() }
     }
 
     pub fn reset(&mut self) {
@@ -78,17 +92,14 @@ impl Traffic {
         expired.is_some_and(|before| self.tolerances.expired().iter().any(|edge| !before.contains(edge)))
     }
 
-    /// Dependencies come before their callers, because what they tolerate does not reach those.
     #[inline(never)]
     fn review_group(&mut self, group: UserGroupId, at: &mut Moment, system: &System, stages: &Stages) {
-        let graph = &system.graph;
         let mut failing = SmallVec::new();
         if self.impairments.count(group) > 0 {
-            for &flow in graph.groups[group].flows.iter().rev() {
+            for index in 0..self.tolerances.branches[group].len() {
+                let (flow, branch) = self.tolerances.branches[group][index];
                 if self.impairments.affect_dependencies_of(flow) {
-                    for branch in graph.flows[flow].branches.iter() {
-                        self.review_branch(branch, &mut failing, at, system, stages);
-                    }
+                    self.review_branch(branch, &mut failing, at, system, stages);
                 }
             }
         }

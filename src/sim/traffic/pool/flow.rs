@@ -5,7 +5,7 @@ use crate::sim::traffic::context::NEGLIGIBLE;
 use crate::sim::traffic::view::Obstacle;
 use smallvec::SmallVec;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub(in crate::sim::traffic) struct Flow {
     pub demand: f64,
     pub served: f64,
@@ -21,6 +21,15 @@ pub(in crate::sim::traffic) struct Flow {
     pub seamless: f64,
     /// Set while its users cannot sign in.
     pub lockout: Option<Box<Lockout>>,
+}
+
+/// Every episode copies all flows, nearly all of which have nobody down.
+impl Clone for Flow {
+    #[inline]
+    fn clone(&self) -> Self {
+        let down = if self.down.is_empty() { SmallVec::new() } else { SmallVec::from_slice(&self.down) };
+        Self { down, lockout: self.lockout.clone(), ..*self }
+    }
 }
 
 /// Users who are down for the same reason.
