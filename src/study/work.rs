@@ -1,6 +1,6 @@
 //! Runs tasks on a pool of threads. Results arrive in task order, so they do not depend on the number of threads.
 
-use std::collections::BTreeMap;
+use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
@@ -22,20 +22,28 @@ pub fn share<S, P, T: Send>(
     let threads = tasks.size_hint().1.map_or(threads, |count| threads.min(count));
     let tasks = Mutex::new(tasks.enumerate());
     let next = || tasks.lock().unwrap_or_else(PoisonError::into_inner).next().filter(|_| !stop.load(Relaxed));
-    let done = Mutex::new((0, BTreeMap::new(), consume));
+    let done = Mutex::new((0, VecDeque::new(), consume));
     let run = || {
         let mut state = None;
         while let Some((number, task)) = next() {
             let result = work(state.get_or_insert_with(&init), task);
             let mut done = done.lock().unwrap_or_else(PoisonError::into_inner);
             let (next_index, waiting, consume) = &mut *done;
-            waiting.insert(number, result);
-            while let Some(result) = waiting.remove(next_index) {
+            let position = number - *next_index;
+            waiting.resize_with(waiting.len().max(position + 1), || None);
+            waiting[position] = Some(result);
+            while let Some(result) = waiting.front_mut().and_then(Option::take) {
+                waiting.pop_front();
                 consume(result);
                 *next_index += 1;
             }
         }
     };
+    on_threads(threads, &run);
+}
+
+/// Not generic, so that the code that starts and joins threads is compiled once.
+fn on_threads(threads: usize, run: &(dyn Fn() + Sync)) {
     std::thread::scope(|scope| {
         (1..threads).for_each(|_| drop(scope.spawn(run)));
         run();
