@@ -1,6 +1,6 @@
 //! Peaks that arise while health checks admit returning servers one after another.
 
-use crate::support::{assert_says, read, run_failures};
+use crate::support::{assert_says, baseline, read, run_failures, run_mean_times};
 use hadr::results::{Held, Report};
 use hadr::study::Asked;
 use hadr::view;
@@ -87,4 +87,23 @@ fn an_overload_during_admission_is_not_hidden() {
     let report = run(&settings, Some("two"), None);
     assert_eq!(verdict(&report), (Held::Missed, 160.0));
     assert_says(transient(&report).unwrap(), &["web peaks at 320%, and is above 160% for 5 min"]);
+}
+
+/// web/3 is back at 06:58, and admitted at 07:03. Until then two servers for 400 users each carry the 900 of 07:00.
+#[test]
+fn a_rise_in_demand_before_any_admission_is_judged() {
+    let scenario = "hadr: 1
+services: {web: {instances: 4, capacity_each: 400 users, health_check: {noticed_after: 5 min}}}
+users: {staff: {count: 900, enter: web, demand: {base: 30%, periods: [Mon-Fri 07:00-18:00]}}}
+incidents: {early: [{at: Tue 06:00, crash: web/3, for: 58 min}, {at: Tue 06:00, crash: web/4, for: 3 h}]}
+objectives: {room: {utilization: 80%}}";
+    let judged = |text: &str| run_mean_times(baseline(text)).objectives[0].value;
+    assert_eq!(judged(scenario), 1.125);
+    assert_eq!(judged(&scenario.replace("58 min", "54 min")), 0.75);
+
+    let with_other_admission = scenario
+        .replace("services: {", "services: {api: {instances: 2, health_check: {noticed_after: 30 s}}, ")
+        .replace("users: {", "users: {clerks: {count: 5, enter: api}, ")
+        .replace("early: [", "early: [{at: Tue 06:00, crash: api/1, for: 59 min}, ");
+    assert_eq!(judged(&with_other_admission), 1.125);
 }
