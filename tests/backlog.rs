@@ -487,3 +487,16 @@ fn a_backlog_that_cannot_work_is_refused() {
         assert_says(&problems.render(false), &[message]);
     }
 }
+
+/// The backlog is full after 20 min, and could take no work until the worker is back after 6 h.
+#[test]
+fn a_full_backlog_does_not_recover_when_demand_pauses() {
+    let report = run(&[
+        "users.orders.backlog={limit: 60000 messages}",
+        "users.orders.demand={base: 0%, periods: [Sat 09:00-12:00]}",
+        "services.worker.mttr=6 h",
+        "objectives={back: {rto: 3 h}}",
+    ]);
+    let verdict = report.objectives.iter().find(|own| own.name == "back").unwrap();
+    assert!((verdict.value - (6.0 * HOUR - 1_200.0)).abs() < 0.01, "{verdict:?}");
+}

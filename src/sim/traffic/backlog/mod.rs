@@ -166,7 +166,7 @@ impl Traffic {
                 backlog.due = at.schedule_at(due, Event::DemandStep);
             }
 
-            let share = if state == BacklogState::Full { backlog.rates.service / backlog.rates.arrival } else { 1.0 };
+            let share = backlog.queued_share();
             let before = self.groups[spec.group].queued_share.replace(share).unwrap_or(1.0);
             if share != before {
                 self.impairments.note_overflow(spec.group, before < 1.0, share < 1.0);
@@ -237,10 +237,23 @@ impl Backlog {
         queue
     }
 
+    /// The share of the arriving work that finds room.
+    fn queued_share(&self) -> f64 {
+        match self.state {
+            BacklogState::Full if self.rates.arrival > 0.0 => self.rates.service / self.rates.arrival,
+            BacklogState::Full => 0.0,
+            _ => 1.0,
+        }
+    }
+
     fn next_state(&self) -> BacklogState {
         match self.rates.arrival - self.rates.service {
             growth if growth > 0.0 && self.queue.is_full() => BacklogState::Full,
             growth if growth > 0.0 => BacklogState::Growing,
+            // A pause in demand ends no outage.
+            _ if self.state == BacklogState::Full && self.rates.service == 0.0 && self.success == 0.0 => {
+                BacklogState::Full
+            }
             _ if self.queue.amount == 0.0 => BacklogState::Empty,
             growth if growth < 0.0 => BacklogState::Draining,
             _ => BacklogState::Steady,
