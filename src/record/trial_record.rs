@@ -2,6 +2,7 @@
 
 use super::curve::Curve;
 use super::load::{JudgedLoads, Transients};
+use crate::sim::engine::on_grid;
 use crate::sim::system::graph::UserGroupSpec;
 use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Service, System};
 use crate::sim::{BacklogFigures, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
@@ -12,7 +13,7 @@ use std::collections::BTreeMap;
 const NEGLIGIBLE_SHARE: f64 = 1e-6;
 /// How many actions without effect can become findings. The timeline shows further ones too.
 const NO_EFFECTS: usize = 16;
-/// How many `transitions` are kept. Later ones belong to a long round of maintenance, or to a crash loop.
+/// How many `transitions` are kept. Later ones belong to a crash loop.
 const TRANSITIONS: usize = 12;
 
 /// The state of a user group at one time.
@@ -122,7 +123,8 @@ pub struct TrialRecord {
     pub(crate) start: Option<f64>,
     /// When the last failure of a sequence occurs; none in any other case.
     pub(crate) last_failure: Option<f64>,
-    /// The first times after `last_failure` at which an instance stops, starts or moves.
+    /// The instances that have changed at `last_failure`, and the first later times at which one starts or moves.
+    failed: Vec<Instance>,
     pub(crate) transitions: Vec<f64>,
     /// From this time on, demand keeps its level.
     pub(crate) demand_until: f64,
@@ -273,6 +275,18 @@ impl TrialRecord {
         }
     }
 
+    fn follow_failed(&mut self, last_failure: f64, trial: &Trial) {
+        let changed = trial.health.changed();
+        if trial.at.now == on_grid(last_failure) {
+            self.failed.extend(changed);
+            self.failed.sort_unstable();
+        } else if self.transitions.len() < TRANSITIONS
+            && changed.iter().any(|own| self.failed.binary_search(own).is_ok())
+        {
+            self.transitions.push(trial.at.now);
+        }
+    }
+
     /// Accumulates a user group's totals from its last point to `time`. `next` is its state from then on.
     fn advance(&mut self, user_group: Kind, time: f64, next: Option<Impact>) {
         let group = &mut self.kinds[user_group as usize];
@@ -346,9 +360,8 @@ impl Observer for TrialRecord {
     }
 
     fn after(&mut self, trial: &Trial) {
-        let follows_last_failure = self.last_failure.is_some_and(|last| last < trial.at.now);
-        if follows_last_failure && self.transitions.len() < TRANSITIONS && !trial.health.changed().is_empty() {
-            self.transitions.push(trial.at.now);
+        if let Some(last_failure) = self.last_failure {
+            self.follow_failed(last_failure, trial);
         }
         for (service, levels) in &mut self.watched {
             let level = trial.serve.level(*service, trial.system.anywhere(), trial.system, &trial.health);
