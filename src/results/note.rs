@@ -43,7 +43,7 @@ pub(crate) enum Note {
     MaintenanceNotCovered {
         rounds: Vec<String>,
     },
-    /// An RTO is met, but a stated outage of the only site lasts longer on average.
+    /// An RTO is met, but the only site has a stated outage, with this mean repair time.
     OnlySiteNotCovered {
         site: String,
         duration: f64,

@@ -570,7 +570,7 @@ fn a_round_that_runs_into_a_peak_is_listed_without_an_objective() {
 
 /// Nothing survives the only site, so its outage is not simulated. A PASS must not hide a stated one.
 #[test]
-fn an_rto_notes_a_longer_outage_of_the_only_site() {
+fn an_rto_notes_a_stated_outage_of_the_only_site() {
     let note = |site: &str, rto: &str| {
         let verdict = with_random_trials(&format!(
             "hadr: 1
@@ -584,7 +584,7 @@ objectives: {{back: {{rto: {rto}}}}}"
     };
     let stated = "{mtbf: 10 years, mttr: 5 h}";
     assert_eq!(note(stated, "1 h").unwrap(), "not covered: an outage of the only site, office, which lasts 5 h");
-    assert_eq!(note(stated, "6 h"), None);
+    assert_eq!(note(stated, "6 h"), note(stated, "1 h"));
     assert_eq!(note(stated, "{at_most: 1 h, after: instance}"), None);
     assert_eq!(note("{failures: {}}", "1 h"), None);
 }

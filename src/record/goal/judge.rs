@@ -196,14 +196,9 @@ impl Goal<'_> {
         (!rounds.is_empty()).then_some(Note::MaintenanceNotCovered { rounds })
     }
 
-    /// The longest stated outage of the only site, if it exceeds an RTO that is met. It is not simulated, since nothing
-    /// survives it.
-    pub(crate) fn exceeded_by_only_site(
-        &self,
-        verdict: &Verdict,
-        scenario: &Scenario,
-        system: &System,
-    ) -> Option<Note> {
+    /// The longest stated outage of the only site, beside an RTO that is met. It is not simulated, since nothing
+    /// survives it, so even a shorter one is not known to meet the objective.
+    pub(crate) fn outage_of_only_site(&self, verdict: &Verdict, scenario: &Scenario, system: &System) -> Option<Note> {
         let [place] = system.sites[..] else { return None };
         let site = &system.places[place as usize].name;
         let is_stated = scenario.places.get(site).is_some_and(|own| own.failures.is_some());
@@ -213,7 +208,7 @@ impl Goal<'_> {
         }
         let outages = system.modes_of(Component::Place(place)).filter(|&part| !system.mode_of(part).destroys);
         let duration = outages.map(|part| system.repair_time(part).mean()).fold(0.0, f64::max);
-        (duration > self.limit()).then(|| Note::OnlySiteNotCovered { site: site.clone(), duration })
+        (duration > 0.0).then(|| Note::OnlySiteNotCovered { site: site.clone(), duration })
     }
 
     /// `judge_failure` if another failure is the worst. Where that has cut its trials short, mean times decide.
