@@ -27,6 +27,8 @@ pub(super) struct Partition {
     /// The primary of the highest term so far.
     pub last_primary: NodeId,
     pub last_term: u32,
+    /// No node has voted in a higher term. It spares a scan of `records` at every refresh.
+    pub highest_vote: u32,
     /// Whether an operator has promoted `last_primary`, and so made sure that no earlier primary resumes.
     pub was_forced: bool,
     /// The target of an ordered switchover that waits for it to catch up.
@@ -59,6 +61,7 @@ clone_in_place!(Partition {
     promoting,
     last_primary,
     last_term,
+    highest_vote,
     was_forced,
     switchover,
     failback_check,
@@ -146,6 +149,7 @@ impl Partition {
             write_quorum: layout.holders,
             last_primary: home,
             last_term: 1,
+            highest_vote: 1,
             failback_check: f64::NEG_INFINITY,
             data: WriteState { log, ..WriteState::default() },
             seen_up: spec.all,
@@ -218,6 +222,7 @@ impl Partition {
     }
 
     pub fn begin_promotion(&mut self, node: NodeId, promotion: Promotion, observers: NodeSet) {
+        self.highest_vote = self.highest_vote.max(promotion.term);
         for observer in observers {
             let voted = &mut self.records[observer].voted;
             *voted = promotion.term.max(*voted);

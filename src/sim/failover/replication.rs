@@ -167,6 +167,9 @@ impl Cluster {
         let view = self.view(id);
         let primary = self.partitions[id].last_primary;
         let term = view.member(primary).term;
+        if view.state.highest_vote <= term {
+            return;
+        }
         let voters = view.reach(primary).filter(|node| view.state.records[node].voted > term);
         if !voters.is_empty() && view.is_primary(primary) && view.has_quorum(primary) && view.promoting().is_empty() {
             voters.iter().for_each(|node| self.partitions[id].records[node].voted = term);

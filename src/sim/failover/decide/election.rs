@@ -129,6 +129,7 @@ impl Decider<'_> {
         let highest = self.highest_term(answering).max(term);
         let holders = view.holders();
         let partition = self.partition();
+        partition.highest_vote = partition.highest_vote.max(highest);
         answering.iter().for_each(|voter| partition.records[voter].voted = term.max(partition.records[voter].voted));
         granting.with(node).iter().for_each(|voter| partition.records[voter].round = now);
         (granting & holders).iter().for_each(|voter| partition.withdraw(voter));
