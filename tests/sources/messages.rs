@@ -113,6 +113,9 @@ fn reads_words(line: &str) -> bool {
 
 /// Whether a sentence is searched in or compared. `PLANNED` and the `LIMITS` are enumerated values of `because`.
 fn reads_sentence(line: &str) -> bool {
+    if !line.contains("to_string()") && !SENTENCES.iter().any(|text| line.contains(&text[text.find('.').unwrap()..])) {
+        return false;
+    }
     let mut line = line.to_owned();
     for access in [".as_deref()", ".as_ref()", ".as_str()", ".unwrap_or_default()", "?"] {
         line = line.replace(access, "");
