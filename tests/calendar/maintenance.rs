@@ -3,7 +3,7 @@
 use super::{HOUR, WEEK, assert_near, downtime, estimate, hours_until, verdict};
 use crate::support::{assert_says, model, read, study_mean_times, try_read};
 use hadr::Study;
-use hadr::results::{Held, PLANNED};
+use hadr::results::{Held, PLANNED, Redistribution};
 
 /// Users lose no time to detection.
 fn design(web: &str, patching: &str, rest: &str) -> String {
@@ -146,6 +146,8 @@ fn a_window_that_does_not_fit_gets_a_message() {
     let warnings = |patching| read(&design("instances: 3", patching, ""), &[]).warnings.render(false);
     assert_says(&warnings("every: 1 day, duration: 1 h, at: Sat 22:00"), &["the window opens only every"]);
     assert_says(&warnings("duration: 1 h, at: Sat 22:00-24:00"), &["a round takes 3 h"]);
+    let slow = design("instances: 3, start: 20 min", "duration: 1 h, at: Sat 22:00-01:30", "");
+    assert_says(&read(&slow, &[]).warnings.render(false), &["a round takes 4 h"]);
     let error = try_read(&design("instances: 3", "duration: 1 h, at: 10 min", ""), &[]).err().expect("an error");
     assert_says(&error.render(false), &["expected a time of the week", "`Sat 22:00`"]);
 }
@@ -188,4 +190,29 @@ fn a_round_that_affects_users_only_later_is_listed() {
     let scenario = with_weekday_peak(&design("failures: {}", "every: 1 week, duration: 2 h, at: Mon 08:00", ""));
     let report = study_mean_times(&model(&scenario.replace("base: 25%", "base: 0%")));
     assert_eq!(report.failure("maintenance patching").unwrap().affected("staff"), Some(2_400.0));
+}
+
+/// The load redistribution of a sequence, with mean times.
+fn replay(scenario: &str, when: &str) -> Redistribution {
+    let report = Study::new(&model(scenario)).trials(0).without_annual_estimate().replay(when).run().unwrap();
+    report.redistribution.into_iter().find(|load| load.when == when).expect("the sequence")
+}
+
+/// web/1 fails at 08:50 with half of 600 users, and web/3 returns after the rise of 09:00. No guest changes its host.
+#[test]
+fn a_return_from_maintenance_is_no_move() {
+    let web = "instances: 3, runs_on: metal, mtbf: 1 year, mttr: 2 h}, metal: {instances: 3, reschedule: vmware-ha";
+    let scenario = with_weekday_peak(&design(web, "duration: 1 h, at: Mon 06:20", ""));
+    let load = replay(&scenario, "maintenance patching, then web/1 after 150 min");
+    assert!(load.moves.iter().all(|moved| moved.unit == "users"), "{:?}", load.moves);
+    assert_near(load.moves.iter().find(|moved| moved.from == "web/1" && moved.at > 0.0).unwrap().amount, 300.0, 1e-6);
+}
+
+/// web/1 is only drained, so users wait for the health checks, and not for the repair of web/2.
+#[test]
+fn users_of_a_pool_that_works_wait_for_no_repair() {
+    let web = "instances: 2, health_check: {noticed_after: 30 s}";
+    let scenario = design(web, "duration: 1 h, drain: 5 min, at: Fri 12:00", "");
+    let phases = replay(&scenario, "maintenance patching, then web/2 after 299 s").phases;
+    assert_eq!(serde_json::json!(phases), serde_json::json!([{"reason": "undetected", "from": 299.0, "to": 330.0}]));
 }

@@ -1,5 +1,6 @@
 //! Load redistribution: where the load went during one failure or incident, in its trial with mean times.
 
+mod guests;
 mod judged;
 mod moves;
 mod periods;

@@ -162,8 +162,29 @@ pub(super) fn within_pool(
     span: [f64; 2],
     system: &System,
 ) -> Option<Move> {
+    if system.hosts.contains_key(&pool.0) {
+        return between_hosts(pool, recorder, span, system);
+    }
     let find = |span| net_within_pool(pool, alike, recorder, span, system);
     Some(find(span)?.on_arrival(span, recorder, find))
+}
+
+/// The guests that have moved from one host of a pool to another.
+fn between_hosts(pool: PoolId, recorder: &Recorder, span @ [start, _]: [f64; 2], system: &System) -> Option<Move> {
+    let hosts = &system.graph.pools[pool].instances;
+    let moved: Vec<_> =
+        recorder.guests.relocations(span).filter(|own| hosts.contains(&own.from) && hosts.contains(&own.to)).collect();
+    let arrived_at = moved.iter().map(|own| own.arrived_at).reduce(f64::max)?;
+    let record = LoadMove {
+        amount: moved.len() as f64,
+        from: name(moved.iter().map(|own| own.from).collect(), system),
+        to: name(moved.iter().map(|own| own.to).collect(), system),
+        unit: unit(pool, system),
+        users: Vec::new(),
+        at: start,
+        within: arrived_at - start,
+    };
+    Some(Move { pools: [pool; 2], record })
 }
 
 /// The change beyond that of demand, at the demand of the later time.
@@ -187,6 +208,7 @@ fn net_within_pool(
     let mut source = Side::default();
     let mut target = Side::default();
     let mut arrived_at = start;
+    let mut have_targets_returned = true;
     for servers in alike {
         let change = servers.series[*range.end()].load - growth * servers.series[*range.start()].load;
         if -change > ROUNDING * before.load {
@@ -194,6 +216,7 @@ fn net_within_pool(
         }
         if change > ROUNDING * before.load {
             target.add(servers, change.abs());
+            have_targets_returned &= servers.series[*range.start()].servers_up == 0;
             let points = servers.series[range.clone()].iter();
             let loads =
                 points.map(|point| (point.at, point.load / growth_until(point.at.next_up().max(start).min(end))));
@@ -204,10 +227,12 @@ fn net_within_pool(
         return None;
     }
 
+    // The load has left at once, and other servers have carried it until the targets were back.
+    let growth_meanwhile = if have_targets_returned { growth / growth_until(start.next_up()) } else { 1.0 };
     let record = LoadMove {
-        amount: source.load.min(target.load),
-        from: source.name(system),
-        to: target.name(system),
+        amount: source.load.min(target.load) / growth_meanwhile,
+        from: name(source.instances, system),
+        to: name(target.instances, system),
         unit: unit(pool, system),
         users: before.groups.iter().map(|&(group, _)| system.kinds[group as usize].name.clone()).collect(),
         at: start,
@@ -228,11 +253,12 @@ impl Side {
         self.instances.extend(&servers.instances);
         self.load += load;
     }
+}
 
-    fn name(mut self, system: &System) -> String {
-        self.instances.shared_sort();
-        servers::name(&self.instances, system)
-    }
+fn name(mut instances: Vec<Instance>, system: &System) -> String {
+    instances.shared_sort();
+    instances.dedup();
+    servers::name(&instances, system)
 }
 
 fn indices(samples: &[Sample], [from, to]: [f64; 2]) -> RangeInclusive<usize> {

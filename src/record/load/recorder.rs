@@ -1,5 +1,6 @@
 //! Records the load of every pool, and what users wait for, through one trial.
 
+use super::guests::Guests;
 use crate::ordering::SharedSort;
 use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Instance, Kind, KindIs, Service, System};
@@ -28,6 +29,7 @@ pub(crate) struct Recorder {
     demand: Vec<(f64, Vec<f64>)>,
     /// Whether the incident has changed demand.
     pub(super) has_surge: bool,
+    pub(super) guests: Guests,
     unserved: BTreeSet<Kind>,
     /// Roughly the memory that the samples take, with what a report makes of them.
     pub bytes: usize,
@@ -169,6 +171,7 @@ impl Observer for Recorder {
             self.demand.push((self.now.max(0.0), sizes));
         }
         self.has_surge |= trial.traffic.has_surge();
+        self.guests.observe(self.now, trial);
         self.record_reason(trial);
     }
 }

@@ -64,12 +64,18 @@ fn window(checker: &mut Checker<'_>, name: &str, maintenance: &Maintenance, wind
         checker.warn(&format!("maintenance.{name}.every"), message, "lengthen `every`, or name more days in `at`");
     }
 
-    let services = callers(scenario, &maintenance.of).into_iter().map(|name| &scenario.services[name]);
-    let instances: usize = services.map(|service| service.count(scenario) + service.copies.len()).sum();
+    let mut instances = 0;
+    let mut start_times = 0.0;
+    for service in callers(scenario, &maintenance.of).into_iter().map(|name| &scenario.services[name]) {
+        let count = service.count(scenario) + service.copies.len();
+        instances += count;
+        start_times += count as f64 * service.start.as_ref().map_or(0.0, |start| start.mean());
+    }
+    let mean_start = start_times / instances.max(1) as f64;
     let steps = instances.div_ceil(maintenance.max_unavailable.max(1) as usize);
-    let lasts = steps as f64 * (maintenance.drain.0 + maintenance.duration.mean());
+    let lasts = steps as f64 * (maintenance.drain.0 + maintenance.duration.mean() + mean_start);
     if window.stated_length().is_some_and(|length| lasts > length) {
-        let message = format!("a round takes {}, and goes on after its window has closed", Span(lasts.round()));
+        let message = format!("a round takes {} or more, and goes on after its window has closed", Span(lasts.round()));
         checker.warn(&format!("maintenance.{name}.at"), message, "lengthen the window, or raise `max_unavailable`");
     }
 }
