@@ -76,7 +76,7 @@ fn a_peak_with_consequences_counts() {
     }
 }
 
-/// From 65 to 70 min, web/4 is alone. Only web/1 is back at first, so the sustained peak is 1,600 users on two servers.
+/// From 65 to 70 min, web/4 is alone with 1,600 users, although the others are up again and await their check.
 #[test]
 fn an_overload_during_admission_is_not_hidden() {
     let settings = [
@@ -85,8 +85,8 @@ fn an_overload_during_admission_is_not_hidden() {
         "incidents={two: [{at: 0 s, crash: web/1, for: 1 h}, {at: 55 min, crash: [web/2, web/3], for: 11 min}]}",
     ];
     let report = run(&settings, Some("two"), None);
-    assert_eq!(verdict(&report), (Held::Missed, 160.0));
-    assert_says(transient(&report).unwrap(), &["web peaks at 320%, and is above 160% for 5 min"]);
+    assert_eq!(verdict(&report), (Held::Missed, 320.0));
+    assert_eq!(transient(&report), None);
 }
 
 /// web/3 is back at 06:58, and admitted at 07:03. Until then two servers for 400 users each carry the 900 of 07:00.
@@ -106,4 +106,59 @@ objectives: {room: {utilization: 80%}}";
         .replace("users: {", "users: {clerks: {count: 5, enter: api}, ")
         .replace("early: [", "early: [{at: Tue 06:00, crash: api/1, for: 59 min}, ");
     assert_eq!(judged(&with_other_admission), 1.125);
+}
+
+/// web/3 is back at 06:58, and admitted 4.75 min later. Meanwhile two servers for 400 users each are left for 900.
+#[test]
+fn a_loss_while_a_server_awaits_its_check_is_judged() {
+    let scenario = "hadr: 1
+services:
+  web: {instances: 4, capacity_each: 400 users, health_check: {interval: 30 s, unhealthy_threshold: 1, healthy_threshold: 10}}
+  api: {instances: 2, health_check: {interval: 10 s}}
+users: {staff: {count: 900, enter: web}, clerks: {count: 5, enter: api}}
+incidents: {x: [{at: Tue 06:00, crash: [web/3, api/1], for: 58 min}, {at: Tue 06:59, crash: web/4, for: 3 h}]}
+objectives: {room: {utilization: 80%}}";
+    let asked = Asked { trials: Some(20), only: Some("x".into()), ..Asked::default() };
+    let judged = |text: &str| run_failures(baseline(text), &asked).objectives[0].value;
+    assert_eq!(judged(scenario), 1.125);
+    assert_eq!(judged(&scenario.replace("06:59", "07:02")), 1.125);
+    assert_eq!(judged(&scenario.replace("06:59", "07:04")), 0.75);
+    // Servers that return together, of which none has been admitted yet.
+    let two_return = scenario.replace("instances: 4", "instances: 5").replace("api/1]", "web/5]");
+    assert_eq!(judged(&two_return), 1.125);
+}
+
+/// Without a drain, each step of a round begins while the last server awaits its check: two of four serve 900 users.
+#[test]
+fn a_round_that_does_not_wait_for_admissions_is_judged() {
+    let scenario = "hadr: 1
+services:
+  web: {instances: 4, capacity_each: 400 users, health_check: {interval: 30 s, unhealthy_threshold: 1, healthy_threshold: 10}}
+users: {staff: {count: 900, enter: web}}
+maintenance: {patching: {of: web, every: 30 days, duration: 20 min}}
+incidents: {x: [{at: Tue 06:00, maintain: patching}]}
+objectives: {room: {utilization: 80%}}";
+    assert_eq!(run_mean_times(baseline(scenario)).objectives[0].value, 1.125);
+}
+
+/// From 10 min on, 3 users a second sign in. Both api servers return 4 min later, when 720 users are on the third.
+#[test]
+fn a_load_that_rises_until_a_repair_is_judged() {
+    let scenario = "hadr: 1
+services:
+  web: {instances: 3, capacity_each: 400 users, sign_in_rate_each: 1 users/s, needs: api, health_check: {noticed_after: 0 s}}
+  api: {instances: 3, capacity_each: 400 users, health_check: {noticed_after: 0 s}}
+users: {staff: {count: 900, enter: web}}
+incidents: {x: [{at: 0 s, crash: web, for: 10 min}, {at: 0 s, crash: [api/1, api/2], for: 14 min}]}
+objectives: {room: {utilization: 90%}}";
+    let report = run_mean_times(baseline(scenario));
+    assert_eq!(verdict(&report), (Held::Missed, 180.0));
+    let pools = &report.redistribution.iter().find(|own| own.when == "x").unwrap().pools;
+    let api = &pools.iter().find(|own| own.pool == "api").unwrap().stages;
+    assert_eq!((api.peak.utilization, api.peak_is_brief), (Some(1.8), false));
+
+    // The incident is on Monday at 00:00. By 00:13, 540 users have signed in.
+    let within =
+        scenario.replace("90%}", "{at_most: 100%, hours: Mon 00:05-00:13}}").replace("at: 0 s", "at: Mon 00:00");
+    assert_eq!(verdict(&run_mean_times(baseline(&within))), (Held::Missed, 135.0));
 }

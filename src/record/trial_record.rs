@@ -91,7 +91,7 @@ pub struct TrialRecord {
     pub kinds: Vec<UserGroupRecord>,
     /// By service: the load per instance before the failure.
     pub normal: Vec<f64>,
-    /// By service: the peak load per instance. Servers that only await admission by a health check count as admitted,
+    /// By service: the peak load per instance. Servers that return together count as admitted with the first of them,
     /// unless the wait refuses users or crashes a server.
     pub peaks: Vec<f64>,
     /// The higher loads that `peaks` leaves out.
@@ -241,7 +241,7 @@ impl TrialRecord {
         self.demand_until = trial.traffic.demand_until();
         self.backlogs = trial.backlog_outlook();
         // The last loads hold only as long as the last demand.
-        self.judged_loads.advance(trial.traffic.next_demand_step(), trial, &self.transients, &self.peaks);
+        self.judged_loads.advance(trial.traffic.next_demand_step(), trial, [self.transients.loads(); 2], &self.peaks);
         // An outage that is open at the end of the trial never ends.
         self.watched.iter_mut().for_each(|(_, levels)| levels.push((f64::INFINITY, Level::Full)));
         for user_group in 0..self.kinds.len() as Kind {
@@ -346,7 +346,11 @@ fn reasons_after_ramp(user_group: Kind, trial: &Trial) -> Vec<(WaitReason, f64)>
 impl Observer for TrialRecord {
     fn before(&mut self, trial: &Trial) {
         if !self.is_brief {
-            self.transients.follow_sign_in(trial, &self.peaks);
+            let from = self.judged_loads.has_hours().then(|| self.transients.loads().to_vec());
+            self.transients.follow_ramps(trial, &mut self.peaks);
+            if let Some(from) = from {
+                self.judged_loads.advance(trial.at.now, trial, [&from, self.transients.loads()], &self.peaks);
+            }
         }
         let follows_ramp = !self.is_brief && trial.at.ramps.has_caught_up;
         let stages = trial.stages();
@@ -371,7 +375,7 @@ impl Observer for TrialRecord {
         }
         let stages = trial.stages();
         if !std::mem::take(&mut self.skips_start) && !self.is_brief {
-            self.judged_loads.advance(trial.at.now, trial, &self.transients, &self.peaks);
+            self.judged_loads.advance(trial.at.now, trial, [self.transients.loads(); 2], &self.peaks);
             self.transients.observe(trial, &mut self.peaks);
         }
         if self.normal.is_empty() {

@@ -1,4 +1,4 @@
-//! The loads that a trial would have now if every health check had already admitted what is back up.
+//! The loads that a trial would have now if health checks that began together had also ended together.
 //!
 //! Checks have independent phases, so servers that return together are admitted one after another, and the first gets
 //! the load of all. This works on copies, and is only for observers: no simulated component knows these loads.
@@ -17,12 +17,17 @@ pub(crate) struct Admitted<'t> {
 impl Trial<'_> {
     /// False if no health check is about to admit an instance or a pool.
     pub(crate) fn may_await_admission(&self) -> bool {
-        self.at.now < self.at.admissions_until
+        self.at.admissions.are_pending(self.at.now)
     }
 
-    /// Like `may_await_admission`, for the time just before this instant.
-    pub(crate) fn may_have_awaited_admission(&self) -> bool {
-        self.at.now <= self.at.admissions_until
+    /// Whether checks have admitted only a part of what has returned together.
+    pub(crate) fn is_partly_admitted(&self) -> bool {
+        self.at.admissions.are_staggered_after(self.at.now)
+    }
+
+    /// Like `is_partly_admitted`, for the time just before this instant.
+    pub(crate) fn was_partly_admitted(&self) -> bool {
+        self.at.admissions.are_staggered_before(self.at.now)
     }
 }
 
@@ -33,12 +38,13 @@ impl<'t> Admitted<'t> {
         let health = &trial.health;
         let serve = &trial.serve;
         let at = &mut trial.at.scratch();
+        let stragglers = &trial.at.admissions.stragglers(at.now);
         let mut watch = trial.watch.clone();
         let mut traffic = trial.traffic.clone();
-        watch.checks.admit_all(at, system, health);
-        watch.entries.admit_all(at, system, health, serve);
+        watch.checks.admit(stragglers, at, system, health);
+        watch.entries.admit(stragglers, at, system, health, serve);
         traffic.listen(&mut watch.checks.news);
-        traffic.admit_all(at, system, &Stages { watch: &watch, ..trial.stages() });
+        traffic.admit(stragglers, at, system, &Stages { watch: &watch, ..trial.stages() });
         Self { trial, watch, traffic }
     }
 

@@ -13,6 +13,8 @@ const UNCHANGED: f64 = -1.0;
 
 pub struct Recorder {
     pub record: TrialRecord,
+    /// By service: the highest load per instance that it has ever had.
+    pub actual_peaks: Vec<f64>,
     /// Measures the load of each instant alone. None if no objective needs that.
     meter: Option<TrialRecord>,
     /// The time of each instant, and the load per instance of each service from then on.
@@ -40,6 +42,7 @@ impl Recorder {
         }
         Self {
             record: TrialRecord::new(system, watched),
+            actual_peaks: vec![0.0; system.services.len()],
             meter: None,
             loads: Vec::new(),
             outages,
@@ -76,6 +79,12 @@ impl Recorder {
         peaks
     }
 
+    fn raise_actual_peaks(&mut self, trial: &Trial) {
+        for (pool, load) in trial.traffic.loads(trial.system, &trial.stages()) {
+            self.actual_peaks[pool as usize] = self.actual_peaks[pool as usize].max(load);
+        }
+    }
+
     /// A record raises the peaks of the pools that change, and leaves out brief peaks as objectives do.
     fn measure_loads(&mut self, trial: &Trial) {
         let Some(meter) = &mut self.meter else { return };
@@ -98,6 +107,7 @@ impl Recorder {
 impl Observer for Recorder {
     fn before(&mut self, trial: &Trial) {
         self.record.before(trial);
+        self.raise_actual_peaks(trial);
         self.meter.iter_mut().for_each(|meter| meter.before(trial));
     }
 
@@ -107,6 +117,7 @@ impl Observer for Recorder {
             self.last_change = trial.at.now;
         }
         self.record.after(trial);
+        self.raise_actual_peaks(trial);
         self.measure_loads(trial);
         for outage in self.outages.iter_mut().filter(|outage| outage.from <= trial.at.now) {
             outage.until = match (outage.until, is_impaired(outage.component, trial)) {

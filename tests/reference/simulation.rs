@@ -95,6 +95,10 @@ impl Simulation {
             }
             result.map_err(|_| Fault::new(Problem::Unsettled, format!("{case:?} with {chance:?}")))?;
             recorder.record = std::mem::take(&mut recorder.record).finish(&mut trial);
+            // Brief peaks come from random phases, so with mean times every load counts.
+            if chance == Chance::Expected {
+                recorder.record.peaks.clone_from(&recorder.actual_peaks);
+            }
             Ok(recorder)
         };
 

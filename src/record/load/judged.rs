@@ -1,6 +1,5 @@
 //! The loads that utilization objectives judge: within their hours, and with the demand that pools refuse.
 
-use super::Transients;
 use crate::scenario::value::Hours;
 use crate::sim::Trial;
 
@@ -21,8 +20,13 @@ impl JudgedLoads {
         Self { within: hours.map(|hours| (hours, vec![0.0; services])).collect(), offered: Vec::new(), since: start }
     }
 
-    /// Counts the loads that have held until `now`. `sustained` are the peaks so far, which leave out transients.
-    pub fn advance(&mut self, now: f64, trial: &Trial, transients: &Transients, sustained: &[f64]) {
+    pub fn has_hours(&self) -> bool {
+        !self.within.is_empty()
+    }
+
+    /// Counts the loads that have gone in a straight line `from` their last values `to` those just before `now`.
+    /// `sustained` are the peaks so far, which leave out transients.
+    pub fn advance(&mut self, now: f64, trial: &Trial, [from, to]: [&[f64]; 2], sustained: &[f64]) {
         if self.within.is_empty() || now <= self.since {
             return;
         }
@@ -30,10 +34,15 @@ impl JudgedLoads {
         let until = now.min(trial.traffic.demand_until()).max(self.since);
         let since = std::mem::replace(&mut self.since, until);
         for (hours, peaks) in &mut self.within {
-            if hours.wait(since) < until - since {
-                for ((peak, &load), &sustained) in peaks.iter_mut().zip(transients.loads()).zip(sustained) {
-                    *peak = peak.max(load.min(sustained));
-                }
+            let wait = hours.wait(since);
+            if wait >= until - since {
+                continue;
+            }
+            // A ramp is too short to leave the hours and enter them again.
+            let ends = if from == to { [0.0; 2] } else { [wait, wait + hours.between(since, until)] };
+            for (pool, (from, to)) in from.iter().zip(to).enumerate() {
+                let [first, last] = ends.map(|elapsed| from + (to - from) * elapsed / (now - since));
+                peaks[pool] = peaks[pool].max(first.max(last).min(sustained[pool]));
             }
         }
     }

@@ -137,7 +137,10 @@ impl Observer for Recorder {
         let since = std::mem::replace(&mut self.now, trial.at.now - self.start);
         let filling =
             self.pools.iter().filter(|(_, samples)| samples.last().is_some_and(|(_, last)| last.load < last.demand));
-        for pool in filling.map(|(&pool, _)| pool).collect::<Vec<_>>() {
+        let mut pools: BTreeSet<PoolId> = filling.map(|(&pool, _)| pool).collect();
+        let downstream = trial.traffic.changed_pools(trial.system, &trial.stages()).into_iter().map(PoolId);
+        pools.extend(downstream.filter(|pool| self.pools.contains_key(pool)));
+        for pool in pools {
             self.record(pool, since, snapshot(pool.0, &self.exceptions(pool, trial), trial));
         }
     }

@@ -1,10 +1,11 @@
-//! Tells the sustained load of a pool from a transient one, which exists only because health checks admit returning
-//! servers one after another, and which neither refuses users nor crashes a server.
+//! Tells the sustained load of a pool from a transient one, which exists only because health checks admit servers that
+//! returned together one after another, and which neither refuses users nor crashes a server.
 
 use crate::results::overload::FULL;
 use crate::sim::system::Service;
 use crate::sim::{Admitted, Trial};
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 use std::cell::LazyCell;
 
 /// A transient above a limit, in one trial.
@@ -34,10 +35,6 @@ pub(crate) struct Transients {
     stretches: Vec<(Service, Stretch)>,
     /// Whether users have signed in since the last instant.
     has_grown: bool,
-    /// The active users of each group whose demand varies, at the last instant.
-    demand: Vec<f64>,
-    /// The pools whose load has risen at constant demand since an admission became due.
-    shifted: Vec<Service>,
 }
 
 impl Transients {
@@ -50,16 +47,19 @@ impl Transients {
         &self.loads
     }
 
-    /// Follows the users who have signed in since the last instant.
-    pub fn follow_sign_in(&mut self, trial: &Trial, peaks: &[f64]) {
-        if !trial.may_have_awaited_admission() {
-            return;
-        }
-        let loads: Vec<_> = trial.traffic.loads(trial.system, &trial.stages()).collect();
+    /// Raises `peaks` to the sustained loads that sign-ins and ramps have reached just before this instant.
+    pub fn follow_ramps(&mut self, trial: &Trial, peaks: &mut [f64]) {
+        let loads: SmallVec<[_; 8]> = trial.traffic.loads(trial.system, &trial.stages()).collect();
         let admitted = LazyCell::new(|| Admitted::new(trial));
-        for &(pool, load) in loads.iter().filter(|&&(pool, load)| load > peaks[pool as usize]) {
-            if !self.open.contains(&pool) && load > admitted.load(pool) * FULL {
+        for &(pool, load) in &loads {
+            let peak = &mut peaks[pool as usize];
+            if load <= *peak * FULL || self.open.contains(&pool) {
+                continue;
+            }
+            if trial.was_partly_admitted() && load > admitted.load(pool) * FULL {
                 self.open.push(pool);
+            } else {
+                *peak = load;
             }
         }
         self.advance(trial.at.now, &loads);
@@ -73,11 +73,7 @@ impl Transients {
         self.advance(trial.at.now, &[]);
         let was_open = std::mem::take(&mut self.open);
         let unchanged = was_open.iter().map(|&pool| (pool, trial.traffic.load(pool, trial.system, &stages)));
-        let may_be_transient = trial.may_await_admission() && trial.traffic.crashes().next().is_none();
-        let has_demand_risen = self.follow_demand(trial);
-        if !may_be_transient {
-            self.shifted.clear();
-        }
+        let may_be_transient = trial.is_partly_admitted() && trial.traffic.crashes().next().is_none();
         // A large pool is admitted in many steps, none of which changes the load that it is heading for.
         let only_admits = !std::mem::take(&mut self.has_grown)
             && trial.health.changed().is_empty()
@@ -89,16 +85,11 @@ impl Transients {
         for (pool, load) in unchanged.chain(trial.traffic.loads(trial.system, &stages)) {
             let peak = &mut peaks[pool as usize];
             let last = std::mem::replace(&mut self.loads[pool as usize], load);
-            if may_be_transient && !has_demand_risen && load > last * FULL && !self.shifted.contains(&pool) {
-                self.shifted.push(pool);
-            }
             if load <= *peak || self.open.contains(&pool) {
                 continue;
             }
             let sustained = match () {
                 () if !may_be_transient => load,
-                // The rise falls on the servers that have stayed, as it would have before the others returned.
-                () if has_demand_risen && load > last && !self.shifted.contains(&pool) => load,
                 () if only_admits && (load <= last || has_same_goal) && was_open.contains(&pool) => *peak,
                 () if admitted.serves_more() => load,
                 () => peak.max(admitted.load(pool)),
@@ -110,18 +101,6 @@ impl Transients {
                 *peak = load;
             }
         }
-    }
-
-    /// Returns whether the demand of any user group has risen since the last instant.
-    fn follow_demand(&mut self, trial: &Trial) -> bool {
-        let groups = &trial.system.graph.varying;
-        self.demand.resize(groups.len(), f64::INFINITY);
-        let mut has_risen = false;
-        for (last, group) in self.demand.iter_mut().zip(groups) {
-            let active = trial.traffic.active_users(group.0, trial.system);
-            has_risen |= active > std::mem::replace(last, active);
-        }
-        has_risen
     }
 
     /// Extends the open transients to `now`, when these pools have reached new loads.

@@ -206,7 +206,7 @@ impl<'s> Trial<'s> {
             // Events that keep scheduling others without a delay are a livelock too.
             repeats = if now > self.at.now { 0 } else { repeats + 1 };
             let last = std::mem::replace(&mut self.at.now, now);
-            if self.traffic.flows() | !self.at.ramps.active.is_empty() && self.advance(last) {
+            if self.traffic.flows() | !self.at.ramps.active.is_empty() && self.advance(last, options) {
                 observer.before(self);
             }
             // Deliver all events before the first pass, so that simultaneous failures are processed as one.
@@ -239,7 +239,7 @@ impl<'s> Trial<'s> {
     }
 
     /// Brings sign-ins and ramps from the `last` instant up to this one. Returns whether they have changed anything.
-    fn advance(&mut self, last: f64) -> bool {
+    fn advance(&mut self, last: f64, options: &TrialOptions) -> bool {
         let signs_in = self.traffic.flows();
         if signs_in {
             self.traffic.advance(self.at.now, self.system);
@@ -247,7 +247,18 @@ impl<'s> Trial<'s> {
         self.at.ramps.was_signing_in = signs_in;
         self.at.ramps.has_caught_up =
             !self.at.ramps.active.is_empty() && self.traffic.catch_up(last, &mut self.at, self.system, &stages!(self));
+        // Observers need the load of every pool at its highest. Trials with random failures record no loads.
+        if signs_in && !self.at.ramps.has_caught_up && !options.failures && self.may_interrupt_ramp() {
+            self.traffic.forward_signed_in(&mut self.at, self.system, &stages!(self));
+        }
         signs_in || self.at.ramps.has_caught_up
+    }
+
+    /// Whether this instant does more than continue the sign-ins and ramps that are under way.
+    fn may_interrupt_ramp(&self) -> bool {
+        let continues =
+            |event: &Event| matches!(event, Event::AdmissionTimer(_) | Event::Migration(_) | Event::DemandStep);
+        !self.due.iter().all(continues) || self.traffic.next_demand_step() <= self.at.now
     }
 
     fn changed_services(&self) -> Vec<Service> {
@@ -281,7 +292,7 @@ impl<'s> Trial<'s> {
         at.orders.clear();
         at.events.clear();
         at.calls.clear();
-        at.admissions_until = f64::NEG_INFINITY;
+        at.admissions.clear();
         at.checks_until = f64::NEG_INFINITY;
         at.attempts.reset(options.chance, !options.failures);
         at.ramps.reset();
