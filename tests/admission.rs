@@ -70,7 +70,7 @@ fn a_peak_below_capacity_is_reported_only_above_an_objective() {
 
 #[test]
 fn a_peak_with_consequences_counts() {
-    for (setting, peak) in [("overload=refuse", 100.0), ("overload=crash", 320.0), ("sticky=true", 320.0)] {
+    for (setting, peak) in [("overload=refuse", 320.0), ("overload=crash", 320.0), ("sticky=true", 320.0)] {
         let report = run(&[&format!("services.web.{setting}")], Some("site north"), None);
         assert_eq!(verdict(&report), (Held::Missed, peak), "{setting}");
     }
@@ -161,4 +161,35 @@ objectives: {room: {utilization: 90%}}";
     let within =
         scenario.replace("90%}", "{at_most: 100%, hours: Mon 00:05-00:13}}").replace("at: 0 s", "at: Mon 00:00");
     assert_eq!(verdict(&run_mean_times(baseline(&within))), (Held::Missed, 135.0));
+}
+
+/// api/1 is repaired at 11:50, but serves only from 12:10. From 12:00 on, api/2 is alone with 1,500 users.
+#[test]
+fn demand_follows_its_profile_until_the_system_has_settled() {
+    let scenario = |pool: &str| {
+        format!(
+            "hadr: 1
+services: {{api: {{instances: 2, capacity_each: 1000 users, {pool}}}}}
+users: {{staff: {{count: 1500, enter: api, demand: {{base: 50%, periods: [12:00-14:00]}}}}}}
+incidents: {{x: {{at: Mon 11:40, crash: api/1, for: 10 min}}}}
+objectives: {{room: {{utilization: {{at_most: 100%, after: incident}}}}}}"
+        )
+    };
+    let asked = Asked { trials: Some(20), ..Asked::default() };
+    let judged = |text: &str| run_failures(baseline(text), &asked).objectives[0].value;
+    assert_eq!(judged(&scenario("start: 20 min")), 1.5);
+    assert_eq!(judged(&scenario("health_check: {interval: 1 min, healthy_threshold: 20}")), 1.5);
+    assert_eq!(judged(&scenario("start: 5 min")), 0.75);
+
+    // The standby is half as large, and stays the primary until the next check, which is at 12:20 on average.
+    let failback = "hadr: 1
+services:
+  db: {members: [large, small], failover: {quorum: 1, failback: immediate, failback_check: 1 h}}
+  large: {capacity_each: 2000 users}
+  small: {capacity_each: 1000 users}
+users: {staff: {count: 1500, enter: db, demand: {base: 50%, periods: [12:00-14:00]}}}
+incidents: {x: {at: Mon 11:40, crash: large, for: 10 min}}
+objectives: {room: {utilization: {at_most: 100%, after: incident}}}";
+    assert_eq!(judged(failback), 1.5);
+    assert_eq!(judged(&failback.replace("1 h", "4 min")), 0.75);
 }

@@ -153,3 +153,20 @@ fn a_crash_that_a_restart_has_ended_is_not_repaired_again() {
     let at = |words: &str| timeline.moments.iter().find(|(_, text)| text == words).unwrap().0;
     assert_eq!(at("api/2 is back") - at("api/2 fails"), 5.0 * 3600.0);
 }
+
+/// Each site crashes under the users of both, and again after every repair. No search could try all of those states.
+#[test]
+fn the_search_for_pairs_does_not_step_through_a_loop() {
+    let text = "
+        hadr: 1
+        places: [north, south]
+        services: {front: {in_each: [north, south], capacity_each: 1500 users, overload: crash}}
+        users:
+          staff: {count: 1600, enter: front@north, fallback: front@south}
+          buyers: {count: 1400, enter: front@south, fallback: front@north}
+        objectives: {room: {utilization: {at_most: 100%, failures: 2}}}";
+    let report = Study::new(&model(text)).trials(0).stress().unwrap();
+    let stress = report.stress.as_ref().unwrap();
+    assert!(!stress.incomplete.is_empty() && stress.trials < 400, "{} trials", stress.trials);
+    assert_eq!((report.objectives[0].verdict, report.objectives[0].value), (hadr::results::Held::Missed, 2.0));
+}

@@ -340,3 +340,35 @@ fn the_delay_of_autoscaling_counts_in_normal_operation() {
     // One of them may have failed a minute earlier.
     assert_says(&view::answer(&run(text, &[]), false), &["FAIL headroom web at 250%", "instance web/1 at Mon 07:59"]);
 }
+
+/// From 26 s on, 20 users a second sign in. They exceed the capacity of db at 76 s, and leave at 245 s.
+#[test]
+fn a_pool_behind_a_sign_in_queue_is_overloaded_from_when_it_fills() {
+    let scenario = "hadr: 1
+services:
+  east: {instances: 2}
+  west: {instances: 2, sign_in_rate_each: 10 users/s, needs: db}
+  db: {capacity_each: 1000 users}
+users: {staff: {count: 4000, enter: east, fallback: west, via: load_balancer}}
+incidents: {x: {crash: east, for: 4 min}}";
+    let report = crate::support::run_mean_times(crate::support::baseline(scenario));
+    let pools = &report.redistribution.iter().find(|own| own.when == "x").unwrap().pools;
+    let overloaded = pools.iter().find(|own| own.pool == "db").unwrap().stages.time_over_capacity;
+    assert!((overloaded - 169.0).abs() < 0.01, "{overloaded}");
+}
+
+/// The database is back after 6 min. Then 4,800 users sign in at 30 a second, 99 % of them within 158.4 s.
+#[test]
+fn nobody_signs_in_while_a_dependency_is_down() {
+    let scenario = "hadr: 1
+services:
+  web: {instances: 3, sign_in_rate_each: 10 users/s, needs: db, health_check: {noticed_after: 0 s}}
+  db: {health_check: {noticed_after: 0 s}}
+users: {staff: {count: 4800, enter: web}}
+incidents: {x: [{crash: web, for: 1 min}, {crash: db, for: 6 min}]}
+objectives: {back: {rto: {at_most: 7 min, after: incident}}}";
+    let judged = |text: &str| crate::support::run_mean_times(crate::support::baseline(text)).objectives[0].value;
+    assert!((judged(scenario) - 518.4).abs() < 0.01, "{}", judged(scenario));
+    // Sessions outlast the outage of a dependency.
+    assert!((judged(&scenario.replace("{crash: web, for: 1 min}, ", "")) - 360.0).abs() < 0.01);
+}

@@ -358,8 +358,15 @@ impl Observer for TrialRecord {
             let served = trial.traffic.served(user_group, trial.system, &stages);
             let count = trial.traffic.active_users(user_group, trial.system);
             let group = &mut self.kinds[user_group as usize];
-            group.before = Some(Impact::new(count, served.some, served.full));
-            group.reasons_before = follows_ramp.then(|| reasons_after_ramp(user_group, trial));
+            let impact = Impact::new(count, served.some, served.full);
+            // Sign-ins can fill a pool that then refuses other users, who have had no reason to wait so far.
+            let has_gone_down = !self.is_brief && !group.is_down() && impact.shares[0] > 0.0;
+            group.before = Some(impact);
+            group.reasons_before = if follows_ramp {
+                Some(reasons_after_ramp(user_group, trial))
+            } else {
+                has_gone_down.then(|| Phases::new(trial).of(user_group))
+            };
         }
     }
 

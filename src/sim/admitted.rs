@@ -3,6 +3,7 @@
 //! Checks have independent phases, so servers that return together are admitted one after another, and the first gets
 //! the load of all. This works on copies, and is only for observers: no simulated component knows these loads.
 
+use super::admissions::Stragglers;
 use super::system::Service;
 use super::traffic::{Stages, Traffic};
 use super::trial::Trial;
@@ -34,11 +35,19 @@ impl Trial<'_> {
 impl<'t> Admitted<'t> {
     /// Takes time proportional to the size of the system.
     pub fn new(trial: &'t Trial<'t>) -> Self {
+        Self::with(&trial.at.admissions.stragglers(trial.at.now), trial)
+    }
+
+    /// For a trial that has not yet delivered the events of this instant.
+    pub fn just_before(trial: &'t Trial<'t>) -> Self {
+        Self::with(&trial.at.admissions.stragglers(trial.at.now.next_down()), trial)
+    }
+
+    fn with(stragglers: &Stragglers, trial: &'t Trial<'t>) -> Self {
         let system = trial.system;
         let health = &trial.health;
         let serve = &trial.serve;
         let at = &mut trial.at.scratch();
-        let stragglers = &trial.at.admissions.stragglers(at.now);
         let mut watch = trial.watch.clone();
         let mut traffic = trial.traffic.clone();
         watch.checks.admit(stragglers, at, system, health);

@@ -4,7 +4,7 @@ use crate::record::{Goal, TrialRecord};
 use crate::results::overload::FULL;
 use crate::scenario::Scenario;
 use crate::scenario::model::Overload;
-use crate::sim::system::System;
+use crate::sim::system::{ServiceSpec, System};
 
 /// The system with pools that serve all users, so that each gets the load that it would if the others were large enough.
 /// None if it would be the same, or if no objective limits a utilization.
@@ -15,6 +15,12 @@ pub(super) fn unlimited_system(scenario: &Scenario, goals: &[Goal]) -> Option<Sy
     let mut unlimited = scenario.clone();
     unlimited.serve_all_users();
     Some(System::new(&unlimited))
+}
+
+/// By service: the load per instance above which it refuses users or crashes; infinite if it serves any load.
+pub(super) fn limits(system: &System) -> Vec<f64> {
+    let limit = |spec: &ServiceSpec| if spec.overload == Overload::Serve { f64::INFINITY } else { spec.capacity };
+    system.services.iter().map(limit).collect()
 }
 
 /// Whether a pool may have refused users or crashed. If none has, the trial is the same without those limits.

@@ -21,7 +21,7 @@ pub struct Recorder {
     loads: Vec<(f64, Vec<f64>)>,
     outages: Vec<Outage>,
     instants: usize,
-    /// When any service has changed last.
+    /// When any instance, service or load has changed last.
     pub last_change: f64,
 }
 
@@ -113,7 +113,8 @@ impl Observer for Recorder {
 
     fn after(&mut self, trial: &Trial) {
         self.instants += 1;
-        if !trial.serve.changed().is_empty() {
+        let has_loads = trial.traffic.loads(trial.system, &trial.stages()).next().is_some();
+        if has_loads || !trial.serve.changed().is_empty() || !trial.health.changed().is_empty() {
             self.last_change = trial.at.now;
         }
         self.record.after(trial);

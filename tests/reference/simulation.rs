@@ -96,8 +96,12 @@ impl Simulation {
             result.map_err(|_| Fault::new(Problem::Unsettled, format!("{case:?} with {chance:?}")))?;
             recorder.record = std::mem::take(&mut recorder.record).finish(&mut trial);
             // Brief peaks come from random phases, so with mean times every load counts.
-            if chance == Chance::Expected {
-                recorder.record.peaks.clone_from(&recorder.actual_peaks);
+            // So does one that a pool would really have refused, or crashed under.
+            for (pool, (spec, &actual)) in self.system.services.iter().zip(&recorder.actual_peaks).enumerate() {
+                if chance == Chance::Expected || spec.overload != Overload::Serve && actual > spec.capacity * 1.000_001
+                {
+                    recorder.record.peaks[pool] = actual;
+                }
             }
             Ok(recorder)
         };
@@ -106,8 +110,8 @@ impl Simulation {
         // Demand follows its profile until the last repair, whose time may be known only from a trial.
         let has_profile = self.scenario.users.values().any(|users| users.demand.is_some());
         let mut last = if recorder.over().is_finite() { recorder.over() } else { 0.0 };
-        // Outside maintenance, it also does while a recovery waits for its window.
-        if self.windows.delay_recovery() && !script.has_maintenance() {
+        // It goes on until the system has settled, but not while the failback after a round waits for its window.
+        if !(self.windows.delay_recovery() && script.has_maintenance()) {
             last = last.max(recorder.last_change);
         }
         if last > script.demand_until() {

@@ -35,11 +35,22 @@ pub(crate) struct Transients {
     stretches: Vec<(Service, Stretch)>,
     /// Whether users have signed in since the last instant.
     has_grown: bool,
+    /// By service: the highest load that can be transient. Empty if the trial itself refuses or crashes above it.
+    limits: Vec<f64>,
 }
 
 impl Transients {
     pub fn start_at(&mut self, loads: &[f64]) {
         self.loads = loads.into();
+    }
+
+    /// For a trial in which pools serve the loads above these limits, although they really cannot.
+    pub fn set_limits(&mut self, limits: Vec<f64>) {
+        self.limits = limits;
+    }
+
+    fn exceeds_limit(&self, pool: Service, load: f64) -> bool {
+        self.limits.get(pool as usize).is_some_and(|limit| load > limit * FULL)
     }
 
     /// By service: the load since the last instant, transient or not.
@@ -50,16 +61,16 @@ impl Transients {
     /// Raises `peaks` to the sustained loads that sign-ins and ramps have reached just before this instant.
     pub fn follow_ramps(&mut self, trial: &Trial, peaks: &mut [f64]) {
         let loads: SmallVec<[_; 8]> = trial.traffic.loads(trial.system, &trial.stages()).collect();
-        let admitted = LazyCell::new(|| Admitted::new(trial));
+        let admitted = LazyCell::new(|| Admitted::just_before(trial));
         for &(pool, load) in &loads {
             let peak = &mut peaks[pool as usize];
-            if load <= *peak * FULL || self.open.contains(&pool) {
+            if load <= *peak * FULL {
                 continue;
             }
-            if trial.was_partly_admitted() && load > admitted.load(pool) * FULL {
+            let is_sustained = !trial.was_partly_admitted() || self.exceeds_limit(pool, load) || admitted.serves_more();
+            *peak = if is_sustained { load } else { peak.max(admitted.load(pool).min(load)) };
+            if load > *peak * FULL && !self.open.contains(&pool) {
                 self.open.push(pool);
-            } else {
-                *peak = load;
             }
         }
         self.advance(trial.at.now, &loads);
@@ -89,7 +100,7 @@ impl Transients {
                 continue;
             }
             let sustained = match () {
-                () if !may_be_transient => load,
+                () if !may_be_transient || self.exceeds_limit(pool, load) => load,
                 () if only_admits && (load <= last || has_same_goal) && was_open.contains(&pool) => *peak,
                 () if admitted.serves_more() => load,
                 () => peak.max(admitted.load(pool)),

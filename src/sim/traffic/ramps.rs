@@ -47,7 +47,9 @@ impl Traffic {
         let Some(serving) = serving.min() else { return };
         let load =
             flows.iter().map(queued).sum::<f64>() / (graph.pools[pool].sign_in_rate * f64::from(serving) * elapsed);
-        for &id in flows.iter().filter(|_| load.is_finite()) {
+        let can_sign_in =
+            |id: &&FlowId| load.is_finite() && !self.views.lacks_dependency(graph.flows[**id].view, graph);
+        for &id in flows.iter().filter(can_sign_in) {
             let flow = &mut self.pools.flows[id];
             let users = (flow.waiting - flow.seamless).max(0.0);
             flow.seamless += users / load.max(1.0);

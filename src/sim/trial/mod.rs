@@ -64,6 +64,8 @@ pub struct Trial<'s> {
     autoscaling: Autoscaling,
     /// Whether `project` runs after each instant.
     is_projected: bool,
+    /// Set while no observer records loads. None does in a trial with random failures.
+    pub(crate) skips_loads: bool,
     pub(crate) events: EventCount,
     pub(crate) crash_loops: CrashLoops,
     /// The start of the last trial, if the next one may begin from it.
@@ -94,6 +96,7 @@ impl<'s> Trial<'s> {
             people: People::new(system),
             autoscaling: Autoscaling::default(),
             is_projected: false,
+            skips_loads: false,
             events: EventCount::default(),
             crash_loops: CrashLoops::default(),
             settled: None,
@@ -116,6 +119,7 @@ impl<'s> Trial<'s> {
             people,
             autoscaling,
             is_projected,
+            skips_loads,
             events,
             crash_loops,
             settled: _,
@@ -124,6 +128,7 @@ impl<'s> Trial<'s> {
         } = source;
         self.system = system;
         self.is_projected = *is_projected;
+        self.skips_loads = *skips_loads;
         self.at.clone_from(at);
         self.due.clone_from(due);
         self.health.clone_from(health);
@@ -247,18 +252,12 @@ impl<'s> Trial<'s> {
         self.at.ramps.was_signing_in = signs_in;
         self.at.ramps.has_caught_up =
             !self.at.ramps.active.is_empty() && self.traffic.catch_up(last, &mut self.at, self.system, &stages!(self));
-        // Observers need the load of every pool at its highest. Trials with random failures record no loads.
-        if signs_in && !self.at.ramps.has_caught_up && !options.failures && self.may_interrupt_ramp() {
+        // The events of this instant can lower the loads that sign-ins have raised downstream.
+        let has_load_observer = !options.failures && !self.skips_loads;
+        if signs_in && !self.at.ramps.has_caught_up && has_load_observer {
             self.traffic.forward_signed_in(&mut self.at, self.system, &stages!(self));
         }
         signs_in || self.at.ramps.has_caught_up
-    }
-
-    /// Whether this instant does more than continue the sign-ins and ramps that are under way.
-    fn may_interrupt_ramp(&self) -> bool {
-        let continues =
-            |event: &Event| matches!(event, Event::AdmissionTimer(_) | Event::Migration(_) | Event::DemandStep);
-        !self.due.iter().all(continues) || self.traffic.next_demand_step() <= self.at.now
     }
 
     fn changed_services(&self) -> Vec<Service> {

@@ -78,7 +78,7 @@ impl<'a> TrialOptions<'a> {
         Self { chance: Chance::Expected, start: 0.0, failures: false, script, story: false, stop }
     }
 
-    /// Scripted trials follow the demand profiles from their first event to their last repair, or to `until`.
+    /// Scripted trials follow the demand profiles from their first event to their last repair, or to `until` if later.
     pub(super) fn demand_window(&self, until: f64, system: &System) -> Window {
         let ends = self.script.iter().map(|(time, action)| time + action.mean_duration(system));
         match self.script.first() {

@@ -30,6 +30,7 @@ pub(super) struct First {
     pub footprint: Footprint,
     pub alone: Alone,
     pub windows: Windows,
+    pub has_crash_loop: bool,
 }
 
 /// The figures of a failure on its own.
@@ -204,10 +205,11 @@ impl First {
             footprint,
             alone: Alone::default(),
             windows: Windows::default(),
+            has_crash_loop: false,
         }
     }
 
-    /// Fills in `windows` and `alone`. `normal` is the harm without any failure.
+    /// Fills in what its trial shows. `normal` is the harm without any failure.
     fn simulated(self, study: &FailureStudy, candidates: &Candidates, normal: &Harm, trial: &mut Trial) -> Self {
         let system = study.context.system;
         let goals = study.context.goals;
@@ -226,6 +228,6 @@ impl First {
         }
 
         let alone = Alone { harm: Harm::of(&record, system).max(normal), values, risks: Vec::new() };
-        Self { alone, windows, ..self }
+        Self { alone, windows, has_crash_loop: !record.crash_loops.is_empty(), ..self }
     }
 }

@@ -47,6 +47,9 @@ impl Search {
         let pruner = Pruner::new(context, candidates, &firsts, request);
         for first in &mut firsts.all {
             let independent = pruner.prune(first);
+            if first.has_crash_loop {
+                first.windows.shorten_crash_loop();
+            }
             if !first.is_shifted {
                 summary.independent += independent;
             }

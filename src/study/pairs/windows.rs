@@ -17,6 +17,8 @@ use std::ops::Range;
 
 /// A failure with more windows in one phase, as in a crash loop, is not searched completely.
 const PER_PHASE: usize = 48;
+/// The windows that are tried in such a crash loop. Each of their trials steps through it, and none can complete the search.
+const IN_CRASH_LOOP: usize = 3;
 /// In seconds. A longer window is also tried at its end, where the replication backlog is largest.
 const LONG: f64 = 600.0;
 /// In seconds: about how far from either end of a window its trials are.
@@ -91,6 +93,14 @@ impl Windows {
             windows.add_time_of_week(time - case.last_failure());
         }
         windows
+    }
+
+    /// If a crash loop has too many to search, only the first few that have any candidates keep them.
+    pub fn shorten_crash_loop(&mut self) {
+        if !self.is_complete {
+            let tried = self.all.iter_mut().filter(|window| !window.candidates.is_empty());
+            tried.skip(IN_CRASH_LOOP).for_each(|window| window.candidates.clear());
+        }
     }
 
     /// Also tries the first delay of each window that differs from this one by whole weeks.

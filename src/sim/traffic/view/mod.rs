@@ -119,6 +119,11 @@ impl Views {
         &self.partition_primaries[graph.views[id].partitions.clone()]
     }
 
+    /// Whether the instances of a view run, but are down with a dependency. They keep their sessions, and open no new ones.
+    pub fn lacks_dependency(&self, id: ViewId, graph: &Graph) -> bool {
+        self.all[id].level == Level::Nothing && graph.pools[graph.views[id].pool].kind == PoolKind::Balanced
+    }
+
     /// Reads a view from the upstream stages. Returns whether it changed.
     pub fn refresh(&mut self, id: ViewId, news: &[InstanceNews], cx: &Context) -> bool {
         let spec = &cx.graph.views[id];
