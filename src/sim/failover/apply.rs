@@ -54,7 +54,7 @@ impl Cluster {
             Change::CancelSwitchover => partition.switchover = None,
             Change::AddReplica { primary, replica } => self.add_replica(id, primary, replica, environment, at),
             Change::DropReplica { primary, replica } => {
-                let members = partition.records[primary].in_sync.members.without(replica);
+                let members = partition.in_sync.get(primary).members.without(replica);
                 partition.publish(primary, members, self.nodes.links(primary));
                 at.log_event(|| EventKind::ReplicaDropped { replica: subject(replica).name }.of(subject(primary)));
             }
@@ -91,7 +91,7 @@ impl Cluster {
             }
             Change::Discard(nodes) => nodes.iter().for_each(|node| partition.erase(node)),
             Change::CopyData { from, to } => to.iter().for_each(|node| partition.data.log.copy(from, node)),
-            Change::ResetLog => partition.data.log.reset(partition.members.len()),
+            Change::ResetLog => partition.data.log.reset(self.spec.data_nodes().len() as usize),
             Change::Restored(nodes) => {
                 for node in nodes & (partition.holders | spec.copies) {
                     partition.members[node].replica = Replica::Stale(Backlog::since(now));
@@ -172,10 +172,10 @@ impl Cluster {
         }
         partition.write_quorum = (partition.write_quorum & holders) | (holders - partition.holders);
         partition.holders = holders;
-        partition.records.iter_mut().for_each(|record| record.in_sync.members &= holders);
+        partition.in_sync.update_all(|known| known.members &= holders);
         partition.data.log.ignore(self.spec.members - holders);
         if matches!(partition.members[primary].role, Role::Primary(_)) {
-            let in_sync = partition.records[primary].in_sync.members;
+            let in_sync = partition.in_sync.get(primary).members;
             partition.publish(primary, in_sync, self.nodes.links(primary));
         }
         at.log_event(|| EventKind::ReplicasReassigned.of(self.spec.subjects[primary].clone()));

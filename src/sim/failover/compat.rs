@@ -278,7 +278,7 @@ impl Listeners {
     pub(crate) fn update(&mut self, group: Group, view: PartitionView, at: &mut Moment) -> bool {
         let mut detectors = self.detectors.get(group as usize).cloned().unwrap_or_default();
         if detectors.is_empty() {
-            detectors.reset(view.spec.subjects.len(), view.layout.home());
+            detectors.reset(view.layout.home());
         }
         let has_changed = detectors.update(view, group, at);
         self.project(group, view, detectors);

@@ -2,6 +2,7 @@
 //!
 //! Heartbeats are not simulated one by one. When a primary falls silent, the time of its last one is computed.
 
+use super::by_node::Sparse;
 use super::member::Role;
 use super::nodes::NodeState;
 use super::timing::{jitter, next_heartbeat, next_probe, timeout};
@@ -9,7 +10,6 @@ use super::view::PartitionView;
 use crate::sim::engine::on_grid;
 use crate::sim::order::{Event, Moment};
 use crate::sim::refill::clone_in_place;
-use crate::sim::system::graph::Table;
 use crate::sim::system::{Group, How, NodeId, NodeSet};
 use std::ops::Index;
 
@@ -34,7 +34,7 @@ pub(crate) struct Detector {
 /// The detectors of one partition, by node. Only those of `ClusterSpec::watchers` run.
 #[derive(Default)]
 pub(crate) struct Detectors {
-    all: Table<NodeId, Detector>,
+    all: Sparse<Detector>,
     /// The nodes that suspect their primary, and those that wait for a time.
     suspecting: NodeSet,
     waiting: NodeSet,
@@ -52,8 +52,8 @@ impl Index<NodeId> for Detectors {
 }
 
 impl Detectors {
-    pub fn reset(&mut self, nodes: usize, primary: NodeId) {
-        self.all.refill(std::iter::repeat_n(Detector::hearing(primary, 1, 0.0), nodes));
+    pub fn reset(&mut self, primary: NodeId) {
+        self.all.reset(Detector::hearing(primary, 1, 0.0));
         self.suspecting = NodeSet::EMPTY;
         self.waiting = NodeSet::EMPTY;
     }

@@ -107,9 +107,9 @@ impl PartitionView<'_> {
                 require(self.log().lacks(node, last) <= ROUNDING, Blocker::NotInSync)
             }
             Some(Replication::Synchronous { .. }) => {
-                let known = self.votes(node).with(node).iter().map(|voter| self.in_sync(voter));
-                let newest = known.max_by_key(|(_, version)| *version);
-                require(newest.is_some_and(|(members, _)| members.contains(node)), Blocker::NotInSync)
+                let known = self.state.in_sync.among(self.votes(node).with(node));
+                let newest = known.max_by_key(|(voters, set)| (set.version, voters.last()));
+                require(newest.is_some_and(|(_, set)| set.members.contains(node)), Blocker::NotInSync)
             }
             // The lag is measured against the last position that the primary has reported to the voters.
             Some(Replication::Asynchronous { lag }) if rules.max_lag.is_finite() => {

@@ -22,7 +22,7 @@ pub(crate) enum Role {
     },
     Promoting(Promotion),
     /// It accepts writes. A node that is down keeps this role until it returns and learns otherwise.
-    Primary(Box<PrimaryTimers>),
+    Primary(PrimaryTimers),
     /// A primary that has stopped for lack of quorum.
     Suspended {
         resume: Timer<()>,
@@ -124,7 +124,7 @@ pub(super) struct CatchUp {
 
 impl Role {
     pub(super) fn primary(rejoin: Option<Rejoin>) -> Self {
-        Self::Primary(Box::new(PrimaryTimers { rejoin, ..PrimaryTimers::default() }))
+        Self::Primary(PrimaryTimers { rejoin, ..PrimaryTimers::default() })
     }
 
     pub(super) fn suspended() -> Self {
@@ -146,7 +146,7 @@ impl Role {
             Self::Promoting(promotion) => promotion.due.min(promotion.fencing.due()),
             Self::Suspended { resume, demotion } => resume.due().min(demotion.due()),
             Self::Primary(timers) => {
-                let PrimaryTimers { rejoin: _, step_down, demotion, recount, placement, drops, fences } = &**timers;
+                let PrimaryTimers { rejoin: _, step_down, demotion, recount, placement, drops, fences } = timers;
                 let due = [step_down.due(), demotion.due(), recount.due(), placement.due(), drops.due(), fences.due()];
                 // No time is NaN, and `f64::min` would have to check for that.
                 due.into_iter().fold(f64::INFINITY, |first, next| if next < first { next } else { first })

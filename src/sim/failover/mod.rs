@@ -14,6 +14,7 @@
 //! `eligibility.rs` alone decides who may become primary, and `wait.rs` explains why nobody is.
 
 mod apply;
+mod by_node;
 mod cluster;
 pub(super) mod compat;
 mod decide;

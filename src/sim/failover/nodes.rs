@@ -41,6 +41,7 @@ pub(super) struct Nodes {
     /// By node that is up or restarting: the others of those that it reaches, through relays too, and itself.
     links: SmallVec<[NodeSet; 8]>,
     up: NodeSet,
+    present: NodeSet,
     ready: NodeSet,
     refusing: NodeSet,
     /// Whether no server, dependency or link has failed, so that no repair is to come.
@@ -63,6 +64,11 @@ impl Nodes {
     #[inline]
     pub fn up(&self) -> NodeSet {
         self.up
+    }
+
+    /// The nodes that are up or restarting.
+    pub fn present(&self) -> NodeSet {
+        self.present
     }
 
     /// The nodes that are up and have their dependencies.
@@ -138,6 +144,7 @@ impl Nodes {
         let has_changed =
             std::mem::take(&mut self.has_new_fence) || (up, ready) != (self.up, self.ready) || links != self.links;
         self.up = up;
+        self.present = present;
         self.ready = ready;
         self.refusing = facts.refusing;
         self.links = links;

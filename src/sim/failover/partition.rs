@@ -1,20 +1,23 @@
 //! The state of one partition, and the transitions of its roles.
 
+use super::by_node::{Grouped, Sparse};
 use super::member::{Backlog, Cause, Member, PrimaryTimers, Promotion, Rejoin, Replica, Role};
 use super::nodes::{NodeState, Nodes};
 use super::spec::{ClusterSpec, Layout};
 use super::timing::Scheduler;
 use super::writes::WriteLog;
 use crate::sim::refill::clone_in_place;
-use crate::sim::system::graph::Table;
 use crate::sim::system::{NodeId, NodeSet};
 
 #[derive(Default)]
 pub(super) struct Partition {
     /// For members and copies. Only `set_role` changes a role.
-    pub members: Table<NodeId, Member>,
-    /// For all nodes.
-    pub records: Table<NodeId, Record>,
+    pub members: Sparse<Member>,
+    /// What each node, voters included, remembers: the in-sync set; the highest term in which it has voted, or whose
+    /// promotion it has seen begin; and when its last election round began.
+    pub in_sync: Grouped<InSyncSet>,
+    pub voted: Grouped<u32>,
+    pub round: Grouped<f64>,
     /// The members that store a replica, intact or not.
     pub holders: NodeSet,
     /// The holders of which a write needs a majority. One that was excluded counts again once it has caught up.
@@ -27,8 +30,6 @@ pub(super) struct Partition {
     /// The primary of the highest term so far.
     pub last_primary: NodeId,
     pub last_term: u32,
-    /// No node has voted in a higher term. It spares a scan of `records` at every refresh.
-    pub highest_vote: u32,
     /// Whether an operator has promoted `last_primary`, and so made sure that no earlier primary resumes.
     pub was_forced: bool,
     /// The target of an ordered switchover that waits for it to catch up.
@@ -53,7 +54,9 @@ pub(super) struct Partition {
 
 clone_in_place!(Partition {
     members,
-    records,
+    in_sync,
+    voted,
+    round,
     holders,
     write_quorum,
     claimants,
@@ -61,7 +64,6 @@ clone_in_place!(Partition {
     promoting,
     last_primary,
     last_term,
-    highest_vote,
     was_forced,
     switchover,
     failback_check,
@@ -75,18 +77,8 @@ clone_in_place!(Partition {
     is_dirty,
 });
 
-/// What one node, voters included, remembers about a partition.
-#[derive(Clone, Copy)]
-pub(super) struct Record {
-    pub in_sync: InSyncSet,
-    /// The highest term in which it has voted, or whose promotion it has seen begin.
-    pub voted: u32,
-    /// When its last election round began.
-    pub round: f64,
-}
-
 /// The members that have all acknowledged writes. Of two sets, the one with the higher `version` is right.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub(super) struct InSyncSet {
     /// The term of the primary that wrote it, and the number of its changes in that term.
     pub version: (u32, u32),
@@ -131,25 +123,23 @@ impl Partition {
     /// Puts it into its initial state, keeping its allocations. `promoted_at` sets the phase of the heartbeats.
     pub fn reset(&mut self, spec: &ClusterSpec, layout: &Layout, promoted_at: f64) {
         let home = layout.home();
-        let Self { mut members, mut records, data: WriteState { mut log, .. }, .. } = std::mem::take(self);
-        let member = |node| {
-            let replica =
-                if (layout.holders | spec.copies).contains(node) { Replica::Current(home) } else { Replica::Absent };
-            Member { role: Role::Standby, replica, term: 1, promoted_at }
-        };
-        members.refill(spec.data_nodes().iter().map(member));
-        let in_sync = InSyncSet { version: (1, 0), members: layout.holders };
-        records.refill(spec.all.iter().map(|_| Record { in_sync, voted: 1, round: f64::NEG_INFINITY }));
-        log.reset(members.len());
+        let Self { mut members, data: WriteState { mut log, .. }, .. } = std::mem::take(self);
+        members.reset(Member { role: Role::Standby, replica: Replica::Absent, term: 1, promoted_at });
+        for node in layout.holders | spec.copies {
+            members[node].replica = Replica::Current(home);
+        }
+        log.reset(spec.data_nodes().len() as usize);
         log.ignore(spec.members - layout.holders);
         *self = Self {
             members,
-            records,
+            in_sync: Grouped::new(spec.all, InSyncSet { version: (1, 0), members: layout.holders }),
+            voted: Grouped::new(spec.all, 1),
+            round: Grouped::new(spec.all, f64::NEG_INFINITY),
             holders: layout.holders,
             write_quorum: layout.holders,
             last_primary: home,
             last_term: 1,
-            highest_vote: 1,
+
             failback_check: f64::NEG_INFINITY,
             data: WriteState { log, ..WriteState::default() },
             seen_up: spec.all,
@@ -192,7 +182,7 @@ impl Partition {
     pub fn track_nodes(&mut self, nodes: &Nodes, spec: &ClusterSpec, scheduler: &mut Scheduler) {
         let toggled = (self.seen_up - nodes.up()) | (nodes.up() - self.seen_up);
         self.seen_up = nodes.up();
-        for node in (toggled | (self.claimants - nodes.up())) & spec.data_nodes() {
+        for node in (toggled | (self.claimants - nodes.up())) & self.members.stored() {
             let role = match (&self.members[node].role, nodes.state(node)) {
                 (Role::Restarting { .. }, NodeState::Restarting) => continue,
                 (Role::Restarting { .. }, NodeState::Up) => Role::primary(Some(Rejoin::AfterRestart)),
@@ -222,12 +212,12 @@ impl Partition {
     }
 
     pub fn begin_promotion(&mut self, node: NodeId, promotion: Promotion, observers: NodeSet) {
-        self.highest_vote = self.highest_vote.max(promotion.term);
-        for observer in observers {
-            let voted = &mut self.records[observer].voted;
-            *voted = promotion.term.max(*voted);
-        }
+        self.raise_votes(observers, promotion.term);
         self.set_role(node, Role::Promoting(promotion));
+    }
+
+    pub fn raise_votes(&mut self, voters: NodeSet, term: u32) {
+        self.voted.set(voters & self.voted.nodes_with(|voted| voted < term), term);
     }
 
     pub fn abort_promotion(&mut self, node: NodeId) {
@@ -285,30 +275,26 @@ impl Partition {
     /// keeps its own, and nobody accepts an older one.
     pub fn publish(&mut self, primary: NodeId, members: NodeSet, recipients: NodeSet) {
         let term = self.members[primary].term;
-        let known = self.records[primary].in_sync.version;
+        let known = self.in_sync.get(primary).version;
         let version = (term, if known.0 == term { known.1 + 1 } else { 0 });
-        self.records[primary].in_sync = InSyncSet { version, members };
+        self.in_sync.set(NodeSet::only(primary), InSyncSet { version, members });
         self.share_in_sync(primary, recipients);
     }
 
     /// Each node that is up passes its in-sync set on.
     pub fn exchange_in_sync(&mut self, nodes: &Nodes) {
-        let linked = nodes.up().iter().fold(NodeSet::EMPTY, |all, node| all | nodes.links(node));
-        let oldest = (linked - self.claimants).iter().map(|node| self.records[node].in_sync.version).min();
-        for node in nodes.up() {
-            if oldest.is_some_and(|oldest| oldest < self.records[node].in_sync.version) {
+        let oldest = self.in_sync.among(nodes.present() - self.claimants).map(|(_, known)| known.version).min();
+        let Some(oldest) = oldest else { return };
+        if self.in_sync.nodes_with(|known| known.version > oldest).intersects(nodes.up()) {
+            for node in nodes.up() {
                 self.share_in_sync(node, nodes.links(node));
             }
         }
     }
 
     pub fn share_in_sync(&mut self, from: NodeId, recipients: NodeSet) {
-        let own = self.records[from].in_sync;
-        for node in recipients - self.claimants {
-            let known = &mut self.records[node].in_sync;
-            if known.version < own.version {
-                *known = own;
-            }
-        }
+        let own = self.in_sync.get(from);
+        let outdated = self.in_sync.nodes_with(|known| known.version < own.version);
+        self.in_sync.set((recipients - self.claimants) & outdated, own);
     }
 }

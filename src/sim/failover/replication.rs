@@ -167,12 +167,9 @@ impl Cluster {
         let view = self.view(id);
         let primary = self.partitions[id].last_primary;
         let term = view.member(primary).term;
-        if view.state.highest_vote <= term {
-            return;
-        }
-        let voters = view.reach(primary).filter(|node| view.state.records[node].voted > term);
+        let voters = view.reach(primary) & view.state.voted.nodes_with(|voted| voted > term);
         if !voters.is_empty() && view.is_primary(primary) && view.has_quorum(primary) && view.promoting().is_empty() {
-            voters.iter().for_each(|node| self.partitions[id].records[node].voted = term);
+            self.partitions[id].voted.set(voters, term);
         }
     }
 
@@ -254,8 +251,10 @@ impl Cluster {
         }
         let weight = |id| self.view(id).layout.weight;
         let lacking: u32 = self.lacking(node).map(weight).sum();
-        let all: u32 = self.partitions.ids().map(weight).sum();
-        Some(size.rebuild_time(f64::from(lacking) / f64::from(all), environment.bandwidth(primary, node)))
+        Some(size.rebuild_time(
+            f64::from(lacking) / f64::from(self.spec.partition_count),
+            environment.bandwidth(primary, node),
+        ))
     }
 
     /// The partitions that a node should store, and of which it has no data.

@@ -47,6 +47,8 @@ pub(crate) struct ClusterSpec {
     /// The nodes that monitor the primary: the voters, and the members if they hold elections or wait for an operator.
     pub watchers: NodeSet,
     pub partitions: Table<PartitionId, Layout>,
+    /// The sum of their weights.
+    pub partition_count: u32,
     /// None if its data has no size.
     pub size: Option<SizeSpec>,
     first_group: Group,
@@ -101,6 +103,7 @@ impl ClusterSpec {
             voters,
             watchers: if members_watch { voters | members } else { voters },
             partitions: spec.partitions.clone().map(|group| Layout::new(&system.groups[group as usize])).collect(),
+            partition_count: spec.partitions.clone().map(|group| system.groups[group as usize].weight).sum(),
             size: system.sizes.get(&service).cloned(),
             first_group,
             rules,

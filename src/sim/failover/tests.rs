@@ -72,7 +72,7 @@ impl Rig {
         let running = spec.all;
         let mut detectors = Detectors::default();
         let mut cluster = Cluster::new(spec);
-        detectors.reset(running.len() as usize, NodeId(0));
+        detectors.reset(NodeId(0));
         cluster.reset(&at);
         let mut rig = Self { cluster, detectors, at, running, separated: NodeSet::EMPTY };
         rig.rest();

@@ -5,7 +5,6 @@ use crate::sim::change::Change;
 use crate::sim::engine::{Chance, on_grid};
 use crate::sim::order::{Event, Moment, Order};
 use crate::sim::system::{Group, NodeId, NodeSet};
-use smallvec::SmallVec;
 
 /// Schedules the timers of one partition, and issues its changes.
 pub(super) struct Scheduler<'a> {
@@ -59,7 +58,7 @@ impl<T: Copy + PartialEq> Timer<T> {
 
 /// A timer for each of some nodes.
 #[derive(Clone, Default)]
-pub(super) struct NodeTimers(SmallVec<[(NodeId, f64); 2]>);
+pub(super) struct NodeTimers(Vec<(NodeId, f64)>);
 
 impl NodeTimers {
     pub fn due(&self) -> f64 {

@@ -192,7 +192,7 @@ impl<'a> PartitionView<'a> {
     /// The in-sync set as a node knows it, and its version.
     #[inline]
     pub fn in_sync(self, node: NodeId) -> (NodeSet, (u32, u32)) {
-        let known = self.state.records[node].in_sync;
+        let known = self.state.in_sync.get(node);
         (known.members, known.version)
     }
 

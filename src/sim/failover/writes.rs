@@ -1,10 +1,10 @@
 //! Tracks which acknowledged writes each replica holds. Writes are not simulated one by one: a log is a list of time
 //! intervals, so data loss is measured in seconds of writes.
 
+use super::by_node::Sparse;
 use crate::ordering::SharedSort;
 use crate::sim::refill::clone_in_place;
-use crate::sim::system::graph::Table;
-use crate::sim::system::{NodeId, NodeSet};
+use crate::sim::system::{Node, NodeId, NodeSet};
 use smallvec::SmallVec;
 
 /// Fewer seconds of writes than this are rounding error.
@@ -23,20 +23,22 @@ struct Segment {
 /// The replication logs of one partition: one for each member and copy, and one of all acknowledged writes.
 #[derive(Default)]
 pub(crate) struct WriteLog {
-    logs: Table<NodeId, Vec<Segment>>,
+    nodes: NodeSet,
+    logs: Sparse<Vec<Segment>>,
     acknowledged: Vec<Segment>,
     /// The members that store no replica. The logs are truncated without waiting for them.
     ignored: NodeSet,
 }
 
-clone_in_place!(WriteLog { logs, acknowledged, ignored });
+clone_in_place!(WriteLog { nodes, logs, acknowledged, ignored });
 
 impl WriteLog {
     pub fn reset(&mut self, nodes: usize) {
-        if self.logs.len() != nodes {
-            self.logs = Table::with_len(nodes);
+        self.nodes = NodeSet::range(0..nodes as Node);
+        if self.logs.is_empty() {
+            self.logs.reset(Vec::new());
         }
-        self.logs.iter_mut().for_each(Vec::clear);
+        self.logs.stored().iter().for_each(|node| self.logs[node].clear());
         self.acknowledged.clear();
     }
 
@@ -102,12 +104,12 @@ impl WriteLog {
     fn truncate(&mut self) {
         while self.acknowledged.len() > KEPT_SEGMENTS {
             let first = self.acknowledged[0];
-            if self.logs.ids().any(|node| !self.ignored.contains(node) && self.logs[node].first() != Some(&first)) {
+            if (self.nodes - self.ignored).iter().any(|node| self.logs[node].first() != Some(&first)) {
                 return;
             }
             self.acknowledged.remove(0);
-            for log in self.logs.iter_mut() {
-                log.retain(|segment| (segment.term, segment.from) != (first.term, first.from));
+            for node in self.logs.stored() {
+                self.logs[node].retain(|segment| (segment.term, segment.from) != (first.term, first.from));
             }
         }
     }
@@ -119,7 +121,7 @@ impl WriteLog {
 
     /// The most that a node lacks of any other one.
     pub(super) fn lacks_most(&self, node: NodeId) -> f64 {
-        self.logs.ids().map(|other| self.lacks(node, other)).fold(0.0, f64::max)
+        self.logs.stored().iter().map(|other| self.lacks(node, other)).fold(0.0, f64::max)
     }
 
     /// The seconds of writes after `time` that a node holds.
@@ -164,7 +166,7 @@ impl WriteLog {
 
     /// The seconds of writes before `time` that even the most up-to-date replica does not hold.
     pub fn lost_before(&self, time: f64) -> f64 {
-        let latest = self.logs.ids().reduce(|best, next| if self.is_behind(best, next) { next } else { best });
+        let latest = self.nodes.iter().reduce(|best, next| if self.is_behind(best, next) { next } else { best });
         let earlier = self.acknowledged.iter().filter(|segment| segment.from < time);
         let earlier: Vec<Segment> = earlier.map(|&segment| Segment { to: segment.to.min(time), ..segment }).collect();
         latest.map_or(0.0, |node| missing(&earlier, &self.logs[node]))

@@ -84,7 +84,7 @@ impl Decider<'_> {
             } else if !view.has_quorum(node) || !view.may_win(node, self.detectors) {
                 // Rounds without enough votes change nothing. The next one that counts begins when they are back.
                 self.partition().withdraw(node);
-                self.partition().records[node].round = f64::NEG_INFINITY;
+                self.partition().round.set(NodeSet::only(node), f64::NEG_INFINITY);
             } else if !eligible.contains(node) || self.expects_primary(node) {
                 self.partition().withdraw(node);
             } else if matches!(view.member(node).role, Role::Standby) {
@@ -101,7 +101,7 @@ impl Decider<'_> {
         let detector = self.detectors[node];
         let chance = self.scheduler.at.chance;
         let detect = &view.spec.rules.detect;
-        let since = detector.heard_at.max(view.state.records[node].round);
+        let since = detector.heard_at.max(view.state.round.get(node));
         // The first timeout of a `sticky` election included its random part.
         let is_first = matches!(detect.how, How::Election { sticky: true }) && since == detector.heard_at;
         let random =
@@ -124,20 +124,19 @@ impl Decider<'_> {
         let is_newer =
             |voter| view.holders().contains(voter) && view.has_data(voter) && view.log().is_behind(node, voter);
         let granting =
-            answering.filter(|voter| voter == node || view.state.records[voter].voted < term && !is_newer(voter));
+            answering.filter(|voter| voter == node || view.state.voted.get(voter) < term && !is_newer(voter));
         let is_elected = granting.len() >= view.votes_needed();
         let highest = self.highest_term(answering).max(term);
         let holders = view.holders();
         let partition = self.partition();
-        partition.highest_vote = partition.highest_vote.max(highest);
-        answering.iter().for_each(|voter| partition.records[voter].voted = term.max(partition.records[voter].voted));
-        granting.with(node).iter().for_each(|voter| partition.records[voter].round = now);
+        partition.raise_votes(answering, term);
+        partition.round.set(granting.with(node), now);
         (granting & holders).iter().for_each(|voter| partition.withdraw(voter));
         if is_elected {
             return self.win(node, term);
         }
         // A voter that refuses tells the term that it knows.
-        partition.records[node].voted = highest;
+        partition.voted.set(NodeSet::only(node), highest);
         self.log(|view| EventKind::ElectionLost.of(view.subject(node)));
     }
 

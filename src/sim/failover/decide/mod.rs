@@ -154,17 +154,20 @@ impl<'a> Decider<'a> {
         if view.spec.watchers.contains(node) { self.detectors[node].primary } else { view.last_primary() }
     }
 
-    /// The highest term in which a node knows that there has been a primary.
-    fn primary_term(&self, node: NodeId) -> u32 {
-        let view = self.view();
-        let own = if view.spec.data_nodes().contains(node) { view.member(node).term } else { 0 };
-        own.max(self.detectors[node].term).max(view.in_sync(node).1.0)
+    /// The highest term in which any of these nodes knows that there has been a primary.
+    fn primary_term(&self, nodes: NodeSet) -> u32 {
+        // All nodes know of the first term, which is the only one for those that store nothing else.
+        let state = self.view().state;
+        let told = state.in_sync.among(nodes).map(|(_, known)| known.version.0);
+        let followed = (nodes & state.members.stored()).iter().map(|node| state.members[node].term);
+        let heard = (nodes & self.view().spec.watchers).iter().map(|node| self.detectors[node].term);
+        told.chain(followed).chain(heard).max().unwrap_or(0)
     }
 
     /// The highest term that any of these nodes has heard of or voted in.
     fn highest_term(&self, nodes: NodeSet) -> u32 {
-        let records = &self.view().state.records;
-        nodes.iter().map(|node| self.primary_term(node).max(records[node].voted)).max().unwrap_or(0)
+        let votes = self.view().state.voted.among(nodes).map(|(_, term)| term);
+        votes.fold(self.primary_term(nodes), u32::max)
     }
 
     /// False where a member's own vote is enough.

@@ -82,7 +82,7 @@ impl Decider<'_> {
         } else {
             (view.reach(node) & view.spec.data_nodes()).filter(is_free)
         };
-        asked.iter().any(|other| self.primary_term(other) > view.member(node).term)
+        self.primary_term(asked) > view.member(node).term
     }
 
     /// A primary that has just returned finds out whether it still is one.

@@ -77,7 +77,7 @@ impl Decider<'_> {
             Cause::Plan if !view.is_manual() && !view.has_authority(node) => view.check_quorum(node),
             Cause::Plan | Cause::Force => Ok(()),
         };
-        let is_superseded = view.reach(node).iter().any(|other| self.primary_term(other) > term);
+        let is_superseded = self.primary_term(view.reach(node)) > term;
         if check.is_err() || is_superseded {
             self.log(|view| EventKind::PromotionAborted { blocker: check.err() }.of(view.subject(node)));
             self.issue(Change::AbortPromotion(node));

@@ -112,12 +112,6 @@ impl<I: Id, T> Table<I, T> {
         (0..len).map(|_| T::default()).collect()
     }
 
-    /// Replaces the items, and keeps the allocation.
-    pub fn refill(&mut self, items: impl IntoIterator<Item = T>) {
-        self.0.clear();
-        self.0.extend(items);
-    }
-
     pub fn push(&mut self, item: T) -> I {
         self.0.push(item);
         I::new(self.0.len() - 1)

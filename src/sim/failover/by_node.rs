@@ -1,0 +1,165 @@
+//! Values by node, in a size that follows the copies of a partition and not the nodes of its cluster.
+
+use crate::sim::system::graph::Id;
+use crate::sim::system::{NodeId, NodeSet};
+use smallvec::SmallVec;
+use std::ops::{Index, IndexMut};
+
+const MAX_NODES: usize = u64::BITS as usize;
+
+/// A node has the initial value, and takes no memory, until it is borrowed mutably.
+pub(super) struct Sparse<T> {
+    /// The first is the initial value.
+    values: Vec<T>,
+    /// By node: an index into `values`.
+    slots: [u8; MAX_NODES],
+    stored: NodeSet,
+}
+
+impl<T> Default for Sparse<T> {
+    /// It must be `reset` before it is indexed.
+    fn default() -> Self {
+        Self { values: Vec::new(), slots: [0; MAX_NODES], stored: NodeSet::EMPTY }
+    }
+}
+
+impl<T: Clone> Clone for Sparse<T> {
+    fn clone(&self) -> Self {
+        Self { values: self.values.clone(), ..*self }
+    }
+
+    fn clone_from(&mut self, source: &Self) {
+        self.values.clone_from(&source.values);
+        self.slots = source.slots;
+        self.stored = source.stored;
+    }
+}
+
+impl<T: Clone> Sparse<T> {
+    /// Gives all nodes one value, keeping the memory.
+    pub fn reset(&mut self, initial: T) {
+        self.values.clear();
+        self.values.push(initial);
+        self.slots = [0; MAX_NODES];
+        self.stored = NodeSet::EMPTY;
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.values.is_empty()
+    }
+
+    /// The nodes that may differ from the initial value.
+    pub fn stored(&self) -> NodeSet {
+        self.stored
+    }
+
+    #[cold]
+    fn store(&mut self, node: NodeId) {
+        self.slots[node.index()] = self.values.len() as u8;
+        self.stored.set(node, true);
+        self.values.push(self.values[0].clone());
+    }
+}
+
+impl<T> Index<NodeId> for Sparse<T> {
+    type Output = T;
+
+    #[inline]
+    fn index(&self, node: NodeId) -> &T {
+        &self.values[usize::from(self.slots[node.index()])]
+    }
+}
+
+impl<T: Clone> IndexMut<NodeId> for Sparse<T> {
+    #[inline]
+    fn index_mut(&mut self, node: NodeId) -> &mut T {
+        if self.slots[node.index()] == 0 {
+            self.store(node);
+        }
+        &mut self.values[usize::from(self.slots[node.index()])]
+    }
+}
+
+/// The distinct values, each with the nodes that have it. It suits what nodes tell each other, and so mostly agree on.
+pub(super) struct Grouped<T>(SmallVec<[(NodeSet, T); 2]>);
+
+impl<T> Default for Grouped<T> {
+    fn default() -> Self {
+        Self(SmallVec::new())
+    }
+}
+
+impl<T: Copy> Clone for Grouped<T> {
+    fn clone(&self) -> Self {
+        Self(SmallVec::from_slice(&self.0))
+    }
+}
+
+impl<T: Copy + PartialEq> Grouped<T> {
+    pub fn new(all: NodeSet, value: T) -> Self {
+        Self(SmallVec::from_slice(&[(all, value)]))
+    }
+
+    #[inline]
+    pub fn get(&self, node: NodeId) -> T {
+        let (_, value) = self.0.iter().find(|(nodes, _)| nodes.contains(node)).expect("every node has a value");
+        *value
+    }
+
+    /// The values that some nodes have, each with those of them that have it.
+    #[inline]
+    pub fn among(&self, nodes: NodeSet) -> impl Iterator<Item = (NodeSet, T)> {
+        self.0.iter().map(move |&(own, value)| (own & nodes, value)).filter(|(own, _)| !own.is_empty())
+    }
+
+    /// The nodes whose value meets a condition.
+    #[inline]
+    pub fn nodes_with(&self, condition: impl Fn(T) -> bool) -> NodeSet {
+        self.0.iter().filter(|(_, value)| condition(*value)).fold(NodeSet::EMPTY, |all, (own, _)| all | *own)
+    }
+
+    pub fn set(&mut self, nodes: NodeSet, value: T) {
+        if nodes.is_empty() {
+            return;
+        }
+        let nodes = nodes | self.nodes_with(|own| own == value);
+        self.0.retain(|(own, _)| {
+            *own -= nodes;
+            !own.is_empty()
+        });
+        self.0.push((nodes, value));
+    }
+
+    pub fn update_all(&mut self, update: impl Fn(&mut T)) {
+        self.0.iter_mut().for_each(|(_, value)| update(value));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::engine::mix;
+
+    #[test]
+    fn both_agree_with_an_array() {
+        let all = NodeSet::range(0..40);
+        let mut array = [7; 40];
+        let mut grouped = Grouped::new(all, 7);
+        let mut sparse = Sparse::default();
+        sparse.reset(7);
+        for step in 1..500 {
+            let nodes = NodeSet(mix(step) & mix(!step) & mix(step << 20)) & all;
+            let value = mix(step << 40) % 5;
+            grouped.set(nodes, value);
+            for node in nodes {
+                array[node.index()] = value;
+                sparse[node] = value;
+            }
+            for node in all {
+                assert_eq!([grouped.get(node), sparse[node]], [array[node.index()]; 2]);
+            }
+            assert_eq!(grouped.nodes_with(|own| own < 2), all.filter(|node| array[node.index()] < 2));
+            assert!(grouped.among(all).count() <= 6);
+        }
+    }
+}
