@@ -51,13 +51,15 @@ pub(crate) struct ClusterSpec {
     pub partition_count: u32,
     /// None if its data has no size.
     pub size: Option<SizeSpec>,
-    first_group: Group,
+    pub first_group: Group,
 }
 
 /// How one partition uses the nodes.
 pub(crate) struct Layout {
     /// All nodes, in the order in which they are preferred as primary.
     pub preference: Vec<NodeId>,
+    /// The first of them.
+    home: NodeId,
     /// The position of each node in `preference`.
     pub rank: Table<NodeId, Node>,
     /// The members that initially store a replica.
@@ -166,19 +168,19 @@ impl Layout {
             group.votes.as_ref().map_or((&identity, &identity), |shared| (&shared.order, &shared.nodes));
         let preference: Vec<NodeId> = order.iter().copied().map(NodeId).collect();
         let holders = NodeSet(group.holders).iter().map(|position| preference[position.index()]).collect();
-        Self { preference, rank: rank.iter().copied().collect(), holders, weight: group.weight }
+        Self { home: preference[0], preference, rank: rank.iter().copied().collect(), holders, weight: group.weight }
     }
 
     /// The initial primary, and the target of a failback.
     #[inline]
     pub fn home(&self) -> NodeId {
-        self.preference[0]
+        self.home
     }
 
     /// A set of nodes in order of preference.
     pub fn ordered(&self, nodes: NodeSet) -> SmallVec<[NodeId; 16]> {
-        if nodes.is_empty() {
-            return SmallVec::new();
+        if nodes.iter().nth(1).is_none() {
+            return nodes.iter().collect();
         }
         let ranks: NodeSet = nodes.iter().map(|node| NodeId(self.rank[node])).collect();
         ranks.iter().map(|rank| self.preference[rank.index()]).collect()

@@ -38,12 +38,7 @@ impl PartitionView<'_> {
         if called.intersects(self.spec.copies) || is_starved {
             return Wait::Operator;
         }
-        let prospects =
-            (visible & self.up() & self.stores()).iter().map(|node| self.prospect(node, detectors, environment));
-        let best = prospects.reduce(|best, next| match (best, next) {
-            (Err(a), Err(b)) => Err(if b > a { b } else { a }),
-            _ => best.or(next),
-        });
+        let best = self.best_prospect(visible & self.up() & self.stores(), detectors, environment);
         let is_running = self.has_timers() || detectors.has_timers();
         match best.unwrap_or(Err(if self.up().intersects(self.spec.members) { Blocker::NoData } else { Blocker::Down }))
         {
@@ -55,6 +50,24 @@ impl PartitionView<'_> {
             Ok(_) => Wait::Blocked(Blocker::NoAgreement),
             Err(blocker) => Wait::Blocked(blocker),
         }
+    }
+
+    /// The first `prospect` among some nodes, or else their greatest blocker.
+    fn best_prospect(
+        self,
+        nodes: NodeSet,
+        detectors: &Detectors,
+        environment: &dyn Environment,
+    ) -> Option<Result<NodeId, Blocker>> {
+        let mut greatest = None;
+        for node in nodes {
+            match self.prospect(node, detectors, environment) {
+                Ok(node) => return Some(Ok(node)),
+                Err(blocker) if Some(blocker) > greatest => greatest = Some(blocker),
+                Err(_) => {}
+            }
+        }
+        greatest.map(Err)
     }
 
     /// A node that can become a writer without an operator or a repair.

@@ -26,14 +26,14 @@ impl Serve {
         health: &Health,
     ) {
         let (cluster, id) = self.clusters.of_mut(group);
-        cluster.apply(id, change, &Sites::new(group, system, health), at);
+        cluster.apply(id, change, &Sites::of(cluster.spec(), system, health), at);
         self.call(group, system);
     }
 
     /// Brings the logs of a partition up to now.
     pub(super) fn record_writes(&mut self, group: Group, at: &Moment, system: &System, health: &Health) {
         let (cluster, id) = self.clusters.of_mut(group);
-        cluster.record_writes(id, &Sites::new(group, system, health), at);
+        cluster.record_writes(id, &Sites::of(cluster.spec(), system, health), at);
     }
 
     /// Updates the partitions that are concerned, or all if `is_service_changed`. Returns whether any has changed.
@@ -85,13 +85,13 @@ impl Serve {
 
     /// Returns whether anything changed.
     fn refresh(&mut self, group: Group, at: &mut Moment, system: &System, health: &Health) -> bool {
-        let is_flowing = match system.groups[group as usize].replication {
+        let is_flowing = match self.clusters.of(group).spec().rules.replication {
             Some(Replication::Batches { store: Some(store), .. }) => self.level[store as usize] > Level::Nothing,
             _ => true,
         };
         let logged = at.mark();
         let (cluster, id) = self.clusters.of_mut(group);
-        let has_changed = cluster.refresh(id, is_flowing, &Sites::new(group, system, health), at);
+        let has_changed = cluster.refresh(id, is_flowing, &Sites::of(cluster.spec(), system, health), at);
         at.attribute(logged, group, system);
         self.update_clients(group, system, health) || has_changed
     }

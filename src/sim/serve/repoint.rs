@@ -43,6 +43,11 @@ impl Serve {
         self.redirections.iter().find(|known| known.named == named).map_or(named, |known| known.current)
     }
 
+    #[inline]
+    pub(in crate::sim) fn has_redirections(&self) -> bool {
+        !self.redirections.is_empty()
+    }
+
     /// The services that can satisfy a dependency, in order of preference, with repoints applied.
     #[inline]
     pub fn options(&self, need: &NeedSpec) -> impl Iterator<Item = Service> {
