@@ -158,3 +158,20 @@ fn maintenance_waits_only_for_known_failures() {
     // Only a failure during the 2 h of a round, which is 2 of 100 h, can meet it.
     assert!(unavailability("") < 0.03 * 2.0 * fails / 100.0);
 }
+
+#[test]
+fn the_start_after_maintenance_is_planned() {
+    let patching = |of: &str| format!("maintenance: {{patching: {{of: {of}, every: 1 week, duration: 1 h}}}}");
+    let alone = frequent("web: {start: 2 h, failures: {}}", &patching("web"));
+    let hosted = frequent("web: {start: 1 h, runs_on: host}, host: {start: 1 h, failures: {}}", &patching("host"));
+    let in_order = "web: {start: 1 h, runs_on: host, needs: {db: {only: start}}}, db: {start: 1 h, runs_on: host}";
+    let waiting = frequent(&format!("{in_order}, host: {{failures: {{}}}}"), &patching("host"));
+    for report in [alone, hosted, waiting] {
+        assert_near(planned(&report), 3.0 / WEEK, 0.02);
+        assert_eq!(causes(&report).len(), 1, "{:?}", causes(&report));
+    }
+
+    // The start after a failure is not.
+    let failing = frequent("web: {start: 2 h, mtbf: 100 h, mttr: 1 min}", &patching("web"));
+    assert_near(planned(&failing), 3.0 / WEEK, 0.05);
+}
