@@ -372,3 +372,13 @@ objectives: {back: {rto: {at_most: 7 min, after: incident}}}";
     // Sessions outlast the outage of a dependency.
     assert!((judged(&scenario.replace("{crash: web, for: 1 min}, ", "")) - 360.0).abs() < 0.01);
 }
+
+#[test]
+fn a_failback_at_low_demand_is_no_stage_of_the_failover() {
+    let text = "hadr: 1
+services: {db: {instances: 2, failover: {decided_by: admin, promotion: 2 min, failback_at: Sat 22:00}}}
+people: {admin: {notice: 5 min, decide: 10 min}}
+users: {staff: {count: 6000, enter: db, demand: {base: 30%, periods: [Mon-Fri 09:00-17:00]}}}";
+    let report = crate::support::run_mean_times(crate::support::baseline(text));
+    assert_says(&view::answer(&report, false), &["primary db/1 6,000 17 min"]);
+}

@@ -59,12 +59,17 @@ pub(crate) fn stages(curves: &[&Curve]) -> Vec<(f64, f64)> {
     levels.shared_sort_by(|a, b| b.total_cmp(a));
     levels.dedup_by(|lower, higher| *lower >= *higher * (1.0 - ROUNDING));
 
-    // A stage lasts as long as more users are down than in the next one.
-    let mut stages = Vec::new();
+    // A stage lasts as long as more users are down than in the next one. As for the recovery time, the longest
+    // interruption counts, so a failback with fewer users is no stage of the failover.
+    let mut stages: Vec<(f64, f64)> = Vec::new();
     for (index, &level) in levels.iter().enumerate() {
         let next_level = levels.get(index + 1).copied().unwrap_or(0.0);
-        let above = segments.iter().filter(|segment| peak(segment) > next_level * (1.0 + ROUNDING));
-        stages.push((level, above.map(duration).sum()));
+        let is_above = |segment: &&Segment| peak(segment) > next_level * (1.0 + ROUNDING);
+        let interruptions = segments.chunk_by(|[_, (end, _)], [(start, _), _]| end == start);
+        let seconds = interruptions.map(|own| own.iter().filter(is_above).map(duration).sum()).fold(0.0, f64::max);
+        if stages.last().is_none_or(|&(_, higher)| seconds > higher) {
+            stages.push((level, seconds));
+        }
     }
     stages
 }
