@@ -102,7 +102,7 @@ fn instances_per_place(
     if !ranks.is_empty() && !agrees {
         problems.error(place, "`instances` and `in` name different places", "give each place a count, or remove `in`");
     }
-    for Entry { name, place, value } in counts {
+    for Entry { name, place, value, .. } in counts {
         // An unreadable count has been reported.
         let count = if value.kind == Kind::Broken { 1 } else { value.read().unwrap_or(0) };
         budget.spend(count, *place, problems)?;

@@ -11,8 +11,13 @@ use std::collections::{HashMap, HashSet};
 /// Applies `over` on top of `under`. Objects merge key by key, and an object with item numbers as keys changes those
 /// items of a list. Null removes a key. A scalar, a list, a short form or another alternative of a choice replaces the
 /// old value.
-pub fn overlay<'t>(under: &Node<'t>, over: Node<'t>) -> Node<'t> {
+pub fn overlay<'t>(under: &Node<'t>, mut over: Node<'t>) -> Node<'t> {
     if over.whole {
+        for shared in under.entries().iter().filter(|entry| entry.is_shared) {
+            if matches!(over.kind, Kind::Map(_)) {
+                over.put(shared.clone());
+            }
+        }
         return over;
     }
     let kind = match (&under.kind, over.kind) {
@@ -43,10 +48,10 @@ fn merge_pairs<'t>(below: &Node<'t>, above: &Node<'t>) -> Node<'t> {
 /// Changes list items by their numbers, from 1. For an unknown number, returns a map, which `complete` reports.
 fn overlay_items<'t>(below: &[Node<'t>], above: Vec<Entry<'t>>) -> Kind<'t> {
     let mut items = below.to_vec();
-    for Entry { name, place, value } in above {
+    for Entry { name, place, value, .. } in above {
         match name.parse::<usize>().ok().and_then(|number| items.get_mut(number.checked_sub(1)?)) {
             Some(item) => *item = overlay(item, value),
-            None => return Kind::Map(vec![Entry { name, place, value }]),
+            None => return Kind::Map(vec![Entry::new(name, place, value)]),
         }
     }
     items.retain(|item| item.kind != Kind::Null);

@@ -110,7 +110,7 @@ fn entries<'d, 't>(design: &'d mut Node<'t>, section: &str) -> &'d mut [Entry<'t
 /// `None` if there would be too many sites.
 fn check_places(design: &mut Node<'_>, counts: &Counts, problems: &mut Problems) -> Option<()> {
     let mut sites = 0_usize;
-    for Entry { name, place, value } in entries(design, "places") {
+    for Entry { name, place, value, .. } in entries(design, "places") {
         let Some(&count) = counts.0.get(&**name) else { continue };
         sites = sites.saturating_add(count as usize);
         if sites > limits::PLACES {
@@ -201,9 +201,9 @@ impl Expander<'_> {
         for origin in names.keys() {
             section.take(origin);
         }
-        for Entry { name, place, value } in all {
+        for Entry { name, place, value, .. } in all {
             let value = changed(&value, section.take(&name));
-            section.put(Entry { name, place, value });
+            section.put(Entry::new(name, place, value));
         }
         Some(names)
     }
@@ -216,7 +216,7 @@ impl Expander<'_> {
     fn groups_of<'t>(&mut self, users: &mut Entry<'t>) -> Vec<Made<'t>> {
         let Some(each) = users.value.take("in_each") else { return Vec::new() };
         let mut groups = Vec::new();
-        for Entry { name, place, value } in each.value.entries() {
+        for Entry { name, place, value, .. } in each.value.entries() {
             if value.kind == Kind::Null {
                 continue;
             }

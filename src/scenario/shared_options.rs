@@ -33,7 +33,7 @@ pub fn distribute<'t>(objective: &mut Node<'t>, choice: &'static Object, problem
             is_known = true;
             if entry.value.get(&option.name).is_none() {
                 entry.value = long_form(entry.value.clone(), object);
-                entry.value.put(option.clone());
+                entry.value.put(Entry { is_shared: true, ..option.clone() });
                 is_used = true;
             }
         }

@@ -39,11 +39,13 @@ pub struct Entry<'t> {
     /// The source position of the key.
     pub place: Place,
     pub value: Node<'t>,
+    /// Whether it was written beside the object that now has it, so that a short form of that object does not replace it.
+    pub is_shared: bool,
 }
 
 impl<'t> Entry<'t> {
     pub fn new(name: impl Into<Cow<'t, str>>, place: Place, value: Node<'t>) -> Self {
-        Self { name: name.into(), place, value }
+        Self { name: name.into(), place, value, is_shared: false }
     }
 
     pub fn into_choice(self) -> Node<'t> {

@@ -160,7 +160,7 @@ impl<'t> Reader<'t, '_> {
             if name == "<<" {
                 merged.extend(self.merged(value));
             } else if value.kind != Kind::Null || !entries.last_mut().is_some_and(|last| self.rejoin(last, place)) {
-                entries.push(Entry { name, place, value });
+                entries.push(Entry::new(name, place, value));
             }
         }
         let mut entries = sorted(entries, self.problems);

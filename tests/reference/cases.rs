@@ -10,7 +10,7 @@ use hadr::{Parameter, Study};
 const REPAIR: f64 = 5.9 * HOUR;
 
 /// The verdict on the only objective, with random trials.
-fn with_random_trials(scenario: &str) -> Verdict {
+pub fn with_random_trials(scenario: &str) -> Verdict {
     let model = model(scenario);
     let report = Study::new(&model).trials(1).without_annual_estimate().threads(1).run().expect("a report");
     report.objectives[0].clone()
@@ -587,4 +587,20 @@ objectives: {{back: {{rto: {rto}}}}}"
     assert_eq!(note(stated, "6 h"), note(stated, "1 h"));
     assert_eq!(note(stated, "{at_most: 1 h, after: instance}"), None);
     assert_eq!(note("{failures: {}}", "1 h"), None);
+}
+
+/// Two failures leave one server of 500 for 900 users.
+#[test]
+fn a_new_limit_keeps_the_options_beside_it() {
+    let scenario = "
+        hadr: 1
+        services: {web: {instances: 3, capacity_each: 500 users}}
+        users: {staff: {count: 900, enter: web}}
+        objectives: {room: {utilization: 95%, failures: 2}}
+        what_if: {strict: {objectives: {room: {utilization: 94%}}}}";
+    let set = model(scenario).set("objectives.room.utilization", "94%").expect("a model");
+    for changed in [set, model(scenario).variant("strict").expect("a variant")] {
+        let verdict = &study_mean_times(&changed).objectives[0];
+        assert!(!differs(verdict.limit, 0.94) && !differs(verdict.value, 1.8), "{verdict:?}");
+    }
 }
