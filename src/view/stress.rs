@@ -92,8 +92,7 @@ pub(super) fn conclusion(report: &Report) -> Vec<(Ink, String)> {
 }
 
 fn notes(stress: &Stress) -> Vec<String> {
-    let method = "Each figure is the worst of all phases, with mean times. Gray failures, bad releases and destruction \
-                  are not combined.";
+    let method = "Each figure is the worst of all phases, with mean times. Corruption is not combined.";
     let merged = stress.merged().iter().any(|own| own.pairs.len() > 1);
     let merged =
         merged.then_some("(+n): further pairs with the same effect, counted in \"once in\"; --full lists them.");
