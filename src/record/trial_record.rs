@@ -123,6 +123,8 @@ pub struct TrialRecord {
     pub(crate) start: Option<f64>,
     /// When the last failure of a sequence occurs; none in any other case.
     pub(crate) last_failure: Option<f64>,
+    /// Whether anything was still down or being maintained just before `last_failure`; none if that is not observed.
+    pub(crate) has_overlap: Option<bool>,
     /// The instances that have changed at `last_failure`, and the first later times at which one starts or moves.
     failed: Vec<Instance>,
     pub(crate) transitions: Vec<f64>,
@@ -419,6 +421,9 @@ impl Observer for TrialRecord {
                 feature.is_unavailable = share <= 1.0 - NEGLIGIBLE_SHARE;
                 feature.is_unavailable_while_served = share <= served.some - NEGLIGIBLE_SHARE;
             }
+        }
+        if self.has_overlap.is_some() && self.last_failure.is_some_and(|time| trial.at.now < on_grid(time)) {
+            self.has_overlap = Some(!self.down.is_empty() || !trial.is_fully_in_service());
         }
     }
 }

@@ -3,14 +3,16 @@
 use super::kinds::{classes, is_permanent};
 use super::script::Action;
 use crate::ordering::SharedSort;
+use crate::record::TrialRecord;
 use crate::results::label::{MEAN_REPAIRS, at_time};
 use crate::results::{Kind, Loss};
 use crate::scenario::model::Scenario;
 use crate::scenario::value::WorkWindow;
 use crate::sim::engine::Chance;
 use crate::sim::system::{Command, Component, Service, System};
-use crate::sim::{DataStage, ScriptAction, Trial};
+use crate::sim::{DataStage, ScriptAction, Trial, TrialOptions};
 use std::borrow::Cow;
+use std::sync::atomic::AtomicBool;
 
 /// How long a trial continues after its last scripted event: two weeks, or a year if something may have to wait.
 const FOLLOW_UP: f64 = 14.0 * 86_400.0;
@@ -23,12 +25,16 @@ pub(super) type Script = [(f64, ScriptAction)];
 pub(super) struct Case {
     /// The failure or incident, as the report describes it.
     pub loss: Loss,
-    /// With mean repair times.
+    /// With mean repair times, or with those of `quantile`.
     pub script: Vec<(f64, ScriptAction)>,
     /// The time of the first action, in seconds on the trial's clock. Reported times count from here.
     pub at: f64,
     /// Whether repairs take their mean time in random trials too.
     pub has_mean_repairs: bool,
+    /// The quantile that replaces the mean of every duration. Such a case only serves a search, and gets no verdict.
+    pub quantile: Option<f64>,
+    /// Whether its second failure is timed for a long first one, which is over by then in many trials.
+    pub is_late: bool,
     /// What `script` is made from.
     actions: Vec<Action>,
     /// The parts of its name before and after the time of the week, which it states only if that is not the usual one.
@@ -37,10 +43,10 @@ pub(super) struct Case {
 
 impl Case {
     pub fn new(loss: Loss, actions: Vec<Action>) -> Self {
-        let script = resolve(&actions, Chance::Expected);
+        let script = resolve(&actions, Chance::Expected, None);
         let at = script.first().map_or(0.0, |first| first.0);
         let name = [loss.name.clone(), String::new()];
-        Self { loss, script, at, has_mean_repairs: false, actions, name }
+        Self { loss, script, at, has_mean_repairs: false, quantile: None, is_late: false, actions, name }
     }
 
     /// An incident with these actions, in any order.
@@ -59,7 +65,16 @@ impl Case {
     pub fn followed_by(&self, words: &str, further: Vec<Action>, system: &System) -> Self {
         let actions = self.actions.iter().copied().chain(further).collect();
         let [first, rest] = self.name.clone();
-        Self { name: [first, rest + words], ..Self::scripted(format!("{}{words}", self.loss.name), actions, system) }
+        let sequence = Self::scripted(format!("{}{words}", self.loss.name), actions, system);
+        Self { name: [first, rest + words], ..sequence.at_quantile(self.quantile) }
+    }
+
+    /// The same case with this `quantile`.
+    pub fn at_quantile(self, quantile: Option<f64>) -> Self {
+        if quantile == self.quantile {
+            return self;
+        }
+        Self { script: resolve(&self.actions, Chance::Expected, quantile), quantile, ..self }
     }
 
     /// Rows are keyed by name, so a name that is taken gets a prefix.
@@ -76,7 +91,8 @@ impl Case {
             if self.loss.is_standard() { moved.map(Action::with_exact_time).collect() } else { moved.collect() };
         let [first, rest] = &self.name;
         let loss = Loss { name: at_time(first, at) + rest, ..self.loss.clone() };
-        Self { name: self.name.clone(), has_mean_repairs: self.has_mean_repairs, ..Self::new(loss, actions) }
+        let shifted = Self::new(loss, actions).at_quantile(self.quantile);
+        Self { name: self.name.clone(), has_mean_repairs: self.has_mean_repairs, is_late: self.is_late, ..shifted }
     }
 
     /// Whether it can occur at any time of the week. An incident and a round of maintenance state their own times.
@@ -132,7 +148,7 @@ impl Case {
     /// The sum of the times of its actions in one trial, which rises with the repair times that it draws.
     pub fn sum_of_times(&self, chance: Chance) -> f64 {
         let chance = if self.has_mean_repairs { Chance::Expected } else { chance };
-        self.actions.iter().map(|action| action.resolve(chance).0).filter(|time| time.is_finite()).sum()
+        self.actions.iter().map(|action| action.resolve(chance, None).0).filter(|time| time.is_finite()).sum()
     }
 
     /// The script of one trial.
@@ -140,7 +156,7 @@ impl Case {
         if chance == Chance::Expected || self.has_mean_repairs {
             return Cow::Borrowed(&self.script);
         }
-        Cow::Owned(resolve(&self.actions, chance))
+        Cow::Owned(resolve(&self.actions, chance, None))
     }
 
     /// The case as one trial has it: with the repair times that it draws, as fixed times.
@@ -152,6 +168,16 @@ impl Case {
         }
         let actions = script.iter().map(|&(at, action)| Action::new(at, action)).collect();
         Self { loss, script, actions, name: self.name.clone(), ..*self }
+    }
+
+    /// Its trial with mean times, after all events before `time`.
+    pub fn state_before<'s>(&self, time: f64, system: &'s System) -> Trial<'s> {
+        let mut trial = Trial::new(system);
+        trial.at.quantile = self.quantile;
+        let stop = &AtomicBool::new(false);
+        // A system that does not settle is reported when its failures are simulated.
+        _ = trial.simulate(&TrialOptions::mean_times(&self.script, stop), time, &mut TrialRecord::new(system, &[]));
+        trial
     }
 
     /// Each component that it fails, with the time.
@@ -222,8 +248,8 @@ impl Case {
     }
 }
 
-fn resolve(actions: &[Action], chance: Chance) -> Vec<(f64, ScriptAction)> {
-    let mut script: Vec<_> = actions.iter().map(|action| action.resolve(chance)).collect();
+fn resolve(actions: &[Action], chance: Chance, quantile: Option<f64>) -> Vec<(f64, ScriptAction)> {
+    let mut script: Vec<_> = actions.iter().map(|action| action.resolve(chance, quantile)).collect();
     script.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
     script
 }

@@ -49,7 +49,8 @@ pub(super) fn run(
         return results;
     }
 
-    let mut variations = if asked.only.is_none() { coverage::variations(study, unlisted) } else { Vec::new() };
+    let mut variations =
+        if asked.only.is_none() { coverage::variations(study, unlisted, is_sampled) } else { Vec::new() };
     if is_sampled {
         coverage::add_mean_repairs(&mut variations, &results.outcomes, study);
     }

@@ -213,6 +213,8 @@ fn violations(report: &Report, objective: &Verdict) -> Option<[String; 2]> {
         Some(share) => format!("with a probability of {}", Share(format!("{share:.1e}").parse().unwrap_or(share))),
         None => format!("in {} of {} trials ({})", count(violations), count(trials), percent(violations / trials)),
     };
+    // Two failures may overlap only if the first lasts longer than its mean.
+    let mean_times = if worst.mean_times > 0.0 { &mean_times } else { "not" };
     Some([
         format!("missed {how_often}; {mean_times} with mean times"),
         format!("to replay the worst, add {timeline} --trial {trial}{command}"),

@@ -9,7 +9,7 @@ use super::product;
 use super::random::Random;
 use super::simulation::{Measured, Simulation, State};
 use super::tree::Tree;
-use super::week::{DAY, Windows, backup_times, start_times};
+use super::week::{DAY, Windows, backup_times, start_times, within_first_week};
 use hadr::results::Kind;
 use hadr::scenario::Setting;
 use hadr::sim::engine::Chance;
@@ -19,6 +19,8 @@ use std::collections::BTreeMap;
 
 /// The product draws from other seeds.
 const SEED: u64 = 0x6A75_6467;
+/// A long trial is the longest of so many, which one in seven exceeds.
+const LONGEST_OF: u32 = 6;
 
 pub struct Judge {
     pub simulation: Simulation,
@@ -111,6 +113,52 @@ impl Judge {
         Ok(covered)
     }
 
+    /// The covered ones among so many cases that are timed by a long random trial of their first failure: its repair
+    /// ends at a start time, or a second failure comes after its mean end.
+    pub fn long_cases(&self, objective: &Objective, count: usize, random: &mut Random) -> Result<Vec<Case>, Stop> {
+        let mut steps = self.first_steps(objective);
+        steps.retain(|step| match objective.scope {
+            Scope::Singles => matches!(step.cause, Cause::Mode(_)),
+            Scope::Pairs | Scope::Maintenance => objective.may_begin_with(step),
+        });
+        let mut cases = Vec::new();
+        for _ in 0..if steps.is_empty() { 0 } else { count } {
+            let first = random_step(&steps, random);
+            let mut end = first.at;
+            for _ in 0..LONGEST_OF {
+                end = end.max(self.end_of(first, Repairs::Drawn, random.below(1 << 30) as u32)?);
+            }
+            let mean_end = self.with_mean_times(&Case::Single(first.clone()))?.over;
+            if !end.is_finite() || end <= mean_end + 1.0 {
+                continue;
+            }
+            if objective.scope == Scope::Singles {
+                let at = within_first_week(random.pick(&self.start_times(objective)) - (end - first.at).floor());
+                let possible = self.possible_failures(at, &self.simulation.state_before(at, None));
+                cases.extend(possible.into_iter().find(|step| step.cause == first.cause).map(Case::Single));
+            } else {
+                // The components that work, and their roles, are those of the last second of the mean failure.
+                let pair = self.pair_at(first, (mean_end - 1.0).max(first.at), objective, random);
+                let Some(Case::Pair(first, second)) = pair else { continue };
+                cases.push(Case::Pair(first, Step { at: end.floor(), ..second }));
+            }
+        }
+        cases.retain(|case| objective.covers(case));
+        Ok(cases)
+    }
+
+    /// When a failure or a round is over in the random trial with this number.
+    pub fn end_of(&self, step: &Step, repairs: Repairs, trial: u32) -> Result<f64, Stop> {
+        Ok(self.simulation_with(repairs).measure(&Case::Single(step.clone()), Chance::trial(SEED, trial), &[])?.over)
+    }
+
+    fn simulation_with(&self, repairs: Repairs) -> &Simulation {
+        match repairs {
+            Repairs::Drawn => &self.simulation,
+            Repairs::Fixed => &self.with_fixed_repairs,
+        }
+    }
+
     /// Everything that can begin while all is well.
     fn first_steps(&self, objective: &Objective) -> Vec<Step> {
         let Simulation { scenario, system, windows, .. } = &self.simulation;
@@ -165,7 +213,11 @@ impl Judge {
         let alone = Case::Single(first.clone());
         let duration = (self.with_mean_times(&alone)?.over - first.at).min(7.0 * DAY);
         let at = first.at + self.random_delay(first.at, duration, objective, random);
-        let state = self.simulation.state_before(at, Some(&alone));
+        Ok(self.pair_at(first, at, objective, random))
+    }
+
+    fn pair_at(&self, first: &Step, at: f64, objective: &Objective, random: &mut Random) -> Option<Case> {
+        let state = self.simulation.state_before(at, Some(&Case::Single(first.clone())));
         let is_same_component = |second: &Step| match (&first.cause, &second.cause) {
             (Cause::Mode(a), Cause::Mode(b)) => self.component(*a) == self.component(*b),
             _ => false,
@@ -173,7 +225,7 @@ impl Judge {
         let pair = |second: &Step| Case::Pair(first.clone(), second.clone());
         let mut seconds = self.possible_failures(at, &state);
         seconds.retain(|second| !is_same_component(second) && objective.covers(&pair(second)));
-        Ok((!seconds.is_empty()).then(|| pair(random_step(&seconds, random))))
+        (!seconds.is_empty()).then(|| pair(random_step(&seconds, random)))
     }
 
     /// Whole seconds, and at least one less than the duration: at once, during detection or failover, anywhere, at the
@@ -206,10 +258,7 @@ impl Judge {
 
     /// Whether the random trial with this number exceeds the objective's limit.
     pub fn violates(&self, objective: &Objective, case: &Case, repairs: Repairs, trial: u32) -> Result<bool, Stop> {
-        let simulation = match repairs {
-            Repairs::Drawn => &self.simulation,
-            Repairs::Fixed => &self.with_fixed_repairs,
-        };
+        let simulation = self.simulation_with(repairs);
         let measured = simulation.measure(case, Chance::trial(SEED, trial), std::slice::from_ref(objective))?;
         Ok(measured.values[0] > objective.limit)
     }

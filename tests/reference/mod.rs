@@ -25,6 +25,7 @@ mod week;
 // The comparisons
 mod cases;
 mod incidents;
+mod long_durations;
 mod mean_times;
 mod planning;
 mod random_trials;

@@ -20,6 +20,7 @@ const LOOKS: [u32; 5] = [12, 40, 120, 360, 1_000];
 /// case near its limit.
 const SIGNIFICANCE: f64 = 1e-6;
 const PAIRS: usize = 30;
+const LONG_CASES: usize = 30;
 /// Quantiles of repair and response times are up to four times their means.
 const LIMITS: Limits = Limits { cases: usize::MAX, factors: [1.05, 1.3, 2.0, 6.0] };
 
@@ -38,6 +39,12 @@ fn verdicts_on_pairs_hold_in_random_trials() {
     Check::new("random-pairs", "stress", 2).run(design, compare);
 }
 
+#[test]
+fn verdicts_hold_where_long_durations_move_the_worst_time() {
+    let design = |seed| whole_design("long durations", &mut Random::new(seed));
+    Check::new("random-long", "run", 10).expecting_both_verdicts().run(design, compare);
+}
+
 fn compare(design: &Tree, random: &mut Random) -> Outcome {
     let judge = Judge::new(design, &[])?;
     let covered = judge.cases_of_all(PAIRS, random)?;
@@ -50,7 +57,10 @@ fn compare(design: &Tree, random: &mut Random) -> Outcome {
         let verdict = product::verdict(&report.objectives, &objective.name)?;
         match verdict.verdict {
             Held::Untested if !objective.is_tested_by(&cases) => {}
-            Held::Met | Held::Untested => confirm_pass(&cases, objective, &judge)?,
+            Held::Met | Held::Untested => {
+                confirm_pass(&cases, Overlap::Assumed, objective, &judge)?;
+                confirm_pass(&judge.long_cases(objective, LONG_CASES, random)?, Overlap::Required, objective, &judge)?;
+            }
             Held::Missed => confirm_miss(verdict, objective, &judge)?,
             Held::Undecided => {}
         }
@@ -59,13 +69,21 @@ fn compare(design: &Tree, random: &mut Random) -> Outcome {
     Ok(verdicts)
 }
 
+/// Whether a trial of a pair counts only if its first failure has lasted until the second.
+#[derive(Clone, Copy, PartialEq)]
+enum Overlap {
+    Assumed,
+    Required,
+}
+
 /// No covered case may miss the objective.
-fn confirm_pass(cases: &[Case], objective: &Objective, judge: &Judge) -> Result<(), Stop> {
+fn confirm_pass(cases: &[Case], overlap: Overlap, objective: &Objective, judge: &Judge) -> Result<(), Stop> {
     for case in cases {
-        let mut reason = is_missed_with_mean_times(case, objective, judge)?.then(|| "with mean times".to_owned());
+        let is_missed = overlap == Overlap::Assumed && is_missed_with_mean_times(case, objective, judge)?;
+        let mut reason = is_missed.then(|| "with mean times".to_owned());
         for repairs in [Repairs::Drawn, Repairs::Fixed] {
             if reason.is_none() && !matches!(case, Case::Normal) {
-                let sample = sample_while(Side::Above, case, repairs, objective, judge)?;
+                let sample = sample_while(Side::Above, case, overlap, repairs, objective, judge)?;
                 reason = sample.proves(Side::Above).then(|| format!("in {sample} with {repairs:?} repairs"));
             }
         }
@@ -87,7 +105,7 @@ fn confirm_miss(verdict: &Verdict, objective: &Objective, judge: &Judge) -> Resu
             return Ok(());
         }
         for repairs in [Repairs::Drawn, Repairs::Fixed] {
-            let sample = sample_while(Side::Below, &case, repairs, objective, judge)?;
+            let sample = sample_while(Side::Below, &case, Overlap::Assumed, repairs, objective, judge)?;
             if !sample.proves(Side::Below) {
                 return Ok(());
             }
@@ -148,6 +166,7 @@ impl std::fmt::Display for Sample {
 fn sample_while(
     side: Side,
     case: &Case,
+    overlap: Overlap,
     repairs: Repairs,
     objective: &Objective,
     judge: &Judge,
@@ -155,7 +174,14 @@ fn sample_while(
     let mut sample = Sample { trials: 0, violations: 0, allowed_share: 1.0 - objective.confidence };
     for trials in LOOKS {
         while sample.trials < trials {
-            sample.violations += u32::from(judge.violates(objective, case, repairs, sample.trials)?);
+            let mut violates = judge.violates(objective, case, repairs, sample.trials)?;
+            if let Case::Pair(first, second) = case
+                && violates
+                && overlap == Overlap::Required
+            {
+                violates = judge.end_of(first, repairs, sample.trials)? > second.at;
+            }
+            sample.violations += u32::from(violates);
             sample.trials += 1;
         }
         if !sample.suggests(side) || sample.proves(side) {

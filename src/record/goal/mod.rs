@@ -136,6 +136,11 @@ impl<'s> Goal<'s> {
         self.is_confined
     }
 
+    /// Whether it covers only failures that begin at certain times of the week.
+    pub(crate) fn selects_times(&self) -> bool {
+        self.is_confined || !self.limits_load() && self.hours().is_some()
+    }
+
     pub(crate) fn covers_pair(&self, first: &Step, second: &Step) -> bool {
         let after = self.after;
         match self.coverage {

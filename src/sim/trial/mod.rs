@@ -22,7 +22,7 @@ use super::order::{Event, Moment, Provisioning};
 use super::people::People;
 use super::serve::Serve;
 use super::storage::DataStage;
-use super::system::{Component, NodeSet, Service, System, Who};
+use super::system::{Component, Instance, NodeSet, Service, System, Who};
 use super::traffic::{Lacks, Stages, Traffic, Window};
 use super::watch::Watch;
 use backlogs::{Past, UsualWeek};
@@ -153,6 +153,15 @@ impl<'s> Trial<'s> {
             matches!(event, Event::HealthCheck(_) | Event::Migration(_) | Event::AdmissionTimer(_) | Event::DemandStep)
         };
         self.due.iter().all(reroutes) && self.health.changed().is_empty() && self.serve.changed().is_empty()
+    }
+
+    /// Whether nothing has failed, is being maintained, is starting or awaits its health check.
+    pub(crate) fn is_fully_in_service(&self) -> bool {
+        let is_up = |instance| self.health.up(instance) || !self.health.is_provisioned(instance);
+        self.people.upkeep.is_idle()
+            && !self.may_await_admission()
+            && !self.health.has_failure()
+            && (0..self.system.instances.len() as Instance).all(is_up)
     }
 
     /// The stages before `traffic`, which its queries read.

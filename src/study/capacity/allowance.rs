@@ -1,8 +1,8 @@
 //! By how much the random trials of an RTO exceed its mean-time trials, which are all that a search runs.
 
 use super::reading::Reading;
+use crate::results::Verdict;
 use crate::results::label::split_variation;
-use crate::results::{FailureVerdict, Verdict};
 use std::collections::BTreeMap;
 
 /// The recovery time of one failure in one design, in seconds.
@@ -20,18 +20,18 @@ pub(super) struct Allowance(BTreeMap<String, Vec<Sample>>);
 impl Allowance {
     /// Learns from a verdict with random trials. A later design replaces the one before, except today's.
     pub fn observe(&mut self, verdict: &Verdict) {
-        let mut worst: BTreeMap<&str, &FailureVerdict> = BTreeMap::new();
+        // The highest value and the highest mean time can be those of different times of the week.
+        let mut worst: BTreeMap<&str, (f64, f64)> = BTreeMap::new();
         for failure in verdict.failures.iter().filter(|own| own.trials > 0 && own.mean_times.is_finite()) {
-            let known = worst.entry(split_variation(&failure.when).0).or_insert(failure);
-            if failure.value > known.value {
-                *known = failure;
-            }
+            let (value, mean_times) = worst.entry(split_variation(&failure.when).0).or_default();
+            *value = value.max(failure.value);
+            *mean_times = mean_times.max(failure.mean_times);
         }
-        for (name, failure) in worst {
+        for (name, (value, mean_times)) in worst {
             let samples = self.0.entry(name.to_owned()).or_default();
             samples.truncate(1);
-            let excess = (failure.value - failure.mean_times).max(0.0);
-            samples.push(Sample { mean_times: failure.mean_times, excess });
+            let excess = (value - mean_times).max(0.0);
+            samples.push(Sample { mean_times, excess });
         }
     }
 

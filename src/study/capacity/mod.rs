@@ -32,7 +32,7 @@ const SEARCHED: f64 = 16.0;
 /// Segments of a curve: a smooth one, and one with the teeth of autoscaling.
 const SMOOTH_SEGMENTS: u32 = 9;
 const SAWTOOTH_SEGMENTS: u32 = 54;
-/// How often the study is repeated with a better allowance for the random trials of an RTO.
+/// How often the study is repeated with a better allowance for its random trials.
 const CORRECTIONS: u32 = 2;
 /// It is repeated if the allowance is wrong by this share of the recovery time, which exceeds its sampling error.
 const MISJUDGED: f64 = 0.1;
@@ -113,9 +113,9 @@ impl<'a> CapacityStudy<'a> {
         }
     }
 
-    /// Returns whether the random trials of the last design contradict what the search has assumed of an RTO.
+    /// Returns whether the random trials of the last design contradict what the search has assumed.
     fn allow_for_chance(&mut self, report: &Report, plan: &Plan) -> bool {
-        let mut is_corrected = false;
+        let mut is_corrected = self.probe.allow_for_loads(report);
         for gauge in self.probe.gauges.clone() {
             let Gauge::Recovery(name) = gauge else { continue };
             let Some(verdict) = report.objectives.iter().find(|own| own.name == name) else { continue };

@@ -1,4 +1,5 @@
-//! Measures a design of some size under some demand, with one mean-time trial of each failure.
+//! Measures a design of some size under some demand, with one mean-time trial of each failure. Loads get random
+//! trials too once those have shown a higher one, as when a long round of maintenance runs into a peak.
 //!
 //! Each limit of each pool becomes an objective of its own, so the ordinary verdicts decide which failures count.
 //!
@@ -14,13 +15,16 @@ use crate::ordering::CollectTree;
 use crate::record::{Goal, TrialRecord};
 use crate::results::exceeded::{Exceeded, ExceededKind};
 use crate::results::note::Note;
-use crate::results::{Held, Loss, Report, Verdict};
+use crate::results::{Held, Loss, Metric, Report, Verdict};
 use crate::scenario::model::{AnyName, Coverage, Objective};
 use crate::scenario::{self, Design};
 use crate::sim::system::System;
 use crate::study::{Asked, Focus, Phase, Progress, Request, Runner};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// A smaller ratio of two utilizations may come from the bins of a quantile.
+const DISTINCT_LOADS: f64 = 1.01;
 
 /// A factor on all user groups, and years of growth.
 pub(super) type Demand = (f64, f64);
@@ -61,6 +65,7 @@ pub(super) struct Probe<'a> {
     pub gauges: Vec<Gauge<'a>>,
     /// By RTO.
     allowances: BTreeMap<String, Allowance>,
+    samples_loads: bool,
     pub unsettled: RefCell<BTreeSet<String>>,
     pub exceeded_limits: RefCell<Vec<Exceeded>>,
     /// By pool: the default limit, and then the objectives that cover it.
@@ -89,12 +94,13 @@ impl<'a> Probe<'a> {
         Self {
             gauges: of_pools.chain(rtos.map(|(name, _)| Gauge::Recovery(name))).collect(),
             allowances: BTreeMap::new(),
+            samples_loads: false,
             unsettled: RefCell::default(),
             exceeded_limits: RefCell::default(),
             limits: limits(&pools),
             has_refusals: scenario.has_overload_limits(),
             runner,
-            asked: Asked { trials: Some(0), verdicts_only: true, ..asked.clone() },
+            asked: Asked { verdicts_only: true, ..asked.clone() },
             runs: (expected_runs, Cell::new(0)),
             known: RefCell::default(),
             estimates: RefCell::default(),
@@ -121,12 +127,14 @@ impl<'a> Probe<'a> {
         Ok(())
     }
 
-    /// Judges the RTOs of today's design with random trials, so that today's readings agree with a run.
+    /// Judges today's design with random trials, so that today's readings agree with a run.
     pub fn judge_today(&mut self, asked: &Asked) -> Step<()> {
         let mut design = self.pools.design.clone();
         design.guesses.clear();
         let is_rto = |name: &str| self.gauges.iter().any(|gauge| matches!(gauge, Gauge::Recovery(own) if *own == name));
-        design.scenario.retain_objectives(|name, _| is_rto(name));
+        let objectives = &self.pools.design.scenario.objectives;
+        let limits_load = |name: &str| matches!(objectives.get(name), Some(Objective::Utilization(_)));
+        design.scenario.retain_objectives(|name, _| is_rto(name) || limits_load(name));
         if asked.trials == Some(0) || !design.scenario.has_objectives() {
             return Ok(());
         }
@@ -136,8 +144,23 @@ impl<'a> Probe<'a> {
         if report.interrupted {
             return Err(Stopped);
         }
-        report.objectives.iter().for_each(|verdict| self.allow_for(verdict));
+        for verdict in report.objectives.iter().filter(|own| own.metric != Metric::Utilization) {
+            self.allow_for(verdict);
+        }
+        self.allow_for_loads(&report);
         Ok(())
+    }
+
+    /// Returns whether this is the first report whose random trials raise a utilization. That discards the readings.
+    pub fn allow_for_loads(&mut self, report: &Report) -> bool {
+        let of_loads = report.objectives.iter().filter(|own| own.metric == Metric::Utilization);
+        let mut worst_cases = of_loads.filter_map(Verdict::worst_case);
+        let is_first = !self.samples_loads && worst_cases.any(|own| own.value > DISTINCT_LOADS * own.mean_times);
+        if is_first {
+            self.samples_loads = true;
+            self.discard_readings();
+        }
+        is_first
     }
 
     /// The value of an RTO that its mean times and the earlier random trials suggest.
@@ -148,6 +171,10 @@ impl<'a> Probe<'a> {
     /// Learns from the random trials of an RTO, and discards the readings.
     pub fn allow_for(&mut self, verdict: &Verdict) {
         self.allowances.entry(verdict.name.clone()).or_default().observe(verdict);
+        self.discard_readings();
+    }
+
+    fn discard_readings(&mut self) {
         self.known.get_mut().clear();
         self.estimates.get_mut().clear();
     }
@@ -215,7 +242,7 @@ impl<'a> Probe<'a> {
     fn mode_of(&self, gauge: Gauge) -> Mode {
         match gauge {
             Gauge::Slots(_) => Mode::Slots,
-            Gauge::Recovery(_) if self.has_refusals => Mode::Actual,
+            Gauge::Recovery(_) if self.has_refusals || self.samples_loads => Mode::Actual,
             Gauge::Load(_) | Gauge::Recovery(_) => Mode::Offered,
         }
     }
@@ -298,7 +325,9 @@ impl<'a> Probe<'a> {
     }
 
     fn run(&self, design: &Design, mode: Mode, request: Request) -> Step<Report> {
-        let report = Runner { skips_year: true, request, ..Runner::new(self.runner.stop) }.run(design, &self.asked);
+        let is_sampled = self.samples_loads && mode == Mode::Offered;
+        let asked = Asked { trials: Some(is_sampled.into()), ..self.asked.clone() };
+        let report = Runner { skips_year: true, request, ..Runner::new(self.runner.stop) }.run(design, &asked);
         let expected = self.runs.0;
         let done = self.runs.1.get() + 1;
         let trials = report.losses.len() as u64;

@@ -5,6 +5,8 @@
 //! variation separately, and the report gains only those that are worse.
 
 mod listing;
+mod long_durations;
+mod search;
 mod start_times;
 mod worst;
 
@@ -15,8 +17,8 @@ use crate::ordering::CollectTree;
 use crate::record::{Figures, Outcome, TrialRecord};
 use crate::sim::Trial;
 pub(super) use listing::{Listing, Unlisted};
+pub(super) use search::{ALIGNED_EVENTS, changes_of_state};
 use start_times::Sweep;
-pub(super) use start_times::{ALIGNED_EVENTS, changes_of_state};
 use std::collections::BTreeSet;
 pub(super) use worst::worst;
 
@@ -29,7 +31,7 @@ pub(super) struct Variation {
     pub case: Case,
     /// Of its figures, it has only the values of objectives.
     pub outcome: Outcome,
-    /// Whether it is the worst of its failure for some objective, with mean times.
+    /// Whether it is the worst of its failure for some objective, with mean or with long times.
     pub is_leading: bool,
 }
 
@@ -51,9 +53,9 @@ impl Variation {
 }
 
 /// The unlisted instances, and the times of the week that can be worse than the usual one.
-pub(super) fn variations(study: &FailureStudy, unlisted: &[Unlisted]) -> Vec<Variation> {
+pub(super) fn variations(study: &FailureStudy, unlisted: &[Unlisted], is_sampled: bool) -> Vec<Variation> {
     let context = study.context;
-    let sweep = Sweep::new(study);
+    let sweep = Sweep::new(study, is_sampled);
     let listed = study.cases.iter().enumerate().map(|(origin, case)| (origin, case, true));
     let all = listed.chain(unlisted.iter().map(|own| (own.row, &own.case, false)));
 

@@ -24,9 +24,12 @@ impl Judged {
         if rank != other_rank {
             return rank < other_rank;
         }
-        let is_clearly_higher =
-            self.interval.zip(other.interval).is_some_and(|((low, _), (_, high))| exceeds(low, high));
-        is_clearly_higher || exceeds(self.verdict.mean_times, other.verdict.mean_times)
+        self.is_clearly_above(other)
+            || !other.is_clearly_above(self) && exceeds(self.verdict.mean_times, other.verdict.mean_times)
+    }
+
+    fn is_clearly_above(&self, other: &Self) -> bool {
+        self.interval.zip(other.interval).is_some_and(|((low, _), (_, high))| exceeds(low, high))
     }
 }
 

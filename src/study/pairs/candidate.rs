@@ -173,6 +173,12 @@ impl<'a> Candidates<'a> {
         case
     }
 
+    /// Whether the component of a second failure is up after this delay, and has the same role.
+    pub fn can_follow(&self, first: &Case, second: Candidate, delay: f64) -> bool {
+        let state = first.state_before(first.at + delay, self.system);
+        !state.health.is_lost(second.failure.component) && self.one(second.failure, &state).key() == second.key()
+    }
+
     /// The same failure of the first instance of its service.
     pub fn of_first_instance(&self, failure: Failure) -> Failure {
         let all = self.failures_of(representative(failure.component, self.system));

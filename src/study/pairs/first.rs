@@ -84,6 +84,25 @@ impl Firsts {
         Self { all, positions }
     }
 
+    /// The same ones with every duration at a quantile. One has no windows if they stay the same, and its pairs can be
+    /// moved through the week.
+    pub fn at_quantile(&self, quantile: f64, study: &FailureStudy, candidates: &Candidates) -> Self {
+        let system = study.context.system;
+        let normal = Harm::of(&study.normal_operation(), system);
+        let work = |context: &Context, trial: &mut Trial, usual: &First| {
+            let case = usual.case.clone().at_quantile(Some(quantile));
+            let first = First::new(case, usual.candidate, usual.rate, usual.footprint.clone());
+            let mut first = first.simulated(&FailureStudy { context, ..*study }, candidates, &normal, trial);
+            if first.case.window(system).is_none() && first.windows.spans().eq(usual.windows.spans()) {
+                first.windows.all.clear();
+            }
+            first
+        };
+        let mut all = Vec::new();
+        study.context.share(self.all.iter(), || Trial::new(system), work, |first| all.push(first));
+        Self { all, positions: self.positions.clone() }
+    }
+
     /// Those that can occur in a healthy system.
     pub fn failures(&self) -> impl Iterator<Item = Failure> {
         self.positions.keys().copied()

@@ -8,6 +8,7 @@ mod extent;
 mod first;
 mod focus;
 mod harm;
+mod late;
 mod pair;
 mod parts;
 mod peak;
@@ -27,6 +28,7 @@ use crate::results::{Held, Verdict};
 use crate::sim::system::Service;
 use candidate::Candidates;
 pub(crate) use focus::Focus;
+use late::LateDelays;
 use pair::{Pair, Worst};
 use search::Search;
 use std::collections::{BTreeMap, BTreeSet};
@@ -97,9 +99,10 @@ impl Pairs {
             return pairs;
         }
         let builder = CaseBuilder { study, candidates, search: &search };
+        let mut late = LateDelays::new(&search, study, candidates, request);
         for (number, goal) in context.goals.iter().enumerate() {
             if goal.covers_pairs() {
-                let coverage = match pairs.add_for_objective(number, goal, &builder) {
+                let coverage = match pairs.add_for_objective(number, goal, &builder, &mut late) {
                     // Its single failures still give a lower bound.
                     Coverage::NoPairs if request.focus.is_some() => Coverage::Complete,
                     coverage => coverage,
@@ -113,8 +116,15 @@ impl Pairs {
         pairs
     }
 
-    /// Adds the worst pairs of an objective. If it holds with mean times, adds all that were tried.
-    fn add_for_objective(&mut self, number: usize, goal: &Goal, builder: &CaseBuilder) -> Coverage {
+    /// Adds the worst pairs of an objective. If it holds with mean times, adds all that were tried, and those that
+    /// long durations make worse.
+    fn add_for_objective(
+        &mut self,
+        number: usize,
+        goal: &Goal,
+        builder: &CaseBuilder,
+        late: &mut LateDelays,
+    ) -> Coverage {
         let covered = covered_trials(builder.search, number);
         let Some((_, highest)) = covered.first() else { return Coverage::NoPairs };
         let is_decided = highest.value > goal.limit() || !self.is_sampled;
@@ -125,7 +135,22 @@ impl Pairs {
                 self.add(builder.case(pair, worst.delay), true);
             }
         }
-        coverage
+        if is_decided || !matches!(coverage, Coverage::Complete) || !builder.search.is_complete() {
+            return coverage;
+        }
+
+        let found = late.of_objective(number, goal);
+        let room = SAMPLED - covered.len();
+        for &(pair, delay) in found.pairs.iter().take(room) {
+            let mut case = builder.case(pair, delay);
+            case.is_late = true;
+            self.add(case, false);
+        }
+        match found.is_complete {
+            false => Coverage::CutShort,
+            true if found.pairs.len() > room => Coverage::TooManyToSample,
+            true => Coverage::Complete,
+        }
     }
 
     /// Reports the worst of the `covered` trials, and those that are worse than their parts: one for each two categories
@@ -205,7 +230,7 @@ struct CaseBuilder<'a> {
 impl CaseBuilder<'_> {
     /// Rows are keyed by name, so a name that is taken gets a prefix.
     fn case(&self, pair: &Pair, delay: f64) -> Case {
-        let mut case = self.candidates.extend(&self.search.firsts[pair.first].case, pair.second, delay);
+        let mut case = self.candidates.extend(&self.search.firsts.all[pair.first].case, pair.second, delay);
         // A name without a time is replayed at the worst one, which the `hours` of an objective may exclude.
         if self.study.context.goals.iter().any(|goal| goal.hours().is_some()) {
             case = case.shifted(case.at);

@@ -4,10 +4,12 @@ use super::candidate::{Candidate, Candidates, begin_with};
 use super::effects::Severity;
 use super::first::other_times;
 use super::harm::Harm;
+use super::late;
 use super::parts::{self, Part, Timing};
 use super::windows::Windows;
 use crate::ordering::CollectTree;
 use crate::phrase::{instead, quote};
+use crate::record::Goal;
 use crate::results::Kind;
 use crate::results::amount::YEAR;
 use crate::results::label::split_time;
@@ -184,7 +186,14 @@ impl Replay<'_> {
         let mut worst: Option<(Rank, Case)> = None;
         for (delay, length) in moments.into_iter().take_while(|_| !study.context.is_stopped()) {
             // The state includes the events of that time.
-            let (state, _) = peaks::simulate(system, &earlier.script, (earlier.last_failure() + delay).next_up());
+            let time = (earlier.last_failure() + delay).next_up();
+            let mut state = earlier.state_before(time, system);
+            if matches!(timing, Timing::After(_)) && self.matches(&target, &state).is_empty() {
+                // A verdict can name a role that the component has only while a long repair goes on.
+                let tests = study.context.goals.iter().filter(|goal| goal.covers_pairs()).filter_map(Goal::test);
+                let quantile = tests.map(|test| late::quantile(&test)).reduce(f64::max);
+                state = earlier.clone().at_quantile(quantile).state_before(time, system);
+            }
             for second in self.matches(&target, &state) {
                 let case = self.candidates.extend(earlier, second, delay);
                 let [both, alone] = [&case, &self.candidates.begin(second, case.last_failure())]

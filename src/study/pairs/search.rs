@@ -23,7 +23,7 @@ const MAX_TRIALS: u32 = 100_000;
 const NO_RATE: f64 = 1e-20;
 
 pub(super) struct Search {
-    pub firsts: Vec<First>,
+    pub firsts: Firsts,
     pub pairs: Vec<Pair>,
     /// Without its pairs and tolerances.
     summary: Stress,
@@ -39,9 +39,25 @@ struct Harmful {
 impl Search {
     /// Only the search of `stress` is saved in blocks: any other is saved with its report.
     pub fn run(study: &FailureStudy, candidates: &Candidates, request: &Request, is_sampled: bool) -> Self {
+        let is_sampled = is_sampled && study.context.goals.iter().any(Goal::covers_pairs);
+        let firsts = Firsts::new(study, candidates, request.focus.as_ref(), is_sampled);
+        Self::after(firsts, study, candidates, request, is_sampled)
+    }
+
+    /// Repeats the search for the pairs that objectives cover, with every duration at a quantile.
+    pub fn at_quantile(&self, quantile: f64, study: &FailureStudy, candidates: &Candidates, request: &Request) -> Self {
+        let request = Request { is_stress: false, ..request.clone() };
+        Self::after(self.firsts.at_quantile(quantile, study, candidates), study, candidates, &request, false)
+    }
+
+    fn after(
+        mut firsts: Firsts,
+        study: &FailureStudy,
+        candidates: &Candidates,
+        request: &Request,
+        is_sampled: bool,
+    ) -> Self {
         let context = study.context;
-        let is_sampled = is_sampled && context.goals.iter().any(Goal::covers_pairs);
-        let mut firsts = Firsts::new(study, candidates, request.focus.as_ref(), is_sampled);
         let mut summary = Stress::default();
 
         let pruner = Pruner::new(context, candidates, &firsts, request);
@@ -86,7 +102,7 @@ impl Search {
                 summary.incomplete.push(first.case.loss.name.clone());
             }
         }
-        Self { firsts: firsts.all, pairs, summary }
+        Self { firsts, pairs, summary }
     }
 
     pub fn is_complete(&self) -> bool {
@@ -101,7 +117,7 @@ impl Search {
                 continue;
             }
             let description = DoubleFailure {
-                first: self.firsts[pair.first].step().clone(),
+                first: self.firsts.all[pair.first].step().clone(),
                 second: candidates.step(pair.second),
                 effects: effects::merge(pair.effects.clone()),
             };
@@ -133,7 +149,7 @@ impl Search {
 
     /// Identifies a pair, whatever the time of the week.
     fn components(&self, pair: &Pair) -> (&str, Failure) {
-        (&self.firsts[pair.first].step().name, pair.second.failure)
+        (&self.firsts.all[pair.first].step().name, pair.second.failure)
     }
 }
 

@@ -17,7 +17,6 @@ use crate::scenario::value::WEEK;
 use crate::sim::Trial;
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
-use crate::study::peaks;
 use std::collections::BTreeMap;
 
 /// A smaller rise of an objective's value is rounding error.
@@ -115,7 +114,7 @@ impl PairRunner<'_> {
         for alignment in self.alignment.iter().cycle().take(ALIGNMENT_PASSES) {
             for delay in alignment.delays(window, &consequences) {
                 let is_inside = window.span.contains(&delay);
-                if !is_inside && !self.can_occur(second, delay) {
+                if !is_inside && !self.candidates.can_follow(&self.first.case, second, delay) {
                     continue;
                 }
                 let tried = self.simulate(second, second_alone, delay, trial);
@@ -132,14 +131,6 @@ impl PairRunner<'_> {
                 self.measure_objectives(pair, &tried, window).get(&objective).copied().unwrap_or(0.0)
             });
         }
-    }
-
-    /// Whether the component of a second failure is up after this delay, and has the same role.
-    fn can_occur(&self, second: Candidate, delay: f64) -> bool {
-        let first = &self.first.case;
-        let (state, _) = peaks::simulate(self.study.context.system, &first.script, first.at + delay);
-        !state.health.is_lost(second.failure.component)
-            && self.candidates.one(second.failure, &state).key() == second.key()
     }
 
     fn simulate<'a>(&self, second: Candidate, second_alone: &'a Alone, delay: f64, trial: &mut Trial) -> PairTrial<'a> {
@@ -187,8 +178,11 @@ impl PairRunner<'_> {
         f64::from(self.first.sites(self.study.context.system)) * YEAR * (independent + common_cause)
     }
 
-    /// Where a trial is worse than the sum of its parts.
+    /// Where a trial with mean times is worse than the sum of its parts.
     fn effects(&self, tried: &PairTrial, trial: &mut Trial) -> Vec<Effect> {
+        if tried.case.quantile.is_some() {
+            return Vec::new();
+        }
         let system = self.study.context.system;
         let first_harm = &self.first.alone.harm;
         let second_duration = self.candidates.duration(tried.second.failure).unwrap_or(YEAR);

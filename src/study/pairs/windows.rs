@@ -78,7 +78,9 @@ impl Windows {
         let mut trace = |needed| {
             let mut tracer = Tracer::new(case, candidates, calendar, needed);
             trial.at.ramps.is_enabled = false;
+            trial.at.quantile = case.quantile;
             let result = trial.simulate(&options, end, &mut tracer);
+            trial.at.quantile = None;
             context.check_result(result, trial, &case.loss.name);
             // The last state is normal operation, unless a repair is still due.
             if tracer.windows.is_complete && tracer.open.as_ref().is_some_and(|open| open.state.is_down) {
@@ -93,6 +95,10 @@ impl Windows {
             windows.add_time_of_week(time - case.last_failure());
         }
         windows
+    }
+
+    pub fn spans(&self) -> impl Iterator<Item = &Range<f64>> {
+        self.all.iter().flat_map(|window| std::iter::once(&window.span).chain(&window.repeats))
     }
 
     /// If a crash loop has too many to search, only the first few that have any candidates keep them.
