@@ -1,7 +1,7 @@
 //! Hazard rates, moments, tails and length-biased samples of the distributions in `Law`.
 
 use super::TICK;
-use super::chance::{Draw, Law};
+use super::chance::{Chance, Draw, Law};
 use rand::{RngExt, TryRng};
 use rand_distr::{Distribution as _, Gamma, StandardNormal};
 use statrs::function::{
@@ -20,6 +20,17 @@ pub(crate) enum Distribution {
     Triangular { min: f64, mode: f64, max: f64 },
     Lognormal { median: f64, sigma: f64 },
     Weibull { scale: f64, shape: f64 },
+}
+
+impl Chance {
+    /// `span`, where a `quantile` of the distribution replaces the mean.
+    #[inline]
+    pub(crate) fn span_at(self, quantile: Option<f64>, distribution: &Law, key: u64, now: f64) -> f64 {
+        match (self, quantile) {
+            (Self::Expected, Some(share)) => Distribution::from(distribution).quantile(share),
+            _ => self.span(distribution, key, now),
+        }
+    }
 }
 
 /// `rand_distr` keeps its parameters private, and the variants of `Law` are public API. Its triangular and Weibull
