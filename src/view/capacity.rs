@@ -175,7 +175,7 @@ fn pools(report: &Report, result: &Capacity, max_rows: usize) -> Table {
         let rates = result.growth.iter().map(|(name, rate)| format!("{name} {}", rounded(*rate)));
         table.note(&format!("growth: {}", some_of(rates, max_rows)));
     }
-    table.note("with today's servers and mean times; margin: the growth of all demand that fits");
+    table.note("with today's servers; margin: the growth of all demand that fits");
     if known.iter().any(|(line, _)| line.pool.is_host) {
         table.note("hosts: the share of slots in use; they run out when the guests to add do not fit");
     }

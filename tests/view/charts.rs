@@ -265,3 +265,19 @@ what_if:
     assert_near(first.y, svg.text("RTO 4 min").y);
     assert_near(first.x, svg.text("excluding maintenance (19 min)").x);
 }
+
+#[test]
+fn a_line_for_two_targets_has_the_exclusions_of_neither() {
+    let report = super::simulate(
+        "
+hadr: 1
+services: {web: {}}
+users: {staff: {count: 90, enter: web}}
+maintenance: {patching: {of: web, every: 1 week, duration: 1 h}}
+objectives: {contract: {availability: 99.8%, planned: excluded}, overall: {availability: 99.8%}}
+study: {incidents: {trials: 2}, year: {trials: 8, horizon: 1 year, sampling: plain}}
+",
+    );
+    let texts = Svg::new(chart::availability(&report, false, Format::Svg)).texts().into_iter().map(|text| text.content);
+    assert_eq!(texts.filter(|text| text.starts_with("Target")).collect::<Vec<_>>(), ["Target 99.8%"]);
+}

@@ -143,6 +143,6 @@ fn a_pass_for_one_failure_does_not_hide_that_the_objective_fails() {
         let report = report(&["services={index: {in: west}}", "users={clerks: {count: 5, enter: index}}", &objective]);
         load(&report).texts().into_iter().map(|text| text.content).find(|text| text.contains("RTO")).unwrap()
     };
-    assert_says(&caption("2 min"), &["PASS, 1 min; FAIL for another failure"]);
+    assert_says(&caption("2 min"), &["PASS, 1 min; FAIL in a worse case"]);
     assert!(caption("9 days").ends_with("PASS, 1 min"));
 }

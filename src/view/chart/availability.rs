@@ -111,9 +111,12 @@ impl Chart<'_> {
         let table = table(entries.iter().map(|entry| entry.name.clone()), &figures);
         slide.render(self.format, |area| {
             let mut plot = table.plot(area, scale)?;
+            let objectives = || entries.iter().filter_map(|entry| entry.objective);
             let mut labeled = Vec::new();
             for (y, entry) in positions(&entries) {
-                if let Some(Limit { value, label }) = entry.objective.map(|own| Limit::of(report, own)) {
+                if let Some(Limit { value, label }) =
+                    entry.objective.map(|own| Limit::of_availability(report, own, objectives()))
+                {
                     plot.dashed((value, y - 0.5), (value, y + 0.5))?;
                     if !labeled.contains(&value) {
                         labeled.push(value);

@@ -4,6 +4,7 @@ use crate::phrase::one_line;
 use crate::results::amount::time;
 use crate::results::series::Series;
 use crate::results::{Measure, Metric, Report, Verdict};
+use crate::scenario::value::Share;
 
 /// A limit beyond this many times the data would squeeze them on a linear axis, and stays off it.
 const STRETCH: f64 = 5.0;
@@ -21,6 +22,16 @@ impl Limit {
             _ => "Target",
         };
         Self { value: objective.limit, label: one_line(&format!("{kind} {}", report.target_of(objective))) }
+    }
+
+    /// Equal targets share a line, so it states no hours or exclusions unless `all` of them have the same.
+    pub fn of_availability<'a>(report: &Report, objective: &Verdict, all: impl Iterator<Item = &'a Verdict>) -> Self {
+        let own = Self::of(report, objective);
+        let mut on_same_line = all.filter(|other| other.limit == own.value);
+        if on_same_line.all(|other| Self::of(report, other).label == own.label) {
+            return own;
+        }
+        Self { label: format!("Target {}", Share(1.0 - own.value)), ..own }
     }
 
     /// The limit that all designs share; none if they have none, or different ones.
