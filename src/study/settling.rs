@@ -34,10 +34,7 @@ impl Settling {
     pub fn observe(&mut self, trial: &Trial) {
         if let Some(round) = &mut self.round {
             round.observe(trial);
-        } else if trial.traffic.has_changed_loads()
-            || !trial.serve.changed().is_empty()
-            || !trial.health.changed().is_empty()
-        {
+        } else if trial.has_changed_state() {
             self.last_change = trial.at.now;
         }
     }

@@ -21,6 +21,8 @@ use std::collections::BTreeMap;
 const SEED: u64 = 0x6A75_6467;
 /// A long trial is the longest of so many, which one in seven exceeds.
 const LONGEST_OF: u32 = 6;
+/// In seconds.
+const LEAD_STEP: f64 = 300.0;
 
 pub struct Judge {
     pub simulation: Simulation,
@@ -113,6 +115,29 @@ impl Judge {
         Ok(covered)
     }
 
+    /// The covered ones among so many single failures that begin up to three days before a start time. The
+    /// lead is log-uniform, so it assumes nothing about which events of a recovery matter.
+    pub fn early_cases(&self, objective: &Objective, count: usize, random: &mut Random) -> Vec<Case> {
+        let mut steps = self.first_steps(objective);
+        steps.retain(|step| matches!(step.cause, Cause::Mode(_)));
+        let times = self.start_times(objective);
+        let mut cases = Vec::new();
+        for _ in 0..if steps.is_empty() || times.len() == 1 { 0 } else { count } {
+            let exponent = random.below(10_000) as f64 / 10_000.0;
+            let lead = (3.0 * DAY / LEAD_STEP).powf(exponent).floor() * LEAD_STEP;
+            cases.extend(self.moved(random_step(&steps, random), random.pick(&times) - lead));
+        }
+        cases.retain(|case| objective.covers(case));
+        cases
+    }
+
+    /// The same failure at another time, if its component works then.
+    fn moved(&self, step: &Step, at: f64) -> Option<Case> {
+        let at = within_first_week(at);
+        let possible = self.possible_failures(at, &self.simulation.state_before(at, None));
+        possible.into_iter().find(|own| own.cause == step.cause).map(Case::Single)
+    }
+
     /// The covered ones among so many cases that are timed by a long random trial of their first failure: its repair
     /// ends at a start time, or a second failure comes after its mean end.
     pub fn long_cases(&self, objective: &Objective, count: usize, random: &mut Random) -> Result<Vec<Case>, Stop> {
@@ -133,9 +158,7 @@ impl Judge {
                 continue;
             }
             if objective.scope == Scope::Singles {
-                let at = within_first_week(random.pick(&self.start_times(objective)) - (end - first.at).floor());
-                let possible = self.possible_failures(at, &self.simulation.state_before(at, None));
-                cases.extend(possible.into_iter().find(|step| step.cause == first.cause).map(Case::Single));
+                cases.extend(self.moved(first, random.pick(&self.start_times(objective)) - (end - first.at).floor()));
             } else {
                 // The components that work, and their roles, are those of the last second of the mean failure.
                 let pair = self.pair_at(first, (mean_end - 1.0).max(first.at), objective, random);

@@ -129,3 +129,41 @@ fn the_likeliest_violation_need_not_be_the_longest() {
         objectives: {back: {rto: LIMIT, after: data, hours: Mon-Fri 08:00-12:00}}";
     assert_eq!(verdicts(scenario, ["70 h", "85 h"]), [Missed, Met]);
 }
+
+/// Each wait has the 95th percentile 8.6 h. If it ends as the peak begins, 2 h of sign-ins follow.
+#[test]
+fn sign_ins_can_begin_in_a_peak_after_any_wait() {
+    let scenario = "
+        hadr: 1
+        services: {app: {sign_in_rate_each: 1 users/s, WAIT}}
+        users: {staff: {count: 7200, enter: app, demand: {base: 5%, periods: [Fri 06:00-10:00]}}}
+        objectives: {back: {rto: LIMIT}}";
+    let cluster = "instances: 2, mttr: {uniform: [30 h, 30 h]}";
+    for wait in [
+        "mttr: {uniform: [1 h, 1 h]}, start: 7.6 h",
+        "mttr: {uniform: [1 h, 1 h]}, start: {uniform: [0 s, 8 h]}",
+        &format!("{cluster}, failover: {{voters: managed, promotion: 8.6 h}}"),
+        &format!("{cluster}, failover: {{voters: managed, detect: {{noticed_after: {{uniform: [1 h, 9 h]}}}}}}"),
+    ] {
+        assert_eq!(verdicts(&scenario.replace("WAIT", wait), ["9.8 h", "11.1 h"]), [Missed, Met], "{wait}");
+    }
+}
+
+/// The same for a health check. One that runs every 9 h has the 95th percentile 8.55 h.
+#[test]
+fn a_slow_health_check_can_move_users_in_a_peak() {
+    let scenario = "
+        hadr: 1
+        services: {app: {mttr: {uniform: [30 h, 30 h]}}, spare: {sign_in_rate_each: 1 users/s}}
+        users:
+          staff:
+            count: 7200
+            enter: app
+            fallback: spare
+            via: {load_balancer: {health_check: CHECK}}
+            demand: {base: 5%, periods: [Fri 06:00-10:00]}
+        objectives: {back: {rto: LIMIT}}";
+    for check in ["{noticed_after: {uniform: [1 h, 9 h]}}", "{interval: 9 h, unhealthy_threshold: 1}"] {
+        assert_eq!(verdicts(&scenario.replace("CHECK", check), ["9.8 h", "11.1 h"]), [Missed, Met], "{check}");
+    }
+}

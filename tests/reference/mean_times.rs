@@ -3,6 +3,7 @@
 use super::designs::{Limits, Options, draw, with_near_limits};
 use super::failures::Case;
 use super::fault::{Fault, Outcome, Problem, Stop, differs, exceeds};
+use super::generator::whole_design;
 use super::judge::Judge;
 use super::names::{cases_named, name};
 use super::objective::{Figure, Objective, Scope};
@@ -15,6 +16,8 @@ use hadr::results::{Held, Kind, Verdict};
 
 /// The random pairs that the judge tries for each objective.
 const PAIRS: usize = 150;
+/// The single failures that it tries at random times.
+const EARLY_CASES: usize = 100;
 const LIMITS: Limits = Limits { cases: 6, factors: [0.8, 1.05, 1.5, 4.0] };
 
 #[test]
@@ -67,13 +70,33 @@ fn run_agrees_on_repeated_places() {
         .run(design, |design, random| compare(design, random, || product::run(design, &[])));
 }
 
+#[test]
+fn run_agrees_on_slow_recoveries() {
+    Check::new("slow", "run --trials 0", 40).run(
+        |seed| whole_design("slow recoveries", &mut Random::new(seed)),
+        |design, random| compare_with(10 * EARLY_CASES, design, random, || product::run(design, &[])),
+    );
+}
+
 fn design_with_pairs(seed: u64) -> Tree {
     with_near_limits(draw(seed, Options::Any, &["objectives on pairs"; 2], 400), &LIMITS, seed)
 }
 
 fn compare(design: &Tree, random: &mut Random, ask: impl FnOnce() -> Result<Report, Stop>) -> Outcome {
+    compare_with(EARLY_CASES, design, random, ask)
+}
+
+fn compare_with(
+    early_cases: usize,
+    design: &Tree,
+    random: &mut Random,
+    ask: impl FnOnce() -> Result<Report, Stop>,
+) -> Outcome {
     let judge = Judge::new(design, &[])?;
-    let covered = judge.cases_of_all(PAIRS, random)?;
+    let mut covered = judge.cases_of_all(PAIRS, random)?;
+    for (objective, cases) in judge.objectives.iter().zip(&mut covered) {
+        cases.extend(judge.early_cases(objective, early_cases, random));
+    }
 
     let report = ask()?;
     let mut verdicts = Vec::new();

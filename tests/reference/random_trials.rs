@@ -60,6 +60,7 @@ fn compare(design: &Tree, random: &mut Random) -> Outcome {
             Held::Met | Held::Untested => {
                 confirm_pass(&cases, Overlap::Assumed, objective, &judge)?;
                 confirm_pass(&judge.long_cases(objective, LONG_CASES, random)?, Overlap::Required, objective, &judge)?;
+                confirm_pass(&judge.early_cases(objective, LONG_CASES, random), Overlap::Assumed, objective, &judge)?;
             }
             Held::Missed => confirm_miss(verdict, objective, &judge)?,
             Held::Undecided => {}

@@ -14,6 +14,9 @@ use hadr::sim::engine::{Chance, Law};
 use hadr::sim::system::{Component, Instance, Service, System, Who};
 use hadr::sim::{ScriptAction, Trial, TrialOptions};
 
+/// A later step of demand can prolong a trial, up to the next one. An autoscaler that is always behind never settles.
+const MAX_REPETITIONS: u32 = 4;
+
 pub struct Simulation {
     pub scenario: Scenario,
     pub system: System,
@@ -109,12 +112,15 @@ impl Simulation {
         let mut recorder = run(&script)?;
         // Demand follows its profile until the last repair, whose time may be known only from a trial.
         let has_profile = self.scenario.users.values().any(|users| users.demand.is_some());
-        let mut last = if recorder.over().is_finite() { recorder.over() } else { 0.0 };
-        // It goes on until the system has settled, but not while the failback after a round waits for its window.
-        if !(self.windows.delay_recovery() && script.has_maintenance()) {
-            last = last.max(recorder.last_change);
-        }
-        if last > script.demand_until() {
+        for _ in 0..MAX_REPETITIONS {
+            let mut last = if recorder.over().is_finite() { recorder.over() } else { 0.0 };
+            // It goes on until the system has settled, but not while the failback after a round waits for its window.
+            if !(self.windows.delay_recovery() && script.has_maintenance()) {
+                last = last.max(recorder.last_change);
+            }
+            if last <= script.demand_until() {
+                break;
+            }
             script.actions.push((last, NO_ACTION));
             if has_profile {
                 recorder = run(&script)?;

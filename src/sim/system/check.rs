@@ -29,22 +29,23 @@ impl CheckSpec {
     #[doc(alias = "detection_time")]
     #[inline]
     pub fn until(&self, is_healthy: bool, chance: Chance, key: u64, now: f64, times_out: bool) -> f64 {
+        match &self.after {
+            Some(distribution) => chance.span(distribution, key, now),
+            None => self.quantile(chance.phase(key, now), is_healthy, times_out),
+        }
+    }
+
+    /// A quantile of `until`.
+    #[inline]
+    pub(crate) fn quantile(&self, share: f64, is_healthy: bool, times_out: bool) -> f64 {
         if let Some(distribution) = &self.after {
-            return chance.span(distribution, key, now);
+            return Distribution::from(distribution).quantile(share);
         }
         let (checks, timeouts) = match (is_healthy, times_out, self.from_end) {
             (true, ..) => (self.healthy, 0),
             (false, false, _) => (self.unhealthy, 0),
             (false, true, from_end) => (self.unhealthy, if from_end { self.unhealthy } else { 1 }),
         };
-        (chance.phase(key, now) + f64::from(checks) - 1.0) * self.every + f64::from(timeouts) * self.timeout
-    }
-
-    /// A quantile of the time to detect a failure that times out.
-    pub(crate) fn detection_quantile(&self, share: f64) -> f64 {
-        match &self.after {
-            Some(distribution) => Distribution::from(distribution).quantile(share),
-            None => self.until(false, Chance::Expected, 0, 0.0, true) + (share - 0.5) * self.every,
-        }
+        (share + f64::from(checks) - 1.0) * self.every + f64::from(timeouts) * self.timeout
     }
 }

@@ -166,7 +166,7 @@ impl Trial<'_> {
         let longest_cycle = cycles.values().map(Cycle::longest).fold(0.0, f64::max);
         let of_instances = self.watch.checks.detecting(system);
         let mut checks = of_instances.chain(self.watch.entries.detecting(system)).chain(self.traffic.detecting(system));
-        checks.any(|check| check.detection_quantile(TAIL) <= longest_cycle)
+        checks.any(|check| check.quantile(TAIL, false, true) <= longest_cycle)
     }
 }
 

@@ -147,6 +147,16 @@ impl<'s> Trial<'s> {
         self.due.iter().all(|event| matches!(event, Event::HealthCheck(_))) && self.at.ramps.active.is_empty()
     }
 
+    /// Whether all events of this instant are steps of demand, or of the autoscaling that follows it.
+    pub(crate) fn has_only_followed_demand(&self) -> bool {
+        self.due.iter().all(|event| matches!(event, Event::DemandStep | Event::Autoscale))
+    }
+
+    /// Whether this instant has changed an instance, a service or a load.
+    pub(crate) fn has_changed_state(&self) -> bool {
+        self.traffic.has_changed_loads() || !self.serve.changed().is_empty() || !self.health.changed().is_empty()
+    }
+
     /// Whether this instant has changed nothing but where requests go.
     pub(crate) fn has_only_rerouted(&self) -> bool {
         let reroutes = |event: &Event| {

@@ -4,17 +4,15 @@
 //! repeated with every duration at one quantile, which is given by its *tail*: the probability of a longer duration.
 //! That only chooses times; random trials give their verdicts.
 
-use super::search::{Tried, highest, try_all};
+use super::search::{Subject, Tried, highest, try_all};
 use super::{Variation, exceeds};
 use crate::ordering::SharedSort;
 use crate::record::binomial::{BinomialTest, Stratum};
 use crate::record::{Key, TrialRecord};
 use crate::sim::Trial;
 use crate::sim::engine::Chance;
-use crate::study::backup_times::BackupTimes;
-use crate::study::calendar::Calendar;
 use crate::study::case::Case;
-use crate::study::failures::{Detail, FailureStudy};
+use crate::study::failures::Detail;
 use std::collections::BTreeMap;
 
 /// Tails, in units of the allowed share of violations. With the first, the trials around the reported quantile all
@@ -35,11 +33,7 @@ const EARLY_LOOK: u32 = 30;
 const NEAR_MISS: f64 = 0.25;
 
 pub(super) struct LongDurations<'a, 's> {
-    origin: usize,
-    case: &'a Case,
-    calendar: &'a Calendar,
-    backups: &'a BackupTimes,
-    study: &'a FailureStudy<'a>,
+    subject: Subject<'a>,
     trial: &'a mut Trial<'s>,
     /// By the bits of the tail. Objectives share them.
     searches: BTreeMap<u64, Vec<Tried>>,
@@ -53,30 +47,25 @@ struct Start {
 }
 
 impl<'a, 's> LongDurations<'a, 's> {
-    pub fn new(
-        origin: usize,
-        case: &'a Case,
-        calendar: &'a Calendar,
-        backups: &'a BackupTimes,
-        study: &'a FailureStudy<'a>,
-        trial: &'a mut Trial<'s>,
-    ) -> Self {
-        Self { origin, case, calendar, backups, study, trial, searches: BTreeMap::new() }
+    pub fn new(subject: Subject<'a>, trial: &'a mut Trial<'s>) -> Self {
+        Self { subject, trial, searches: BTreeMap::new() }
     }
 
     /// `variations` are the other times that the case has so far.
     pub fn add_to(mut self, variations: &mut Vec<Variation>) {
-        for (number, goal) in (0..).zip(self.study.context.goals) {
-            let Some(test) = goal.test().filter(|_| goal.may_cover(&self.case.loss)) else { continue };
-            let mut known = vec![self.case.at];
+        for (number, goal) in (0..).zip(self.subject.study.context.goals) {
+            let Some(test) = goal.test().filter(|_| goal.may_cover(&self.subject.case.loss)) else { continue };
+            let mut known = vec![self.subject.case.at];
             known.extend(variations.iter().map(|own| own.case.at));
             for at in self.worst_times(Key::objective(number), goal.limit(), test, &known) {
                 if !known.contains(&at) {
                     known.push(at);
-                    let case = self.case.shifted(at);
-                    let record = self.study.mean_times(self.trial, &case, None);
-                    variations
-                        .push(Variation { is_leading: true, ..Variation::new(self.origin, case, &record, self.study) });
+                    let case = self.subject.case.shifted(at);
+                    let record = self.subject.study.mean_times(self.trial, &case, None);
+                    variations.push(Variation {
+                        is_leading: true,
+                        ..Variation::new(self.subject.origin, case, &record, self.subject.study)
+                    });
                 }
             }
         }
@@ -101,7 +90,7 @@ impl<'a, 's> LongDurations<'a, 's> {
         times.extend(self.likeliest_violations(tail, key, limit, known));
 
         // One quantile for all durations cannot rank the times at which one of them must be long, and another need not.
-        let is_single = !self.case.loss.is_sequence();
+        let is_single = !self.subject.case.loss.is_sequence();
         if is_single
             || times.iter().any(|&at| self.pilot(at, key, &test).violation_share() > NEAR_MISS * test.allowed())
         {
@@ -149,7 +138,7 @@ impl<'a, 's> LongDurations<'a, 's> {
     /// The test after its first look at a time. The verdict repeats these trials.
     fn pilot(&mut self, at: f64, key: Key, test: &BinomialTest) -> BinomialTest {
         let mut test = test.clone();
-        let study = self.study;
+        let study = self.subject.study;
         let case = &self.case_at(at);
         let mean_times = study.mean_times(self.trial, case, None);
         for number in 1..=test.next_look().unwrap_or(0) {
@@ -166,8 +155,8 @@ impl<'a, 's> LongDurations<'a, 's> {
     /// The times that an objective covers.
     fn search(&mut self, tail: f64, key: Key) -> Vec<Start> {
         let tried = self.searches.entry(tail.to_bits()).or_insert_with(|| {
-            let case = self.case.clone().at_quantile(Some(1.0 - tail));
-            try_all(self.origin, &case, self.calendar, self.backups, self.study, self.trial)
+            let case = self.subject.case.clone().at_quantile(Some(1.0 - tail));
+            try_all(Subject { case: &case, ..self.subject }, self.trial)
         });
         let start = |own: &Variation| Some(Start { at: own.case.at, value: *own.outcome.expected.get(&key)? });
         tried.iter().filter_map(|own| start(&own.variation)).collect()
@@ -176,16 +165,16 @@ impl<'a, 's> LongDurations<'a, 's> {
     /// None if the objective does not cover that time.
     fn start(&mut self, at: f64, tail: f64, key: Key) -> Option<Start> {
         let case = self.case_at(at).at_quantile(Some(1.0 - tail));
-        let record = self.study.mean_times(self.trial, &case, None);
+        let record = self.subject.study.mean_times(self.trial, &case, None);
         Some(Start { at, value: self.value(&case, &record, key)? })
     }
 
     fn case_at(&self, at: f64) -> Case {
-        if at == self.case.at { self.case.clone() } else { self.case.shifted(at) }
+        if at == self.subject.case.at { self.subject.case.clone() } else { self.subject.case.shifted(at) }
     }
 
     fn value(&self, case: &Case, record: &TrialRecord, key: Key) -> Option<f64> {
-        self.study.objective_values(case, record).find(|(own, _)| *own == key).map(|(_, value)| value)
+        self.subject.study.objective_values(case, record).find(|(own, _)| *own == key).map(|(_, value)| value)
     }
 }
 

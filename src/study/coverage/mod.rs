@@ -17,7 +17,7 @@ use crate::ordering::CollectTree;
 use crate::record::{Figures, Outcome, TrialRecord};
 use crate::sim::Trial;
 pub(super) use listing::{Listing, Unlisted};
-pub(super) use search::{ALIGNED_EVENTS, changes_of_state};
+pub(super) use search::{ALIGNED_EVENTS, changes_of_state, milestones};
 use start_times::Sweep;
 use std::collections::BTreeSet;
 pub(super) use worst::worst;

@@ -20,48 +20,52 @@ pub(super) struct Tried {
     pub variation: Variation,
     /// In seconds: how long the trial reads the calendar.
     duration: f64,
-    /// The times of its events, in seconds after its start.
+    /// The times of its events and of its milestones, in seconds after its start.
     leads: Vec<f64>,
+    milestones: Vec<f64>,
+}
+
+/// A failure, and what its start time decides.
+#[derive(Clone, Copy)]
+pub(super) struct Subject<'a> {
+    /// The index of its row.
+    pub origin: usize,
+    pub case: &'a Case,
+    pub calendar: &'a Calendar,
+    pub backups: &'a BackupTimes,
+    pub study: &'a FailureStudy<'a>,
 }
 
 /// The usual time first. A failure can take another course at its worst time, so the events of that trial are aligned
 /// with the calendar in turn, until no time is worse.
-pub(super) fn try_all(
-    origin: usize,
-    case: &Case,
-    calendar: &Calendar,
-    backups: &BackupTimes,
-    study: &FailureStudy,
-    trial: &mut Trial,
-) -> Vec<Tried> {
+pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
     let mut search =
-        Search { origin, case, calendar, backups, study, tried: Vec::new(), leads: Vec::new(), times: VecDeque::new() };
-    search.times.push_back(case.at);
-    search.times.extend(calendar.start_times());
-    search.times.extend(backups.worst_starts());
+        Search { subject, tried: Vec::new(), leads: Vec::new(), milestones: Vec::new(), times: VecDeque::new() };
+    search.times.push_back(subject.case.at);
+    search.times.extend(subject.calendar.start_times());
+    search.times.extend(subject.backups.worst_starts());
     search.try_times(trial);
 
-    let mut aligned = BTreeSet::from([0]);
-    while aligned.len() <= ALIGNED_TRIALS
-        && let Some(&worst) = leading(&search.tried, study).difference(&aligned).next()
-    {
-        aligned.insert(worst);
-        let leads = std::mem::take(&mut search.tried[worst].leads);
+    let mut aligned = BTreeSet::new();
+    let mut next = (!search.tried.is_empty()).then_some(0);
+    while let Some(index) = next.filter(|_| aligned.len() <= ALIGNED_TRIALS) {
+        aligned.insert(index);
+        let leads = std::mem::take(&mut search.tried[index].leads);
         search.align(leads, ALIGNED_EVENTS * aligned.len());
+        search.align_milestones(index);
         search.try_times(trial);
+        next = leading(&search.tried, subject.study).difference(&aligned).next().copied();
     }
     search.tried
 }
 
 struct Search<'a> {
-    origin: usize,
-    case: &'a Case,
-    calendar: &'a Calendar,
-    backups: &'a BackupTimes,
-    study: &'a FailureStudy<'a>,
+    subject: Subject<'a>,
     tried: Vec<Tried>,
     /// How long before each change of the calendar a start has been planned, in seconds.
     leads: Vec<f64>,
+    /// The same for milestones, which many early events must not displace.
+    milestones: Vec<f64>,
     /// The start times that are still to try.
     times: VecDeque<f64>,
 }
@@ -70,11 +74,11 @@ impl Search<'_> {
     /// A time is skipped if the calendar after it repeats one that was tried, for that whole trial, and the
     /// backups are as old.
     fn try_times(&mut self, trial: &mut Trial) {
-        while let Some(at) = self.times.pop_front().filter(|_| !self.study.context.is_stopped()) {
+        let Subject { calendar, backups, study, .. } = self.subject;
+        while let Some(at) = self.times.pop_front().filter(|_| !study.context.is_stopped()) {
             let is_repeat = |known: &Tried| {
                 let times = [known.variation.case.at, at];
-                self.backups.agree(times)
-                    && (self.calendar.is_constant() || self.calendar.agrees(times, known.duration))
+                backups.agree(times) && (calendar.is_constant() || calendar.agrees(times, known.duration))
             };
             if !self.tried.iter().any(is_repeat) {
                 self.try_time(at, trial);
@@ -83,7 +87,7 @@ impl Search<'_> {
     }
 
     fn try_time(&mut self, at: f64, trial: &mut Trial) {
-        let Self { origin, case, calendar, study, .. } = *self;
+        let Subject { origin, case, calendar, study, .. } = self.subject;
         let is_first = self.tried.is_empty();
         let shifted = if is_first { case.clone() } else { case.shifted(at) };
         let record = study.mean_times(trial, &shifted, None);
@@ -98,7 +102,13 @@ impl Search<'_> {
         let has_hours = study.context.goals.iter().any(|goal| goal.hours().is_some());
         let reads_calendar = record.has_called || calendar.has_varying_demand() || has_hours;
         let duration = if reads_calendar { record.end - at } else { 0.0 };
-        self.tried.push(Tried { duration, leads, variation: Variation::new(origin, shifted, &record, study) });
+        let milestones = milestones(&record, calendar, study).iter().map(|time| rounded_down(time - at)).collect();
+        self.tried.push(Tried {
+            duration,
+            leads,
+            milestones,
+            variation: Variation::new(origin, shifted, &record, study),
+        });
     }
 
     /// Plans a start at each of these times before each change of the calendar, up to `most` of them in the whole search.
@@ -106,7 +116,16 @@ impl Search<'_> {
         for lead in leads {
             if lead > 0.0 && self.leads.len() < most && !self.leads.contains(&lead) {
                 self.leads.push(lead);
-                self.times.extend(self.calendar.before_changes(lead));
+                self.times.extend(self.subject.calendar.before_changes(lead));
+            }
+        }
+    }
+
+    fn align_milestones(&mut self, index: usize) {
+        for &lead in &self.tried[index].milestones {
+            if !self.leads.contains(&lead) && !self.milestones.contains(&lead) {
+                self.milestones.push(lead);
+                self.times.extend(self.subject.calendar.before_changes(lead));
             }
         }
     }
@@ -126,8 +145,7 @@ pub(in crate::study) fn changes_of_state(
     study: &FailureStudy,
 ) -> Vec<f64> {
     let mut times = vec![case.last_failure()];
-    let has_load_hours = study.context.goals.iter().any(|goal| goal.limits_load() && goal.hours().is_some());
-    if calendar.has_varying_demand() || has_load_hours {
+    if load_depends_on_time(calendar, study) {
         for group in &record.kinds {
             times.extend(group.interruptions(0.0, true).into_iter().flat_map(<[f64; 2]>::from));
         }
@@ -138,6 +156,19 @@ pub(in crate::study) fn changes_of_state(
     times.retain(|time| time.is_finite());
     times.shared_sort_by(f64::total_cmp);
     times
+}
+
+/// Those of a trial, if demand or the hours of an objective can matter.
+pub(in crate::study) fn milestones<'r>(
+    record: &'r TrialRecord,
+    calendar: &Calendar,
+    study: &FailureStudy,
+) -> &'r [f64] {
+    if load_depends_on_time(calendar, study) { &record.milestones } else { &[] }
+}
+
+fn load_depends_on_time(calendar: &Calendar, study: &FailureStudy) -> bool {
+    calendar.has_varying_demand() || study.context.goals.iter().any(|goal| goal.limits_load() && goal.hours().is_some())
 }
 
 /// The first of the trials with the highest value of each objective.

@@ -1,7 +1,7 @@
 //! Chooses the times of the week at which a failure needs a verdict of its own.
 
 use super::long_durations::LongDurations;
-use super::search::{Tried, highest, leading, try_all};
+use super::search::{Subject, Tried, highest, leading, try_all};
 use super::{Variation, exceeds, is_covered};
 use crate::record::Key;
 use crate::sim::Trial;
@@ -46,7 +46,8 @@ impl Sweep {
             return Vec::new();
         }
 
-        let tried = try_all(origin, case, calendar, &backups, study, trial);
+        let subject = Subject { origin, case, calendar, backups: &backups, study };
+        let tried = try_all(subject, trial);
         let leading = leading(&tried, study);
         let mut kept = leading.clone();
         // The search for pairs has already tried each situation.
@@ -58,7 +59,7 @@ impl Sweep {
         let mut variations: Vec<Variation> =
             others.map(|(index, own)| Variation { is_leading: leading.contains(&index), ..own.variation }).collect();
         if self.is_sampled && !calendar.is_constant() {
-            LongDurations::new(origin, case, calendar, &backups, study, trial).add_to(&mut variations);
+            LongDurations::new(subject, trial).add_to(&mut variations);
         }
         variations
     }

@@ -10,7 +10,7 @@ use crate::record::TrialRecord;
 use crate::sim::Trial;
 use crate::study::calendar::Calendar;
 use crate::study::case::Case;
-use crate::study::coverage::{ALIGNED_EVENTS, changes_of_state};
+use crate::study::coverage::{ALIGNED_EVENTS, changes_of_state, milestones};
 use crate::study::failures::FailureStudy;
 use std::ops::Range;
 
@@ -53,9 +53,10 @@ impl Alignment {
         let mut changes = changes_of_state(pair, record, &self.calendar, study);
         changes.dedup();
         let events = trial.at.calls.iter().copied().chain(changes).filter(|time| *time >= failure);
+        let milestones = milestones(record, &self.calendar, study).iter().filter(|time| **time > failure);
         Consequences {
             failure,
-            recovery: events.take(ALIGNED_EVENTS).chain(record.transitions.iter().copied()).collect(),
+            recovery: events.take(ALIGNED_EVENTS).chain(record.transitions.iter().chain(milestones).copied()).collect(),
             maintenance: trial.people.upkeep.steps().iter().copied().filter(|time| *time > failure).collect(),
         }
     }
