@@ -175,3 +175,14 @@ fn the_start_after_maintenance_is_planned() {
     let failing = frequent("web: {start: 2 h, mtbf: 100 h, mttr: 1 min}", &patching("web"));
     assert_near(planned(&failing), 3.0 / WEEK, 0.05);
 }
+
+/// About six failures meet a round, for a minute each. The database is down for 4% of the time.
+#[test]
+fn a_negligible_planned_part_needs_no_precision_of_its_own() {
+    let report = frequent(
+        "web: {instances: 2, mtbf: 1 week, mttr: 1 min, needs: db}, db: {mtbf: 1 day, mttr: 1 h}",
+        "maintenance: {patching: {of: web, every: 1 week, duration: 10 min, drain: 1 min}}",
+    );
+    assert!(0.0 < planned(&report) && planned(&report) < 1e-6);
+    assert_eq!(super::caveats(&report), []);
+}

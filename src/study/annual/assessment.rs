@@ -17,6 +17,8 @@ use std::collections::BTreeSet;
 const LARGEST_SHARE: f64 = 0.05;
 /// Above this unavailability, no outage can be much larger than the usual ones.
 const MOSTLY_DOWN: f64 = 0.5;
+/// A part needs no precision of its own below this share of the error that its total may have.
+const NEGLIGIBLE_PART: f64 = 0.01;
 /// Covers the sampling error of the half-width in a forecast of the trials needed.
 const MARGIN: f64 = 1.15;
 /// A figure depends on the horizon if the halves of a trial differ by this share of it, at this significance level over
@@ -44,7 +46,7 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
     for estimate in estimates.reported() {
         // An objective without any outage has its bound in the verdict.
         let needs_caveats = estimate.measure.is_total() || estimate.downtime > 0.0;
-        if !needs_caveats {
+        if !needs_caveats || assessor.is_negligible(estimate) {
             continue;
         }
         precision = precision.max(estimate.precision());
@@ -113,6 +115,13 @@ struct Assessor<'a> {
 }
 
 impl Assessor<'_> {
+    /// Whether it is a planned part whose whole interval is lost in the rounding of its total. No objective rests on it.
+    fn is_negligible(&self, estimate: &Estimate) -> bool {
+        let total = &self.estimates.all[total_of(estimate, self.sampler)];
+        let upper_limit = estimate.value() * (1.0 + estimate.precision());
+        estimate.measure.planned == Some(true) && upper_limit < NEGLIGIBLE_PART * self.target * total.value()
+    }
+
     fn doubts(&self, estimate: &Estimate) -> Vec<Doubt> {
         let mut doubts = Vec::new();
         doubts.extend(self.missed_precision(estimate));
