@@ -8,6 +8,7 @@ use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Service, Syst
 use crate::sim::{BacklogFigures, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// A smaller share of users is rounding error and counts as zero.
 const NEGLIGIBLE_SHARE: f64 = 1e-6;
@@ -208,6 +209,16 @@ impl TrialRecord {
             }
         }
         score
+    }
+
+    /// The user-seconds without full service in a period. A slope that crosses one of its ends counts with its mean.
+    pub(crate) fn downtime_within(&self, period: Range<f64>) -> f64 {
+        let mut downtime = 0.0;
+        for [(from, first), (to, last)] in self.kinds.iter().flat_map(|group| group.users.affected(true)) {
+            let length = to.min(period.end) - from.max(period.start);
+            downtime += (first + last) / 2.0 * length.max(0.0);
+        }
+        downtime
     }
 
     /// (start, end) of each outage of a watched service. With `full`, degraded service counts as an outage.

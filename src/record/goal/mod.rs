@@ -330,6 +330,10 @@ impl<'s> Goal<'s> {
         matches!(self.objective, Aim::Rto(_))
     }
 
+    pub(crate) fn limits_recovery(&self) -> bool {
+        matches!(self.objective, Aim::Rto(_))
+    }
+
     pub(crate) fn limits_data_loss(&self) -> bool {
         matches!(self.objective, Aim::Rpo(_))
     }

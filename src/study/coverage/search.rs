@@ -123,7 +123,7 @@ impl Search<'_> {
 
     fn align_milestones(&mut self, index: usize) {
         for &lead in &self.tried[index].milestones {
-            if !self.leads.contains(&lead) && !self.milestones.contains(&lead) {
+            if lead > 0.0 && !self.leads.contains(&lead) && !self.milestones.contains(&lead) {
                 self.milestones.push(lead);
                 self.times.extend(self.subject.calendar.before_changes(lead));
             }
@@ -158,13 +158,21 @@ pub(in crate::study) fn changes_of_state(
     times
 }
 
-/// Those of a trial, if demand or the hours of an objective can matter.
-pub(in crate::study) fn milestones<'r>(
-    record: &'r TrialRecord,
-    calendar: &Calendar,
-    study: &FailureStudy,
-) -> &'r [f64] {
-    if load_depends_on_time(calendar, study) { &record.milestones } else { &[] }
+/// If demand or the hours of an objective can matter: the milestones of a trial, and when the clocks of RTOs stop. A peak
+/// that begins just before keeps them running.
+pub(in crate::study) fn milestones(record: &TrialRecord, calendar: &Calendar, study: &FailureStudy) -> Vec<f64> {
+    if !load_depends_on_time(calendar, study) {
+        return Vec::new();
+    }
+    let mut times = record.milestones.clone();
+    for goal in study.context.goals {
+        let mut recoveries = goal.recoveries(record, study.context.system);
+        recoveries.retain(|time| time.is_finite());
+        recoveries.shared_sort_by(f64::total_cmp);
+        recoveries.dedup_by_key(|time| (*time / MINUTE).floor());
+        times.extend(recoveries.into_iter().take(ALIGNED_EVENTS));
+    }
+    times
 }
 
 fn load_depends_on_time(calendar: &Calendar, study: &FailureStudy) -> bool {

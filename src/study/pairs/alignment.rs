@@ -53,10 +53,10 @@ impl Alignment {
         let mut changes = changes_of_state(pair, record, &self.calendar, study);
         changes.dedup();
         let events = trial.at.calls.iter().copied().chain(changes).filter(|time| *time >= failure);
-        let milestones = milestones(record, &self.calendar, study).iter().filter(|time| **time > failure);
+        let milestones = milestones(record, &self.calendar, study).into_iter().filter(|time| *time > failure);
         Consequences {
             failure,
-            recovery: events.take(ALIGNED_EVENTS).chain(record.transitions.iter().chain(milestones).copied()).collect(),
+            recovery: events.take(ALIGNED_EVENTS).chain(record.transitions.iter().copied().chain(milestones)).collect(),
             maintenance: trial.people.upkeep.steps().iter().copied().filter(|time| *time > failure).collect(),
         }
     }
