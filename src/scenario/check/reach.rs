@@ -1,4 +1,4 @@
-//! Checks that callers have a network route to their dependencies while all links are up.
+//! Checks that callers have a network route to their dependencies, and data to its copies, while all links are up.
 
 use super::Checker;
 use super::names::Use;
@@ -30,6 +30,32 @@ pub fn check(checker: &mut Checker<'_>, uses: &[Use<'_>]) {
             let [from, to, of] = [from, to, same[0].of].map(quote);
             let message = format!("there is no route from {from} to {to}, so {of} is unreachable");
             checker.warn(&same[0].path, message, "add a link, or move the service to a connected site");
+        }
+    }
+    check_copies(checker, &connected);
+}
+
+/// Warns of each replica and backup that no route connects to the first instance of its service.
+fn check_copies(checker: &mut Checker<'_>, connected: &dyn Fn(&str, &str) -> bool) {
+    const NO_WRITES: &str = "its replica gets no writes; a failure assumes that it lacks at most a week of them";
+    let scenario = checker.scenario;
+    for (name, service) in scenario.services.iter().filter(|(_, service)| service.members.is_empty()) {
+        let places = checker.locations[name.as_str()].clone();
+        let Some(from) = places.first() else { continue };
+        let mut check = |key: &str, to: &str, effect: &str| {
+            if !connected(from, to) {
+                let message = format!("there is no route from {} to {}, so {effect}", quote(from), quote(to));
+                checker.warn(&format!("services.{name}.{key}"), message, "add a link, or choose a connected site");
+            }
+        };
+        if service.failover.as_ref().is_some_and(|failover| !failover.relay) {
+            places.iter().for_each(|to| check("in", to, NO_WRITES));
+        }
+        for (own, copy) in &service.copies {
+            check(&format!("copies.{own}.in"), copy.place.as_ref().map_or(own.as_str(), |place| place), NO_WRITES);
+        }
+        for (own, backup) in &service.backups {
+            backup.place.iter().for_each(|to| check(&format!("backups.{own}.in"), to, "no backup is made"));
         }
     }
 }

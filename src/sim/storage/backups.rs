@@ -79,6 +79,8 @@ pub(super) struct BackupLog {
     /// By source.
     pub schedules: Vec<Schedule>,
     pub timing: Timing,
+    /// Whether the initial state has been logged.
+    pub has_begun: bool,
 }
 
 /// The damage that a backup must predate.

@@ -373,12 +373,18 @@ impl Storage {
         let from = self.primary_site(store);
         let data = self.data_mut(store);
         data.backups.idle.set(services.best_level(service) == Level::Nothing || !has_writes, now);
+        let is_initial = !std::mem::replace(&mut data.backups.has_begun, true) && !health.has_failure();
         for (number, source) in store.spec.sources.iter().enumerate() {
             if let Holds::Backups { .. } = source.holds {
                 let site = system.places[source.place as usize].site;
                 let works =
                     data.stranded.is_empty() && health.is_place_up(source.place) && health.can_reach(from, site);
-                data.backups.schedules[number].missed.set(!works, now);
+                let schedule = &mut data.backups.schedules[number];
+                schedule.missed.set(!works, now);
+                // Without a route, no backup was made before the trial either.
+                if is_initial && !health.can_reach(from, site) {
+                    schedule.destroyed_at = now;
+                }
             }
         }
     }
