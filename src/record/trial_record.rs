@@ -129,7 +129,7 @@ pub struct TrialRecord {
     /// The instances that have changed at `last_failure`, and the first later times at which one starts or moves.
     failed: Vec<Instance>,
     pub(crate) transitions: Vec<f64>,
-    /// With mean times, if demand or hours can matter: the changes of state that follow the longest waits, longest first.
+    /// With mean times: the changes of state that follow the longest waits, longest first.
     pub(crate) milestones: Vec<f64>,
     /// From this time on, demand keeps its level.
     pub(crate) demand_until: f64,

@@ -6,6 +6,7 @@ use crate::sim::system::{Command, System};
 use crate::sim::{ScriptAction, Timing};
 use crate::study::case::Case;
 use crate::study::peaks::after_start;
+use std::ops::Range;
 
 /// One in each minute, which is as fine as the times of the calendar are.
 const MAX_PER_WEEK: usize = 10_080;
@@ -17,10 +18,19 @@ struct Schedule {
     lasts: f64,
 }
 
+impl Schedule {
+    /// So many seconds after the start of each backup, as times of the week.
+    fn in_week(&self, offset: f64) -> impl Iterator<Item = f64> {
+        let first = (self.begins + offset).rem_euclid(self.every);
+        let all = (0_u32..).map(move |number| first + f64::from(number) * self.every);
+        all.take_while(|time| *time < WEEK).take(MAX_PER_WEEK).map(after_start)
+    }
+}
+
 pub(super) struct BackupTimes(Vec<Schedule>);
 
 impl BackupTimes {
-    /// Those that can matter in a case: none, unless it is a single failure that destroys or corrupts data.
+    /// Those that can matter in a case: none, unless it is a failure or a pair that destroys or corrupts data.
     pub fn of(case: &Case, system: &System) -> Self {
         let damages_data = |&(_, action): &(f64, ScriptAction)| match action {
             ScriptAction::Destroy(..) => true,
@@ -29,10 +39,11 @@ impl BackupTimes {
             }
             _ => false,
         };
-        if !case.loss.is_standard() || !case.script.iter().any(damages_data) {
-            return Self(Vec::new());
-        }
+        let is_searched = case.loss.is_standard() || case.loss.is_sequence() && case.is_movable();
+        if is_searched && case.script.iter().any(damages_data) { Self::all(system) } else { Self(Vec::new()) }
+    }
 
+    pub fn all(system: &System) -> Self {
         let sources = system.services.iter().filter_map(|service| service.data.as_ref()).flat_map(|data| &data.sources);
         let schedules = sources.filter_map(|source| match source.holds {
             Holds::Backups { every, at, lasts, .. } => Some(Schedule { begins: at?, every, lasts }),
@@ -52,18 +63,33 @@ impl BackupTimes {
         self.0.is_empty()
     }
 
-    /// When each backup of a week is complete, for a destruction, and when it begins, for a corruption; and a second
-    /// earlier, since the backup may come first at the same instant.
-    pub fn worst_starts(&self) -> Vec<f64> {
+    /// The starts at which the last failure of a case comes when a backup is complete, for a destruction, or when it
+    /// begins, for a corruption; and a second earlier, since the backup may come first at the same instant.
+    pub fn worst_starts(&self, case: &Case) -> Vec<f64> {
+        let delay = if case.loss.is_sequence() { (case.last_failure() - case.at).ceil() } else { 0.0 };
         let mut times = Vec::new();
-        for &Schedule { begins, every, lasts } in &self.0 {
-            let ends = begins + lasts;
-            for start in [ends, ends - 1.0, begins, begins - 1.0] {
-                let first = start.rem_euclid(every);
-                let all = (0_u32..).map(|number| first + f64::from(number) * every);
-                times.extend(all.take_while(|time| *time < WEEK).take(MAX_PER_WEEK).map(after_start));
+        for schedule in &self.0 {
+            for offset in [schedule.lasts, schedule.lasts - 1.0, 0.0, -1.0] {
+                times.extend(schedule.in_week(offset - delay));
             }
         }
+        times
+    }
+
+    /// By schedule: the last second of each backup of a week. A failure that begins then makes it fail, however short.
+    pub fn last_seconds(&self) -> impl Iterator<Item = impl Iterator<Item = f64>> {
+        self.0.iter().map(|schedule| schedule.in_week(schedule.lasts - 1.0))
+    }
+
+    /// The last second of the first and of the last backup of each schedule that ends in a period.
+    pub fn last_seconds_within(&self, period: Range<f64>) -> Vec<f64> {
+        let mut times = Vec::new();
+        for &Schedule { begins, every, lasts } in &self.0 {
+            let origin = begins + lasts - 1.0;
+            times.push(origin + ((period.start - origin) / every).ceil() * every);
+            times.push(origin + (((period.end - origin) / every).ceil() - 1.0) * every);
+        }
+        times.retain(|time| period.contains(time));
         times
     }
 

@@ -27,7 +27,6 @@ pub(super) struct Calendar {
     /// The distinct levels of all demand profiles.
     levels: Vec<Vec<f64>>,
     duty: Vec<Hours>,
-    /// The last second of each period in which an objective covers the start of a failure.
     last_covered: Vec<f64>,
     /// Whether a trial also depends on the demand before it and after its end.
     has_backlogs: bool,
@@ -80,6 +79,20 @@ impl Calendar {
         self.periods.is_empty()
     }
 
+    pub fn has_duty(&self) -> bool {
+        !self.is_constant() && !self.duty.is_empty()
+    }
+
+    /// The last second of each period in which an objective covers the start of a failure.
+    pub fn last_covered(&self) -> impl Iterator<Item = f64> {
+        self.last_covered.iter().copied()
+    }
+
+    /// `Situation::hours`, in any calendar.
+    pub fn hours_at(&self, time: f64) -> usize {
+        if self.is_constant() { 0 } else { self.situation(time).hours }
+    }
+
     pub fn has_varying_demand(&self) -> bool {
         self.levels.len() > 1
     }
@@ -117,12 +130,7 @@ impl Calendar {
     pub fn start_times(&self) -> Vec<f64> {
         let starts = || self.periods.iter().map(|(start, _)| *start);
         let middles = starts().map(|start| start + (self.period(start).1 / 2.0 / MINUTE).floor() * MINUTE);
-        self.by_wait(
-            starts()
-                .chain(starts().map(|start| start - MINUTE))
-                .chain(middles)
-                .chain(self.last_covered.iter().copied()),
-        )
+        self.by_wait(starts().chain(starts().map(|start| start - MINUTE)).chain(middles).chain(self.last_covered()))
     }
 
     /// When a period begins within a span of a trial's clock, in no order.
@@ -130,6 +138,12 @@ impl Calendar {
         let next = |(start, _): &(f64, Situation)| start + ((span.start - start) / WEEK).ceil() * WEEK;
         // The later weeks of a longer span repeat the first.
         self.periods.iter().map(next).filter(|time| *time <= span.end).collect()
+    }
+
+    /// When the next shift or window begins, of those that are closed at a time; infinite if none is.
+    pub fn next_opening(&self, time: f64) -> f64 {
+        let waits = self.duty.iter().map(|hours| hours.wait(time));
+        time + waits.filter(|wait| *wait > 0.0).fold(f64::INFINITY, f64::min)
     }
 
     /// So many seconds before each period begins.
@@ -188,7 +202,8 @@ impl Calendar {
         self.levels[one.demand].iter().zip(&self.levels[other.demand]).all(|(one, other)| one >= other)
     }
 
-    fn by_wait(&self, times: impl Iterator<Item = f64>) -> Vec<f64> {
+    /// As times of the week, those with the longest wait for operators first.
+    pub fn by_wait(&self, times: impl Iterator<Item = f64>) -> Vec<f64> {
         let wait = |time: f64| self.duty.iter().map(|hours| hours.wait(time)).sum::<f64>();
         let mut times: Vec<(f64, f64)> = times.map(within_week).map(|time| (time, wait(time))).collect();
         times.shared_sort_by(|(_, a), (_, b)| b.total_cmp(a));
@@ -196,7 +211,7 @@ impl Calendar {
     }
 }
 
-fn within_week(time: f64) -> f64 {
+pub(super) fn within_week(time: f64) -> f64 {
     after_start(time.rem_euclid(WEEK))
 }
 

@@ -35,6 +35,8 @@ pub(super) struct Case {
     pub quantile: Option<f64>,
     /// Whether its second failure is timed for a long first one, which is over by then in many trials.
     pub is_late: bool,
+    /// Whether it meets the backups of its own time. Otherwise a destruction stands for every age of them.
+    pub states_time: bool,
     /// What `script` is made from.
     actions: Vec<Action>,
     /// The parts of its name before and after the time of the week, which it states only if that is not the usual one.
@@ -46,7 +48,17 @@ impl Case {
         let script = resolve(&actions, Chance::Expected, None);
         let at = script.first().map_or(0.0, |first| first.0);
         let name = [loss.name.clone(), String::new()];
-        Self { loss, script, at, has_mean_repairs: false, quantile: None, is_late: false, actions, name }
+        Self {
+            loss,
+            script,
+            at,
+            has_mean_repairs: false,
+            quantile: None,
+            is_late: false,
+            states_time: false,
+            actions,
+            name,
+        }
     }
 
     /// An incident with these actions, in any order.
@@ -63,10 +75,12 @@ impl Case {
 
     /// A sequence of this case and further actions. `words` are added to its name.
     pub fn followed_by(&self, words: &str, further: Vec<Action>, system: &System) -> Self {
+        let further =
+            further.into_iter().map(|action| if self.states_time { action.with_exact_time() } else { action });
         let actions = self.actions.iter().copied().chain(further).collect();
         let [first, rest] = self.name.clone();
         let sequence = Self::scripted(format!("{}{words}", self.loss.name), actions, system);
-        Self { name: [first, rest + words], ..sequence.at_quantile(self.quantile) }
+        Self { name: [first, rest + words], states_time: self.states_time, ..sequence.at_quantile(self.quantile) }
     }
 
     /// The same case with this `quantile`.
@@ -85,14 +99,17 @@ impl Case {
 
     /// The same case at another time of the week, which its name states.
     pub fn shifted(&self, at: f64) -> Self {
-        let moved = self.actions.iter().map(|action| action.moved(self.at, at));
-        // The search for pairs tries few start times, so a pair still stands for every age of the backups.
-        let actions =
-            if self.loss.is_standard() { moved.map(Action::with_exact_time).collect() } else { moved.collect() };
+        let actions = self.actions.iter().map(|action| action.moved(self.at, at).with_exact_time()).collect();
         let [first, rest] = &self.name;
         let loss = Loss { name: at_time(first, at) + rest, ..self.loss.clone() };
         let shifted = Self::new(loss, actions).at_quantile(self.quantile);
-        Self { name: self.name.clone(), has_mean_repairs: self.has_mean_repairs, is_late: self.is_late, ..shifted }
+        Self {
+            name: self.name.clone(),
+            has_mean_repairs: self.has_mean_repairs,
+            is_late: self.is_late,
+            states_time: true,
+            ..shifted
+        }
     }
 
     /// Whether it can occur at any time of the week. An incident and a round of maintenance state their own times.

@@ -198,7 +198,9 @@ impl Judge {
         for at in backup_times(scenario) {
             let state = self.simulation.state_before(at, None);
             let damages_data = |step: &Step| step.kinds.contains(&Kind::Disaster) || step.kinds.contains(&Kind::Data);
-            steps.extend(self.possible_failures(at, &state).into_iter().filter(damages_data));
+            // In a pair, any failure can abort the backup that the second one needs.
+            let matters = |step: &Step| damages_data(step) || objective.scope == Scope::Pairs;
+            steps.extend(self.possible_failures(at, &state).into_iter().filter(matters));
             steps
                 .extend(further_disasters(system).into_iter().map(|site| self.step(Cause::Disaster(site), at, &state)));
         }

@@ -8,7 +8,7 @@ use hadr::results::Capacity;
 use hadr::results::Held::{self, Met, Missed};
 
 /// With each of these in place of `LIMIT`.
-fn verdicts<const N: usize>(scenario: &str, limits: [&str; N]) -> [Held; N] {
+pub fn verdicts<const N: usize>(scenario: &str, limits: [&str; N]) -> [Held; N] {
     limits.map(|limit| with_random_trials(&scenario.replace("LIMIT", limit)).verdict)
 }
 
@@ -166,37 +166,4 @@ fn a_slow_health_check_can_move_users_in_a_peak() {
     for check in ["{noticed_after: {uniform: [1 h, 9 h]}}", "{interval: 9 h, unhealthy_threshold: 1}"] {
         assert_eq!(verdicts(&scenario.replace("CHECK", check), ["9.8 h", "11.1 h"]), [Missed, Met], "{check}");
     }
-}
-
-/// 99% are back after 41 min. A peak just before refuses a third for 20 min, and then 485 sign in again: 101 min.
-#[test]
-fn a_peak_can_keep_the_clock_of_an_rto_running() {
-    let scenario = "
-        hadr: 1
-        services:
-          app:
-            instances: 3
-            capacity_each: 1000 users
-            overload: refuse
-            sign_in_rate_each: 0.1 users/s
-            health_check: {noticed_after: 30 s}
-            mttr: {uniform: [8 h, 8 h]}
-        users: {staff: {count: 3000, enter: app, demand: {base: 50%, periods: [Tue 08:00-08:20]}}}
-        objectives: {back: {rto: LIMIT}}";
-    assert_eq!(verdicts(scenario, ["99 min", "102 min"]), [Missed, Met]);
-}
-
-/// A smaller standby stays primary, and refuses users in each peak of 4 h. What is refused anyway does not count.
-#[test]
-fn a_failover_at_night_can_leave_too_little_for_the_day() {
-    let scenario = "
-        hadr: 1
-        services:
-          db: {instances: 2, capacities: SIZES, mttr: 10 min, overload: refuse, failover: {voters: managed}}
-        users: {staff: {count: 3000, enter: db, demand: {base: 50%, periods: [Mon-Fri 08:00-12:00]}}}
-        objectives: {back: {rto: LIMIT, hours: 18:00-02:00}}";
-    let of = |sizes| verdicts(&scenario.replace("SIZES", sizes), ["3.9 h", "4.1 h"]);
-    assert_eq!(of("[3000 users, 2000 users]"), [Missed, Met]);
-    assert_eq!(of("[4000 users, 3000 users]"), [Met, Met]);
-    assert_eq!(of("[2000 users, 2000 users]"), [Met, Met]);
 }

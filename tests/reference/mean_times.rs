@@ -78,6 +78,14 @@ fn run_agrees_on_slow_recoveries() {
     );
 }
 
+#[test]
+fn run_agrees_on_pairs_that_depend_on_their_start() {
+    Check::new("timed", "run --trials 0", 10).run(
+        |seed| whole_design("timed pairs", &mut Random::new(seed)),
+        |design, random| compare(design, random, || product::run(design, &[])),
+    );
+}
+
 fn design_with_pairs(seed: u64) -> Tree {
     with_near_limits(draw(seed, Options::Any, &["objectives on pairs"; 2], 400), &LIMITS, seed)
 }

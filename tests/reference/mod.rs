@@ -30,6 +30,7 @@ mod mean_times;
 mod planning;
 mod random_trials;
 mod relations;
+mod start_times;
 
 // Running them
 mod fault;

@@ -19,14 +19,11 @@ pub struct Script<'a> {
     scenario: &'a Scenario,
     system: &'a System,
     chance: Chance,
-    /// A single failure meets the backups of its own time, and a pair stands for any age of them.
-    timing: Timing,
 }
 
 impl<'a> Script<'a> {
     pub fn new(case: &Case, chance: Chance, scenario: &'a Scenario, system: &'a System) -> Self {
-        let timing = if matches!(case, Case::Pair(..)) { Timing::Any } else { Timing::Exact };
-        let mut script = Self { actions: Vec::new(), scenario, system, chance, timing };
+        let mut script = Self { actions: Vec::new(), scenario, system, chance };
         if matches!(case, Case::Normal) {
             script.actions = vec![(0.0, NO_ACTION), (WEEK, NO_ACTION)];
         }
@@ -73,7 +70,7 @@ impl<'a> Script<'a> {
         let at = step.at;
         match &step.cause {
             Cause::Mode(part) => self.fail_in_mode(*part, at),
-            Cause::Disaster(site) => self.destroy(Component::Place(*site), self.timing, at),
+            Cause::Disaster(site) => self.destroy(Component::Place(*site), at),
             Cause::Maintenance(index) => self.actions.push((at, ScriptAction::Order(Command::Maintain(*index)))),
             Cause::Incident(name) => {
                 self.scenario.incidents[name].iter().for_each(|event| self.add_event(event));
@@ -96,16 +93,16 @@ impl<'a> Script<'a> {
             return self.actions.push((at, ScriptAction::Order(Command::Fail(part))));
         }
         if mode.destroys {
-            self.destroy(component, self.timing, at);
+            self.destroy(component, at);
         } else {
             self.actions.push((at, ScriptAction::Lose(component, false)));
         }
         self.repair(part, at);
     }
 
-    fn destroy(&mut self, component: Component, timing: Timing, at: f64) {
+    fn destroy(&mut self, component: Component, at: f64) {
         self.actions.push((at, ScriptAction::Lose(component, false)));
-        self.actions.push((at, ScriptAction::Destroy(component, timing)));
+        self.actions.push((at, ScriptAction::Destroy(component, Timing::Exact)));
     }
 
     fn repair(&mut self, part: Part, at: f64) {
@@ -137,7 +134,7 @@ impl<'a> Script<'a> {
         }
         for component in event.destroy.iter().flat_map(|name| components(name, system)) {
             assert!(matches!(component, Component::Place(_)), "generated incidents destroy only places");
-            self.destroy(component, Timing::Exact, at);
+            self.destroy(component, at);
             let rebuilding = modes_of(component, system).into_iter().find(|&part| system.mode_of(part).destroys);
             match (event.lasts, rebuilding) {
                 (Some(duration), _) => self.end_after(component, &Law::Fixed(duration.0), at),

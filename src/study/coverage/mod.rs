@@ -6,6 +6,7 @@
 
 mod listing;
 mod long_durations;
+mod races;
 mod search;
 mod start_times;
 mod worst;

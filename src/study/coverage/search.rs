@@ -1,8 +1,9 @@
 //! Tries a failure at all times of the week, and aligns its events with the changes of the calendar.
 
-use super::{Variation, exceeds};
+use super::{Variation, exceeds, races};
 use crate::ordering::SharedSort;
 use crate::record::{Key, TrialRecord};
+use crate::scenario::value::WEEK;
 use crate::sim::Trial;
 use crate::study::backup_times::BackupTimes;
 use crate::study::calendar::{Calendar, MINUTE};
@@ -23,6 +24,8 @@ pub(super) struct Tried {
     /// The times of its events and of its milestones, in seconds after its start.
     leads: Vec<f64>,
     milestones: Vec<f64>,
+    /// See `races::start_times`.
+    races: Vec<f64>,
 }
 
 /// A failure, and what its start time decides.
@@ -33,6 +36,8 @@ pub(super) struct Subject<'a> {
     pub case: &'a Case,
     pub calendar: &'a Calendar,
     pub backups: &'a BackupTimes,
+    /// Whether a replica falls ever further behind without any failure, so that no two times are alike.
+    pub drifts: bool,
     pub study: &'a FailureStudy<'a>,
 }
 
@@ -43,8 +48,10 @@ pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
         Search { subject, tried: Vec::new(), leads: Vec::new(), milestones: Vec::new(), times: VecDeque::new() };
     search.times.push_back(subject.case.at);
     search.times.extend(subject.calendar.start_times());
-    search.times.extend(subject.backups.worst_starts());
+    search.times.extend(subject.backups.worst_starts(subject.case));
+    search.times.extend(subject.drifts.then_some(WEEK));
     search.try_times(trial);
+    search.times.extend(search.tried.iter().flat_map(|own| &own.races));
 
     let mut aligned = BTreeSet::new();
     let mut next = (!search.tried.is_empty()).then_some(0);
@@ -74,10 +81,13 @@ impl Search<'_> {
     /// A time is skipped if the calendar after it repeats one that was tried, for that whole trial, and the
     /// backups are as old.
     fn try_times(&mut self, trial: &mut Trial) {
-        let Subject { calendar, backups, study, .. } = self.subject;
+        let Subject { calendar, backups, drifts, study, .. } = self.subject;
         while let Some(at) = self.times.pop_front().filter(|_| !study.context.is_stopped()) {
             let is_repeat = |known: &Tried| {
                 let times = [known.variation.case.at, at];
+                if drifts {
+                    return known.variation.case.at == at;
+                }
                 backups.agree(times) && (calendar.is_constant() || calendar.agrees(times, known.duration))
             };
             if !self.tried.iter().any(is_repeat) {
@@ -103,7 +113,9 @@ impl Search<'_> {
         let reads_calendar = record.has_called || calendar.has_varying_demand() || has_hours;
         let duration = if reads_calendar { record.end - at } else { 0.0 };
         let milestones = milestones(&record, calendar, study).iter().map(|time| rounded_down(time - at)).collect();
+        let races = races::start_times(&shifted, &record, &trial.at.calls, calendar);
         self.tried.push(Tried {
+            races,
             duration,
             leads,
             milestones,

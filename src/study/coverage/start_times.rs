@@ -11,6 +11,7 @@ use crate::study::calendar::{Calendar, Situation};
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
 use crate::study::independence::Influence;
+use crate::study::peaks;
 use std::collections::BTreeMap;
 
 pub(super) struct Sweep {
@@ -20,6 +21,8 @@ pub(super) struct Sweep {
     influence: Option<Influence>,
     /// Whether the study has random trials.
     is_sampled: bool,
+    /// See `Subject::drifts`.
+    drifts: bool,
 }
 
 impl Sweep {
@@ -31,6 +34,7 @@ impl Sweep {
             without_operators: Calendar::new(system, study.context.goals, false),
             influence: has_shifts.then(|| Influence::new(system)),
             is_sampled,
+            drifts: has_unreachable_replica(system),
         }
     }
 
@@ -46,7 +50,7 @@ impl Sweep {
             return Vec::new();
         }
 
-        let subject = Subject { origin, case, calendar, backups: &backups, study };
+        let subject = Subject { origin, case, calendar, backups: &backups, drifts: self.drifts, study };
         let tried = try_all(subject, trial);
         let leading = leading(&tried, study);
         let mut kept = leading.clone();
@@ -71,6 +75,17 @@ impl Sweep {
         });
         if involves_operators { &self.with_operators } else { &self.without_operators }
     }
+}
+
+/// Whether a node of a cluster has no route to the first one, although nothing has failed.
+fn has_unreachable_replica(system: &System) -> bool {
+    if system.groups.is_empty() {
+        return false;
+    }
+    let (healthy, _) = peaks::simulate(system, &[], 0.0);
+    let mut clusters = system.groups.iter().map(|group| &group.nodes);
+    healthy.health.has_network_split()
+        && clusters.any(|nodes| nodes.iter().any(|node| !healthy.health.can_reach(nodes[0].home, node.home)))
 }
 
 /// For each objective and each situation at the start other than the usual one, the first trial with the highest value.

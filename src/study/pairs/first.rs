@@ -3,6 +3,7 @@
 use super::candidate::{Candidate, Candidates, begin_with};
 use super::focus::Focus;
 use super::harm::Harm;
+use super::start_times;
 use super::windows::Windows;
 use crate::record::Goal;
 use crate::results::stress::Step;
@@ -27,6 +28,8 @@ pub(super) struct First {
     pub rate: f64,
     /// Whether it repeats another one at another time of the week: the peak of another service, or another shift.
     pub is_shifted: bool,
+    /// Whether only objectives need that time. It is too rare a start to stand for the frequency of an effect.
+    pub is_only_judged: bool,
     pub footprint: Footprint,
     pub alone: Alone,
     pub windows: Windows,
@@ -176,13 +179,25 @@ fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
     let system = study.context.system;
     let calendar = Calendar::new(system, study.context.goals, true);
     let times = calendar.distinct_times(!system.graph.autoscalers.is_empty());
-    let mut shifted = Vec::new();
-    for first in firsts {
-        for at in other_times(&first.case, &calendar, &times, system) {
-            let copy = First::new(first.case.shifted(at), first.candidate, first.rate, first.footprint.clone());
-            shifted.push(First { is_shifted: true, ..copy });
+    let is_judged = study.context.goals.iter().any(Goal::covers_pairs);
+    let work = |context: &Context, trial: &mut Trial, first: &First| {
+        let study = &FailureStudy { context, ..*study };
+        let case = &first.case;
+        let mut known = other_times(case, &calendar, &times, system);
+        let mut copies: Vec<First> = known.iter().map(|&at| first.shifted(at)).collect();
+        if is_judged {
+            known.push(case.at);
+            let longest = start_times::with_longest_recovery(case, &known, &calendar, study, trial);
+            for at in longest.into_iter().chain(start_times::for_backups(case, &calendar, study)) {
+                if copies.iter().all(|copy| copy.case.at != at) {
+                    copies.push(First { is_only_judged: true, ..first.shifted(at) });
+                }
+            }
         }
-    }
+        copies
+    };
+    let mut shifted = Vec::new();
+    study.context.share(firsts.iter(), || Trial::new(system), work, |copies| shifted.extend(copies));
     shifted
 }
 
@@ -221,11 +236,16 @@ impl First {
             candidate,
             rate,
             is_shifted: false,
+            is_only_judged: false,
             footprint,
             alone: Alone::default(),
             windows: Windows::default(),
             has_crash_loop: false,
         }
+    }
+
+    fn shifted(&self, at: f64) -> Self {
+        Self { is_shifted: true, ..Self::new(self.case.shifted(at), self.candidate, self.rate, self.footprint.clone()) }
     }
 
     /// Fills in what its trial shows. `normal` is the harm without any failure.

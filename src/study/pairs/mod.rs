@@ -14,6 +14,7 @@ mod parts;
 mod peak;
 mod replay;
 mod search;
+mod start_times;
 mod tolerance;
 mod trials;
 mod windows;

@@ -247,7 +247,10 @@ impl<'a> Pruner<'a> {
     fn decide(&self, first: &First, second: Candidate, judged: &mut BTreeSet<usize>) -> Decision {
         let objectives = self.covering_objectives(first.step(), second);
         let is_stated = |own: Candidate| own.failure.is_stated(self.context.system);
-        let is_listed = self.request.is_stress && is_stated(second) && first.candidate.is_none_or(is_stated);
+        let is_listed = self.request.is_stress
+            && !first.is_only_judged
+            && is_stated(second)
+            && first.candidate.is_none_or(is_stated);
         let is_left_out = |focus: &Focus| !focus.has_pair(first.step(), &self.candidates.step(second));
         if objectives.is_empty() && !is_listed || self.request.focus.as_ref().is_some_and(is_left_out) {
             return Decision::Unwanted;

@@ -15,6 +15,7 @@ use crate::results::amount::YEAR;
 use crate::results::stress::{Effect, Phase};
 use crate::scenario::value::WEEK;
 use crate::sim::Trial;
+use crate::study::backup_times::BackupTimes;
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
 use std::collections::BTreeMap;
@@ -180,7 +181,7 @@ impl PairRunner<'_> {
 
     /// Where a trial with mean times is worse than the sum of its parts.
     fn effects(&self, tried: &PairTrial, trial: &mut Trial) -> Vec<Effect> {
-        if tried.case.quantile.is_some() {
+        if tried.case.quantile.is_some() || self.first.is_only_judged {
             return Vec::new();
         }
         let system = self.study.context.system;
@@ -192,8 +193,11 @@ impl PairRunner<'_> {
             return effects;
         }
 
-        // Duty hours and demand can make the second failure worse at this time, even on its own.
-        let second_case = self.candidates.begin(tried.second, tried.case.last_failure());
+        // Duty hours, demand and backups can make the second failure worse at this time, even on its own.
+        let mut second_case = self.candidates.begin(tried.second, tried.case.last_failure());
+        if tried.case.states_time {
+            second_case = second_case.shifted(second_case.at);
+        }
         let second_record = self.study.mean_times(trial, &second_case, None);
         let second_harm = Harm::of(&second_record, system).max(&tried.second_alone.harm);
         tried.harm.excess([first_harm, &second_harm], overlap, tried.delay, system)
@@ -206,6 +210,9 @@ impl PairRunner<'_> {
         let first_alone = &self.first.alone;
         for (number, goal) in context.goals.iter().enumerate() {
             if !goal.covers_pairs() || !goal.concerns(&tried.case.loss, &tried.record) {
+                continue;
+            }
+            if goal.limits_data_loss() && BackupTimes::are_averaged(&tried.case, context.system) {
                 continue;
             }
             let value = goal.measure(&tried.record, context.system);

@@ -7,6 +7,7 @@ use crate::scenario::Scenario;
 use crate::scenario::value::WEEK;
 use crate::sim::system::{Command, Group, Instance};
 use crate::sim::{Observer, ScriptAction, Trial, TrialOptions};
+use crate::study::backup_times::BackupTimes;
 use crate::study::calendar::Calendar;
 use crate::study::case::{Case, Script};
 use crate::study::context::Context;
@@ -94,7 +95,20 @@ impl Windows {
         for time in calendar.into_iter().flat_map(Calendar::start_times) {
             windows.add_time_of_week(time - case.last_failure());
         }
+        if case.states_time {
+            windows.add_backups(&BackupTimes::all(context.system), case.last_failure());
+        }
         windows
+    }
+
+    /// Also tries the delays after `start` at which the last backup is oldest.
+    fn add_backups(&mut self, backups: &BackupTimes, start: f64) {
+        for window in &mut self.all {
+            for time in backups.last_seconds_within(start + window.span.start..start + window.span.end) {
+                let delay = time - start;
+                window.delays.extend((delay > 0.0 && !window.delays.contains(&delay)).then_some(delay));
+            }
+        }
     }
 
     pub fn spans(&self) -> impl Iterator<Item = &Range<f64>> {

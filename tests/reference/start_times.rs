@@ -1,0 +1,99 @@
+//! Scenarios whose worst start is at no change of the calendar. The verdicts follow from arithmetic.
+
+use super::long_durations::verdicts;
+use hadr::results::Held::{Met, Missed};
+
+/// 99% are back after 41 min. A peak just before refuses a third for 20 min, and then 485 sign in again: 101 min.
+#[test]
+fn a_peak_can_keep_the_clock_of_an_rto_running() {
+    let scenario = "
+        hadr: 1
+        services:
+          app:
+            instances: 3
+            capacity_each: 1000 users
+            overload: refuse
+            sign_in_rate_each: 0.1 users/s
+            health_check: {noticed_after: 30 s}
+            mttr: {uniform: [8 h, 8 h]}
+        users: {staff: {count: 3000, enter: app, demand: {base: 50%, periods: [Tue 08:00-08:20]}}}
+        objectives: {back: {rto: LIMIT}}";
+    assert_eq!(verdicts(scenario, ["99 min", "102 min"]), [Missed, Met]);
+}
+
+/// A smaller standby stays primary, and refuses users in each peak of 4 h. What is refused anyway does not count.
+#[test]
+fn a_failover_at_night_can_leave_too_little_for_the_day() {
+    let scenario = "
+        hadr: 1
+        services:
+          db: {instances: 2, capacities: SIZES, mttr: 10 min, overload: refuse, failover: {voters: managed}}
+        users: {staff: {count: 3000, enter: db, demand: {base: 50%, periods: [Mon-Fri 08:00-12:00]}}}
+        objectives: {back: {rto: LIMIT, hours: 18:00-02:00}}";
+    let of = |sizes| verdicts(&scenario.replace("SIZES", sizes), ["3.9 h", "4.1 h"]);
+    assert_eq!(of("[3000 users, 2000 users]"), [Missed, Met]);
+    assert_eq!(of("[4000 users, 3000 users]"), [Met, Met]);
+    assert_eq!(of("[2000 users, 2000 users]"), [Met, Met]);
+}
+
+/// A call late on Friday waits 66 h. The repair takes 2 h, and the catch-up a tenth of both: 74.8 h.
+#[test]
+fn a_second_failure_can_follow_the_longest_wait_for_a_vendor() {
+    let scenario = "
+        hadr: 1
+        people: {vendor: {hours: Mon-Fri 08:00-18:00, response: 4 h}, dba: {hours: Mon-Fri 07:00-23:00, call_in: 45 min}}
+        services:
+          db:
+            instances: 2
+            mttr: {uniform: [2 h, 2 h]}
+            repair: vendor
+            failover: {decided_by: dba, promotion: 2 min, replication: {asynchronous: {lag: 10 s}}}
+        users: {staff: {count: 900, enter: db, demand: {base: 30%, periods: [Mon-Fri 07:00-17:00]}}}
+        objectives: {kept: {rpo: LIMIT, failures: 2}}";
+    assert_eq!(verdicts(scenario, ["74.7 h", "74.9 h", "74.7 h, hours: Mon-Fri 08:00-18:00"]), [Missed, Met, Missed]);
+}
+
+/// A cut in the evening aborts a backup, so a fire can cost two days and 10 min. One in the morning aborts none.
+#[test]
+fn a_first_failure_can_abort_the_backup_that_the_second_needs() {
+    let scenario = "
+        hadr: 1
+        places: {main: {failures: {fire: {mtbf: 100 years, mttr: 3 days, destroys: true}}}, far: {failures: {}}}
+        links: {wan: {between: [main, far], mttr: {uniform: [10 min, 10 min]}}}
+        services:
+          db:
+            in: main
+            failures: {}
+            backups: {nightly: {every: 1 day, at: '22:00', duration: 10 min, in: far}}
+            restore: {to: far, duration: 3 h}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {kept: {rpo: LIMIT, after: link, failures: 2}}";
+    assert_eq!(verdicts(scenario, ["48.1 h", "48.2 h"]), [Missed, Met]);
+    let in_the_morning = scenario.replace("LIMIT", "LIMIT, hours: Mon-Fri 08:00-12:00");
+    assert_eq!(verdicts(&in_the_morning, ["24.1 h", "24.2 h"]), [Missed, Met]);
+}
+
+/// A promotion of 3 h that begins just before a repair of 5 h ends is carried through.
+#[test]
+fn a_failover_that_has_waited_for_a_shift_can_outlast_the_repair() {
+    let scenario = "
+        hadr: 1
+        people: {dba: {hours: Mon-Fri 08:00-18:00}}
+        services: {db: {instances: 2, mttr: {uniform: [5 h, 5 h]}, failover: {decided_by: dba, promotion: 3 h}}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {back: {rto: LIMIT}}";
+    assert_eq!(verdicts(scenario, ["7.9 h", "8.4 h"]), [Missed, Met]);
+}
+
+#[test]
+fn a_backup_without_a_route_has_never_been_made() {
+    let scenario = "
+        hadr: 1
+        places: [main, hub, far]
+        links: {near: {between: [main, hub]}, spur: {between: [hub, far], transit: TRANSIT}}
+        services: {db: {in: main, backups: {nightly: {every: 1 day, in: far}}}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {kept: {rpo: LIMIT, after: disaster}}";
+    assert_eq!(verdicts(&scenario.replace("TRANSIT", "true"), ["10 days"]), [Met]);
+    assert_eq!(verdicts(&scenario.replace("TRANSIT", "false"), ["10 days"]), [Missed]);
+}
