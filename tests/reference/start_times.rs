@@ -97,3 +97,23 @@ fn a_backup_without_a_route_has_never_been_made() {
     assert_eq!(verdicts(&scenario.replace("TRANSIT", "true"), ["10 days"]), [Met]);
     assert_eq!(verdicts(&scenario.replace("TRANSIT", "false"), ["10 days"]), [Missed]);
 }
+
+/// Off peak, two servers take 24 min for the users of a third. The peak can come just before they are done, and with
+/// the instances that it needs another 25 min pass.
+#[test]
+fn a_recovery_at_low_demand_can_last_into_a_peak() {
+    let scenario = "
+        hadr: 1
+        services:
+          app:
+            instances: 3
+            capacity_each: 1000 users
+            overload: refuse
+            start: 20 min
+            sign_in_rate_each: 0.2 users/s
+            health_check: {noticed_after: 30 s}
+            autoscale: {max: 10, target: 60%, delay: 5 min}
+        users: {staff: {count: 2900, enter: app, demand: {base: 60%, periods: [Tue 07:30-12:00]}}}
+        objectives: {back: {rto: LIMIT}}";
+    assert_eq!(verdicts(scenario, ["47 min", "55 min"]), [Missed, Met]);
+}

@@ -52,6 +52,9 @@ pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
     search.times.extend(subject.drifts.then_some(WEEK));
     search.try_times(trial);
     search.times.extend(search.tried.iter().flat_map(|own| &own.races));
+    for index in search.at_other_demand() {
+        search.align_milestones(index);
+    }
 
     let mut aligned = BTreeSet::new();
     let mut next = (!search.tried.is_empty()).then_some(0);
@@ -131,6 +134,18 @@ impl Search<'_> {
                 self.times.extend(self.subject.calendar.before_changes(lead));
             }
         }
+    }
+
+    /// The first trial of a single failure at each level of demand but the usual one, if load decides how long it takes.
+    fn at_other_demand(&self) -> Vec<usize> {
+        let Subject { case, calendar, study, .. } = self.subject;
+        let depends_on_load = !study.context.system.graph.load_dependent.is_empty();
+        if !depends_on_load || !calendar.has_varying_demand() || case.loss.is_sequence() {
+            return Vec::new();
+        }
+        let level = |case: &Case| calendar.situation(case.at).demand;
+        let mut seen = BTreeSet::from([level(case)]);
+        (0..self.tried.len()).filter(|&index| seen.insert(level(&self.tried[index].variation.case))).collect()
     }
 
     fn align_milestones(&mut self, index: usize) {
