@@ -4,6 +4,7 @@
 //! crossings per year is an unbiased estimate of the probability of exceeding the threshold.
 
 use crate::results::spread::proportion_interval;
+use std::collections::BTreeMap;
 
 /// The leading bits of a downtime in seconds: 64 bins for each doubling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
@@ -47,8 +48,7 @@ impl Crossings {
 /// The steps of the sum over trials of their survival functions, and of the sum of their squares.
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(super) struct Survival {
-    /// Sorted by bin. A large system has a million in all, which take half as much memory as in a map.
-    steps: Vec<(Bin, [f64; 2])>,
+    steps: BTreeMap<Bin, [f64; 2]>,
     trials: f64,
     years: f64,
 }
@@ -57,33 +57,24 @@ impl Survival {
     pub fn add(&mut self, Crossings(mut steps): Crossings, years: f64) {
         steps.sort_by_key(|(bin, _)| *bin);
         let mut level = 0.0;
-        let mut added = Vec::new();
         for same in steps.chunk_by(|a, b| a.0 == b.0) {
             let step = same.iter().map(|(_, step)| step).sum::<f64>() / years;
-            added.push((same[0].0, [step, step * (2.0 * level + step)]));
+            self.step(same[0].0, [step, step * (2.0 * level + step)]);
             level += step;
         }
-        self.merge(Self { steps: added, trials: 1.0, years });
+        self.trials += 1.0;
+        self.years += years;
     }
 
     pub fn merge(&mut self, other: Self) {
-        let mut new = Vec::new();
-        for (bin, [sum, square]) in other.steps {
-            match self.steps.binary_search_by_key(&bin, |(own, _)| *own) {
-                Ok(at) => {
-                    let (_, own) = &mut self.steps[at];
-                    *own = [own[0] + sum, own[1] + square];
-                }
-                Err(_) => new.push((bin, [sum, square])),
-            }
-        }
-        if !new.is_empty() {
-            self.steps.reserve_exact(new.len());
-            self.steps.append(&mut new);
-            self.steps.sort_by_key(|(bin, _)| *bin);
-        }
+        other.steps.into_iter().for_each(|(bin, step)| self.step(bin, step));
         self.trials += other.trials;
         self.years += other.years;
+    }
+
+    fn step(&mut self, bin: Bin, [sum, square]: [f64; 2]) {
+        let own = self.steps.entry(bin).or_default();
+        *own = [own[0] + sum, own[1] + square];
     }
 
     /// A quantile in seconds, and the 95 % interval from inverting the confidence band (Woodruff, 1952). There is no
@@ -92,7 +83,7 @@ impl Survival {
         let mut sum = 0.0;
         let mut square = 0.0;
         let mut found = [None; 3];
-        let zero = self.steps.first().is_none_or(|(bin, _)| *bin != Bin(0)).then_some(&(Bin(0), [0.0; 2]));
+        let zero = (!self.steps.contains_key(&Bin(0))).then_some((&Bin(0), &[0.0; 2]));
         for (bin, step) in zero.into_iter().chain(&self.steps) {
             sum += step[0];
             square += step[1];
