@@ -28,12 +28,13 @@ enum Analysis {
     Capacity,
 }
 
-const AXES: [Axis; 10] = [
+const AXES: [Axis; 11] = [
     Axis { name: "services", usual: 20, scenario: services, analysis: Analysis::Run },
     Axis { name: "sites", usual: 3, scenario: sites, analysis: Analysis::Run },
     Axis { name: "servers", usual: 30, scenario: servers, analysis: Analysis::Run },
     Axis { name: "partitions", usual: 100, scenario: partitions, analysis: Analysis::Run },
     Axis { name: "user groups", usual: 5, scenario: user_groups, analysis: Analysis::Run },
+    Axis { name: "levels of demand", usual: 16, scenario: demand_levels, analysis: Analysis::Run },
     Axis { name: "sweep values", usual: 5, scenario: |_| servers(6), analysis: Analysis::Sweep },
     Axis { name: "restarts per minute in a crash loop", usual: 6, scenario: crash_loop, analysis: Analysis::Run },
     Axis { name: "maintained servers, stress", usual: 400, scenario: fleet, analysis: Analysis::Stress },
@@ -105,6 +106,21 @@ fn partitions(count: u32) -> String {
 fn user_groups(count: u32) -> String {
     let groups: String = (0..count).map(|number| format!("  group-{number}: {{count: 100, enter: web}}\n")).collect();
     servers(6).replace(USERS, &format!("users:\n{groups}"))
+}
+
+/// One for each of the first hours of the week. Sign-ins make the recovery time depend on it.
+fn demand_levels(count: u32) -> String {
+    const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+    let period = |number: u32| {
+        let day = DAYS[number as usize / 24];
+        let hour = number % 24;
+        let level = 60.0 - 40.0 * (f64::from(number) / 3.8).cos();
+        format!("{{hours: {day} {hour:02}:00-{:02}:00, level: {level:.2}%}}", hour + 1)
+    };
+    let periods = (0..count).map(period).collect::<Vec<_>>().join(", ");
+    let design = servers(6).replace("needs: db", "needs: db, sign_in_rate_each: 0.1 users/s");
+    design.replace("enter: web", &format!("enter: web, demand: {{base: 20%, periods: [{periods}]}}"))
+        + "\nobjectives: {back: {rto: 1 h, after: zone}}"
 }
 
 /// Three of its four servers are too few.

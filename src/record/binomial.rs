@@ -16,7 +16,7 @@ const NEARLY_ALL: f64 = 0.999;
 /// The least trials with a failed attempt, and as many if a single violation refutes the objective.
 const MIN_RARE: (f64, f64) = (16.0, 135.0);
 /// The trials of the rare stratum are found among the first so many.
-const SEARCHED: f64 = 2e7;
+pub(crate) const SEARCHED: f64 = 2e7;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Stratum {

@@ -1,5 +1,6 @@
 //! Attempts that succeed only with some probability, and the means to stratify trials by their outcomes.
 
+use super::deviation::AttemptSet;
 use super::engine::{Chance, mix};
 use super::system::{Runbook, Service, System};
 use smallvec::SmallVec;
@@ -57,6 +58,9 @@ pub(crate) struct Attempts {
     latest: Vec<Attempt>,
     count: usize,
     forced: SmallVec<[AttemptId; 2]>,
+    /// See `Deviation::failed`.
+    planned: Option<AttemptSet>,
+    failed: AttemptSet,
     /// The probability that any attempt so far fails.
     risk: f64,
     /// Until an attempt of a scripted trial has failed: the `risk` beyond which one does.
@@ -70,13 +74,17 @@ impl Attempts {
         chance.phase(FIRST_FAILURE, 0.0)
     }
 
-    pub(super) fn reset(&mut self, chance: Chance, is_scripted: bool) {
+    pub(super) fn reset(&mut self, chance: Chance, is_scripted: bool, planned: Option<AttemptSet>) {
         let threshold = (is_scripted && chance != Chance::Expected).then(|| Self::threshold(chance));
-        *self = Self { threshold, ..Self::default() };
+        *self = Self { threshold, planned, ..Self::default() };
     }
 
     pub fn count(&self) -> usize {
         self.count
+    }
+
+    pub fn failed(&self) -> AttemptSet {
+        self.failed
     }
 
     pub fn risk(&self) -> f64 {
@@ -107,8 +115,11 @@ impl Attempts {
         }
         self.risk += (1.0 - self.risk) * (1.0 - success);
         let by_chance = self.threshold.map_or_else(|| chance.phase(key, now) >= success, |limit| limit < self.risk);
-        let has_failed = by_chance || self.forced.contains(&id);
-        self.threshold.take_if(|_| has_failed);
+        let has_failed = self.planned.map_or(by_chance, |set| set.contains(self.count)) || self.forced.contains(&id);
+        if has_failed {
+            self.threshold = None;
+            self.failed.insert(self.count);
+        }
         self.latest.push(Attempt { id, action, failure_probability: 1.0 - success, has_failed, delay: 0.0 });
         self.count += 1;
         !has_failed
@@ -131,7 +142,7 @@ mod tests {
         for number in 0..100_000 {
             let chance = Chance::trial(1, number);
             let mut attempts = Attempts::default();
-            attempts.reset(chance, true);
+            attempts.reset(chance, true, None);
             let [first, second] = [(0.9, 1), (0.7, 2)]
                 .map(|(success, key)| usize::from(attempts.make(Action::Promotion(0), success, key, chance, 5.0)));
             assert_eq!(first + second < 2, Attempts::threshold(chance) < 1.0 - 0.9 * 0.7);

@@ -9,6 +9,10 @@ use crate::sim::system::graph::Profile;
 use std::ops::Range;
 
 pub(super) const MINUTE: f64 = 60.0;
+/// With so few levels of demand, every change is a major one.
+pub(super) const FEW_LEVELS: usize = 4;
+/// How many changes on each side of a time are near it.
+const NEARBY_CHANGES: usize = 3;
 
 /// What a trial can read from the calendar at one time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,10 +24,13 @@ pub(super) struct Situation {
 }
 
 /// Times are in seconds since Monday 00:00.
+#[derive(Clone)]
 pub(super) struct Calendar {
     /// When each period begins, in order. It ends with the next, and the last one with the first of the next week.
     /// Empty if nothing ever changes.
     periods: Vec<(f64, Situation)>,
+    /// The starts of the periods with which events are aligned: all, unless the calendar is `coarse`.
+    aligned: Vec<f64>,
     /// The distinct levels of all demand profiles.
     levels: Vec<Vec<f64>>,
     duty: Vec<Hours>,
@@ -72,7 +79,38 @@ impl Calendar {
         for hours in goals.iter().filter(|goal| !goal.limits_load()).filter_map(Goal::hours) {
             last_covered.extend(hours.boundaries().filter(|&time| !hours.contains(time)).map(|end| end - 1.0));
         }
-        Self { periods, levels, duty, last_covered, has_backlogs }
+        let aligned = periods.iter().map(|(start, _)| *start).collect();
+        Self { periods, aligned, levels, duty, last_covered, has_backlogs }
+    }
+
+    /// The same week, with events aligned only with its major changes: those of duty and hours, the start and end of the
+    /// highest demand between them, and the steepest rise. An hourly profile has too many others to align each.
+    pub fn coarse(&self) -> Self {
+        if self.levels.len() <= FEW_LEVELS {
+            return self.clone();
+        }
+        let previous = self.periods.iter().cycle().skip(self.periods.len() - 1);
+        let changes = || previous.clone().zip(&self.periods).map(|(&(_, from), &(start, to))| (start, from, to));
+        let steepest = changes().map(|(_, from, to)| self.rise(from, to)).fold(0.0, f64::max);
+        let is_peak = |own| !self.periods.iter().any(|&(_, other)| self.exceeds(other, own));
+        let major = changes().filter(|&(_, from, to)| {
+            from.hours != to.hours || is_peak(from) || is_peak(to) || self.rise(from, to) == steepest
+        });
+        Self { aligned: major.map(|(start, ..)| start).collect(), ..self.clone() }
+    }
+
+    /// The largest rise of any user group, as a share of its peak.
+    fn rise(&self, from: Situation, to: Situation) -> f64 {
+        let levels = self.levels[from.demand].iter().zip(&self.levels[to.demand]);
+        levels.map(|(from, to)| to - from).fold(0.0, f64::max)
+    }
+
+    /// The starts of the periods around a time that a coarse calendar does not align.
+    pub fn minor_changes_near(&self, time: f64) -> impl Iterator<Item = f64> {
+        let next = self.periods.partition_point(|(start, _)| *start <= time % WEEK);
+        let first = (next + self.periods.len()).saturating_sub(NEARBY_CHANGES);
+        let nearby = self.periods.iter().cycle().skip(first).take(2 * NEARBY_CHANGES);
+        nearby.map(|(start, _)| *start).filter(|start| !self.aligned.contains(start))
     }
 
     pub fn is_constant(&self) -> bool {
@@ -126,11 +164,13 @@ impl Calendar {
         true
     }
 
-    /// When each period begins, a minute before that, and its middle. Those with the longest wait for operators are first.
+    /// When each period begins and, if it is aligned, a minute before that and its middle. Those with the longest wait for
+    /// operators are first.
     pub fn start_times(&self) -> Vec<f64> {
-        let starts = || self.periods.iter().map(|(start, _)| *start);
-        let middles = starts().map(|start| start + (self.period(start).1 / 2.0 / MINUTE).floor() * MINUTE);
-        self.by_wait(starts().chain(starts().map(|start| start - MINUTE)).chain(middles).chain(self.last_covered()))
+        let starts = self.periods.iter().map(|(start, _)| *start);
+        let just_before = self.aligned.iter().map(|start| start - MINUTE);
+        let middles = self.aligned.iter().map(|&start| start + (self.period(start).1 / 2.0 / MINUTE).floor() * MINUTE);
+        self.by_wait(starts.chain(just_before).chain(middles).chain(self.last_covered()))
     }
 
     /// When a period begins within a span of a trial's clock, in no order.
@@ -146,9 +186,9 @@ impl Calendar {
         time + waits.filter(|wait| *wait > 0.0).fold(f64::INFINITY, f64::min)
     }
 
-    /// So many seconds before each period begins.
+    /// So many seconds before each aligned period begins.
     pub fn before_changes(&self, lead: f64) -> Vec<f64> {
-        self.by_wait(self.periods.iter().map(|(start, _)| start - lead))
+        self.by_wait(self.aligned.iter().map(|start| start - lead))
     }
 
     /// One start time for each situation, except where another has the same hours and at least the same demand. If pools
@@ -193,7 +233,8 @@ impl Calendar {
         [(time + remaining).round() as i64, remaining.log2().floor() as i64]
     }
 
-    fn exceeds(&self, one: Situation, other: Situation) -> bool {
+    /// Whether one situation differs from the other only by more demand.
+    pub fn exceeds(&self, one: Situation, other: Situation) -> bool {
         one.hours == other.hours && one.demand != other.demand && self.is_at_least(one, other)
     }
 

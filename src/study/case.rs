@@ -10,7 +10,7 @@ use crate::scenario::model::Scenario;
 use crate::scenario::value::WorkWindow;
 use crate::sim::engine::Chance;
 use crate::sim::system::{Command, Component, Service, System};
-use crate::sim::{DataStage, ScriptAction, Trial, TrialOptions};
+use crate::sim::{DataStage, Deviation, ScriptAction, Trial, TrialOptions};
 use std::borrow::Cow;
 use std::sync::atomic::AtomicBool;
 
@@ -25,14 +25,14 @@ pub(super) type Script = [(f64, ScriptAction)];
 pub(super) struct Case {
     /// The failure or incident, as the report describes it.
     pub loss: Loss,
-    /// With mean repair times, or with those of `quantile`.
+    /// With mean repair times, or with those of `deviation`.
     pub script: Vec<(f64, ScriptAction)>,
     /// The time of the first action, in seconds on the trial's clock. Reported times count from here.
     pub at: f64,
     /// Whether repairs take their mean time in random trials too.
     pub has_mean_repairs: bool,
-    /// The quantile that replaces the mean of every duration. Such a case only serves a search, and gets no verdict.
-    pub quantile: Option<f64>,
+    /// A case with any only serves a search, and gets no verdict.
+    pub deviation: Deviation,
     /// Whether its second failure is timed for a long first one, which is over by then in many trials.
     pub is_late: bool,
     /// Whether it meets the backups of its own time. Otherwise a destruction stands for every age of them.
@@ -53,7 +53,7 @@ impl Case {
             script,
             at,
             has_mean_repairs: false,
-            quantile: None,
+            deviation: Deviation::default(),
             is_late: false,
             states_time: false,
             actions,
@@ -80,15 +80,14 @@ impl Case {
         let actions = self.actions.iter().copied().chain(further).collect();
         let [first, rest] = self.name.clone();
         let sequence = Self::scripted(format!("{}{words}", self.loss.name), actions, system);
-        Self { name: [first, rest + words], states_time: self.states_time, ..sequence.at_quantile(self.quantile) }
+        Self { name: [first, rest + words], states_time: self.states_time, ..sequence.with_deviation(self.deviation) }
     }
 
-    /// The same case with this `quantile`.
-    pub fn at_quantile(self, quantile: Option<f64>) -> Self {
-        if quantile == self.quantile {
+    pub fn with_deviation(self, deviation: Deviation) -> Self {
+        if deviation == self.deviation {
             return self;
         }
-        Self { script: resolve(&self.actions, Chance::Expected, quantile), quantile, ..self }
+        Self { script: resolve(&self.actions, Chance::Expected, deviation.quantile), deviation, ..self }
     }
 
     /// Rows are keyed by name, so a name that is taken gets a prefix.
@@ -102,7 +101,7 @@ impl Case {
         let actions = self.actions.iter().map(|action| action.moved(self.at, at).with_exact_time()).collect();
         let [first, rest] = &self.name;
         let loss = Loss { name: at_time(first, at) + rest, ..self.loss.clone() };
-        let shifted = Self::new(loss, actions).at_quantile(self.quantile);
+        let shifted = Self::new(loss, actions).with_deviation(self.deviation);
         Self {
             name: self.name.clone(),
             has_mean_repairs: self.has_mean_repairs,
@@ -190,7 +189,7 @@ impl Case {
     /// Its trial with mean times, after all events before `time`.
     pub fn state_before<'s>(&self, time: f64, system: &'s System) -> Trial<'s> {
         let mut trial = Trial::new(system);
-        trial.at.quantile = self.quantile;
+        trial.at.deviation = self.deviation;
         let stop = &AtomicBool::new(false);
         // A system that does not settle is reported when its failures are simulated.
         _ = trial.simulate(&TrialOptions::mean_times(&self.script, stop), time, &mut TrialRecord::new(system, &[]));

@@ -24,6 +24,7 @@ mod week;
 
 // The comparisons
 mod cases;
+mod failed_attempts;
 mod incidents;
 mod long_durations;
 mod mean_times;

@@ -117,3 +117,23 @@ fn a_recovery_at_low_demand_can_last_into_a_peak() {
         objectives: {back: {rto: LIMIT}}";
     assert_eq!(verdicts(scenario, ["47 min", "55 min"]), [Missed, Met]);
 }
+
+/// One server is too few from 08:00 to 13:00, which are no major changes of the profile. The link is down for 100 min
+/// before or after that.
+#[test]
+fn a_pair_finds_the_minor_changes_of_an_hourly_profile() {
+    let levels = [45, 48, 55, 70, 100, 80, 60, 47, 30];
+    let period = |(hour, level)| format!("{{hours: Wed {hour:02}:00-{:02}:00, level: {level}%}}", hour + 1);
+    let periods = (6..).zip(levels).map(period).collect::<Vec<_>>().join(", ");
+    let scenario = format!(
+        "
+        hadr: 1
+        places: {{main: {{failures: {{}}}}, office: {{failures: {{}}}}}}
+        links: {{wan: {{between: [main, office], mttr: {{uniform: [100 min, 100 min]}}}}}}
+        services:
+          web: {{in: main, instances: 2, capacity_each: 500 users, overload: refuse, mttr: {{uniform: [20 h, 20 h]}}}}
+        users: {{staff: {{count: 1000, in: office, enter: web, demand: {{base: 10%, periods: [{periods}]}}}}}}
+        objectives: {{back: {{rto: LIMIT, after: instance, then: link}}}}"
+    );
+    assert_eq!(verdicts(&scenario, ["398 min", "403 min"]), [Missed, Met]);
+}

@@ -312,7 +312,7 @@ impl<'s> Trial<'s> {
         at.calls.clear();
         at.admissions.clear();
         at.checks_until = f64::NEG_INFINITY;
-        at.attempts.reset(options.chance, !options.failures);
+        at.attempts.reset(options.chance, !options.failures, at.deviation.failed);
         at.ramps.reset();
         self.events = EventCount::default();
         self.crash_loops = CrashLoops::default();

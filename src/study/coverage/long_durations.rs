@@ -1,4 +1,4 @@
-//! The start times that are the worst only if repairs and other random durations are long.
+//! The start times that are the worst only if repairs and other random durations are long, or if attempts fail.
 //!
 //! A long repair ends in a peak of demand if it begins earlier than a mean one has to. So the search of the week is
 //! repeated with every duration at one quantile, which is given by its *tail*: the probability of a longer duration.
@@ -9,16 +9,17 @@ use super::{Variation, exceeds};
 use crate::ordering::SharedSort;
 use crate::record::binomial::{BinomialTest, Stratum};
 use crate::record::{Key, TrialRecord};
-use crate::sim::Trial;
 use crate::sim::engine::Chance;
+use crate::sim::{AttemptSet, Deviation, Trial};
 use crate::study::case::Case;
+use crate::study::failed_attempts::{self, Combination, NEGLIGIBLE_PART};
 use crate::study::failures::Detail;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Tails, in units of the allowed share of violations. With the first, the trials around the reported quantile all
 /// reach a change of the calendar. A limit that holds at all times with the second needs no further search.
 const REPORTED_TAIL: f64 = 2.0;
-const SMALLEST_TAIL: f64 = 0.5;
+const SMALLEST_TAIL: f64 = NEGLIGIBLE_PART;
 const MEDIAN_TAIL: f64 = 0.5;
 /// They find the largest tail with a violation to within 6%, at the default confidence.
 const BISECTIONS: u32 = 6;
@@ -31,12 +32,16 @@ const KEPT: usize = 2;
 const EARLY_LOOK: u32 = 30;
 /// Pairs are many, so one gets all its violating times only if a pilot has this part of the allowed violations.
 const NEAR_MISS: f64 = 0.25;
+/// An hourly profile has thousands of violating times, minutes apart. Only so many get random trials.
+const MAX_VIOLATING: usize = 64;
 
 pub(super) struct LongDurations<'a, 's> {
     subject: Subject<'a>,
     trial: &'a mut Trial<'s>,
-    /// By the bits of the tail. Objectives share them.
-    searches: BTreeMap<u64, Vec<Tried>>,
+    /// The attempts that fail in the current searches.
+    failed: Option<AttemptSet>,
+    /// By those and the bits of the tail. Objectives share them.
+    searches: BTreeMap<(Option<AttemptSet>, u64), Vec<Tried>>,
 }
 
 /// The value of an objective for one start time.
@@ -48,7 +53,7 @@ struct Start {
 
 impl<'a, 's> LongDurations<'a, 's> {
     pub fn new(subject: Subject<'a>, trial: &'a mut Trial<'s>) -> Self {
-        Self { subject, trial, searches: BTreeMap::new() }
+        Self { subject, trial, failed: None, searches: BTreeMap::new() }
     }
 
     /// `variations` are the other times that the case has so far.
@@ -57,7 +62,12 @@ impl<'a, 's> LongDurations<'a, 's> {
             let Some(test) = goal.test().filter(|_| goal.may_cover(&self.subject.case.loss)) else { continue };
             let mut known = vec![self.subject.case.at];
             known.extend(variations.iter().map(|own| own.case.at));
-            for at in self.worst_times(Key::objective(number), goal.limit(), test, &known) {
+            let key = Key::objective(number);
+            let mut times = self.worst_times(key, goal.limit(), &test, Combination::usual(&test), &known);
+            for combination in self.failed_attempts(&test) {
+                times.extend(self.worst_times(key, goal.limit(), &test, combination, &known));
+            }
+            for at in times {
                 if !known.contains(&at) {
                     known.push(at);
                     let case = self.subject.case.shifted(at);
@@ -71,10 +81,27 @@ impl<'a, 's> LongDurations<'a, 's> {
         }
     }
 
+    /// Those of the time at which an attempt is likeliest to fail: at others, the repair may come before any.
+    fn failed_attempts(&mut self, test: &BinomialTest) -> Vec<Combination> {
+        let usual = self.searches.iter().filter(|((failed, _), _)| failed.is_none());
+        let tried: Vec<&Variation> = usual.flat_map(|(_, all)| all).map(|own| &own.variation).collect();
+        let riskiest = highest(tried.iter().map(|own| Some(own.outcome.history.attempt_risk)));
+        let case = self.case_at(riskiest.map_or(self.subject.case.at, |index| tried[index].case.at));
+        failed_attempts::combinations(&case, test, self.subject.study, self.trial)
+    }
+
     /// The time with the highest value, and those that may miss the objective. Of equal times, a `known` one is preferred.
-    fn worst_times(&mut self, key: Key, limit: f64, test: BinomialTest, known: &[f64]) -> Vec<f64> {
-        let reported_tail = (REPORTED_TAIL * test.allowed()).min(MEDIAN_TAIL);
-        let smallest_tail = SMALLEST_TAIL * test.allowed();
+    fn worst_times(
+        &mut self,
+        key: Key,
+        limit: f64,
+        test: &BinomialTest,
+        attempts: Combination,
+        known: &[f64],
+    ) -> Vec<f64> {
+        self.failed = attempts.failed;
+        let reported_tail = (REPORTED_TAIL * attempts.allowed).min(MEDIAN_TAIL);
+        let smallest_tail = (SMALLEST_TAIL * attempts.allowed).min(MEDIAN_TAIL);
         let mut starts: Vec<Start> = known.iter().filter_map(|&at| self.start(at, reported_tail, key)).collect();
         starts.extend(self.search(reported_tail, key));
         let Some(worst) = highest(starts.iter().map(|own| Some(own.value))) else { return Vec::new() };
@@ -83,7 +110,11 @@ impl<'a, 's> LongDurations<'a, 's> {
         let longest = self.search(smallest_tail, key);
         let may_violate = starts.iter().chain(&longest).any(|own| own.value > limit);
         let depends_on_time = differ(&starts) || differ(&longest);
-        if !may_violate || !depends_on_time || self.pilot(times[0], key, &test).holds() == Some(false) {
+        if !may_violate || !depends_on_time || self.pilot(times[0], key, test).holds() == Some(false) {
+            return times;
+        }
+        // Failed attempts that violate the limit at all times make none of them worse.
+        if self.failed.is_some() && self.search(MEDIAN_TAIL, key).iter().all(|own| own.value > limit) {
             return times;
         }
         let tail = self.largest_violating_tail(smallest_tail, key, limit);
@@ -91,12 +122,11 @@ impl<'a, 's> LongDurations<'a, 's> {
 
         // One quantile for all durations cannot rank the times at which one of them must be long, and another need not.
         let is_single = !self.subject.case.loss.is_sequence();
-        if is_single
-            || times.iter().any(|&at| self.pilot(at, key, &test).violation_share() > NEAR_MISS * test.allowed())
+        if is_single || times.iter().any(|&at| self.pilot(at, key, test).violation_share() > NEAR_MISS * test.allowed())
         {
             let typical =
                 self.search(MEDIAN_TAIL, key).into_iter().filter_map(|own| self.start(own.at, smallest_tail, key));
-            times.extend(longest.into_iter().chain(typical).filter(|own| own.value > limit).map(|own| own.at));
+            times.extend(thinned(longest.into_iter().chain(typical).filter(|own| own.value > limit).collect()));
         }
         times
     }
@@ -154,8 +184,8 @@ impl<'a, 's> LongDurations<'a, 's> {
 
     /// The times that an objective covers.
     fn search(&mut self, tail: f64, key: Key) -> Vec<Start> {
-        let tried = self.searches.entry(tail.to_bits()).or_insert_with(|| {
-            let case = self.subject.case.clone().at_quantile(Some(1.0 - tail));
+        let tried = self.searches.entry((self.failed, tail.to_bits())).or_insert_with(|| {
+            let case = self.subject.case.clone().with_deviation(Deviation::at_tail(tail, self.failed));
             try_all(Subject { case: &case, ..self.subject }, self.trial)
         });
         let start = |own: &Variation| Some(Start { at: own.case.at, value: *own.outcome.expected.get(&key)? });
@@ -164,7 +194,7 @@ impl<'a, 's> LongDurations<'a, 's> {
 
     /// None if the objective does not cover that time.
     fn start(&mut self, at: f64, tail: f64, key: Key) -> Option<Start> {
-        let case = self.case_at(at).at_quantile(Some(1.0 - tail));
+        let case = self.case_at(at).with_deviation(Deviation::at_tail(tail, self.failed));
         let record = self.subject.study.mean_times(self.trial, &case, None);
         Some(Start { at, value: self.value(&case, &record, key)? })
     }
@@ -181,4 +211,15 @@ impl<'a, 's> LongDurations<'a, 's> {
 fn differ(starts: &[Start]) -> bool {
     let lowest = starts.iter().map(|own| own.value).fold(f64::INFINITY, f64::min);
     starts.iter().any(|own| exceeds(own.value, lowest))
+}
+
+/// At most `MAX_VIOLATING` times, spread evenly over the ranks of their values, from the highest.
+fn thinned(mut starts: Vec<Start>) -> Vec<f64> {
+    let mut seen = BTreeSet::new();
+    starts.retain(|own| seen.insert(own.at.to_bits()));
+    let step = starts.len().div_ceil(MAX_VIOLATING).max(1);
+    if step > 1 {
+        starts.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
+    }
+    starts.iter().step_by(step).map(|own| own.at).collect()
 }

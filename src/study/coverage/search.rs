@@ -6,10 +6,10 @@ use crate::record::{Key, TrialRecord};
 use crate::scenario::value::WEEK;
 use crate::sim::Trial;
 use crate::study::backup_times::BackupTimes;
-use crate::study::calendar::{Calendar, MINUTE};
+use crate::study::calendar::{Calendar, MINUTE, Situation, within_week};
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The most events of one trial that are aligned with the calendar. Only a crash loop has more.
 pub(in crate::study) const ALIGNED_EVENTS: usize = 12;
@@ -44,8 +44,14 @@ pub(super) struct Subject<'a> {
 /// The usual time first. A failure can take another course at its worst time, so the events of that trial are aligned
 /// with the calendar in turn, until no time is worse.
 pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
-    let mut search =
-        Search { subject, tried: Vec::new(), leads: Vec::new(), milestones: Vec::new(), times: VecDeque::new() };
+    let mut search = Search {
+        subject,
+        tried: Vec::new(),
+        by_situation: BTreeMap::new(),
+        leads: Vec::new(),
+        milestones: Vec::new(),
+        times: VecDeque::new(),
+    };
     search.times.push_back(subject.case.at);
     search.times.extend(subject.calendar.start_times());
     search.times.extend(subject.backups.worst_starts(subject.case));
@@ -53,13 +59,14 @@ pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
     search.try_times(trial);
     search.times.extend(search.tried.iter().flat_map(|own| &own.races));
     for index in search.at_other_demand() {
-        search.align_milestones(index);
+        search.align_at_same_demand(index);
     }
 
     let mut aligned = BTreeSet::new();
     let mut next = (!search.tried.is_empty()).then_some(0);
     while let Some(index) = next.filter(|_| aligned.len() <= ALIGNED_TRIALS) {
         aligned.insert(index);
+        search.align_nearby(index);
         let leads = std::mem::take(&mut search.tried[index].leads);
         search.align(leads, ALIGNED_EVENTS * aligned.len());
         search.align_milestones(index);
@@ -72,6 +79,8 @@ pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
 struct Search<'a> {
     subject: Subject<'a>,
     tried: Vec<Tried>,
+    /// Indices into `tried`, by the situation at their start, which a constant calendar lacks.
+    by_situation: BTreeMap<Option<Situation>, Vec<usize>>,
     /// How long before each change of the calendar a start has been planned, in seconds.
     leads: Vec<f64>,
     /// The same for milestones, which many early events must not displace.
@@ -93,7 +102,10 @@ impl Search<'_> {
                 }
                 backups.agree(times) && (calendar.is_constant() || calendar.agrees(times, known.duration))
             };
-            if !self.tried.iter().any(is_repeat) {
+            let situation = (!calendar.is_constant()).then(|| calendar.situation(at));
+            let similar = self.by_situation.entry(situation).or_default();
+            if !similar.iter().any(|&index| is_repeat(&self.tried[index])) {
+                similar.push(self.tried.len());
                 self.try_time(at, trial);
             }
         }
@@ -146,6 +158,29 @@ impl Search<'_> {
         let level = |case: &Case| calendar.situation(case.at).demand;
         let mut seen = BTreeSet::from([level(case)]);
         (0..self.tried.len()).filter(|&index| seen.insert(level(&self.tried[index].variation.case))).collect()
+    }
+
+    /// Plans the small shifts of a trial that align its start or an event with a minor change.
+    fn align_nearby(&mut self, index: usize) {
+        let Tried { variation, leads, milestones, .. } = &self.tried[index];
+        for lead in [0.0, MINUTE].iter().chain(leads.iter().take(ALIGNED_EVENTS)).chain(milestones) {
+            let changes = self.subject.calendar.minor_changes_near(variation.case.at + lead);
+            self.times.extend(changes.map(|change| within_week(change - lead)));
+        }
+    }
+
+    /// A wait is as long as in this trial only if it begins or ends at the same demand. Aligning it with every change
+    /// would take trials in the square of the levels.
+    fn align_at_same_demand(&mut self, index: usize) {
+        let calendar = self.subject.calendar;
+        let Tried { variation, milestones, .. } = &self.tried[index];
+        let level = |time: f64| calendar.situation(time).demand;
+        for &lead in milestones.iter().filter(|lead| **lead > 0.0) {
+            let levels = |start: f64| [level(start), level(start + lead - 1.0)];
+            let own = levels(variation.case.at);
+            let starts = calendar.before_changes(lead).into_iter();
+            self.times.extend(starts.filter(|&start| levels(start).iter().any(|level| own.contains(level))));
+        }
     }
 
     fn align_milestones(&mut self, index: usize) {

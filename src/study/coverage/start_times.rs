@@ -3,11 +3,12 @@
 use super::long_durations::LongDurations;
 use super::search::{Subject, Tried, highest, leading, try_all};
 use super::{Variation, exceeds, is_covered};
+use crate::ordering::SharedSort;
 use crate::record::Key;
 use crate::sim::Trial;
 use crate::sim::system::System;
 use crate::study::backup_times::BackupTimes;
-use crate::study::calendar::{Calendar, Situation};
+use crate::study::calendar::{Calendar, FEW_LEVELS, Situation};
 use crate::study::case::Case;
 use crate::study::failures::FailureStudy;
 use crate::study::independence::Influence;
@@ -15,8 +16,8 @@ use crate::study::peaks;
 use std::collections::BTreeMap;
 
 pub(super) struct Sweep {
-    with_operators: Calendar,
-    without_operators: Calendar,
+    with_operators: Calendars,
+    without_operators: Calendars,
     /// Only if the two calendars may differ.
     influence: Option<Influence>,
     /// Whether the study has random trials.
@@ -25,13 +26,25 @@ pub(super) struct Sweep {
     drifts: bool,
 }
 
+struct Calendars {
+    full: Calendar,
+    coarse: Calendar,
+}
+
+impl Calendars {
+    fn new(study: &FailureStudy, has_operators: bool) -> Self {
+        let full = Calendar::new(study.context.system, study.context.goals, has_operators);
+        Self { coarse: full.coarse(), full }
+    }
+}
+
 impl Sweep {
     pub fn new(study: &FailureStudy, is_sampled: bool) -> Self {
         let system = study.context.system;
         let has_shifts = system.people.iter().any(|person| person.hours.is_some());
         Self {
-            with_operators: Calendar::new(system, study.context.goals, true),
-            without_operators: Calendar::new(system, study.context.goals, false),
+            with_operators: Calendars::new(study, true),
+            without_operators: Calendars::new(study, false),
             influence: has_shifts.then(|| Influence::new(system)),
             is_sampled,
             drifts: has_unreachable_replica(system),
@@ -73,7 +86,10 @@ impl Sweep {
             let failed = case.failures(system).map(|(_, component)| component);
             case.has_maintenance() || influence.footprint(failed, system).involves_operators()
         });
-        if involves_operators { &self.with_operators } else { &self.without_operators }
+        let calendars = if involves_operators { &self.with_operators } else { &self.without_operators };
+        // Unless load changes the course of a failure, more demand is only worse. Pairs are too many in any case.
+        let depends_on_load = !system.graph.load_dependent.is_empty() || !system.runbooks.is_empty();
+        if depends_on_load && !case.loss.is_sequence() { &calendars.full } else { &calendars.coarse }
     }
 }
 
@@ -88,7 +104,7 @@ fn has_unreachable_replica(system: &System) -> bool {
         && clusters.any(|nodes| nodes.iter().any(|node| !healthy.health.can_reach(nodes[0].home, node.home)))
 }
 
-/// For each objective and each situation at the start other than the usual one, the first trial with the highest value.
+/// For each objective and each distinctive situation at the start other than the usual one, the first trial with the highest value.
 /// With random times, that can be worse although it is not with mean times.
 fn one_for_each_situation(tried: &[Tried], calendar: &Calendar, study: &FailureStudy) -> Vec<usize> {
     let depends_on_load = !study.context.system.graph.load_dependent.is_empty();
@@ -107,7 +123,27 @@ fn one_for_each_situation(tried: &[Tried], calendar: &Calendar, study: &FailureS
                 *known = (index, value);
             }
         }
-        chosen.extend(worst.into_values().map(|(index, _)| index));
+        chosen.extend(distinctive(&worst, calendar));
+    }
+    chosen
+}
+
+/// Of an (index, value) for each situation, the indices of the worst ones, and of those with the most and the least demand.
+/// An hourly profile has too many levels to sample each; the search with long durations still tries them all.
+fn distinctive(worst: &BTreeMap<Situation, (usize, f64)>, calendar: &Calendar) -> Vec<usize> {
+    let mut ranked: Vec<_> = worst.iter().collect();
+    ranked.shared_sort_by(|(_, (_, a)), (_, (_, b))| b.total_cmp(a));
+
+    let mut ranks: BTreeMap<usize, usize> = BTreeMap::new();
+    let mut chosen = Vec::new();
+    for (&own, &(index, _)) in ranked {
+        let rank = ranks.entry(own.hours).or_default();
+        let is_highest = !worst.keys().any(|&other| calendar.exceeds(other, own));
+        let is_lowest = !worst.keys().any(|&other| calendar.exceeds(own, other));
+        if *rank < FEW_LEVELS || is_highest || is_lowest {
+            chosen.push(index);
+        }
+        *rank += 1;
     }
     chosen
 }

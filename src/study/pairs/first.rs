@@ -7,9 +7,9 @@ use super::start_times;
 use super::windows::Windows;
 use crate::record::Goal;
 use crate::results::stress::Step;
-use crate::sim::Trial;
 use crate::sim::engine::Chance;
 use crate::sim::system::{Component, Service, System};
+use crate::sim::{Deviation, Trial};
 use crate::study::calendar::{Calendar, MINUTE};
 use crate::study::case::Case;
 use crate::study::context::Context;
@@ -87,22 +87,23 @@ impl Firsts {
         Self { all, positions }
     }
 
-    /// The same ones with every duration at a quantile. One has no windows if they stay the same, and its pairs can be
-    /// moved through the week.
-    pub fn at_quantile(&self, quantile: f64, study: &FailureStudy, candidates: &Candidates) -> Self {
+    /// The same ones, each with its deviation. One has no windows if it has none, or if they stay the same and its
+    /// pairs can be moved through the week.
+    pub fn deviating(&self, deviations: &[Deviation], study: &FailureStudy, candidates: &Candidates) -> Self {
         let system = study.context.system;
         let normal = Harm::of(&study.normal_operation(), system);
-        let work = |context: &Context, trial: &mut Trial, usual: &First| {
-            let case = usual.case.clone().at_quantile(Some(quantile));
+        let work = |context: &Context, trial: &mut Trial, (usual, &deviation): (&First, &Deviation)| {
+            let case = usual.case.clone().with_deviation(deviation);
             let first = First::new(case, usual.candidate, usual.rate, usual.footprint.clone());
             let mut first = first.simulated(&FailureStudy { context, ..*study }, candidates, &normal, trial);
-            if first.case.window(system).is_none() && first.windows.spans().eq(usual.windows.spans()) {
+            let is_same = first.case.window(system).is_none() && first.windows.spans().eq(usual.windows.spans());
+            if is_same || deviation == Deviation::default() {
                 first.windows.all.clear();
             }
             first
         };
         let mut all = Vec::new();
-        study.context.share(self.all.iter(), || Trial::new(system), work, |first| all.push(first));
+        study.context.share(self.all.iter().zip(deviations), || Trial::new(system), work, |first| all.push(first));
         Self { all, positions: self.positions.clone() }
     }
 

@@ -1,7 +1,7 @@
 //! The delays that are the worst only if the first failure, or a round of maintenance, lasts longer than its mean.
 //!
 //! The search is repeated with every duration at the quantile of an objective's confidence, since a longer one is too rare
-//! to miss it. That only chooses delays; random trials give their verdicts.
+//! to miss it, and with its likely failed attempts. That only chooses delays; random trials give their verdicts.
 
 use super::Request;
 use super::candidate::Candidates;
@@ -12,9 +12,11 @@ use super::windows::roundest;
 use crate::record::binomial::BinomialTest;
 use crate::record::{Goal, Key};
 use crate::scenario::value::WEEK;
-use crate::sim::Trial;
+use crate::sim::{Deviation, Trial};
 use crate::study::calendar::Calendar;
+use crate::study::case::Case;
 use crate::study::context::Context;
+use crate::study::failed_attempts::{Combination, combinations};
 use crate::study::failures::FailureStudy;
 use std::collections::BTreeMap;
 
@@ -27,9 +29,15 @@ const REPORTED_POSITION: f64 = 0.75;
 const PRECISION: f64 = 0.005;
 /// A failure that alone exceeds a limit so many times as often as allowed misses its objective beyond sampling error.
 const SURE_RISK: f64 = 4.0;
+const MEDIAN_TAIL: f64 = 0.5;
 
-pub(super) fn quantile(test: &BinomialTest) -> f64 {
-    1.0 - test.allowed()
+/// The ways in which a first failure can last long, and still be likely enough to miss an objective.
+pub(super) fn deviations(case: &Case, test: &BinomialTest, study: &FailureStudy, trial: &mut Trial) -> Vec<Deviation> {
+    let mut all = vec![Deviation::at_tail(test.allowed(), None)];
+    for Combination { failed, allowed } in combinations(case, test, study, trial) {
+        all.push(Deviation::at_tail(allowed.min(MEDIAN_TAIL), failed));
+    }
+    all
 }
 
 pub(super) struct LateDelays<'a> {
@@ -38,8 +46,8 @@ pub(super) struct LateDelays<'a> {
     study: &'a FailureStudy<'a>,
     candidates: &'a Candidates<'a>,
     request: &'a Request,
-    /// By the bits of the quantile. Objectives share them.
-    searches: BTreeMap<u64, Search>,
+    /// By the bits of the confidence. Objectives share them.
+    searches: BTreeMap<u64, Vec<Search>>,
 }
 
 pub(super) struct Found<'a> {
@@ -59,14 +67,39 @@ impl<'a> LateDelays<'a> {
     }
 
     pub fn of_objective(&mut self, objective: usize, goal: &Goal) -> Found<'_> {
-        let Self { usual, study, candidates, request, .. } = *self;
         let Some(test) = goal.test().filter(|test| !self.is_missed_alone(objective, goal, test)) else {
             return Found { pairs: Vec::new(), is_complete: true };
         };
-        let quantile = quantile(&test);
-        let search = || usual.at_quantile(quantile, study, candidates, request);
-        let long = &*self.searches.entry(quantile.to_bits()).or_insert_with(search);
+        let confidence = test.confidence().to_bits();
+        if !self.searches.contains_key(&confidence) {
+            self.searches.insert(confidence, self.search(&test));
+        }
+        let searches = &self.searches[&confidence];
+        Found {
+            pairs: searches.iter().flat_map(|long| self.delays(objective, goal, long)).collect(),
+            is_complete: searches.iter().all(Search::is_complete),
+        }
+    }
 
+    /// One search with the first deviation of each failure, one with the second, and so on.
+    fn search(&self, test: &BinomialTest) -> Vec<Search> {
+        let Self { usual, study, candidates, request, .. } = *self;
+        let work = |context: &Context, trial: &mut Trial, first: &First| {
+            deviations(&first.case, test, &FailureStudy { context, ..*study }, trial)
+        };
+        let mut all = Vec::new();
+        study.context.share(usual.firsts.all.iter(), || Trial::new(study.context.system), work, |own| all.push(own));
+
+        let mut searches = Vec::new();
+        for rank in 0..all.iter().map(Vec::len).max().unwrap_or(0) {
+            let chosen: Vec<Deviation> = all.iter().map(|own| own.get(rank).copied().unwrap_or_default()).collect();
+            searches.push(usual.deviating(&chosen, study, candidates, request));
+        }
+        searches
+    }
+
+    fn delays<'s>(&self, objective: usize, goal: &Goal, long: &'s Search) -> Vec<(&'s Pair, f64)> {
+        let Self { usual, study, candidates, .. } = *self;
         let mut pairs = Vec::from_iter(for_reported_value(objective, long, usual));
         let work = |context: &Context, trial: &mut Trial, index: usize| {
             let study = &FailureStudy { context, ..*study };
@@ -85,7 +118,7 @@ impl<'a> LateDelays<'a> {
         pairs.retain(|&(pair, delay)| {
             delay > 0.0 && candidates.can_follow(&long.firsts.all[pair.first].case, pair.second, delay)
         });
-        Found { pairs, is_complete: long.is_complete() }
+        pairs
     }
 
     /// Whether the first failure of a covered pair misses the objective without a second.
@@ -97,11 +130,14 @@ impl<'a> LateDelays<'a> {
     }
 }
 
-/// The pair with the highest value, if it has that only after the mean end of its first failure.
+/// The pair with the highest value, if it has that only after a failed attempt, or after the mean end of its first failure.
 fn for_reported_value<'a>(objective: usize, long: &'a Search, usual: &Search) -> Option<(&'a Pair, f64)> {
     let trials = long.pairs.iter().flat_map(|pair| pair.values(objective).map(move |trial| (pair, trial)));
     let (pair, worst) = trials
         .max_by(|(_, a), (_, b)| a.rounded_value().total_cmp(&b.rounded_value()).then(b.delay.total_cmp(&a.delay)))?;
+    if long.firsts.all[pair.first].case.deviation.failed.is_some() {
+        return Some((pair, worst.delay));
+    }
     let mean_end = usual.firsts.all[pair.first].case.loss.lasts;
     (worst.delay > mean_end).then(|| (pair, between(mean_end, worst.delay, REPORTED_POSITION)))
 }

@@ -189,10 +189,11 @@ impl Replay<'_> {
             let time = (earlier.last_failure() + delay).next_up();
             let mut state = earlier.state_before(time, system);
             if matches!(timing, Timing::After(_)) && self.matches(&target, &state).is_empty() {
-                // A verdict can name a role that the component has only while a long repair goes on.
+                // A verdict can name a role that the component has only during a long repair, or after a failed attempt.
                 let tests = study.context.goals.iter().filter(|goal| goal.covers_pairs()).filter_map(Goal::test);
-                let quantile = tests.map(|test| late::quantile(&test)).reduce(f64::max);
-                state = earlier.clone().at_quantile(quantile).state_before(time, system);
+                let deviations = tests.flat_map(|test| late::deviations(earlier, &test, study, trial));
+                let mut states = deviations.map(|own| earlier.clone().with_deviation(own).state_before(time, system));
+                state = states.find(|own| !self.matches(&target, own).is_empty()).unwrap_or(state);
             }
             for second in self.matches(&target, &state) {
                 let case = self.candidates.extend(earlier, second, delay);

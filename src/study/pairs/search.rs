@@ -8,8 +8,8 @@ use super::{Focus, Request, effects, trials};
 use crate::ordering::SharedSort;
 use crate::record::Goal;
 use crate::results::stress::{DoubleFailure, Step, Stress, rank};
-use crate::sim::Trial;
 use crate::sim::system::Component;
+use crate::sim::{Deviation, Trial};
 use crate::study::context::Context;
 use crate::study::failures::FailureStudy;
 use crate::study::independence::{Footprint, Influence};
@@ -44,10 +44,16 @@ impl Search {
         Self::after(firsts, study, candidates, request, is_sampled)
     }
 
-    /// Repeats the search for the pairs that objectives cover, with every duration at a quantile.
-    pub fn at_quantile(&self, quantile: f64, study: &FailureStudy, candidates: &Candidates, request: &Request) -> Self {
+    /// Repeats the search for the pairs that objectives cover, with a deviation for each first failure.
+    pub fn deviating(
+        &self,
+        deviations: &[Deviation],
+        study: &FailureStudy,
+        candidates: &Candidates,
+        request: &Request,
+    ) -> Self {
         let request = Request { is_stress: false, ..request.clone() };
-        Self::after(self.firsts.at_quantile(quantile, study, candidates), study, candidates, &request, false)
+        Self::after(self.firsts.deviating(deviations, study, candidates), study, candidates, &request, false)
     }
 
     fn after(

@@ -181,7 +181,7 @@ impl PairRunner<'_> {
 
     /// Where a trial with mean times is worse than the sum of its parts.
     fn effects(&self, tried: &PairTrial, trial: &mut Trial) -> Vec<Effect> {
-        if tried.case.quantile.is_some() || self.first.is_only_judged {
+        if tried.case.deviation.quantile.is_some() || self.first.is_only_judged {
             return Vec::new();
         }
         let system = self.study.context.system;

@@ -6,7 +6,7 @@ use crate::results::stress::Phase;
 use crate::scenario::Scenario;
 use crate::scenario::value::WEEK;
 use crate::sim::system::{Command, Group, Instance};
-use crate::sim::{Observer, ScriptAction, Trial, TrialOptions};
+use crate::sim::{Deviation, Observer, ScriptAction, Trial, TrialOptions};
 use crate::study::backup_times::BackupTimes;
 use crate::study::calendar::Calendar;
 use crate::study::case::{Case, Script};
@@ -79,9 +79,9 @@ impl Windows {
         let mut trace = |needed| {
             let mut tracer = Tracer::new(case, candidates, calendar, needed);
             trial.at.ramps.is_enabled = false;
-            trial.at.quantile = case.quantile;
+            trial.at.deviation = case.deviation;
             let result = trial.simulate(&options, end, &mut tracer);
-            trial.at.quantile = None;
+            trial.at.deviation = Deviation::default();
             context.check_result(result, trial, &case.loss.name);
             // The last state is normal operation, unless a repair is still due.
             if tracer.windows.is_complete && tracer.open.as_ref().is_some_and(|open| open.state.is_down) {

@@ -1,0 +1,34 @@
+//! How a trial without random numbers differs from the one with mean times. Searches use it to find worst times.
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Deviation {
+    /// The quantile that replaces the mean of every duration.
+    pub quantile: Option<f64>,
+    /// The only attempts that fail. Without it, each has its likelier outcome.
+    pub failed: Option<AttemptSet>,
+}
+
+impl Deviation {
+    /// `tail` is the probability of a longer duration.
+    pub fn at_tail(tail: f64, failed: Option<AttemptSet>) -> Self {
+        Self { quantile: Some(1.0 - tail), failed }
+    }
+}
+
+/// Some of the first 64 attempts of a trial. They go by their order, which does not depend on when the trial starts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct AttemptSet(u64);
+
+impl AttemptSet {
+    pub(super) fn contains(self, position: usize) -> bool {
+        self.0 & bit(position) != 0
+    }
+
+    pub(super) fn insert(&mut self, position: usize) {
+        self.0 |= bit(position);
+    }
+}
+
+fn bit(position: usize) -> u64 {
+    if position < u64::BITS as usize { 1 << position } else { 0 }
+}
