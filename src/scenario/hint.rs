@@ -268,6 +268,10 @@ pub fn alternatives(choice: &Object, word: &str) -> String {
     if choice.combines() && LATENCY.contains(&word) {
         return NO_LATENCY.into();
     }
+    let has_option = |kind: &&Field| matches!(&kind.shape, Shape::Object(own) if own.field(word).is_some());
+    if let Some(kind) = choice.fields.iter().find(has_option).filter(|_| choice.combines()) {
+        return format!("it is an option, so name the kind of the objective too, as in `{}.{word}`", kind.name);
+    }
     if choice.name == "failback" && (word == "at" || value::is_good("WorkWindow", word)) {
         return "for a window, replace `failback` with `failback_at: Sat 22:00`".into();
     }

@@ -93,3 +93,13 @@ fn stated_values_can_be_scaled() {
         ]
     );
 }
+
+#[test]
+fn a_setting_that_replaces_the_kind_of_an_objective_gets_a_warning() {
+    let text = FILE.replace("rto: 1h, rpo: 5m", "rpo: 5m, failures: 2");
+    assert_matches(&problems(&text, &["objectives.dr.rto=1h"]), "Warning*`rto` replaces `rpo` and all its options");
+    for kept in ["objectives.dr.rpo=1h", "objectives.other.rto=1h", "objectives.dr={rto: 1h}"] {
+        assert_eq!(problems(&text, &[kept]), problems(&text, &[]));
+    }
+    assert_matches(&problems(&text, &["objectives.dr.hours=08:00-10:00"]), "Error*as in `rto.hours`");
+}
