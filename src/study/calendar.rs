@@ -99,6 +99,10 @@ impl Calendar {
         Self { aligned: major.map(|(start, ..)| start).collect(), ..self.clone() }
     }
 
+    pub fn is_coarse(&self) -> bool {
+        self.aligned.len() < self.periods.len()
+    }
+
     /// The largest rise of any user group, as a share of its peak.
     fn rise(&self, from: Situation, to: Situation) -> f64 {
         let levels = self.levels[from.demand].iter().zip(&self.levels[to.demand]);

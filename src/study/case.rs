@@ -35,6 +35,8 @@ pub(super) struct Case {
     pub deviation: Deviation,
     /// Whether its second failure is timed for a long first one, which is over by then in many trials.
     pub is_late: bool,
+    /// Whether its time is the worst after failed attempts, which its trial with mean times cannot show.
+    pub is_timed_for_attempts: bool,
     /// Whether it meets the backups of its own time. Otherwise a destruction stands for every age of them.
     pub states_time: bool,
     /// What `script` is made from.
@@ -55,6 +57,7 @@ impl Case {
             has_mean_repairs: false,
             deviation: Deviation::default(),
             is_late: false,
+            is_timed_for_attempts: false,
             states_time: false,
             actions,
             name,

@@ -36,7 +36,7 @@ impl Combination {
     }
 }
 
-/// Those with distinct effects that are nearest to the quantile that a test judges.
+/// Those with distinct effects that are nearest to the quantile that a test judges, from the nearest.
 pub(super) fn combinations(
     case: &Case,
     test: &BinomialTest,

@@ -24,6 +24,7 @@ mod week;
 
 // The comparisons
 mod cases;
+mod chains;
 mod failed_attempts;
 mod incidents;
 mod long_durations;

@@ -89,6 +89,14 @@ impl Goal<'_> {
         self.interruptions(rto, record, system).iter().map(|interruption| interruption.end).collect()
     }
 
+    /// The first of its `recoveries` that takes longest.
+    pub(crate) fn end_of_longest_interruption(&self, record: &TrialRecord, system: &System) -> Option<f64> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let length = |own: &Interruption| own.end - own.start;
+        let all = self.interruptions(rto, record, system);
+        all.iter().rev().max_by(|a, b| length(a).total_cmp(&length(b))).map(|own| own.end)
+    }
+
     /// The interruptions that an RTO covers, each from when its clock starts to when it stops.
     pub(super) fn timed_interruptions<'n>(
         &self,

@@ -64,8 +64,11 @@ impl<'a, 's> LongDurations<'a, 's> {
             known.extend(variations.iter().map(|own| own.case.at));
             let key = Key::objective(number);
             let mut times = self.worst_times(key, goal.limit(), &test, Combination::usual(&test), &known);
+            let mut at_quantile = None;
             for combination in self.failed_attempts(&test) {
-                times.extend(self.worst_times(key, goal.limit(), &test, combination, &known));
+                let found = self.worst_times(key, goal.limit(), &test, combination, &known);
+                at_quantile = at_quantile.or(found.first().copied().filter(|_| combination.allowed <= 1.0));
+                times.extend(found);
             }
             for at in times {
                 if !known.contains(&at) {
@@ -77,6 +80,9 @@ impl<'a, 's> LongDurations<'a, 's> {
                         ..Variation::new(self.subject.origin, case, &record, self.subject.study)
                     });
                 }
+            }
+            if let Some(variation) = variations.iter_mut().find(|own| Some(own.case.at) == at_quantile) {
+                variation.case.is_timed_for_attempts = true;
             }
         }
     }

@@ -28,12 +28,17 @@ pub(super) struct Tried {
     races: Vec<f64>,
 }
 
+/// Makes the case that begins at a time, if there is one.
+type CaseAt<'a> = &'a dyn Fn(f64, &mut Trial) -> Option<Case>;
+
 /// A failure, and what its start time decides.
 #[derive(Clone, Copy)]
 pub(super) struct Subject<'a> {
     /// The index of its row.
     pub origin: usize,
     pub case: &'a Case,
+    /// Without it, `case` is moved as a whole.
+    pub case_at: Option<CaseAt<'a>>,
     pub calendar: &'a Calendar,
     pub backups: &'a BackupTimes,
     /// Whether a replica falls ever further behind without any failure, so that no two times are alike.
@@ -76,6 +81,23 @@ pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
     search.tried
 }
 
+/// Of the sequences that begin with `first` at any time, the one with the highest value of an objective, and that value.
+pub(in crate::study) fn worst_start(
+    first: &Case,
+    case_at: CaseAt,
+    key: Key,
+    calendar: &Calendar,
+    study: &FailureStudy,
+    trial: &mut Trial,
+) -> Option<(Case, f64)> {
+    let backups = &BackupTimes::of(first, study.context.system);
+    let subject = Subject { origin: 0, case: first, case_at: Some(case_at), calendar, backups, drifts: false, study };
+    let mut tried = try_all(subject, trial);
+    let index = highest(tried.iter().map(|own| own.variation.outcome.expected.get(&key).copied()))?;
+    let Variation { case, outcome, .. } = tried.swap_remove(index).variation;
+    Some((case, outcome.expected[&key]))
+}
+
 struct Search<'a> {
     subject: Subject<'a>,
     tried: Vec<Tried>,
@@ -102,19 +124,28 @@ impl Search<'_> {
                 }
                 backups.agree(times) && (calendar.is_constant() || calendar.agrees(times, known.duration))
             };
-            let situation = (!calendar.is_constant()).then(|| calendar.situation(at));
-            let similar = self.by_situation.entry(situation).or_default();
-            if !similar.iter().any(|&index| is_repeat(&self.tried[index])) {
-                similar.push(self.tried.len());
+            let mut similar = self.by_situation.get(&self.situation(at)).into_iter().flatten();
+            if !similar.any(|&index| is_repeat(&self.tried[index])) {
                 self.try_time(at, trial);
             }
         }
     }
 
+    fn situation(&self, at: f64) -> Option<Situation> {
+        let calendar = self.subject.calendar;
+        (!calendar.is_constant()).then(|| calendar.situation(at))
+    }
+
     fn try_time(&mut self, at: f64, trial: &mut Trial) {
         let Subject { origin, case, calendar, study, .. } = self.subject;
         let is_first = self.tried.is_empty();
-        let shifted = if is_first { case.clone() } else { case.shifted(at) };
+        let shifted = match self.subject.case_at {
+            Some(case_at) => case_at(at, trial),
+            None if is_first => Some(case.clone()),
+            None => Some(case.shifted(at)),
+        };
+        let Some(shifted) = shifted else { return };
+        self.by_situation.entry(self.situation(at)).or_default().push(self.tried.len());
         let record = study.mean_times(trial, &shifted, None);
 
         // The worst start is that for which a shift ends just when someone is needed. After the first call of a trial,

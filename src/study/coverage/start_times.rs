@@ -15,13 +15,21 @@ use crate::study::independence::Influence;
 use crate::study::peaks;
 use std::collections::BTreeMap;
 
+/// What the verdicts of a study rest on.
+#[derive(Clone, Copy, PartialEq)]
+pub(in crate::study) enum Depth {
+    /// Mean times, for one of the many designs of a search. A whole study confirms the one that it chooses.
+    Screening,
+    MeanTimes,
+    RandomTimes,
+}
+
 pub(super) struct Sweep {
     with_operators: Calendars,
     without_operators: Calendars,
     /// Only if the two calendars may differ.
     influence: Option<Influence>,
-    /// Whether the study has random trials.
-    is_sampled: bool,
+    depth: Depth,
     /// See `Subject::drifts`.
     drifts: bool,
 }
@@ -39,14 +47,14 @@ impl Calendars {
 }
 
 impl Sweep {
-    pub fn new(study: &FailureStudy, is_sampled: bool) -> Self {
+    pub fn new(study: &FailureStudy, depth: Depth) -> Self {
         let system = study.context.system;
         let has_shifts = system.people.iter().any(|person| person.hours.is_some());
         Self {
             with_operators: Calendars::new(study, true),
             without_operators: Calendars::new(study, false),
             influence: has_shifts.then(|| Influence::new(system)),
-            is_sampled,
+            depth,
             drifts: has_unreachable_replica(system),
         }
     }
@@ -62,8 +70,11 @@ impl Sweep {
         if calendar.is_constant() && backups.is_empty() || !is_wanted || is_fixed {
             return Vec::new();
         }
+        if calendar.is_coarse() && case.loss.is_sequence() && repeats_earlier(case, &study.cases[..origin]) {
+            return Vec::new();
+        }
 
-        let subject = Subject { origin, case, calendar, backups: &backups, drifts: self.drifts, study };
+        let subject = Subject { origin, case, case_at: None, calendar, backups: &backups, drifts: self.drifts, study };
         let tried = try_all(subject, trial);
         let leading = leading(&tried, study);
         let mut kept = leading.clone();
@@ -75,7 +86,7 @@ impl Sweep {
         let others = tried.into_iter().enumerate().skip(1).filter(|(index, _)| kept.contains(index));
         let mut variations: Vec<Variation> =
             others.map(|(index, own)| Variation { is_leading: leading.contains(&index), ..own.variation }).collect();
-        if self.is_sampled && !calendar.is_constant() {
+        if self.depth == Depth::RandomTimes && !calendar.is_constant() {
             LongDurations::new(subject, trial).add_to(&mut variations);
         }
         variations
@@ -87,10 +98,15 @@ impl Sweep {
             case.has_maintenance() || influence.footprint(failed, system).involves_operators()
         });
         let calendars = if involves_operators { &self.with_operators } else { &self.without_operators };
-        // Unless load changes the course of a failure, more demand is only worse. Pairs are too many in any case.
-        let depends_on_load = !system.graph.load_dependent.is_empty() || !system.runbooks.is_empty();
-        if depends_on_load && !case.loss.is_sequence() { &calendars.full } else { &calendars.coarse }
+        // Unless load changes the course of a failure, more demand is only worse.
+        let is_one_of_many = case.loss.is_sequence() || self.depth == Depth::Screening;
+        if system.recovery_follows_load() && !is_one_of_many { &calendars.full } else { &calendars.coarse }
     }
+}
+
+/// Whether a pair differs from an earlier one only in its start, so that one search of the week serves both.
+fn repeats_earlier(case: &Case, earlier: &[Case]) -> bool {
+    earlier.iter().any(|own| own.apart_from_time() == case.apart_from_time() && own.is_late == case.is_late)
 }
 
 /// Whether a node of a cluster has no route to the first one, although nothing has failed.

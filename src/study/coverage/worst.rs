@@ -15,6 +15,8 @@ struct Judged {
     verdict: FailureVerdict,
     /// The confidence interval of its value.
     interval: Option<(f64, f64)>,
+    /// See `Case::is_timed_for_attempts`.
+    is_timed_for_attempts: bool,
 }
 
 impl Judged {
@@ -24,8 +26,11 @@ impl Judged {
         if rank != other_rank {
             return rank < other_rank;
         }
-        self.is_clearly_above(other)
-            || !other.is_clearly_above(self) && exceeds(self.verdict.mean_times, other.verdict.mean_times)
+        self.is_above(other) || !other.is_above(self) && exceeds(self.verdict.mean_times, other.verdict.mean_times)
+    }
+
+    fn is_above(&self, other: &Self) -> bool {
+        self.is_clearly_above(other) || self.is_timed_for_attempts && exceeds(self.verdict.value, other.verdict.value)
     }
 
     fn is_clearly_above(&self, other: &Self) -> bool {
@@ -87,7 +92,8 @@ impl Choice<'_> {
         let mut all = Vec::new();
         for (index, outcome) in self.outcomes.iter().enumerate() {
             let interval = outcome.drawn.tests.get(&key).and_then(|test| test.interval());
-            all.extend(verdict_of(outcome).map(|verdict| Judged { index, verdict, interval }));
+            let is_timed_for_attempts = self.study.cases[index].is_timed_for_attempts;
+            all.extend(verdict_of(outcome).map(|verdict| Judged { index, verdict, interval, is_timed_for_attempts }));
         }
         all
     }

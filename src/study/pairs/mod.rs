@@ -3,6 +3,7 @@
 mod alignment;
 mod block;
 mod candidate;
+mod chains;
 mod effects;
 mod extent;
 mod first;
@@ -20,6 +21,7 @@ mod trials;
 mod windows;
 
 use super::case::Case;
+use super::coverage::exceeds;
 use super::failures::FailureStudy;
 use crate::ordering::SharedSort;
 use crate::record::Goal;
@@ -28,6 +30,7 @@ use crate::results::stress::{Step, Stress};
 use crate::results::{Held, Verdict};
 use crate::sim::system::Service;
 use candidate::Candidates;
+use chains::Chain;
 pub(crate) use focus::Focus;
 use late::LateDelays;
 use pair::{Pair, Worst};
@@ -130,6 +133,17 @@ impl Pairs {
         let Some((_, highest)) = covered.first() else { return Coverage::NoPairs };
         let is_decided = highest.value > goal.limit() || !self.is_sampled;
 
+        let chains = builder.chains(&covered, number, highest.value > goal.limit(), !is_decided);
+        let longest = chains.iter().filter_map(|chain| chain.mean_times).fold(highest.value, f64::max);
+        let is_decided = is_decided || longest > goal.limit();
+        let reported = chains.iter().position(|own| own.mean_times == Some(longest) && exceeds(longest, highest.value));
+        for (index, chain) in chains.into_iter().enumerate() {
+            let is_reported = reported == Some(index);
+            if is_reported || !is_decided {
+                self.add(builder.with_free_name(chain.case), is_reported);
+            }
+        }
+
         let coverage = self.add_distinct(&covered, is_decided, builder);
         if goal.limits_load() {
             for (pair, worst) in worst_by_pool(&covered).into_values() {
@@ -229,13 +243,33 @@ struct CaseBuilder<'a> {
 }
 
 impl CaseBuilder<'_> {
-    /// Rows are keyed by name, so a name that is taken gets a prefix.
+    /// Of each two failures in the `covered` trials; only of the worst if the objective `is_missed` anyway.
+    fn chains(&self, covered: &[(&Pair, Worst)], objective: usize, is_missed: bool, is_sampled: bool) -> Vec<Chain> {
+        let mut seen = BTreeSet::new();
+        let mut links = Vec::new();
+        for (pair, _) in covered {
+            let first = &self.search.firsts.all[pair.first];
+            if seen.insert((&first.step().name, pair.second.key())) {
+                links.push((&first.case, pair.second));
+            }
+        }
+        if is_missed {
+            links.truncate(PER_OBJECTIVE);
+        }
+        chains::worst(&links, objective, is_sampled, self.study, self.candidates)
+    }
+
     fn case(&self, pair: &Pair, delay: f64) -> Case {
         let mut case = self.candidates.extend(&self.search.firsts.all[pair.first].case, pair.second, delay);
         // A name without a time is replayed at the worst one, which the `hours` of an objective may exclude.
         if self.study.context.goals.iter().any(|goal| goal.hours().is_some()) {
             case = case.shifted(case.at);
         }
+        self.with_free_name(case)
+    }
+
+    /// Rows are keyed by name, so a name that is taken gets a prefix.
+    fn with_free_name(&self, mut case: Case) -> Case {
         while self.study.cases.iter().any(|known| known.loss.name == case.loss.name) {
             case.add_prefix(parts::PREFIX);
         }

@@ -82,6 +82,6 @@ fn stands_for(source: &Outcome, other: &Outcome, study: &FailureStudy) -> bool {
 
 /// Whether the value of an objective can depend on the time even without a call.
 fn follows_demand(goal: &Goal, system: &System) -> bool {
-    let depends_on_load = goal.limits_load() || !system.graph.load_dependent.is_empty() || !system.runbooks.is_empty();
+    let depends_on_load = goal.limits_load() || system.recovery_follows_load();
     depends_on_load && !system.graph.profiled.is_empty() || goal.limits_load() && goal.hours().is_some()
 }
