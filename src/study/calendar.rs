@@ -37,6 +37,8 @@ pub(super) struct Calendar {
     last_covered: Vec<f64>,
     /// Whether a trial also depends on the demand before it and after its end.
     has_backlogs: bool,
+    /// Whether pools scale or work waits. Less demand can then be worse, and so can any rise.
+    lags: bool,
 }
 
 impl Calendar {
@@ -80,13 +82,14 @@ impl Calendar {
             last_covered.extend(hours.boundaries().filter(|&time| !hours.contains(time)).map(|end| end - 1.0));
         }
         let aligned = periods.iter().map(|(start, _)| *start).collect();
-        Self { periods, aligned, levels, duty, last_covered, has_backlogs }
+        let lags = has_backlogs || !system.graph.autoscalers.is_empty();
+        Self { periods, aligned, levels, duty, last_covered, has_backlogs, lags }
     }
 
     /// The same week, with events aligned only with its major changes: those of duty and hours, the start and end of the
     /// highest demand between them, and the steepest rise. An hourly profile has too many others to align each.
     pub fn coarse(&self) -> Self {
-        if self.levels.len() <= FEW_LEVELS {
+        if self.levels.len() <= FEW_LEVELS || self.lags {
             return self.clone();
         }
         let previous = self.periods.iter().cycle().skip(self.periods.len() - 1);
@@ -195,24 +198,23 @@ impl Calendar {
         self.by_wait(self.aligned.iter().map(|start| start - lead))
     }
 
-    /// One start time for each situation, except where another has the same hours and at least the same demand. If pools
-    /// scale or work waits, less demand can be worse, and so can its rise.
-    pub fn distinct_times(&self, has_autoscaling: bool) -> Vec<f64> {
-        let lags = has_autoscaling || self.has_backlogs;
+    /// One start time for each situation, except where another has the same hours and at least the same demand. If the
+    /// system `lags`, one for each situation and each rise.
+    pub fn distinct_times(&self) -> Vec<f64> {
         let starts = self.by_wait(self.periods.iter().map(|(start, _)| *start));
         let mut times = Vec::new();
         let mut seen = Vec::new();
         for &start in &starts {
             let own = self.situation(start);
             let is_exceeded = || starts.iter().any(|&other| self.exceeds(self.situation(other), own));
-            if !seen.contains(&[own, own]) && (lags || !is_exceeded()) {
+            if !seen.contains(&[own, own]) && (self.lags || !is_exceeded()) {
                 seen.push([own, own]);
                 times.push(start);
             }
 
             let before = within_week(start - MINUTE);
             let change = [self.situation(before), own];
-            if lags && !self.is_at_least(change[0], own) && !seen.contains(&change) {
+            if self.lags && !self.is_at_least(change[0], own) && !seen.contains(&change) {
                 seen.push(change);
                 times.push(before);
             }

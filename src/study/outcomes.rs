@@ -2,7 +2,7 @@
 
 use super::case::Case;
 use super::context::Context;
-use super::coverage::{self, Depth, Unlisted, Variation};
+use super::coverage::{self, Unlisted, Variation};
 use super::failures::{Detail, FailureStudy};
 use super::options::{Asked, TrialCount};
 use super::{random_trials, timeline};
@@ -49,14 +49,8 @@ pub(super) fn run(
         return results;
     }
 
-    let depth = if is_sampled {
-        Depth::RandomTimes
-    } else if asked.verdicts_only {
-        Depth::Screening
-    } else {
-        Depth::MeanTimes
-    };
-    let mut variations = if asked.only.is_none() { coverage::variations(study, unlisted, depth) } else { Vec::new() };
+    let mut variations =
+        if asked.only.is_none() { coverage::variations(study, unlisted, is_sampled) } else { Vec::new() };
     if is_sampled {
         coverage::add_mean_repairs(&mut variations, &results.outcomes, study);
     }

@@ -12,7 +12,7 @@ pub fn verdicts<const N: usize>(scenario: &str, limits: [&str; N]) -> [Held; N] 
     limits.map(|limit| with_random_trials(&scenario.replace("LIMIT", limit)).verdict)
 }
 
-fn capacity(scenario: &str, limit: &str) -> Capacity {
+pub fn capacity(scenario: &str, limit: &str) -> Capacity {
     let model = model(&scenario.replace("LIMIT", limit));
     Study::new(&model).threads(1).capacity(0.01, 1).expect("a report").capacity.expect("a plan")
 }

@@ -1,6 +1,7 @@
 //! Scenarios whose worst start is at no change of the calendar. The verdicts follow from arithmetic.
 
-use super::long_durations::verdicts;
+use super::cases::with_random_trials;
+use super::long_durations::{capacity, verdicts};
 use hadr::results::Held::{Met, Missed};
 
 /// 99% are back after 41 min. A peak just before refuses a third for 20 min, and then 485 sign in again: 101 min.
@@ -136,4 +137,31 @@ fn a_pair_finds_the_minor_changes_of_an_hourly_profile() {
         objectives: {{back: {{rto: LIMIT, after: instance, then: link}}}}"
     );
     assert_eq!(verdicts(&scenario, ["398 min", "403 min"]), [Missed, Met]);
+}
+
+/// Three servers are enough until 17:00, and two of them then get 2,140 users, or one does. At the peak there are more.
+#[test]
+fn any_rise_of_demand_can_be_the_worst_for_a_pool_that_scales() {
+    let scenario = "
+        hadr: 1
+        services:
+          web: {instances: 3, capacity_each: 1000 users, mttr: {uniform: [20 min, 20 min]}, autoscale: {max: 9, target: 46%, delay: 10 min}}
+        users:
+          staff:
+            count: 2500
+            enter: web
+            demand:
+              base: 5%
+              periods:
+                - {hours: Mon 08:00-12:00, level: 70%}
+                - {hours: Mon 12:00-14:00, level: 100%}
+                - {hours: Wed 08:00-17:00, level: 30%}
+                - {hours: Fri 08:00-17:00, level: 52%}
+                - {hours: Fri 17:00-19:00, level: 85.6%}
+                - {hours: Sat 08:00-17:00, level: 20%}
+        objectives: {load: {utilization: 100%}}";
+    let of_singles = capacity(scenario, "").pools[0].headroom.as_ref().map(|own| own.value);
+    assert!(of_singles.is_some_and(|load| (load - 1.07).abs() < 1e-6), "{of_singles:?}");
+    let of_pairs = with_random_trials(&scenario.replace("utilization: 100%", "utilization: 100%, failures: 2")).value;
+    assert!((of_pairs - 2.14).abs() < 1e-6, "{of_pairs}");
 }

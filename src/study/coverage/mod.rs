@@ -19,7 +19,6 @@ use crate::record::{Figures, Outcome, TrialRecord};
 use crate::sim::Trial;
 pub(super) use listing::{Listing, Unlisted};
 pub(super) use search::{ALIGNED_EVENTS, changes_of_state, milestones, worst_start};
-pub(super) use start_times::Depth;
 use start_times::Sweep;
 use std::collections::BTreeSet;
 pub(super) use worst::worst;
@@ -55,9 +54,9 @@ impl Variation {
 }
 
 /// The unlisted instances, and the times of the week that can be worse than the usual one.
-pub(super) fn variations(study: &FailureStudy, unlisted: &[Unlisted], depth: Depth) -> Vec<Variation> {
+pub(super) fn variations(study: &FailureStudy, unlisted: &[Unlisted], is_sampled: bool) -> Vec<Variation> {
     let context = study.context;
-    let sweep = Sweep::new(study, depth);
+    let sweep = Sweep::new(study, is_sampled);
     let listed = study.cases.iter().enumerate().map(|(origin, case)| (origin, case, true));
     let all = listed.chain(unlisted.iter().map(|own| (own.row, &own.case, false)));
 

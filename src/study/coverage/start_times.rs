@@ -15,21 +15,13 @@ use crate::study::independence::Influence;
 use crate::study::peaks;
 use std::collections::BTreeMap;
 
-/// What the verdicts of a study rest on.
-#[derive(Clone, Copy, PartialEq)]
-pub(in crate::study) enum Depth {
-    /// Mean times, for one of the many designs of a search. A whole study confirms the one that it chooses.
-    Screening,
-    MeanTimes,
-    RandomTimes,
-}
-
 pub(super) struct Sweep {
     with_operators: Calendars,
     without_operators: Calendars,
     /// Only if the two calendars may differ.
     influence: Option<Influence>,
-    depth: Depth,
+    /// Whether the study has random trials.
+    is_sampled: bool,
     /// See `Subject::drifts`.
     drifts: bool,
 }
@@ -47,14 +39,14 @@ impl Calendars {
 }
 
 impl Sweep {
-    pub fn new(study: &FailureStudy, depth: Depth) -> Self {
+    pub fn new(study: &FailureStudy, is_sampled: bool) -> Self {
         let system = study.context.system;
         let has_shifts = system.people.iter().any(|person| person.hours.is_some());
         Self {
             with_operators: Calendars::new(study, true),
             without_operators: Calendars::new(study, false),
             influence: has_shifts.then(|| Influence::new(system)),
-            depth,
+            is_sampled,
             drifts: has_unreachable_replica(system),
         }
     }
@@ -86,7 +78,7 @@ impl Sweep {
         let others = tried.into_iter().enumerate().skip(1).filter(|(index, _)| kept.contains(index));
         let mut variations: Vec<Variation> =
             others.map(|(index, own)| Variation { is_leading: leading.contains(&index), ..own.variation }).collect();
-        if self.depth == Depth::RandomTimes && !calendar.is_constant() {
+        if self.is_sampled && !calendar.is_constant() {
             LongDurations::new(subject, trial).add_to(&mut variations);
         }
         variations
@@ -98,9 +90,8 @@ impl Sweep {
             case.has_maintenance() || influence.footprint(failed, system).involves_operators()
         });
         let calendars = if involves_operators { &self.with_operators } else { &self.without_operators };
-        // Unless load changes the course of a failure, more demand is only worse.
-        let is_one_of_many = case.loss.is_sequence() || self.depth == Depth::Screening;
-        if system.recovery_follows_load() && !is_one_of_many { &calendars.full } else { &calendars.coarse }
+        // Unless load changes the course of a failure, more demand is only worse. Pairs are too many in any case.
+        if system.recovery_follows_load() && !case.loss.is_sequence() { &calendars.full } else { &calendars.coarse }
     }
 }
 

@@ -179,7 +179,7 @@ fn at_peaks(failures: &[Candidate], candidates: &Candidates, peaks: &Peaks, syst
 fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
     let system = study.context.system;
     let calendar = Calendar::new(system, study.context.goals, true);
-    let times = calendar.distinct_times(!system.graph.autoscalers.is_empty());
+    let times = calendar.distinct_times();
     let is_judged = study.context.goals.iter().any(Goal::covers_pairs);
     let work = |context: &Context, trial: &mut Trial, first: &First| {
         let study = &FailureStudy { context, ..*study };

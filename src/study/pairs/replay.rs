@@ -110,7 +110,7 @@ impl Replay<'_> {
         }
         let mut cases = self.at_own_peak(part, &peaks)?;
         let calendar = &Calendar::new(self.system, self.study.context.goals, true);
-        let times = calendar.distinct_times(!self.system.graph.autoscalers.is_empty());
+        let times = calendar.distinct_times();
         // An incident states its own times.
         let movable = cases.iter().filter(|case| {
             !self.study.cases.iter().any(|own| own.loss.is_scripted() && own.loss.name == case.loss.name)
