@@ -102,6 +102,11 @@ impl Calendar {
         Self { aligned: major.map(|(start, ..)| start).collect(), ..self.clone() }
     }
 
+    /// Undoes `coarse`.
+    pub fn full(&self) -> Self {
+        Self { aligned: self.periods.iter().map(|(start, _)| *start).collect(), ..self.clone() }
+    }
+
     pub fn is_coarse(&self) -> bool {
         self.aligned.len() < self.periods.len()
     }

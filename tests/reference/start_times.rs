@@ -165,3 +165,24 @@ fn any_rise_of_demand_can_be_the_worst_for_a_pool_that_scales() {
     let of_pairs = with_random_trials(&scenario.replace("utilization: 100%", "utilization: 100%, failures: 2")).value;
     assert!((of_pairs - 2.14).abs() < 1e-6, "{of_pairs}");
 }
+
+/// Two thirds of the users sign in at the last server. An hour at 93% admits 38.7% of them, and all but 1% need another
+/// 2,264 s at 84%. That is longer than around the peak.
+#[test]
+fn a_broad_second_peak_can_be_the_worst_for_a_pair() {
+    let mut periods = Vec::new();
+    for (days, levels) in [("Mon-Fri", [21, 65, 74, 100, 71, 10]), ("Sat", [87, 84, 93, 43, 68, 96])] {
+        for (hour, level) in (9..).zip(levels) {
+            periods.push(format!("{{hours: {days} {hour:02}:00-{}:00, level: {level}%}}", hour + 1));
+        }
+    }
+    let periods = periods.join(", ");
+    let scenario = format!(
+        "
+        hadr: 1
+        services: {{web: {{instances: 3, start: 1 min, mttr: {{uniform: [100 min, 100 min]}}, sign_in_rate_each: 0.1 users/s}}}}
+        users: {{staff: {{count: 1000, enter: web, demand: {{base: 10%, periods: [{periods}]}}}}}}
+        objectives: {{back: {{rto: LIMIT, failures: 2}}}}"
+    );
+    assert_eq!(verdicts(&scenario, ["5860 s", "6000 s"]), [Missed, Met]);
+}

@@ -15,6 +15,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 pub(in crate::study) const ALIGNED_EVENTS: usize = 12;
 /// The most trials after the first whose events are aligned too, because each was the worst so far.
 const ALIGNED_TRIALS: usize = 8;
+/// A coarse calendar can leave a recovery time slightly low, so it decides none above this share of its limit.
+const NEAR_LIMIT: f64 = 0.8;
 
 /// The trial of one start time.
 pub(super) struct Tried {
@@ -78,7 +80,21 @@ pub(super) fn try_all(subject: Subject, trial: &mut Trial) -> Vec<Tried> {
         search.try_times(trial);
         next = leading(&search.tried, subject.study).difference(&aligned).next().copied();
     }
+    if subject.calendar.is_coarse() && nearly_misses(&search.tried, subject.study) {
+        return try_all(Subject { calendar: &subject.calendar.full(), ..subject }, trial);
+    }
     search.tried
+}
+
+/// Whether a recovery time that depends on load is just within an RTO.
+fn nearly_misses(tried: &[Tried], study: &FailureStudy) -> bool {
+    let mut rtos = (0..).zip(study.context.goals).filter(|(_, goal)| goal.limits_recovery());
+    study.context.system.recovery_follows_load()
+        && rtos.any(|(number, goal)| {
+            let values = tried.iter().filter_map(|own| own.variation.outcome.expected.get(&Key::objective(number)));
+            let worst = values.copied().fold(0.0, f64::max);
+            NEAR_LIMIT * goal.limit() < worst && worst <= goal.limit()
+        })
 }
 
 /// Of the sequences that begin with `first` at any time, the one with the highest value of an objective, and that value.
