@@ -115,7 +115,7 @@ fn demand_levels(count: u32) -> String {
         let day = DAYS[number as usize / 24];
         let hour = number % 24;
         let level = 60.0 - 40.0 * (f64::from(number) / 3.8).cos();
-        format!("{{hours: {day} {hour:02}:00-{:02}:00, level: {level:.2}%}}", hour + 1)
+        format!("{{hours: {day} {hour:02}:00-{:02}:00, level: {level:.1}%}}", hour + 1)
     };
     let periods = (0..count).map(period).collect::<Vec<_>>().join(", ");
     let design = servers(6).replace("needs: db", "needs: db, sign_in_rate_each: 0.1 users/s");
