@@ -4,6 +4,7 @@
 
 use crate::results::spread::Spread;
 use statrs::distribution::{Beta, Binomial, ContinuousCDF, DiscreteCDF};
+use std::collections::BTreeMap;
 
 /// The one-sided significance level of each look at the data. The sample grows by half between looks. Over all
 /// looks, a failure exactly at the boundary gets either verdict in at most 1.2 % of the runs.
@@ -53,13 +54,20 @@ pub(crate) struct BinomialTest {
     rare_share: f64,
     common: Sample,
     rare: Sample,
-    /// The highest value, and the first trial that had it.
-    worst: Option<(f64, u32)>,
+    /// By bin of the histogram, and side of the limit: the highest value, and the first trial that had it.
+    examples: BTreeMap<(i32, bool), (f64, u32)>,
 }
 
 impl BinomialTest {
     pub fn new(limit: f64, confidence: f64) -> Self {
-        Self { limit, confidence, rare_share: 0.0, common: Sample::default(), rare: Sample::default(), worst: None }
+        Self {
+            limit,
+            confidence,
+            rare_share: 0.0,
+            common: Sample::default(),
+            rare: Sample::default(),
+            examples: BTreeMap::new(),
+        }
     }
 
     /// `risk` is the probability of a failed attempt. Ordinary trials meet one often enough if it is well above the
@@ -88,7 +96,10 @@ impl BinomialTest {
 
     /// Trials must be added in a fixed order.
     pub fn add(&mut self, stratum: Stratum, trial: u32, value: f64) {
-        self.worst = self.worst.filter(|(worst, _)| *worst >= value).or(Some((value, trial)));
+        let example = self.examples.entry((Spread::bin_of(value), value > self.limit)).or_insert((value, trial));
+        if value > example.0 {
+            *example = (value, trial);
+        }
         let sample = if stratum == Stratum::Rare { &mut self.rare } else { &mut self.common };
         sample.trials += 1;
         sample.violations += u32::from(value > self.limit);
@@ -199,7 +210,12 @@ impl BinomialTest {
     }
 
     pub fn worst_trial(&self) -> Option<u32> {
-        self.worst.map(|(_, trial)| trial)
+        self.examples.last_key_value().map(|(_, &(_, trial))| trial)
+    }
+
+    /// (value, trial) for each value that a quantile can have.
+    pub fn examples(&self) -> impl Iterator<Item = (f64, u32)> {
+        self.examples.values().copied()
     }
 }
 

@@ -4,6 +4,7 @@ use super::cut_set::CutSet;
 use super::exceeded::Exceeded;
 use super::extension::{Extension, ObjectiveData};
 use super::note::{self, Note};
+use super::reason::Reason;
 use super::target::Target;
 use super::timeline::TimelineEntry;
 use super::weakness::{Rank, Weakness};
@@ -103,6 +104,16 @@ impl ReportBuilder {
         let objective = self.objective_mut(&name);
         objective.notes = notes;
         objective.note = text;
+    }
+
+    /// Sets the reason of the objective with this index.
+    pub fn set_reason(&mut self, index: usize, reason: Reason) {
+        let name = self.objectives[index].name.clone();
+        self.objective_mut(&name).reason = Some(reason);
+    }
+
+    pub fn reasons_mut(&mut self) -> impl Iterator<Item = &mut Reason> {
+        self.extension_mut().objectives.values_mut().filter_map(|objective| objective.reason.as_mut())
     }
 
     pub fn set_rows_in_hours(&mut self, objective: &str, rows: Vec<Row>) {

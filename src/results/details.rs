@@ -8,6 +8,7 @@ use super::exceeded::Exceeded;
 use super::extension::{Extension, ObjectiveData};
 use super::lost_data::LostData;
 use super::note::{self, Note};
+use super::reason::Reason;
 use super::target::Target;
 use super::timeline::TimelineEntry;
 use super::weakness::{Weakness, WeaknessKind};
@@ -21,6 +22,12 @@ impl Report {
     pub(crate) fn extension(&self) -> &Extension {
         static EMPTY: LazyLock<Extension> = LazyLock::new(Extension::default);
         self.inventory.as_ref().map_or(&EMPTY, |inventory| &inventory.extension.0)
+    }
+
+    /// The arithmetic behind the verdict on the objective with this name. None if the objective is untested, if no failure
+    /// affects it, or if a release before 0.6 saved the result.
+    pub fn reason(&self, objective: &str) -> Option<&Reason> {
+        self.extension().objectives.get(objective)?.reason.as_ref()
     }
 
     /// The events behind the moments of a timeline, in their order.

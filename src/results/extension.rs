@@ -13,6 +13,7 @@ use super::cut_set::CutSet;
 use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
 use super::note::Note;
+use super::reason::Reason;
 use super::repeated::Repeated;
 use super::replay::Replay;
 use super::row::Row;
@@ -57,6 +58,7 @@ pub(super) struct ObjectiveData {
     pub note: Option<String>,
     /// For an availability objective with `hours`: the annual rows that count only those hours.
     pub rows_in_hours: Vec<Row>,
+    pub reason: Option<Reason>,
 }
 
 /// The companion as a field of `Inventory`. Two designs of the same size and cost have equal inventories, so it is

@@ -20,9 +20,13 @@ impl Spread {
         self.add_times(value, 1);
     }
 
+    /// The logarithms of 0 and of infinity end up in the first and the last bin.
+    pub(crate) fn bin_of(value: f64) -> i32 {
+        (value.log2() * BINS_PER_DOUBLING).ceil() as i32
+    }
+
     fn add_times(&mut self, value: f64, times: u32) {
-        // The logarithms of 0 and of infinity end up in the first and the last bin.
-        *self.bins.entry((value.log2() * BINS_PER_DOUBLING).ceil() as i32).or_default() += times;
+        *self.bins.entry(Self::bin_of(value)).or_default() += times;
         self.count += times;
         self.max = self.max.max(value);
     }

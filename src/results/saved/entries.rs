@@ -5,6 +5,7 @@ use crate::results::cut_set::CutSet;
 use crate::results::exceeded::Exceeded;
 use crate::results::extension::{Extension, ObjectiveData};
 use crate::results::note::Note;
+use crate::results::reason::Reason;
 use crate::results::target::Target;
 use crate::results::timeline::TimelineEntry;
 use crate::results::weakness::Weakness;
@@ -63,6 +64,8 @@ pub(super) struct VerdictData<'a> {
     notes: Vec<Note>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rows: Vec<SavedRow<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<Reason>,
 }
 
 impl Added for VerdictData<'_> {
@@ -70,6 +73,7 @@ impl Added for VerdictData<'_> {
         match key {
             "target" => self.target = map.next_value::<Readable<_>>()?.known(),
             "notes" => self.notes = map.next_value::<Readable<_>>()?.known().unwrap_or_default(),
+            "reason" => self.reason = map.next_value::<Readable<_>>()?.known(),
             "rows" => self.rows = map.next_value()?,
             _ => return Ok(false),
         }
@@ -82,15 +86,22 @@ impl<'a> SavedVerdict<'a> {
         let target = report.stored_target(verdict).copied();
         let notes = report.notes(verdict).to_vec();
         let rows = report.rows_in_hours(verdict).iter().map(|row| SavedRow::new(row, report)).collect();
-        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows } }
+        let reason = report.reason(&verdict.name).cloned();
+        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows, reason } }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Verdict {
         let verdict = self.released.into_owned();
-        let VerdictData { target, notes, rows } = self.added;
+        let VerdictData { target, notes, rows, reason } = self.added;
         let rows_in_hours = rows.into_iter().map(|row| row.unpack(extension)).collect();
-        let objective =
-            ObjectiveData { target, asks: verdict.asks.clone(), notes, note: verdict.note.clone(), rows_in_hours };
+        let objective = ObjectiveData {
+            target,
+            asks: verdict.asks.clone(),
+            notes,
+            note: verdict.note.clone(),
+            rows_in_hours,
+            reason,
+        };
         extension.objectives.insert(verdict.name.clone(), objective);
         verdict
     }

@@ -25,7 +25,7 @@ use crate::study::search::naming;
 use crate::study::search::pairs::{Pairs, Request};
 use crate::study::trial::failure_study::FailureStudy;
 use crate::study::trial::{control, offered};
-use crate::study::{random_trials, topology};
+use crate::study::{random_trials, reasons, topology};
 use outcomes::Results;
 use std::collections::BTreeSet;
 
@@ -112,6 +112,9 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
     report.rows = given(system, &normal.peaks);
     let link_use = LinkUse::new(system);
     judge(&FailureStudy { cases: &results.cases, ..study }, &results, (&normal, &link_use), &pairs, &mut report);
+    if has_replay {
+        reasons::add(&FailureStudy { cases: &results.cases, ..study }, &results.outcomes, asked.trial, &mut report);
+    }
     let Results { mut cases, mut outcomes, mut loads, traces, .. } = results;
     // The chart of a failure must not show a PASS for an RTO that normal operation misses.
     for verdict in report.objectives.iter().filter(|verdict| verdict.when.as_deref() == Some(ALWAYS)) {

@@ -66,7 +66,7 @@ impl FailureStudy<'_> {
     pub fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, detail: Detail) -> TrialRecord {
         let context = self.context;
         let script = case.script_in(chance);
-        let story = matches!(detail, Detail::Timeline(..));
+        let story = matches!(detail, Detail::Timeline(..) | Detail::Observed(_));
         let options = TrialSetup { chance, story, ..TrialSetup::mean_times(&script, context.stop) };
         let mut effects = EventEffects::default();
         if story && case.disruption.is_scripted() {
@@ -194,9 +194,10 @@ impl FailureStudy<'_> {
         if let Detail::Verdicts(earlier) | Detail::Figures(Some(earlier)) = detail {
             record.start_like(earlier);
         }
-        let (recorder, tracer) = match detail {
-            Detail::Timeline(recorder, tracer) => (Some(recorder), tracer),
-            Detail::Verdicts(_) | Detail::Figures(_) => (None, None),
+        let (recorder, tracer, other): (_, _, Option<&mut dyn Observer>) = match detail {
+            Detail::Timeline(recorder, tracer) => (Some(recorder), tracer, None),
+            Detail::Observed(observer) => (None, None, Some(observer)),
+            Detail::Verdicts(_) | Detail::Figures(_) => (None, None, None),
         };
 
         let mut until = case.end(options.script, self.scenario);
@@ -204,7 +205,7 @@ impl FailureStudy<'_> {
         trial.skips_loads = record.is_brief;
         let milestones = (options.chance == Chance::Expected).then(|| Milestones::after(case.at));
         let mut observers =
-            Observers { record: &mut record, recorder, tracer, effects, settling, milestones, is_full: false };
+            Observers { record: &mut record, recorder, tracer, other, effects, settling, milestones, is_full: false };
         let mut result = trial.run_from_start(options, until, &mut observers);
         for _ in 0..MAX_EXTENSIONS {
             if result.is_err() {
@@ -299,6 +300,8 @@ pub(in crate::study) enum Detail<'a> {
     Verdicts(&'a TrialRecord),
     Figures(Option<&'a TrialRecord>),
     Timeline(&'a mut Recorder, Option<&'a mut Tracer>),
+    /// A logged trial for the caller's observer, which sees one run of it.
+    Observed(&'a mut dyn Observer),
 }
 
 impl<'a> Detail<'a> {
@@ -306,7 +309,7 @@ impl<'a> Detail<'a> {
         match *self {
             Self::Verdicts(earlier) => Self::Verdicts(earlier),
             Self::Figures(earlier) => Self::Figures(earlier),
-            Self::Timeline(..) => Self::Figures(None),
+            Self::Timeline(..) | Self::Observed(_) => Self::Figures(None),
         }
     }
 }
@@ -326,6 +329,7 @@ struct Observers<'a> {
     record: &'a mut TrialRecord,
     recorder: Option<&'a mut Recorder>,
     tracer: Option<&'a mut Tracer>,
+    other: Option<&'a mut dyn Observer>,
     effects: &'a mut EventEffects,
     settling: Option<&'a mut Settling>,
     milestones: Option<Milestones>,
@@ -342,6 +346,9 @@ impl Observer for Observers<'_> {
         if let Some(tracer) = &mut self.tracer {
             tracer.before(trial);
         }
+        if let Some(other) = &mut self.other {
+            other.before(trial);
+        }
     }
 
     fn after(&mut self, trial: &Trial) {
@@ -351,6 +358,9 @@ impl Observer for Observers<'_> {
         }
         if let Some(tracer) = &mut self.tracer {
             tracer.after(trial);
+        }
+        if let Some(other) = &mut self.other {
+            other.after(trial);
         }
         self.effects.observe(trial);
         if let Some(settling) = &mut self.settling {

@@ -1,0 +1,23 @@
+//! Where a term of a reason comes from.
+
+use serde::{Deserialize, Serialize};
+
+/// The key of the scenario that sets a term.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ScenarioKey {
+    /// As `-P` takes it: `people.dba.call_in`. For a value that is inherited with `like`, the key that states it.
+    pub path: String,
+    /// The line that states the value, or names its product profile, counted from 1. None for a default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<usize>,
+    /// Whether the value is a default without a known source, or is marked as guessed.
+    pub assumed: bool,
+}
+
+impl ScenarioKey {
+    /// A key that is not located in the file yet. Its path names a service as results do: `services.web@lisbon.start`.
+    pub(crate) fn new(path: String) -> Self {
+        Self { path, line: None, assumed: false }
+    }
+}

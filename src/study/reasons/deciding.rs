@@ -1,0 +1,68 @@
+//! The trial whose figure a verdict reports: that of its worst case, at the judged quantile.
+
+use crate::record::{Goal, Key, Outcome, TrialRecord};
+use crate::results::Verdict;
+use crate::sim::engine::Chance;
+use crate::sim::{Observer, Trial};
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::{Detail, FailureStudy};
+
+/// The relative width of a bin of the histogram from which a verdict takes its quantile.
+const BIN_WIDTH: f64 = 0.0051;
+
+pub(super) struct DecidingTrial<'a> {
+    pub case: &'a Case,
+    /// None for the trial with mean times.
+    pub number: Option<u32>,
+}
+
+impl<'a> DecidingTrial<'a> {
+    /// None if normal operation decides the verdict.
+    pub fn new(
+        study: &FailureStudy<'a>,
+        outcomes: &[Outcome],
+        (goal, key): (&Goal, Key),
+        verdict: &Verdict,
+        asked_trial: Option<u32>,
+    ) -> Option<Self> {
+        let worst = verdict.worst_case()?;
+        let index = study.cases.iter().position(|case| case.disruption.name == worst.when)?;
+        let case = &study.cases[index];
+        let is_judged_value = |value: f64| distance(value, verdict) <= BIN_WIDTH;
+        let test = outcomes[index].drawn.tests.get(&key);
+        let Some(test) = test.filter(|test| test.trials() > 0 && !is_judged_value(worst.mean_times)) else {
+            return Some(Self { case, number: asked_trial });
+        };
+
+        let nearest = test.examples().min_by(|a, b| distance(a.0, verdict).total_cmp(&distance(b.0, verdict)))?;
+        // A test can come from the same failure at another time of the week, whose trials draw other numbers.
+        let mut best = (f64::INFINITY, nearest.1);
+        for number in std::iter::once(nearest.1).chain(1..=test.trials()) {
+            let value = goal.measure(&study.replay(case, number), study.context.system);
+            if distance(value, verdict) < best.0 {
+                best = (distance(value, verdict), number);
+            }
+            if value == nearest.0 || is_judged_value(value) || study.context.is_stopped() {
+                break;
+            }
+        }
+        Some(Self { case, number: Some(best.1) })
+    }
+
+    /// Repeats the trial. Returns its record, and its final state.
+    pub fn observe<'s>(&self, study: &FailureStudy<'s>, observer: &mut dyn Observer) -> (TrialRecord, Trial<'s>) {
+        let chance = self.number.map_or(Chance::Expected, |number| Chance::trial(study.context.seed, number));
+        let mut trial = Trial::new(study.context.system);
+        let record = study.simulate(&mut trial, self.case, chance, Detail::Observed(observer));
+        (record, trial)
+    }
+}
+
+/// The relative difference from the verdict's value. One on the other side of the limit is further than any on this side.
+fn distance(value: f64, verdict: &Verdict) -> f64 {
+    if value == verdict.value {
+        return 0.0;
+    }
+    let crosses_limit = (value > verdict.limit) != (verdict.value > verdict.limit);
+    1.0 - value.min(verdict.value) / value.max(verdict.value) + f64::from(crosses_limit)
+}
