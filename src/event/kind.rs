@@ -56,6 +56,14 @@ pub(crate) enum EventKind {
     Migrated {
         host: String,
     },
+    /// An evicted guest waits, because no usable host has a free slot.
+    HostsFull,
+    /// The subject has been without a dependency for as long as it tolerates.
+    ToleranceEnded {
+        needs: String,
+        duration: f64,
+        is_degraded: bool,
+    },
 
     // Maintenance and autoscaling.
     Drained,
@@ -196,6 +204,12 @@ pub(crate) enum EventKind {
         step: usize,
         blocker: Blocker,
     },
+    /// An attempt, counted from 1, has failed, and the next one begins.
+    StepRetried {
+        step: usize,
+        attempt: u32,
+        fault: StepFault,
+    },
     RunbookAborted {
         step: usize,
         fault: StepFault,
@@ -209,6 +223,11 @@ pub(crate) enum EventKind {
     /// An incident sets the demand of the subject to this multiple of the usual one.
     DemandChanged {
         factor: f64,
+    },
+    /// The demand profile of the subject changes to this share of its peak.
+    DemandStepped {
+        level: f64,
+        is_rise: bool,
     },
     /// The backlog of the subject enters a state, with so much work in it.
     Backlog {

@@ -43,6 +43,11 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         MovedBack { place } => format!("{it} moves back to {place}"),
         Started => format!("{it} starts"),
         StartedOnHost { host } => format!("{it} starts on {host}"),
+        HostsFull => format!("{it} has no host: all that work are full"),
+        ToleranceEnded { needs, duration, is_degraded } => {
+            let effect = if *is_degraded { "is degraded" } else { "stops" };
+            format!("{it} {effect} after {} without {needs}", Span(*duration))
+        }
         Migrated { host } => format!("{it} moves to {host}"),
 
         Drained => format!("users are sent away from {it}"),
@@ -111,11 +116,17 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         StepWaiting { step } => format!("{it}: step {step} waits for the replica to catch up"),
         StepSkipped { step } => format!("step {step} of {it} is skipped: nothing was failed over"),
         StepBlocked { step, blocker } => format!("step {step} of {it} cannot fail back: {blocker}"),
+        StepRetried { step, attempt, fault } => {
+            format!("step {step} of {it} {fault} in attempt {attempt}, and is retried")
+        }
         RunbookAborted { step, fault } => format!("{it} is aborted: step {step} {fault}"),
         NoEffect { reason } => no_effect(reason, it),
 
         DemandChanged { factor } if *factor == 1.0 => format!("demand of {it} returns to normal"),
         DemandChanged { factor } => format!("demand of {it} changes to {} of normal", Share(*factor)),
+        DemandStepped { level, is_rise } => {
+            format!("demand of {it} {} to {} of its peak", if *is_rise { "rises" } else { "falls" }, Share(*level))
+        }
         Backlog { state, amount, unit } => format!("backlog of {it} {}", backlog(*state, *amount, unit)),
         Routed { routes } => format!("traffic of {it} is routed to {}", destinations(routes)),
         UsersDown { users, unit } => format!("{it}: {} {unit} down", count(*users)),

@@ -3,10 +3,10 @@
 use crate::ordering::SharedSort;
 use crate::results::topology::{InstanceGroup, PartitionList, Role, Status};
 use crate::scenario::model::Writers;
-use crate::sim::Trial;
 use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Component, Group, Instance, Level, Node, NodeId, Replication, Service, Spot, System, Who};
 use crate::sim::traffic::{ClassLoad, InstanceState};
+use crate::sim::{DataStage, Trial};
 
 /// A service with more instances does not name the host of each.
 pub(super) const HOSTS_NAMED: usize = 32;
@@ -16,8 +16,14 @@ const RANGES_LISTED: usize = 8;
 /// The status of a service, as seen from the site that it serves best.
 pub(crate) fn service_status(id: Service, trial: &Trial) -> Status {
     let system = trial.system;
+    let stage = trial.serve.data_stage(id);
+    let has_server = || system.services[id as usize].instances.clone().any(|instance| trial.health.up(instance));
+    let lacks_only_server = matches!(stage, DataStage::Found { able: false, .. })
+        && !has_server()
+        && !trial.serve.has_lost_all_data(id, &trial.at, system, &trial.health);
     match trial.serve.level(id, system.anywhere(), system, &trial.health) {
-        _ if trial.serve.data_stage(id) != Default::default() => Status::Corrupted,
+        Level::Nothing if lacks_only_server => Status::Down,
+        _ if stage != DataStage::Good => Status::Corrupted,
         Level::Full => Status::Up,
         Level::Limited => Status::Degraded,
         Level::Nothing => Status::Down,

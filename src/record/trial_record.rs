@@ -3,7 +3,9 @@
 use super::curve::Curve;
 use super::load::{JudgedLoads, Transients};
 use super::periods::NEGLIGIBLE_SHARE;
+use crate::results::Bottleneck;
 use crate::sim::engine::on_grid;
+use crate::sim::journal::Journal;
 use crate::sim::system::graph::UserGroupSpec;
 use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Service, System};
 use crate::sim::{BacklogFigures, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
@@ -127,6 +129,9 @@ pub struct TrialRecord {
     pub story: Vec<(f64, String)>,
     /// The events behind `story`.
     pub(crate) log: Vec<LoggedEvent>,
+    /// The timers behind `story`, until the `bottlenecks` of the user groups, by name, have been found from them.
+    pub(crate) journal: Journal,
+    pub(crate) bottlenecks: Vec<(String, Bottleneck)>,
     /// The guests that end in another site than their first. Only recorded with a timeline.
     pub(crate) displaced: Vec<Instance>,
     /// The first distinct events of `log` that report an action without effect.
@@ -296,6 +301,7 @@ impl TrialRecord {
         self.called_off = trial.people.called_off.clone();
         self.repaired = trial.people.repairs.done.clone();
         self.log = std::mem::take(&mut trial.at.events);
+        self.journal = std::mem::take(&mut trial.at.journal);
         self.no_effects = first_no_effects(&self.log);
         if trial.at.story.is_some() {
             let first_site = |guest| system.spots[system.first_spot_of(guest) as usize].site;

@@ -3,6 +3,7 @@
 //! An entry has no data if a release before 0.5 saved it, or if a caller of the library wrote it. What views need to
 //! know about such an entry comes from `earlier.rs`.
 
+use super::bottleneck::Bottleneck;
 use super::cut_set::CutSet;
 use super::exceeded::Exceeded;
 use super::extension::{Extension, ObjectiveData};
@@ -80,6 +81,20 @@ impl Report {
             None if because == PLANNED => "planned maintenance".into(),
             None => earlier::cause_label(self, because),
         }
+    }
+
+    /// The recovery time of a user group after a failure.
+    pub(super) fn recovery_row(&self, when: &str, users: &str) -> Option<&Row> {
+        let mut rows = self.rows.iter().filter(|row| row.metric == Metric::TimeToRecover && row.feature.is_none());
+        rows.find(|row| row.when == when && row.of == users)
+    }
+
+    /// None unless the row is the recovery time of a user group, and in results saved before 0.6.
+    pub(crate) fn bottleneck(&self, row: &Row) -> Option<&Bottleneck> {
+        if row.metric != Metric::TimeToRecover || row.feature.is_some() {
+            return None;
+        }
+        self.extension().bottlenecks.get(&row.when)?.get(&row.of)
     }
 
     pub(super) fn stored_operator(&self, row: &Row) -> Option<&String> {

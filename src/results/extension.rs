@@ -9,6 +9,7 @@
 
 use super::Finding;
 use super::backlog::Backlog;
+use super::bottleneck::Bottleneck;
 use super::cut_set::CutSet;
 use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
@@ -31,6 +32,8 @@ pub(crate) struct Extension {
     pub(super) cut_sets: BTreeMap<String, BTreeMap<u64, CutSet>>,
     /// Who takes a step, by the `of` of its `done_after` rows.
     pub(super) operators: BTreeMap<String, String>,
+    /// By failure, then by user group.
+    pub bottlenecks: BTreeMap<String, BTreeMap<String, Bottleneck>>,
     /// By the name of the objective.
     pub(super) objectives: BTreeMap<String, ObjectiveData>,
     /// `Report::findings` as the study wrote them. One from another release may have no data.

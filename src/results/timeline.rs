@@ -47,8 +47,4 @@ impl TimelineEntry {
     pub fn ends_maintenance(&self) -> bool {
         matches!(self.event.kind, EventKind::MaintenanceEnded)
     }
-
-    pub fn is_restart_or_replacement(&self) -> bool {
-        matches!(self.event.kind, EventKind::Restarted | EventKind::Replaced)
-    }
 }

@@ -2,13 +2,13 @@
 
 use super::amount::{count, percent, time};
 use super::cut_set::CutSet;
+use super::reason::WaitKind;
 use super::repeated::with_others;
 use super::saturation::Saturation;
 use super::{Report, label};
 use crate::event::{Subject, TimelineEvent};
 use crate::numerals::endless;
 use crate::phrase::{plural, shell_option, some_of};
-use crate::wait_reason::WaitReason;
 use serde::{Deserialize, Serialize};
 
 /// The unreached services that a finding names, and the guesses that it names after its first.
@@ -88,7 +88,7 @@ pub(crate) enum WeaknessKind {
         when: String,
         downtime: f64,
     },
-    /// The verdict of an RTO depends on an assumed `value`, in a phase that takes `duration`.
+    /// The verdict of an RTO depends on an assumed `value`, which takes `duration` on its critical path.
     DecisiveAssumption {
         value: String,
         phase: TimedPhase,
@@ -163,16 +163,18 @@ pub(crate) enum TimedPhase {
     Decision,
     Failover,
     Detection,
+    Restore,
+    Repair,
 }
 
 impl TimedPhase {
-    pub const ALL: [Self; 3] = [Self::Decision, Self::Failover, Self::Detection];
-
-    pub fn reason(self) -> WaitReason {
-        match self {
-            Self::Decision => WaitReason::Deciding,
-            Self::Failover => WaitReason::Switching,
-            Self::Detection => WaitReason::Undetected,
+    pub fn of(wait: WaitKind) -> Self {
+        match wait {
+            WaitKind::Detection | WaitKind::Response | WaitKind::Notice => Self::Detection,
+            WaitKind::Decision | WaitKind::Eviction => Self::Decision,
+            WaitKind::Restore | WaitKind::CatchUp => Self::Restore,
+            WaitKind::Repair | WaitKind::SparePart => Self::Repair,
+            _ => Self::Failover,
         }
     }
 }
@@ -259,8 +261,15 @@ impl Weakness {
             DownUntilRepair { when, other_failures, other_groups, users, unit, recovery } => {
                 let failures = failure(when) + &and_others(*other_failures, "other failure");
                 let groups = and_others(*other_groups, "other group");
-                let until = recovery.map_or("until the repair".into(), |seconds| format!("for {}", time(seconds)));
-                format!("{failures}: {} {unit} ({it}{groups}) down {until}", count(*users))
+                let row = report.recovery_row(when, &it.name);
+                let until = match recovery {
+                    Some(seconds) => format!("for {}", time(*seconds)),
+                    None if row.is_some_and(|row| row.value.is_infinite()) => "for good".into(),
+                    None => "until the repair".into(),
+                };
+                let obstacle = row.and_then(|row| report.bottleneck(row)?.obstacle.as_ref());
+                let cause = obstacle.map_or_else(String::new, |obstacle| format!("; {}", obstacle.text));
+                format!("{failures}: {} {unit} ({it}{groups}) down {until}{cause}", count(*users))
             }
             Overload { when, utilization, load, unit } => format!(
                 "{it} at {} {}: {} {unit} per server, capacity {}",
@@ -316,11 +325,12 @@ impl Weakness {
                 failure(when),
                 time(*downtime)
             ),
-            DecisiveAssumption { value, phase, duration } => format!(
-                "{it}: the verdict depends on an assumed {value}; the {} phase takes {}",
-                label::phase_name(phase.reason()),
-                time(*duration)
-            ),
+            DecisiveAssumption { value, duration, .. } => {
+                format!(
+                    "{it}: the verdict depends on an assumed {value}, which takes {} of the recovery",
+                    time(*duration)
+                )
+            }
             NoEffect { when, event } => format!("{when}: {event}"),
             FailedStep { when, other_failures, event } => {
                 format!("{}{}: {event}", failure(when), and_others(*other_failures, "other failure"))

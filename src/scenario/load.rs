@@ -72,6 +72,12 @@ impl Service {
     pub(crate) fn capacity_key(&self) -> &'static str {
         if self.capacities.is_empty() { "capacity_each" } else { "capacities" }
     }
+
+    pub(crate) fn key_for_more_capacity(&self) -> &'static str {
+        // More instances add no capacity to a service with a primary, or to a managed service.
+        let has_fixed_size = self.sla.is_some() || self.failover.is_some();
+        if has_fixed_size || !self.capacities.is_empty() { self.capacity_key() } else { "instances" }
+    }
 }
 
 impl Demand {

@@ -29,6 +29,15 @@ impl Moment {
         }
     }
 
+    /// Logs an event, unless this instant has it already.
+    #[cold]
+    pub(super) fn log_once(&mut self, event: TimelineEvent) {
+        let mut simultaneous = self.events.iter().rev().take_while(|logged| logged.at == self.now);
+        if self.story.is_some() && simultaneous.all(|logged| logged.event != event) {
+            self.push_event(event, None);
+        }
+    }
+
     /// Logs that a scripted event or an order has no effect.
     #[cold]
     pub(super) fn log_no_effect(&mut self, kind: NoEffect, event: impl FnOnce() -> TimelineEvent) {

@@ -40,7 +40,7 @@ pub struct FailureSummary<'a> {
     /// The highest utilization that the failure raises, and its pool.
     pub utilization: f64,
     pub pool: &'a str,
-    /// The longest recovery phase; if nobody is down, what is degraded.
+    /// The longest wait on the critical path of `recovery_time`, or what is missing for good; if nobody is down, what is degraded.
     pub reason: Option<String>,
     /// User-seconds without service.
     pub total_wait: f64,
@@ -318,7 +318,16 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
         let peak = peaks.get(name).copied().unwrap_or_default();
         let summary = FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name));
         let count = report.repeated().failure_count(name);
-        summaries.push(FailureSummary { count, delay: delays.get(name).copied().unwrap_or_default(), ..summary });
+        // A result without critical paths keeps the phase in which users spend the most time.
+        let mut slowest = with_metric(own_rows, Metric::TimeToRecover)
+            .filter(|row| row.value == summary.recovery_time && row.value > NEGLIGIBLE_SECONDS);
+        let reason = slowest.find_map(|row| report.bottleneck(row)?.label()).map(String::from).or(summary.reason);
+        summaries.push(FailureSummary {
+            count,
+            reason,
+            delay: delays.get(name).copied().unwrap_or_default(),
+            ..summary
+        });
     }
     summaries.shared_sort_by(|a, b| b.severity().partial_cmp(&a.severity()).unwrap_or(Ordering::Equal));
     summaries

@@ -180,7 +180,7 @@ impl<'s> Goal<'s> {
         match self.objective {
             Aim::Rto(rto) => {
                 for interruption in self.timed_interruptions(rto, record, system) {
-                    consider(interruption.of, interruption.duration());
+                    consider(interruption.subject(system), interruption.duration());
                 }
             }
             Aim::Rpo(_) => {

@@ -2,6 +2,7 @@
 
 use super::{Aim, Goal, Subject};
 use crate::record::baseline::{Affected, Baseline};
+use crate::record::critical_path::Interruption;
 use crate::record::{Key, Outcome, TrialRecord};
 use crate::results::note::Note;
 use crate::results::{Held, Kind, RtoMark, Verdict};
@@ -11,20 +12,7 @@ use crate::sim::system::System;
 /// In seconds: an interruption that starts this close to a second failure is caused by it.
 const COINCIDENT: f64 = 1.0;
 
-/// Times are in seconds on the trial's clock.
-#[derive(Clone, Copy)]
-pub(super) struct Interruption<'n> {
-    /// The name of the user group or service.
-    pub of: &'n str,
-    start: f64,
-    end: f64,
-}
-
-impl Interruption<'_> {
-    pub fn duration(&self) -> f64 {
-        self.end - self.start
-    }
-
+impl Interruption {
     /// The part that an RTO covers. A failback counts for an RTO without `after`, and for one on failbacks.
     fn covered_part(self, rto: &Rto, record: &TrialRecord) -> Option<Self> {
         let Some(after) = rto.after else { return Some(self) };
@@ -94,18 +82,17 @@ impl Goal<'_> {
     /// The first of its `recoveries` that takes longest.
     pub(crate) fn end_of_longest_interruption(&self, record: &TrialRecord, system: &System) -> Option<f64> {
         let Aim::Rto(rto) = self.objective else { return None };
-        let length = |interruption: &Interruption| interruption.end - interruption.start;
-        let all = self.interruptions(rto, record, system);
-        all.iter().rev().max_by(|a, b| length(a).total_cmp(&length(b))).map(|longest| longest.end)
+        Interruption::longest(self.interruptions(rto, record, system)).map(|longest| longest.end)
+    }
+
+    /// The interruption that gives an RTO its value in a trial, on the objective's clock.
+    pub(crate) fn longest_interruption(&self, record: &TrialRecord, system: &System) -> Option<Interruption> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        Interruption::longest(self.timed_interruptions(rto, record, system))
     }
 
     /// The interruptions that an RTO covers, each from when its clock starts to when it stops.
-    pub(super) fn timed_interruptions<'n>(
-        &self,
-        rto: &Rto,
-        record: &TrialRecord,
-        system: &'n System,
-    ) -> Vec<Interruption<'n>> {
+    pub(super) fn timed_interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
         let mut interruptions = self.interruptions(rto, record, system);
         interruptions.retain_mut(|interruption| {
             let Some(covered) = interruption.covered_part(rto, record) else { return false };
@@ -118,25 +105,30 @@ impl Goal<'_> {
     /// An RTO is missed if its subject never recovers in normal operation. Otherwise, unless a failure misses it, this
     /// returns a note on the longest interruption that it does not count.
     pub(crate) fn judge_baseline(&self, verdict: &mut Verdict, baseline: &Baseline, system: &System) -> Option<Note> {
-        let Aim::Rto(rto) = self.objective else { return None };
-        let mut longest = ("", 0.0);
-        self.visit_subjects(rto, system, |of, affected, tolerated| {
-            let outages = Baseline::in_usual_week(baseline.record.outages(affected, tolerated), system);
-            let mut duration = outages.iter().map(|(from, to)| to - from).fold(0.0, f64::max);
-            if self.is_down_in_all_hours(affected, baseline, system) {
-                duration = f64::INFINITY;
-            }
-            if duration > longest.1 {
-                longest = (of, duration);
-            }
-        });
-        let (of, duration) = longest;
+        let longest = self.longest_in_baseline(baseline, system)?;
+        let of = longest.subject(system);
+        let duration = longest.duration();
         if duration.is_infinite() {
             verdict.verdict = Held::Missed;
             self.blame_normal_operation(verdict, of, duration);
         }
         let may_pass = matches!(verdict.verdict, Held::Met | Held::Undecided);
         (may_pass && duration > 0.0).then(|| Note::OutageWithoutFailure { subject: of.into(), duration })
+    }
+
+    /// The longest interruption of an RTO's subject in normal operation.
+    pub(crate) fn longest_in_baseline(&self, baseline: &Baseline, system: &System) -> Option<Interruption> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let mut all = Vec::new();
+        self.visit_subjects(rto, system, |affected, tolerated| {
+            for (start, end) in Baseline::in_usual_week(baseline.record.outages(affected, tolerated), system) {
+                all.push(Interruption { affected, start, end });
+            }
+            if self.is_down_in_all_hours(affected, baseline, system) {
+                all.push(Interruption { affected, start: 0.0, end: f64::INFINITY });
+            }
+        });
+        Interruption::longest(all)
     }
 
     /// Whether it has `hours`, in which nobody is served even without a failure.
@@ -149,22 +141,22 @@ impl Goal<'_> {
     }
 
     /// All interruptions of the objective's subject.
-    fn interruptions<'n>(&self, rto: &Rto, record: &TrialRecord, system: &'n System) -> Vec<Interruption<'n>> {
+    fn interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
         let mut all = Vec::new();
-        self.visit_subjects(rto, system, |of, affected, tolerated| {
+        self.visit_subjects(rto, system, |affected, tolerated| {
             for (start, end) in record.outages(affected, tolerated) {
-                all.push(Interruption { of, start, end });
+                all.push(Interruption { affected, start, end });
             }
         });
         all
     }
 
-    /// Visits each part of the objective's subject, with its name and the users who may be down when the clock stops.
-    fn visit_subjects<'n>(&self, rto: &Rto, system: &'n System, mut visit: impl FnMut(&'n str, Affected, f64)) {
+    /// Visits each part of the objective's subject, with the users who may be down when the clock stops.
+    fn visit_subjects(&self, rto: &Rto, system: &System, mut visit: impl FnMut(Affected, f64)) {
         let full = rto.level == ServedAt::Full;
         if let Subject::Services(services) = &self.of {
             for &service in services {
-                visit(&system.services[service as usize].name, Affected::Service { service, full }, 0.0);
+                visit(Affected::Service { service, full }, 0.0);
             }
             return;
         }
@@ -173,10 +165,10 @@ impl Goal<'_> {
                 Subject::Users(ref only) if !only.contains(&group) => {}
                 Subject::Feature(feature) => {
                     if let Some(position) = spec.features.iter().position(|&one| one == feature) {
-                        visit(&spec.name, Affected::Feature { group, position }, 0.0);
+                        visit(Affected::Feature { group, position }, 0.0);
                     }
                 }
-                _ => visit(&spec.name, Affected::Users { group, full }, spec.count * (1.0 - rto.until.0)),
+                _ => visit(Affected::Users { group, full }, spec.count * (1.0 - rto.until.0)),
             }
         }
     }

@@ -5,7 +5,7 @@ mod assumptions;
 use super::label::split_variation;
 use super::stages::stages;
 use super::weakness::{Weakness, WeaknessKind};
-use super::{Kind, Loss, Metric, Report, ReportBuilder, Row, Scope, overload};
+use super::{Loss, Metric, Report, ReportBuilder, Row, Scope, earlier, overload};
 use crate::event::{Subject, SubjectKind};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::scenario::find::callers;
@@ -17,8 +17,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The metrics that show that a failure affects users.
 const USER_IMPACT: [Metric; 2] = [Metric::Out, Metric::Degraded];
-/// In seconds: by how much the clock of a trial may round the time of a repair.
-const CLOCK_ERROR: f64 = 1e-3;
 
 struct Candidate {
     severity: f64,
@@ -39,7 +37,7 @@ pub(crate) fn add_derived(report: &mut ReportBuilder, design: &Design) {
     all.extend(overloads(report, design));
     all.extend(undrained_maintenance(report, design));
     all.extend(latent_failures(report));
-    all.extend(assumptions::decisive(report, design));
+    all.extend(assumptions::decisive(report));
     assumptions::mark_causes(report, design);
     assumptions::mark_overloads(report);
 
@@ -88,49 +86,22 @@ fn worst_outage(outages: &[Outage], report: &Report) -> Candidate {
     let Row { when, of, unit, .. } = outages[0].affected;
     let failures: BTreeSet<&str> = outages.iter().map(|outage| split_variation(&outage.affected.when).0).collect_tree();
     let of_worst: Vec<&Outage> = outages.iter().filter(|outage| outage.affected.when == *when).collect();
+    let recovery = report.recovery_row(when, of);
+    let bottleneck = recovery.and_then(|row| report.bottleneck(row));
+    let obstacle = bottleneck.and_then(|bottleneck| bottleneck.obstacle.as_ref());
+    let ends_with_demand = bottleneck.is_some_and(|one| one.longest_wait.is_some() && !one.awaits_repair);
     let kind = WeaknessKind::DownUntilRepair {
         when: when.clone(),
         other_failures: failures.len() - 1,
         other_groups: of_worst.len() - 1,
         users: of_worst.iter().map(|outage| users_down_longest(report, outage.affected)).sum(),
         unit: unit.clone(),
-        recovery: recovery_before_repair(report, when, of),
+        recovery: if ends_with_demand { recovery.map(|row| row.value) } else { None },
     };
     let severity = of_worst.iter().map(|outage| outage.waited).sum();
-    Candidate { severity, weakness: kind.of(Subject::users(of), format!("users.{of}")) }
-}
-
-/// The recovery time of refused users who are served again before the repair, because demand falls.
-fn recovery_before_repair(report: &Report, when: &str, users: &str) -> Option<f64> {
-    let mut rows = report.rows.iter().filter(|row| row.when == when && row.of == users);
-    let awaits_repair = rows.clone().any(|row| row.phase() == Some(WaitReason::Repair));
-    let recovery = rows.find(|row| row.metric == Metric::TimeToRecover)?.value;
-    (!awaits_repair && recovery.is_finite() && !is_down_at_repair(report, when, users)).then_some(recovery)
-}
-
-/// Whether a recovery time is known to be shorter than the outage of every failed component.
-fn is_before_any_repair(recovery: f64, report: &Report, when: &str) -> bool {
-    let durations = repairs(report, when).into_iter().map(|(from, to)| to - from);
-    durations.reduce(f64::min).is_some_and(|shortest| recovery + CLOCK_ERROR < shortest)
-}
-
-/// Whether some users of a group are down up to the time at which a failed component is repaired.
-fn is_down_at_repair(report: &Report, when: &str, users: &str) -> bool {
-    let Some(course) = report.courses.iter().find(|course| course.when == when) else { return false };
-    let segments = course.users.iter().filter(|curve| curve.of == users).flat_map(|curve| curve.points.windows(2));
-    let mut outages = segments.filter(|ends| ends[0][1] > 0.0).map(|ends| (ends[0][0], ends[1][0]));
-    let repairs = repairs(report, when);
-    outages.any(|(from, to)| repairs.iter().any(|&(_, repair)| from < repair && repair <= to + CLOCK_ERROR))
-}
-
-/// When each component fails, and when it is repaired: never, if a restart or a replacement comes first.
-fn repairs(report: &Report, when: &str) -> Vec<(f64, f64)> {
-    let timeline = report.timelines.iter().find(|timeline| timeline.when == when);
-    let mut recoveries = timeline.map(|timeline| report.events(timeline)).unwrap_or_default();
-    recoveries.retain(|event| event.is_restart_or_replacement());
-    let is_recovery = |name: &str, at: f64| recoveries.iter().any(|event| event.at == at && event.subject() == name);
-    let down = report.courses.iter().filter(|course| course.when == when).flat_map(|course| &course.down);
-    down.map(|(name, from, to)| (*from, if is_recovery(name, *to) { f64::INFINITY } else { *to })).collect()
+    let path =
+        obstacle.and_then(|obstacle| obstacle.key.as_ref()).map_or(format!("users.{of}"), |key| key.path.clone());
+    Candidate { severity, weakness: kind.of(Subject::users(of), path) }
 }
 
 /// How many of the users in an `out` row stay down the longest.
@@ -143,7 +114,7 @@ fn users_down_longest(report: &Report, affected: &Row) -> f64 {
     last_stage.map_or(affected.value, |(users, _)| *users)
 }
 
-/// Outages that last until a repair: (user-seconds spent waiting for it, the `Out` row of the failure and user group).
+/// Outages that last until a repair: (user-seconds of downtime, the `Out` row of the failure and user group).
 pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
     let failures: BTreeMap<&str, &Loss> = report
         .losses
@@ -153,35 +124,17 @@ pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
         .collect_tree();
     report.rows.chunk_by(|a, b| a.when == b.when && a.of == b.of).filter_map(move |rows| {
         let of = |metric| rows.iter().find(move |row| row.metric == metric);
-        // Users who are refused may wait for the failed capacity, or only for autoscaling or another entry.
-        let waits = rows.iter().filter(|row| matches!(row.phase(), Some(WaitReason::Repair | WaitReason::NoRoom)));
         let affected = of(Metric::Out)?;
         let failure = failures.get(&*affected.when)?;
-        let Some(waited) = waits.map(|row| row.value).reduce(|a, b| a + b) else {
-            let waited = wait_for_failover(rows, failure)?;
-            return is_down_at_repair(report, &affected.when, &affected.of).then_some((waited, affected));
+        let recovery = of(Metric::TimeToRecover)?;
+        let waits = rows.iter().filter(|row| row.phase().is_some_and(|phase| phase != WaitReason::OwnPlace));
+        let waited = waits.map(|row| row.value).reduce(|a, b| a + b)?;
+        let lacks_failover = match report.bottleneck(recovery) {
+            Some(bottleneck) => bottleneck.lacks_failover(),
+            None => earlier::lasts_until_repair(report, failure, recovery),
         };
-        let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
-        let recovery = of(Metric::TimeToRecover)?.value;
-        // Earlier releases gave that phase to some waits for a failover too.
-        let awaits_repair = rows.iter().any(|row| row.phase() == Some(WaitReason::Repair));
-        let needs_repair = awaits_repair && !is_before_any_repair(recovery, report, &affected.when)
-            || recovery.is_infinite()
-            || points.any(|point| point.concerns(failure) && point.is_outage() && point.users.contains(&affected.of))
-            || is_down_at_repair(report, &affected.when, &affected.of);
-        needs_repair.then_some((waited, affected))
+        lacks_failover.then_some((waited, affected))
     })
-}
-
-/// The user-seconds in `rows`, if a failover could end that wait, but the repair may come first. Users whose own site is
-/// down have no failover, and what is destroyed is rebuilt by the recovery itself.
-fn wait_for_failover(rows: &[Row], failure: &Loss) -> Option<f64> {
-    let waits = || rows.iter().filter(|row| row.phase().is_some());
-    let has_failover = failure.kind != Kind::Disaster && waits().all(|row| row.phase() != Some(WaitReason::OwnPlace));
-    if !has_failover {
-        return None;
-    }
-    waits().map(|row| row.value).reduce(|a, b| a + b)
 }
 
 /// The worst overload of each service. An overload in normal operation takes precedence over one after a failure.
@@ -197,17 +150,11 @@ fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
 
     let mut all = Vec::new();
     for (utilization, Row { when, of, value, unit, .. }) in worst.into_values() {
-        let key = design.scenario.services.get(of).map_or("instances", key_for_more_capacity);
+        let key = design.scenario.services.get(of).map_or("instances", Service::key_for_more_capacity);
         let kind = WeaknessKind::Overload { when: when.clone(), utilization, load: *value, unit: unit.clone() };
         all.push(Candidate { severity: *value, weakness: kind.of(Subject::service(of), design.service_path(of, key)) });
     }
     all
-}
-
-fn key_for_more_capacity(service: &Service) -> &'static str {
-    // More instances add no capacity to a service with a primary, or to a managed service.
-    let has_fixed_size = service.sla.is_some() || service.failover.is_some();
-    if has_fixed_size || !service.capacities.is_empty() { service.capacity_key() } else { "instances" }
 }
 
 /// Rounds of maintenance that take users down because nothing is moved off an instance before it is shut down.

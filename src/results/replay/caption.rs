@@ -81,7 +81,7 @@ impl TimelineEntry {
         match self.event.kind {
             Failed | RequestsFail { .. } | Deployed { .. } | Crashed { .. } | StartFailed => EventClass::Failure,
             DataDestroyed | DataCorrupted | RunbookAborted { .. } | PromotionAborted { .. } => EventClass::Failure,
-            RestoreFailed { .. } => EventClass::Failure,
+            RestoreFailed { .. } | StepRetried { .. } | ToleranceEnded { .. } | HostsFull => EventClass::Failure,
             RunbookBegun { .. } | Ordered { .. } | RepairBegun { .. } | MaintenanceBegun => EventClass::Operator,
             Repaired | RolledBack | Back | Restarted | Replaced | ReplacedElsewhere { .. } => EventClass::Recovery,
             Started | StartedOnHost { .. } | Promoted { .. } | DataRestored { .. } => EventClass::Recovery,

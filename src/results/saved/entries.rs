@@ -9,7 +9,7 @@ use crate::results::reason::Reason;
 use crate::results::target::Target;
 use crate::results::timeline::TimelineEntry;
 use crate::results::weakness::Weakness;
-use crate::results::{Finding, Report, Row, Timeline, Verdict};
+use crate::results::{Bottleneck, Finding, Report, Row, Timeline, Verdict};
 use serde::de::MapAccess;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -24,12 +24,15 @@ pub(super) struct RowData {
     cut_set: Option<CutSet>,
     #[serde(skip_serializing_if = "Option::is_none")]
     operator: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bottleneck: Option<Bottleneck>,
 }
 
 impl Added for RowData {
     fn read<'de, M: MapAccess<'de>>(&mut self, key: &str, map: &mut M) -> Result<bool, M::Error> {
         match key {
             "cut_set" => self.cut_set = map.next_value::<Readable<_>>()?.known(),
+            "bottleneck" => self.bottleneck = map.next_value::<Readable<_>>()?.known(),
             "operator" => self.operator = map.next_value()?,
             _ => return Ok(false),
         }
@@ -41,7 +44,10 @@ impl<'a> SavedRow<'a> {
     pub fn new(row: &'a Row, report: &Report) -> Self {
         let cut_set = report.stored_cut_set(row).cloned();
         let operator = report.stored_operator(row).cloned();
-        Self { released: Cow::Borrowed(row), added: RowData { cut_set, operator } }
+        Self {
+            released: Cow::Borrowed(row),
+            added: RowData { cut_set, operator, bottleneck: report.bottleneck(row).cloned() },
+        }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Row {
@@ -51,6 +57,9 @@ impl<'a> SavedRow<'a> {
         }
         if let Some(operator) = self.added.operator {
             extension.operators.insert(row.of.clone(), operator);
+        }
+        if let Some(bottleneck) = self.added.bottleneck {
+            extension.bottlenecks.entry(row.when.clone()).or_default().insert(row.of.clone(), bottleneck);
         }
         row
     }

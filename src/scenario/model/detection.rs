@@ -29,14 +29,6 @@ pub struct HealthCheck {
     pub fail_open: Option<bool>,
 }
 
-impl HealthCheck {
-    /// An upper bound on the mean seconds until it finds a failure.
-    pub(crate) fn detection_bound(&self) -> f64 {
-        let by_checks = f64::from(self.unhealthy_threshold) * (self.interval.0 + self.timeout.0);
-        self.noticed_after.as_ref().map_or(by_checks, Law::mean)
-    }
-}
-
 /// The moment of a health check from which the next interval counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
@@ -63,23 +55,6 @@ pub enum Detect {
     HealthCheck(HealthCheck),
     /// A stated detection time.
     NoticedAfter(Law),
-}
-
-impl Detect {
-    /// An upper bound on the mean seconds until it finds a failure.
-    pub(crate) fn detection_bound(&self) -> f64 {
-        match self {
-            Self::Heartbeat(heartbeat) => heartbeat.interval.0 + heartbeat.timeout.0 + heartbeat.poll.0,
-            Self::Lease(lease) => lease.ttl.0 + lease.poll.0,
-            Self::Election(election) => {
-                election.timeout.0 + election.spread.unwrap_or(election.timeout).0 + election.tick.0
-            }
-            // Three are missed, and the skew is less than a further one.
-            Self::Advertisement(advertisement) => 4.0 * advertisement.interval.0,
-            Self::HealthCheck(check) => check.detection_bound(),
-            Self::NoticedAfter(time) => time.mean(),
-        }
-    }
 }
 
 /// Detection by pings.

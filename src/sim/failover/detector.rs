@@ -8,6 +8,7 @@ use super::nodes::NodeState;
 use super::timing::{jitter, next_heartbeat, next_probe, timeout};
 use super::view::PartitionView;
 use crate::sim::engine::on_grid;
+use crate::sim::journal::{ClusterWait, Label};
 use crate::sim::order::{Event, Moment};
 use crate::sim::refill::clone_in_place;
 use crate::sim::system::{Group, How, NodeId, NodeSet};
@@ -74,7 +75,15 @@ impl Detectors {
             self.suspecting.set(node, detector.suspects);
             self.waiting.set(node, detector.next_due() < NEVER);
             if detector.next_due() < NEVER && detector.next_due() != before.next_due() {
-                at.schedule_at(detector.next_due(), Event::DetectionTimer(group));
+                let keeps_users = view.degraded().contains(node) && view.spec.rules.returns_after > 0.0;
+                let wait = if detector.suspects_at < detector.hears_at {
+                    ClusterWait::Detection
+                } else if keeps_users {
+                    ClusterWait::Return
+                } else {
+                    ClusterWait::Heartbeat
+                };
+                at.set_timer(detector.next_due(), Event::DetectionTimer(group), Label::Cluster(group, wait));
             }
             has_changed |=
                 (detector.suspects, detector.primary, detector.term) != (before.suspects, before.primary, before.term);

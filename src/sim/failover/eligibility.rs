@@ -73,7 +73,7 @@ impl PartitionView<'_> {
         self.is_fresh(node, environment)
     }
 
-    pub(super) fn check_quorum(self, node: NodeId) -> Result<(), Blocker> {
+    pub(in crate::sim) fn check_quorum(self, node: NodeId) -> Result<(), Blocker> {
         let votes = self.votes(node).len();
         let needed = self.votes_needed();
         require(votes >= needed, Blocker::NoQuorum { votes, needed })?;

@@ -7,6 +7,7 @@ use super::spec::{ClusterSpec, Layout};
 use super::timing::Scheduler;
 use super::writes::WriteLog;
 use crate::sim::bandwidth::Unsent;
+use crate::sim::journal::ClusterWait;
 use crate::sim::refill::clone_in_place;
 use crate::sim::system::{NodeId, NodeSet};
 
@@ -209,9 +210,9 @@ impl Partition {
                 (Role::Restarting { .. }, _) => Role::primary(None),
                 _ if !toggled.contains(node) => continue,
                 (Role::Primary(_), NodeState::Up) => Role::primary(Some(Rejoin::AfterFailure)),
-                (Role::Primary(_), NodeState::Restarting) => {
-                    Role::Restarting { until: scheduler.wake_at(scheduler.at.now + spec.rules.restart_first) }
-                }
+                (Role::Primary(_), NodeState::Restarting) => Role::Restarting {
+                    until: scheduler.wake_at(scheduler.at.now + spec.rules.restart_first, ClusterWait::RestartFirst),
+                },
                 (Role::Primary(_), _) => Role::primary(None),
                 (Role::Suspended { .. }, _) => Role::suspended(),
                 (Role::Standby | Role::Candidate { .. } | Role::Promoting(_) | Role::Released, _) => Role::Standby,

@@ -10,6 +10,7 @@ use crate::event::{EventKind, Fate};
 use crate::scenario::model::Diverged;
 use crate::sim::bandwidth::Unsent;
 use crate::sim::engine::{Chance, TICK};
+use crate::sim::journal::ClusterWait;
 use crate::sim::order::Moment;
 use crate::sim::system::graph::Id;
 use crate::sim::system::{NodeId, NodeSet, Replication};
@@ -237,7 +238,7 @@ impl Cluster {
         }
         if is_reseed && let Some((duration, rebuild_rate)) = self.rebuild(id, node, primary) {
             let backlog = Unsent::new(duration, 1.0, now);
-            scheduler.wake_at(backlog.due());
+            scheduler.wake_at(backlog.due(), ClusterWait::Rebuild);
             return Replica::CatchingUp(CatchUp { primary, backlog, rebuild_rate, is_reseed });
         }
         let rules = &self.spec.rules;
@@ -251,7 +252,7 @@ impl Cluster {
             return Replica::Current(primary);
         }
         let backlog = Unsent::new(backlog, if is_throttled { 0.0 } else { rules.resync.recip() }, now);
-        scheduler.wake_at(backlog.due());
+        scheduler.wake_at(backlog.due(), ClusterWait::CatchUp);
         Replica::CatchingUp(CatchUp { primary, backlog, rebuild_rate: 0.0, is_reseed })
     }
 

@@ -8,6 +8,7 @@ use super::spec::PartitionId;
 use super::timing::Scheduler;
 use super::view::PartitionView;
 use crate::sim::bandwidth::Unsent;
+use crate::sim::journal::ClusterWait;
 use crate::sim::order::Moment;
 use crate::sim::system::{NodeId, NodeSet};
 
@@ -82,9 +83,9 @@ impl Cluster {
         let mut scheduler = Scheduler { at, group: self.spec.group(id) };
         let limited = carried.map(|carried| (carried - stream.writes) / stream.bytes_per_second);
         let member = &mut self.partitions[id].members[stream.replica];
+        let is_rebuild = matches!(&member.replica, Replica::CatchingUp(progress) if progress.rebuild_rate > 0.0);
         let backlog = match &mut member.replica {
             Replica::CatchingUp(progress) => {
-                let is_rebuild = progress.rebuild_rate > 0.0;
                 let unlimited = if is_rebuild { 1.0 } else { self.spec.rules.resync.recip().min(f64::MAX) };
                 let rate = if carried == Some(stream.demand) { unlimited } else { limited.unwrap_or(unlimited) };
                 progress.backlog.set_rate(rate, now).then_some(progress.backlog)
@@ -96,7 +97,7 @@ impl Cluster {
             _ => member.backlog.set_rate(limited.unwrap_or(f64::MAX), now).then_some(member.backlog),
         };
         if let Some(changed) = backlog {
-            scheduler.wake_at(changed.due());
+            scheduler.wake_at(changed.due(), if is_rebuild { ClusterWait::Rebuild } else { ClusterWait::CatchUp });
         }
     }
 

@@ -3,6 +3,7 @@
 use super::spec::{ClusterSpec, Layout};
 use crate::sim::change::Change;
 use crate::sim::engine::{Chance, on_grid};
+use crate::sim::journal::{ClusterWait, Label};
 use crate::sim::order::{Event, Moment, Order};
 use crate::sim::system::{Group, NodeId, NodeSet};
 
@@ -14,8 +15,15 @@ pub(super) struct Scheduler<'a> {
 
 impl Scheduler<'_> {
     /// Has the partition reviewed at a time, or now if that has passed. Returns the time on the calendar's grid.
-    pub fn wake_at(&mut self, time: f64) -> f64 {
-        self.at.schedule_at(time.max(self.at.now), Event::FailoverTimer(self.group))
+    pub fn wake_at(&mut self, time: f64, wait: ClusterWait) -> f64 {
+        self.wake_after([(time, wait)])
+    }
+
+    /// `wake_at` for consecutive waits, each with its end.
+    pub fn wake_after<const N: usize>(&mut self, waits: [(f64, ClusterWait); N]) -> f64 {
+        let now = self.at.now;
+        let parts = waits.map(|(end, wait)| (end.max(now), Label::Cluster(self.group, wait)));
+        self.at.set_timer_since(now, Event::FailoverTimer(self.group), &parts)
     }
 
     pub fn issue(&mut self, change: Change) {
@@ -40,9 +48,9 @@ impl<T: Copy + PartialEq> Timer<T> {
     }
 
     /// Starts it, unless it is running for the same purpose.
-    pub(super) fn start(&mut self, purpose: T, due: f64, scheduler: &mut Scheduler) {
+    pub(super) fn start(&mut self, purpose: T, due: f64, wait: ClusterWait, scheduler: &mut Scheduler) {
         if self.0.is_none_or(|(_, running)| running != purpose) {
-            self.0 = Some((scheduler.wake_at(due), purpose));
+            self.0 = Some((scheduler.wake_at(due, wait), purpose));
         }
     }
 
@@ -66,9 +74,9 @@ impl NodeTimers {
     }
 
     /// Starts the timer of a node, unless it is running.
-    pub fn start(&mut self, node: NodeId, due: f64, scheduler: &mut Scheduler) {
+    pub fn start(&mut self, node: NodeId, due: f64, wait: ClusterWait, scheduler: &mut Scheduler) {
         if self.0.iter().all(|&(other, _)| other != node) {
-            self.0.push((node, scheduler.wake_at(due)));
+            self.0.push((node, scheduler.wake_at(due, wait)));
         }
     }
 

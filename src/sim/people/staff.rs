@@ -1,6 +1,8 @@
 //! The one owner of the operators' time. Each person does one task at a time: a repair, or a step of a runbook.
 
-use crate::sim::system::{Person, System};
+use crate::sim::engine::on_grid;
+use crate::sim::journal::TaskWait;
+use crate::sim::system::{Person, PersonSpec, System};
 
 pub(super) struct Staff<'a> {
     /// By team: the number of its tasks in progress.
@@ -24,5 +26,18 @@ impl<'a> Staff<'a> {
 
     pub fn release(&mut self, team: Person) {
         self.busy[team as usize] -= 1;
+    }
+}
+
+/// What keeps a person who is called at one time away until another, in seconds.
+pub(super) fn absence(person: &PersonSpec, called: f64, arrives: f64) -> TaskWait {
+    let is_arrival = |time: f64| on_grid(time) == on_grid(arrives);
+    let begins_shift = person.hours.is_some_and(|hours| hours.wait(on_grid(arrives)) == 0.0);
+    if person.arrival(called).is_some_and(is_arrival) {
+        TaskWait::Response
+    } else if person.call_in.is_some() && !begins_shift {
+        TaskWait::CallIn
+    } else {
+        TaskWait::NextShift
     }
 }

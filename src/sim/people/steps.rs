@@ -5,6 +5,7 @@ use crate::event::{Blocker, EventKind, StepFault};
 use crate::sim::attempts::Action;
 use crate::sim::change::Change;
 use crate::sim::failover::{FailbackState, PartitionView};
+use crate::sim::journal::{Label, Task, TaskWait};
 use crate::sim::order::{Event, Moment, NoEffect, Order};
 use crate::sim::serve::Sites;
 use crate::sim::storage::DataStage;
@@ -24,6 +25,10 @@ pub(super) struct RunbookContext<'a> {
 impl<'a> RunbookContext<'a> {
     pub fn spec(&self) -> &'a RunbookSpec {
         &self.system.runbooks[self.runbook as usize]
+    }
+
+    pub fn label(&self, wait: TaskWait) -> Label {
+        Label::Task(Task::Runbook(self.runbook), self.spec().by, wait)
     }
 
     pub fn level(&self, service: Service) -> Level {
@@ -123,17 +128,20 @@ impl<'a> RunbookContext<'a> {
             duration +=
                 step.each_user * services.iter().map(|&service| self.traffic.coming(service, self.system)).sum::<f64>();
         }
-        if index == 0 && retries == 0 {
-            duration += self.at.sample(&self.system.people[spec.by as usize].act, spec.key ^ 2);
-        }
+        let is_first = index == 0 && retries == 0;
+        let act = if is_first { self.at.sample(&self.system.people[spec.by as usize].act, spec.key ^ 2) } else { 0.0 };
+        duration += act;
         if step.limits && !refused {
             self.issue_commands(step);
             self.set_degraded(step, true);
         }
         // A refused step takes at least a second, so that retries advance the clock.
         let duration = if refused { duration.max(1.0) } else { duration };
+        let now = self.at.now;
+        let parts =
+            [(now + act, self.label(TaskWait::Act)), (now + duration, self.label(TaskWait::Step(index as u32)))];
         let until =
-            if duration > 0.0 { self.at.schedule_in(duration, Event::RunbookTimer(self.runbook)) } else { self.at.now };
+            if duration > 0.0 { self.at.set_timer_since(now, Event::RunbookTimer(self.runbook), &parts) } else { now };
         State::Executing { step: index, retries, refused, until }
     }
 
@@ -163,6 +171,19 @@ impl<'a> RunbookContext<'a> {
             && let Some(subject) = self.system.runbook_subject(self.runbook)
         {
             self.at.push_event(kind().of(subject), no_effect);
+        }
+    }
+
+    /// Keeps the journal's record of the operator's time, when the runbook changes its state.
+    pub fn log_assignment(&mut self, before: State, next: State) {
+        let task = Task::Runbook(self.runbook);
+        let team = self.spec().by;
+        let now = self.at.now;
+        let Some(journal) = self.at.open_journal() else { return };
+        match (before.occupies_operator(), next.occupies_operator()) {
+            (false, true) => journal.assign(task, team, now, f64::INFINITY),
+            (true, false) => journal.release(task, now),
+            _ => journal.dequeue(task),
         }
     }
 
@@ -284,6 +305,7 @@ impl<'a> RunbookContext<'a> {
     /// Retries a failed step, or aborts the runbook if the step has no retries left.
     fn retry_or_abort(&mut self, index: usize, retries: u32, fault: StepFault) -> State {
         if retries < self.spec().steps[index].retries {
+            self.log(None, || EventKind::StepRetried { step: index + 1, attempt: retries + 1, fault });
             self.begin_step(index, retries + 1)
         } else {
             self.abort(index, fault)

@@ -2,12 +2,12 @@
 
 use super::restore::{Plan, Progress, Restore};
 use super::sources::Origin;
-use super::transfer::Transfer;
+use super::transfer::{Purpose, Transfer};
 use super::{Shard, Storage, Store};
 use crate::event::EventKind;
 use crate::ordering::SharedSort;
 use crate::sim::bandwidth::Flow;
-use crate::sim::order::{Event, Moment};
+use crate::sim::order::Moment;
 use crate::sim::system::data::SizeSpec;
 use crate::sim::system::{Instance, Site, Who};
 
@@ -39,25 +39,26 @@ impl Storage {
     pub fn set_rates(&mut self, mut rates: impl Iterator<Item = Option<f64>>, at: &mut Moment) {
         let now = at.now;
         for (&service, data) in &mut self.data {
-            let mut set_rate = |transfer: &mut Transfer| {
+            let mut set_rate = |transfer: &mut Transfer, purpose: Purpose| {
                 if !transfer.is_sending(now) {
                     return;
                 }
                 if transfer.set_rate(rates.next().expect("each flow has a rate"), now) {
-                    at.schedule_at(transfer.last_byte(), Event::ServiceTimer(service));
-                    at.schedule_at(transfer.end(), Event::ServiceTimer(service));
+                    transfer.set_timer(transfer.last_byte(), purpose, service, at);
+                    transfer.set_timer(transfer.end(), purpose, service, at);
                 }
             };
             if let Restore::Running(run) = &mut data.restore
                 && matches!(run.progress, Progress::Until(_))
             {
+                let purpose = run.purpose();
                 for transfer in &mut run.transfers {
-                    set_rate(transfer);
+                    set_rate(transfer, purpose);
                 }
                 run.progress = Progress::Until(run.end());
             }
             for transfer in data.rebuilds.values_mut() {
-                set_rate(transfer);
+                set_rate(transfer, Purpose::Rebuild);
             }
         }
     }
@@ -152,7 +153,7 @@ impl Storage {
                 let bytes = size.bytes / store.pieces_needed().unwrap_or(1) as f64;
                 let mut rebuild = Transfer::new([from, site], bytes, size.rebuild_rate, 0.0);
                 rebuild.resume(store, at);
-                at.schedule_at(rebuild.end(), Event::ServiceTimer(store.service));
+                rebuild.set_timer(rebuild.end(), Purpose::Rebuild, store.service, at);
                 rebuild
             });
             if rebuild.is_sending(at.now) {

@@ -5,6 +5,7 @@
 use super::{Shard, Storage, Store, World};
 use crate::event::EventKind;
 use crate::sim::failover::PartitionView;
+use crate::sim::journal::{Label, ServiceWait};
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::graph::ViewId;
 use crate::sim::system::{Group, Instance, NodeSet, Service, Who};
@@ -160,7 +161,8 @@ impl Storage {
             }
         }
         data.backups.corrupt.cover(corruption.since, f64::INFINITY);
-        at.schedule_at(corruption.detected_at, Event::ServiceTimer(service));
+        let label = Label::Service(service, ServiceWait::CorruptionDetection);
+        at.set_timer(corruption.detected_at, Event::ServiceTimer(service), label);
         true
     }
 }

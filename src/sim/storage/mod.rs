@@ -22,6 +22,7 @@ use super::system::data::{DataSpec, Holds};
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Service, Site, Spot, System, Who};
 use crate::event::{EventKind, Subject};
 use crate::ordering::CollectTree;
+use crate::sim::journal::{Label, ServiceWait};
 pub(crate) use backups::BackupGap;
 use backups::BackupLog;
 use corruption::{Corruption, Spared};
@@ -324,7 +325,8 @@ impl Storage {
         let spec = &system.services[service as usize];
         let Some(data) = self.data.get_mut(&service) else { return };
         if data.corruption.is_none() {
-            let detected_at = at.schedule_at(found, Event::ServiceTimer(service));
+            let label = Label::Service(service, ServiceWait::CorruptionDetection);
+            let detected_at = at.set_timer(found, Event::ServiceTimer(service), label);
             data.corruption = Some(Corruption::new(at.now, detected_at));
             self.has_corruption = true;
             data.backups.corrupt.set(true, at.now);

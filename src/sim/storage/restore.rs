@@ -1,13 +1,13 @@
 //! The course of a restore: its decision, its servers, its waits and its failures.
 
 use super::sources::{Candidate, Origin, ROUNDING};
-use super::transfer::Transfer;
+use super::transfer::{Purpose, Transfer};
 use super::{Shard, Storage, Store};
 use crate::event::EventKind;
 use crate::ordering::SharedSort;
 use crate::sim::attempts::Action;
 use crate::sim::engine::{Chance, mix, on_grid};
-use crate::sim::order::{Event, Moment, Order};
+use crate::sim::order::{Moment, Order};
 use crate::sim::system::data::Holds;
 use crate::sim::system::{Instance, Service, Spot};
 
@@ -63,6 +63,14 @@ impl Run {
     /// The plan with the longest fixed part.
     pub fn slowest(&self) -> Plan {
         *self.plans.iter().max_by(|a, b| a.copy.done.total_cmp(&b.copy.done)).expect("a restore has a plan")
+    }
+
+    pub fn purpose(&self) -> Purpose {
+        Purpose::Restore(if let Origin::Source(number) = self.slowest().copy.origin {
+            Some(number as u32)
+        } else {
+            None
+        })
     }
 
     /// Whether nothing of the service's present data remains afterwards.
@@ -355,10 +363,11 @@ fn start_run(store: Store, mut run: Run, at: &mut Moment) -> Run {
         return run;
     }
     run.resume(store, at);
-    at.schedule_at(run.end(), Event::ServiceTimer(store.service));
+    let last = run.transfers.iter().max_by(|a, b| a.end().total_cmp(&b.end())).expect("a restore has a transfer");
+    last.set_timer(run.end(), run.purpose(), store.service, at);
     for transfer in &run.transfers {
         if store.system.has_bandwidths && transfer.last_byte() > at.now {
-            at.schedule_at(transfer.last_byte(), Event::ServiceTimer(store.service));
+            transfer.set_timer(transfer.last_byte(), run.purpose(), store.service, at);
         }
     }
     run

@@ -2,8 +2,12 @@
 
 use super::Store;
 use crate::sim::bandwidth::{Flow, Unsent};
-use crate::sim::order::Moment;
-use crate::sim::system::Site;
+use crate::sim::journal::{Label, ServiceWait};
+use crate::sim::order::{Event, Moment};
+use crate::sim::system::{Link, Service, Site};
+
+/// The relative error of a share of a link.
+const ROUNDING: f64 = 1e-9;
 
 /// The bytes that take one path, and the work that follows them. Times are in seconds.
 #[derive(Clone, Copy)]
@@ -15,12 +19,43 @@ pub(super) struct Transfer {
     bytes: Unsent,
     /// The fixed part of a restore.
     rest: f64,
+    /// When it last began or continued.
+    resumed: f64,
+    /// The narrowest link of its path. Only known in a logged trial.
+    link: Option<Link>,
+    /// What has limited its rate since it was resumed.
+    limit: Limit,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Limit {
+    Throughput,
+    /// In bytes per second.
+    Link(f64),
+    SharedLink,
+}
+
+/// What a transfer is for.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Purpose {
+    /// With the index of its source, if that is a backup or a copy.
+    Restore(Option<u32>),
+    Rebuild,
 }
 
 impl Transfer {
     /// One that has not begun.
     pub fn new([from, to]: [Site; 2], bytes: f64, throughput: f64, rest: f64) -> Self {
-        Self { from, to, throughput, bytes: Unsent::new(bytes, 0.0, 0.0), rest }
+        Self {
+            from,
+            to,
+            throughput,
+            bytes: Unsent::new(bytes, 0.0, 0.0),
+            rest,
+            resumed: 0.0,
+            link: None,
+            limit: Limit::Throughput,
+        }
     }
 
     pub fn end(&self) -> f64 {
@@ -31,6 +66,26 @@ impl Transfer {
     pub fn resume(&mut self, store: Store, at: &Moment) {
         let rate = self.throughput.min(store.health.bandwidth(store.system, self.from, self.to));
         self.bytes = Unsent::new(self.bytes.at(at.now), rate, at.now);
+        self.resumed = at.now;
+        self.limit = if rate < self.throughput { Limit::Link(rate) } else { Limit::Throughput };
+        if at.story.is_some() && store.system.has_bandwidths {
+            let bandwidth = |link: &Link| store.system.links[*link as usize].bandwidth;
+            let path = store.health.path(store.system, self.from, self.to);
+            self.link = path.into_iter().min_by(|a, b| bandwidth(a).total_cmp(&bandwidth(b)));
+        }
+    }
+
+    /// Has the service reviewed at `time`, which is that of the last byte or of the end.
+    pub fn set_timer(&self, time: f64, purpose: Purpose, service: Service, at: &mut Moment) {
+        let copying = match self.link {
+            Some(link) if self.limit != Limit::Throughput => {
+                ServiceWait::Transfer { link, is_shared: self.limit == Limit::SharedLink }
+            }
+            _ => ServiceWait::Copy { is_rebuild: purpose == Purpose::Rebuild },
+        };
+        let rest = if let Purpose::Restore(source) = purpose { ServiceWait::Restore(source) } else { copying };
+        let parts = [(self.last_byte(), Label::Service(service, copying)), (time, Label::Service(service, rest))];
+        at.set_timer_since(self.resumed, Event::ServiceTimer(service), &parts);
     }
 
     pub fn pause(&mut self, now: f64) {
@@ -40,6 +95,10 @@ impl Transfer {
 
     /// Sets the bytes per second; none if no link limits it. Returns whether that has changed its end.
     pub fn set_rate(&mut self, rate: Option<f64>, now: f64) -> bool {
+        let alone = if let Limit::Link(rate) = self.limit { rate } else { self.throughput };
+        if rate.is_some_and(|rate| rate < alone * (1.0 - ROUNDING)) {
+            self.limit = Limit::SharedLink;
+        }
         self.bytes.set_rate(rate.unwrap_or(self.throughput), now)
     }
 

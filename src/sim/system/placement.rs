@@ -81,6 +81,18 @@ impl System {
         hosts.map(|spot| self.spots[spot as usize].service).collect_tree()
     }
 
+    /// The service that states a dependency of a placement: its own, or the host pool from which it inherits it.
+    pub(crate) fn owner_of_need(&self, spot: Spot, index: usize) -> Service {
+        let mut owner = &self.spots[spot as usize];
+        let need = &owner.needs[index];
+        while let Some(hosts) = owner.hosts.map(|hosts| &self.spots[hosts as usize])
+            && hosts.needs.iter().any(|other| other.options == need.options && other.tolerate == need.tolerate)
+        {
+            owner = hosts;
+        }
+        owner.service
+    }
+
     /// The placement of a guest whose host is at `host`, if `in` allows it there.
     pub(crate) fn spot_on(&self, guest: Instance, host: Spot) -> Option<Spot> {
         let mut spots = self.services[self.service_of(guest) as usize].spots.clone();

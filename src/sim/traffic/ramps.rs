@@ -3,6 +3,7 @@
 use super::Traffic;
 use super::context::{Context, Stages};
 use crate::sim::engine::TICK;
+use crate::sim::journal::Label;
 use crate::sim::order::{Event, Moment};
 use crate::sim::ramps::{Mover, Ramp};
 use crate::sim::system::System;
@@ -116,7 +117,7 @@ impl Traffic {
             }
         }
         if due < next_event {
-            at.schedule_at(due, Event::DemandStep);
+            at.set_timer(due, Event::DemandStep, Label::Demand);
         }
     }
 

@@ -6,9 +6,10 @@
 use super::Traffic;
 use super::context::Stages;
 use crate::sim::engine::on_grid;
+use crate::sim::journal::Label;
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::graph::{BranchId, EdgeId, FlowId, Table, UserGroupId};
-use crate::sim::system::{NeedSpec, System};
+use crate::sim::system::{NeedSpec, Spot, System};
 use smallvec::SmallVec;
 use std::sync::Arc;
 
@@ -73,6 +74,15 @@ impl Tolerances {
 }
 
 impl Traffic {
+    /// Whether requests of a placement to one of its dependencies have now failed for as long as it tolerates.
+    pub(in crate::sim) fn ends_tolerance(&self, spot: Spot, need: usize, now: f64, system: &System) -> bool {
+        let graph = &system.graph;
+        self.tolerances.timers.iter().filter(|timer| timer.due == now).any(|timer| {
+            let caller = graph.edges[timer.edge].source.map(|branch| &graph.branches[branch]);
+            caller.is_some_and(|caller| caller.spot == Some(spot) && caller.edges.at(need) == timer.edge)
+        })
+    }
+
     /// Starts, stops and expires the timers, once traffic has settled. Returns whether that can change a load.
     #[inline]
     pub(in crate::sim) fn update_tolerances(&mut self, at: &mut Moment, system: &System, stages: &Stages) -> bool {
@@ -139,7 +149,7 @@ impl Traffic {
                 let has_expired = has_always_failed || need.tolerate == 0.0 || due <= at.now;
                 // `serve` has scheduled the event for a dependency that is down.
                 if !has_expired && down_since.is_none() {
-                    at.schedule_at(due, Event::ToleranceExpired(spot));
+                    at.set_timer(due, Event::ToleranceExpired(spot), Label::Tolerance(spot, number as u32));
                 }
                 self.tolerances.timers.push(Timer { group, edge, due, has_expired });
             }

@@ -10,6 +10,7 @@ use super::Trial;
 use crate::event::EventKind;
 use crate::ordering::SharedSort;
 use crate::sim::engine::{Chance, Distribution, Law, mix, on_grid};
+use crate::sim::journal::{Label, ServiceWait};
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::{Instance, Service, Spot, System, View};
 use std::collections::BTreeMap;
@@ -142,8 +143,12 @@ impl Trial<'_> {
 
         self.at.calendar.clear();
         for (time, event) in events.into_iter().filter(|&(_, event)| !is_check(event, system)) {
-            let skip = recovering(event).and_then(|instance| skips.get(&instance));
-            self.at.calendar.push(time + skip.map_or(0.0, |skip| skip.seconds), event);
+            if let Some((&instance, skip)) = recovering(event).and_then(|instance| skips.get_key_value(&instance)) {
+                let label = Label::Service(system.service_of(instance), ServiceWait::CrashLoop);
+                self.at.set_timer(time + skip.seconds, event, label);
+            } else {
+                self.at.calendar.push(time, event);
+            }
         }
         self.health.postpone_recoveries(|instance| skips.get(&instance).map(|skip| skip.seconds));
         // A restart would have canceled each of these.

@@ -3,6 +3,7 @@
 use super::{Injection, Trial};
 use crate::event::{EventKind, Futility};
 use crate::sim::change::Change;
+use crate::sim::engine::on_grid;
 use crate::sim::failover::OperatorOrder;
 use crate::sim::health::Damage;
 use crate::sim::order::{Event, NoEffect, Order};
@@ -168,6 +169,31 @@ impl Trial<'_> {
             }
             if let Some(group) = order.partition() {
                 at.attribute(logged, group, system);
+            }
+        }
+    }
+
+    /// Logs each `tolerate` that has run out in this instant, while its dependency still fails.
+    #[cold]
+    pub(super) fn log_ended_tolerances(&mut self) {
+        let system = self.system;
+        let now = self.at.now;
+        for &event in &self.due {
+            let Event::ToleranceExpired(spot) = event else { continue };
+            for (index, need) in system.spots[spot as usize].needs.iter().enumerate() {
+                let has_ended = match self.serve.lacks(spot, index) {
+                    Some(since) => on_grid(since + need.tolerate) == now,
+                    None => self.traffic.ends_tolerance(spot, index, now, system),
+                };
+                if has_ended
+                    && need.tolerate > 0.0
+                    && self.health.up_at(spot) > 0
+                    && let Some(needed) = self.serve.options(need).next()
+                {
+                    let needs = system.services[needed as usize].name.clone();
+                    let kind = EventKind::ToleranceEnded { needs, duration: need.tolerate, is_degraded: need.limits };
+                    self.at.log_once(kind.of(system.service_subject(system.owner_of_need(spot, index))));
+                }
             }
         }
     }

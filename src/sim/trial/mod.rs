@@ -17,6 +17,7 @@ mod setup;
 use super::autoscale::Autoscaling;
 use super::engine::Law;
 use super::health::Health;
+use super::journal::Journal;
 use super::lead::Lead;
 use super::limits::EventCount;
 use super::order::{Event, Moment, Provisioning};
@@ -236,6 +237,9 @@ impl<'s> Trial<'s> {
                 }
             }
             is_stable = self.stabilize() && !self.serve.oscillates && repeats < MAX_PASSES;
+            if self.at.story.is_some() {
+                self.log_ended_tolerances();
+            }
             if self.is_projected {
                 self.project();
             }
@@ -303,6 +307,7 @@ impl<'s> Trial<'s> {
         at.calendar.clear();
         at.orders.clear();
         at.events.clear();
+        at.journal = Journal::default();
         at.calls.clear();
         at.admissions.clear();
         at.checks_until = f64::NEG_INFINITY;
@@ -325,8 +330,9 @@ impl<'s> Trial<'s> {
         self.start_traffic(window, past);
         let at = &mut self.at;
         self.people.start(options.failures, at, system);
-        for (index, (time, _)) in (0..).zip(options.script) {
-            at.schedule_at(*time, Event::Script(index));
+        for (index, &(time, _)) in options.script.iter().enumerate() {
+            let (start, label) = options.wait_before(index);
+            at.set_timer_since(start, Event::Script(index as u32), &[(time, label)]);
         }
         self.stabilize()
     }

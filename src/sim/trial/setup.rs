@@ -1,6 +1,7 @@
 //! The inputs of a trial.
 
 use crate::sim::engine::Chance;
+use crate::sim::journal::Label;
 use crate::sim::system::data::Timing;
 use crate::sim::system::graph::DemandStep;
 use crate::sim::system::{Command, Component, Part, Service, System};
@@ -59,6 +60,20 @@ impl<'a> TrialSetup<'a> {
     /// A trial from time 0 with mean times, in which only the script causes failures. It records no timeline.
     pub(crate) fn mean_times(script: &'a [(f64, Injection)], stop: &'a AtomicBool) -> Self {
         Self { chance: Chance::Expected, start: 0.0, failures: false, script, story: false, stop }
+    }
+
+    /// When the wait for an action of the script begins, and what takes its time.
+    pub(super) fn wait_before(&self, index: usize) -> (f64, Label) {
+        let (first, _) = self.script[0];
+        match self.script[index].1 {
+            Injection::Repair(component) if self.story => {
+                let is_failure = |action| matches!(action, Injection::Fail(failed, _) if failed == component);
+                let failure = self.script[..index].iter().rfind(|(_, action)| is_failure(*action));
+                (failure.map_or(first, |(time, _)| *time), Label::Repair(component, None))
+            }
+            Injection::Demand(_) => (first, Label::Demand),
+            _ => (first, Label::NextEvent),
+        }
     }
 
     /// Scripted trials follow the demand profiles from their first event to their last repair, or to `until` if later.

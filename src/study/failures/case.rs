@@ -10,7 +10,7 @@ use crate::scenario::model::Scenario;
 use crate::scenario::value::WorkWindow;
 use crate::seconds::DAY;
 use crate::sim::engine::Chance;
-use crate::sim::system::{Command, Component, Service, System};
+use crate::sim::system::{Command, Component, Part, Service, System};
 use crate::sim::{DataStage, Deviation, Injection, Trial, TrialSetup};
 use std::borrow::Cow;
 use std::sync::atomic::AtomicBool;
@@ -185,7 +185,7 @@ impl Case {
         if disruption.lasts.is_finite() && script != self.script {
             disruption.lasts = last_repair(&script, system) - self.at;
         }
-        let actions = script.iter().map(|&(at, action)| Action::new(at, action)).collect();
+        let actions = self.actions.iter().map(|action| action.in_trial(chance)).collect();
         Self { disruption, script, actions, name: self.name.clone(), ..*self }
     }
 
@@ -206,6 +206,19 @@ impl Case {
             Injection::Command(Command::Fail(part)) => Some((at, system.parts[part as usize].what)),
             _ => None,
         })
+    }
+
+    /// The failure modes that its script names.
+    pub fn failure_modes(&self, system: &System) -> Vec<Part> {
+        self.actions.iter().filter_map(|action| action.failure_mode(system)).collect()
+    }
+
+    /// The name of the incident with which it begins.
+    pub fn incident(&self) -> Option<&str> {
+        match self.disruption.sequence.first() {
+            Some(first) => first.is_incident().then_some(&first.name),
+            None => self.disruption.is_scripted().then_some(&self.disruption.of),
+        }
     }
 
     /// What fails, if this is a single failure.

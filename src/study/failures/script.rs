@@ -66,6 +66,22 @@ impl Action {
         is_same_kind && self.at == other.at && self.delay == other.delay
     }
 
+    /// The failure mode that it triggers, or whose repair time it draws.
+    pub fn failure_mode(&self, system: &System) -> Option<Part> {
+        match self.action {
+            Injection::Repair(component) => {
+                system.modes_of(component).find(|&part| system.parts[part as usize].key ^ REPAIR_STREAM == self.key)
+            }
+            Injection::Command(Command::Fail(part)) => Some(part),
+            _ => None,
+        }
+    }
+
+    /// The same action, at the time that it has in one trial.
+    pub fn in_trial(self, chance: Chance) -> Self {
+        Self { at: self.resolve(chance, None).0, delay: Law::ZERO, ..self }
+    }
+
     pub fn has_random_repair(&self, system: &System) -> bool {
         match self.action {
             Injection::QueueRepair(part) | Injection::Command(Command::Fail(part)) => {

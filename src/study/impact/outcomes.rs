@@ -8,14 +8,15 @@ use crate::record::replay::{Trace, TracedFailure, Tracer};
 use crate::record::{Figures, Key, Outcome, TrialRecord, acts, figures};
 use crate::results::Redistribution;
 use crate::sim::engine::Chance;
+use crate::sim::journal::Journal;
 use crate::sim::system::Command;
 use crate::sim::{Injection, Trial};
 use crate::study::execution::context::Context;
 use crate::study::execution::options::{Asked, TrialCount};
 use crate::study::failures::case::Case;
-use crate::study::random_trials;
 use crate::study::search::coverage::{self, Unlisted, Variation};
 use crate::study::trial::failure_study::{Detail, FailureStudy};
+use crate::study::{random_trials, reasons};
 use std::collections::BTreeSet;
 
 /// The cases that the report shows. There are fewer after an interruption.
@@ -102,7 +103,11 @@ impl Results {
                 tracer.begin(traced_failure(&case, context));
             }
             let study = &FailureStudy { context, ..*study };
-            let (outcome, load) = trial_with_timeline(study, &case, chance, trial, tracer.as_mut())?;
+            let (mut outcome, load) = trial_with_timeline(study, &case, chance, trial, tracer.as_mut())?;
+            if has_replay {
+                outcome.history.bottlenecks = reasons::bottlenecks(study, &case, asked.trial, &outcome.history);
+            }
+            outcome.history.journal = Journal::default();
             let trace = tracer.as_mut().map(|tracer| tracer.finish(&outcome, context.system));
             Some((case, outcome, load, trace))
         };

@@ -6,9 +6,10 @@ use crate::ordering::{CollectTree, SharedSort};
 use crate::record::periods::Periods;
 use crate::record::{Key, Of, Outcome, TrialRecord, UserGroupRecord};
 use crate::results::amount::count;
+use crate::results::overload::FULL;
 use crate::results::stages::{Segment, plateaus};
 use crate::results::timeline::{Repetition, TimelineEntry};
-use crate::results::{Course, Curve, RecoveryPhase, ReportBuilder};
+use crate::results::{Course, Curve, LoadPoint, RecoveryPhase, Redistribution, ReportBuilder};
 use crate::sim::system::graph::DemandStep;
 use crate::sim::system::{Group, KindIs, Runbook, System, When};
 use crate::sim::{Injection, LoggedEvent, Trial};
@@ -32,7 +33,10 @@ impl Outcome {
                 _ => report.rows.push(row),
             }
         }
-        report.add_timeline(&when, entries(case, &self.history, system));
+        let load = report.redistribution.iter().find(|load| load.when == when);
+        let entries = entries(case, &self.history, load, system);
+        report.add_timeline(&when, entries);
+        report.extension_mut().bottlenecks.insert(when, self.history.bottlenecks.iter().cloned().collect_tree());
         report.courses.push(time_series(case, &self.history, system));
         report.losses.push(self.disruption.released());
     }
@@ -48,18 +52,49 @@ fn follows_destruction(runbook: Runbook, case: &Case, record: &TrialRecord, syst
 }
 
 /// The logged events and the changes in affected users, in seconds since the failure.
-fn entries(case: &Case, record: &TrialRecord, system: &System) -> Vec<TimelineEntry> {
+fn entries(case: &Case, record: &TrialRecord, load: Option<&Redistribution>, system: &System) -> Vec<TimelineEntry> {
     let mut all = merged(&record.log);
     for (group, spec) in record.kinds.iter().zip(&system.kinds) {
         for (at, kind) in impact(group, &spec.unit) {
             all.push(TimelineEntry::new(at, kind.of(Subject::users(&spec.name)), Repetition::default()));
         }
     }
+    // A step of demand is the cause of the other events of its instant, so it comes first.
+    let times =
+        all.iter().map(|entry| entry.at).chain(load.into_iter().flat_map(overload_changes).map(|at| at + case.at));
+    let steps = demand_steps(times.filter(|&at| case.at < at && at <= record.demand_until).collect(), system);
+    all.splice(..0, steps);
     all.shared_sort_by(|a, b| a.at.total_cmp(&b.at));
     for entry in &mut all {
         entry.at -= case.at;
     }
     all
+}
+
+/// When a pool becomes overloaded or ceases to be, in seconds since the failure.
+fn overload_changes(load: &Redistribution) -> impl Iterator<Item = f64> {
+    let is_overloaded = |point: &LoadPoint| point.utilization.is_some_and(|utilization| utilization > FULL);
+    let segments = load.pools.iter().flat_map(|pool| pool.series.windows(2));
+    segments.filter(move |ends| is_overloaded(&ends[0]) != is_overloaded(&ends[1])).map(|ends| ends[1].at)
+}
+
+/// The steps of demand profiles at any of these times. Equal sites have the steps of the first.
+fn demand_steps(mut times: Vec<f64>, system: &System) -> Vec<TimelineEntry> {
+    times.shared_sort_by(f64::total_cmp);
+    times.dedup_by_key(|time| time.round());
+    let mut steps = Vec::new();
+    for &group in &system.graph.profiled {
+        let Some(profile) = &system.graph.groups[group].profile else { continue };
+        if system.repeats.groups.of(group.0).weight() == 0 {
+            continue;
+        }
+        for (at, (before, level)) in times.iter().filter_map(|&at| Some((at, profile.step_at(at)?))) {
+            let event = EventKind::DemandStepped { level, is_rise: level > before };
+            let users = Subject::users(&system.kinds[group.0 as usize].name);
+            steps.push(TimelineEntry::new(at, event.of(users), Repetition::default()));
+        }
+    }
+    steps
 }
 
 /// An event with all its repetitions in one instant.

@@ -1,10 +1,20 @@
-//! Finds the keys of the reasons in the scenario file.
+//! Finds the keys of reasons and bottlenecks in the scenario file.
 
 use crate::results::ReportBuilder;
+use crate::results::reason::ScenarioKey;
 use crate::scenario::Design;
 
 pub(in crate::study) fn locate_keys(report: &mut ReportBuilder, design: &Design) {
     for key in report.reasons_mut().flat_map(|reason| reason.keys_mut()) {
-        key.line = design.line(&key.path);
+        locate(key, design);
     }
+    let bottlenecks = report.extension_mut().bottlenecks.values_mut().flat_map(|of_failure| of_failure.values_mut());
+    for key in bottlenecks.filter_map(|bottleneck| bottleneck.obstacle.as_mut()?.key.as_mut()) {
+        locate(key, design);
+    }
+}
+
+fn locate(key: &mut ScenarioKey, design: &Design) {
+    let location = design.locate(&key.path);
+    *key = ScenarioKey { path: location.path, line: location.line, assumed: location.is_assumed };
 }

@@ -5,6 +5,7 @@ mod keys;
 mod recovery;
 
 pub(super) use keys::locate_keys;
+pub(super) use recovery::bottlenecks;
 
 use crate::record::{Key, Outcome};
 use crate::results::{Held, ReportBuilder};

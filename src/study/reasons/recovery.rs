@@ -1,10 +1,87 @@
-//! The reason of an RTO.
+//! The critical paths of a trial: that of an RTO, and that of each user group after a failure.
 
 use super::deciding::DecidingTrial;
-use crate::record::Goal;
-use crate::results::reason::Reason;
+use crate::record::baseline::Affected;
+use crate::record::critical_path::{Interruption, ObstacleProbe, Setting};
+use crate::record::{Goal, TrialRecord};
+use crate::results::Bottleneck;
+use crate::results::reason::{Arithmetic, CriticalPath, Reason};
+use crate::sim::{Observer, Trial, TrialSetup};
+use crate::study::failures::case::Case;
 use crate::study::trial::failure_study::FailureStudy;
 
-pub(super) fn reason(_study: &FailureStudy, _goal: &Goal, _trial: Option<&DecidingTrial>) -> Option<Reason> {
-    None
+/// None if nothing that the objective covers is interrupted. Without a trial, normal operation misses it.
+pub(super) fn reason(study: &FailureStudy, goal: &Goal, trial: Option<&DecidingTrial>) -> Option<Reason> {
+    let (value, path) = match trial {
+        Some(trial) => {
+            let (record, _) = trial.observe(study, &mut Unobserved);
+            let interruption =
+                goal.longest_interruption(&record, study.context.system).filter(|one| one.duration() > 0.0)?;
+            let setting = setting(study, Some(trial.case));
+            let traces = setting.trace(&[interruption], &record);
+            let mut probe = ObstacleProbe::new(&traces);
+            trial.observe(study, &mut probe);
+            (interruption.duration(), setting.describe(&traces[0], probe.obstacles(0, &setting, &record)))
+        }
+        None => (f64::INFINITY, without_failure(study, goal)?),
+    };
+    Some(Reason { trial: trial.and_then(|trial| trial.number), value, arithmetic: Arithmetic::Recovery(path) })
+}
+
+fn without_failure(study: &FailureStudy, goal: &Goal) -> Option<CriticalPath> {
+    let Interruption { affected, .. } = goal.longest_in_baseline(study.baseline?, study.context.system)?;
+    let record = &TrialRecord::default();
+    let setting = setting(study, None);
+    let traces = setting.trace(&[Interruption { affected, start: 0.0, end: f64::INFINITY }], record);
+    let mut probe = ObstacleProbe::new(&traces);
+    // Without a script, demand is at its peak.
+    Trial::new(study.context.system)
+        .run_from_start(&TrialSetup::mean_times(&[], study.context.stop), 0.0, &mut probe)
+        .ok()?;
+    Some(setting.describe(&traces[0], probe.obstacles(0, &setting, record)))
+}
+
+/// What decides the recovery time of each user group that is down in the logged `record` of a trial.
+pub(in crate::study) fn bottlenecks(
+    study: &FailureStudy,
+    case: &Case,
+    number: Option<u32>,
+    record: &TrialRecord,
+) -> Vec<(String, Bottleneck)> {
+    let mut interruptions = Vec::new();
+    for (group, users) in record.kinds.iter().enumerate() {
+        let affected = Affected::Users { group, full: false };
+        let all = users.interruptions(0.0, false).into_iter().map(|(start, end)| Interruption { affected, start, end });
+        interruptions.extend(Interruption::longest(all));
+    }
+    let setting = setting(study, Some(case));
+    let traces = setting.trace(&interruptions, record);
+    let mut paths: Vec<_> = traces.iter().map(|trace| setting.describe(trace, Vec::new())).collect();
+    if paths.iter().any(CriticalPath::lacks_failover) {
+        let mut probe = ObstacleProbe::new(&traces);
+        DecidingTrial { case, number }.observe(study, &mut probe);
+        for (index, path) in paths.iter_mut().enumerate() {
+            path.obstacles = probe.obstacles(index, &setting, record);
+        }
+    }
+    paths.into_iter().map(|path| (path.subject.clone(), Bottleneck::of(path))).collect()
+}
+
+fn setting<'a>(study: &FailureStudy<'a>, case: Option<&'a Case>) -> Setting<'a> {
+    let system = study.context.system;
+    Setting {
+        scenario: study.scenario,
+        system,
+        start: case.map_or(0.0, |case| case.at),
+        incident: case.and_then(Case::incident),
+        modes: case.map_or_else(Vec::new, |case| case.failure_modes(system)),
+    }
+}
+
+struct Unobserved;
+
+impl Observer for Unobserved {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, _: &Trial) {}
 }

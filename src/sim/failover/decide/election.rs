@@ -6,6 +6,7 @@ use crate::scenario::model::Enough;
 use crate::sim::failover::eligibility::By;
 use crate::sim::failover::member::{Cause, Role};
 use crate::sim::failover::timing::{jitter, timeout};
+use crate::sim::journal::ClusterWait;
 use crate::sim::system::{How, NodeId, NodeSet};
 
 impl Decider<'_> {
@@ -90,7 +91,7 @@ impl Decider<'_> {
                 self.partition().withdraw(node);
             } else if matches!(view.member(node).role, Role::Standby) {
                 let due = self.next_round(node);
-                let due = self.scheduler.wake_at(due);
+                let due = self.scheduler.wake_at(due, ClusterWait::Election);
                 self.partition().stand_for_election(node, due);
             }
         }
@@ -148,7 +149,7 @@ impl Decider<'_> {
         if let Some((_, within)) = view.spec.rules.max_failovers
             && node != view.last_primary()
         {
-            let until = self.scheduler.wake_at(self.now + within);
+            let until = self.scheduler.wake_at(self.now + within, ClusterWait::FailoverLimit);
             self.partition().recent_failovers.push(until);
         }
         self.begin_promotion(node, term, Cause::Vote);

@@ -6,6 +6,7 @@ use crate::seconds::WEEK;
 use crate::sim::change::Change;
 use crate::sim::failover::eligibility::{By, FailbackState};
 use crate::sim::failover::member::Cause;
+use crate::sim::journal::ClusterWait;
 use crate::sim::order::NoEffect;
 use crate::sim::system::{NodeId, NodeSet};
 
@@ -140,13 +141,13 @@ impl Decider<'_> {
             _ if view.state.failback_check > now => {}
             (Some(window), _) if !window.is_open(now) => {
                 let opening = window.openings().next(now);
-                self.partition().failback_check = self.scheduler.wake_at(opening);
+                self.partition().failback_check = self.scheduler.wake_at(opening, ClusterWait::FailbackWindow);
                 self.log(|view| EventKind::FailbackWaiting { time_of_week: opening % WEEK }.of(view.subject(home)));
             }
             (None, Some(every)) if view.state.failback_check < now => {
                 let phase = self.scheduler.at.chance.phase(view.spec.key, 0.0);
                 self.partition().failback_check =
-                    self.scheduler.wake_at(((now / every - phase).ceil() + phase) * every);
+                    self.scheduler.wake_at(((now / every - phase).ceil() + phase) * every, ClusterWait::FailbackCheck);
             }
             _ if !view.has_quorum(home) => self.promote_by_order(home, Cause::Plan),
             _ => self.replace_primary(home, Cause::Plan),

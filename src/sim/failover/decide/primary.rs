@@ -4,6 +4,7 @@ use super::Decider;
 use crate::sim::change::Change;
 use crate::sim::failover::member::{Rejoin, Role};
 use crate::sim::failover::timing::next_heartbeat;
+use crate::sim::journal::ClusterWait;
 use crate::sim::system::NodeId;
 
 impl Decider<'_> {
@@ -136,8 +137,12 @@ impl Decider<'_> {
                     self.issue(Change::Demote { node, successor });
                 }
                 Some(successor) => match &mut self.cluster.partitions[self.id].members[node].role {
-                    Role::Primary(timers) => timers.demotion.start(successor, heartbeat, &mut self.scheduler),
-                    Role::Suspended { demotion, .. } => demotion.start(successor, heartbeat, &mut self.scheduler),
+                    Role::Primary(timers) => {
+                        timers.demotion.start(successor, heartbeat, ClusterWait::Heartbeat, &mut self.scheduler)
+                    }
+                    Role::Suspended { demotion, .. } => {
+                        demotion.start(successor, heartbeat, ClusterWait::Heartbeat, &mut self.scheduler)
+                    }
                     _ => {}
                 },
                 None if self.knows_successor(node) => self.issue(Change::Resign(node)),
@@ -161,11 +166,11 @@ impl Decider<'_> {
             });
         self.with_timers(primary, |timers, scheduler| {
             match recount {
-                Some((votes, due)) => timers.recount.start(votes, due, scheduler),
+                Some((votes, due)) => timers.recount.start(votes, due, ClusterWait::Detection, scheduler),
                 None => timers.recount.cancel(),
             }
             match step_down {
-                Some(due) => timers.step_down.start((), due, scheduler),
+                Some(due) => timers.step_down.start((), due, ClusterWait::StepDown, scheduler),
                 None => timers.step_down.cancel(),
             }
         });
@@ -178,7 +183,7 @@ impl Decider<'_> {
         }
         if self.highest_term(view.reach(node)) <= view.member(node).term {
             if let Role::Suspended { resume, .. } = &mut self.cluster.partitions[self.id].members[node].role {
-                resume.start((), heartbeat, &mut self.scheduler);
+                resume.start((), heartbeat, ClusterWait::Heartbeat, &mut self.scheduler);
             }
         } else if !self.expects_primary(node) {
             // Others have stood for a later term in vain, so it has to stand as well.

@@ -6,6 +6,7 @@ use crate::sim::attempts::Action;
 use crate::sim::change::Change;
 use crate::sim::failover::member::{Cause, Promotion, Role};
 use crate::sim::failover::timing::Timer;
+use crate::sim::journal::ClusterWait;
 use crate::sim::system::NodeId;
 
 impl Decider<'_> {
@@ -24,22 +25,23 @@ impl Decider<'_> {
         let turn = u32::from(view.layout.rank[node]) + 1;
         let nodes = view.spec.data_nodes().len();
         let term = least + (turn + nodes - least % nodes) % nodes;
-        let duration = match &rules.cross_site_promotion {
-            _ if !succeeds => &rules.by_hand,
-            Some(remote) if !view.is_local(node) => remote,
-            _ if view.spec.members.contains(node) => &rules.promotion,
-            _ => &rules.copy_promotion,
+        let (distribution, wait) = match &rules.cross_site_promotion {
+            _ if !succeeds => (&rules.by_hand, ClusterWait::ManualPromotion),
+            Some(remote) if !view.is_local(node) => (remote, ClusterWait::CrossSitePromotion),
+            _ if view.spec.members.contains(node) => (&rules.promotion, ClusterWait::Promotion),
+            _ => (&rules.copy_promotion, ClusterWait::CopyPromotion),
         };
-        let mut duration = at.sample(duration, key);
         // A node that has returned in this instant has already started.
-        if rules.standby_is_cold && view.nodes.returned_at(node) < now {
-            duration += self.environment.start_time(node, at);
-        }
+        let is_cold = rules.standby_is_cold && view.nodes.returned_at(node) < now;
+        let start_time = if is_cold { self.environment.start_time(node, at) } else { 0.0 };
+        let mut duration = at.sample(distribution, key) + start_time;
+        let mut fenced_at = now;
         let observers = view.reach(node);
         let former = self.known_primary(node);
         let mut promotion = Promotion { term, due: f64::INFINITY, cause, fencing: Timer::default() };
         if let Some(fencing) = self.fencing_time(node, former) {
-            promotion.fencing.start(former, now + fencing, &mut self.scheduler);
+            fenced_at += fencing;
+            promotion.fencing.start(former, fenced_at, ClusterWait::Fencing, &mut self.scheduler);
             duration += fencing;
         }
         if !succeeds {
@@ -47,7 +49,11 @@ impl Decider<'_> {
         }
         if duration > 0.0 {
             self.log(|view| EventKind::PromotionBegun { is_manual: !succeeds }.of(view.subject(node)));
-            promotion.due = self.scheduler.wake_at(now + duration);
+            promotion.due = self.scheduler.wake_after([
+                (fenced_at, ClusterWait::Fencing),
+                (fenced_at + start_time, ClusterWait::ColdStart),
+                (now + duration, wait),
+            ]);
         } else {
             self.issue(Change::Promote { node, term });
         }

@@ -6,6 +6,7 @@ use crate::sim::change::Change;
 use crate::sim::failover::member::{Replica, Role};
 use crate::sim::failover::nodes::NodeState;
 use crate::sim::failover::view::PartitionView;
+use crate::sim::journal::ClusterWait;
 use crate::sim::system::graph::Id;
 use crate::sim::system::{NodeId, NodeSet, Replication};
 use smallvec::SmallVec;
@@ -54,7 +55,7 @@ impl Decider<'_> {
         self.with_timers(primary, |timers, scheduler| {
             timers.fences.keep(due.iter().map(|&(target, _)| target).collect());
             for (target, due) in due {
-                timers.fences.start(target, due, scheduler);
+                timers.fences.start(target, due, ClusterWait::Fencing, scheduler);
             }
         });
     }
@@ -83,21 +84,20 @@ impl Decider<'_> {
         let deadline = |node: NodeId| {
             let is_known_down =
                 view.nodes.state(node) == NodeState::ShutDown || rules.drop_on_reset && view.refusing().contains(node);
+            let is_lagging = rules.drop_lagging_after.is_some() && view.up().contains(node) && view.has_quorum(node);
             let wait = match &rules.drop_lagging_after {
                 _ if has_enough || is_known_down => 0.0,
-                Some(delay) if view.up().contains(node) && view.has_quorum(node) => {
-                    self.scheduler.at.sample(delay, view.spec.key_of(primary) ^ 5)
-                }
+                Some(delay) if is_lagging => self.scheduler.at.sample(delay, view.spec.key_of(primary) ^ 5),
                 _ => drop_after,
             };
             let since = if let Replica::Stale(backlog) = view.member(node).replica { backlog.since } else { now };
-            (node, since + wait)
+            (node, since + wait, ClusterWait::ReplicaDrop { is_lagging })
         };
-        let due: SmallVec<[(NodeId, f64); 4]> = silent.iter().map(deadline).collect();
+        let due: SmallVec<[(NodeId, f64, ClusterWait); 4]> = silent.iter().map(deadline).collect();
         self.with_timers(primary, |timers, scheduler| {
             timers.drops.keep(silent);
-            for (replica, due) in due {
-                timers.drops.start(replica, due, scheduler);
+            for (replica, due, wait) in due {
+                timers.drops.start(replica, due, wait, scheduler);
             }
         });
     }
@@ -117,7 +117,11 @@ impl Decider<'_> {
         let may_move = is_wanted && self.may_reconfigure(primary) && view.are_enough(view.acknowledgers(primary));
         let due = self.now + delay;
         self.with_timers(primary, |timers, scheduler| {
-            if may_move { timers.placement.start(holders, due, scheduler) } else { timers.placement.cancel() }
+            if may_move {
+                timers.placement.start(holders, due, ClusterWait::Reassignment, scheduler)
+            } else {
+                timers.placement.cancel()
+            }
         });
     }
 

@@ -47,6 +47,13 @@ impl Profile {
         self.segment(time).level
     }
 
+    /// The levels before and after a time, if they differ. The steps of a profile are at least a second apart.
+    pub fn step_at(&self, time: f64) -> Option<(f64, f64)> {
+        const INSTANT: f64 = 1e-4;
+        let levels = (self.level((time - INSTANT).max(0.0)), self.level(time + INSTANT));
+        (levels.0 != levels.1).then_some(levels)
+    }
+
     /// Relative to the peak.
     pub fn mean(&self) -> f64 {
         self.mean

@@ -18,6 +18,7 @@ use super::context::{Context, NEGLIGIBLE, Stages};
 use super::mix::Mix;
 use super::{MIN_LEVEL, Traffic, Window};
 use crate::event::{BacklogState, EventKind, Subject};
+use crate::sim::journal::{Label, UsersWait};
 use crate::sim::order::{Event, Moment};
 use crate::sim::system::graph::{BacklogId, Graph, Id};
 use crate::sim::system::{Kind, System};
@@ -148,7 +149,7 @@ impl Traffic {
             }
             let due = backlog.queue.next_bound();
             if due.is_finite() && (backlog.due <= at.now || (due - backlog.due).abs() > 2.0 * resolution(due)) {
-                backlog.due = at.schedule_at(due, Event::DemandStep);
+                backlog.due = at.set_timer(due, Event::DemandStep, Label::Users(spec.group.0, UsersWait::Backlog));
             }
 
             let share = backlog.queued_share();

@@ -1,0 +1,142 @@
+//! Which services and user groups a timer concerns, and how far apart they are in the graph of dependencies.
+
+use crate::record::baseline::Affected;
+use crate::sim::journal::{Label, Task};
+use crate::sim::system::graph::UserGroupId;
+use crate::sim::system::{Command, Component, Group, Kind, NeedSpec, Runbook, Service, System, When, Who};
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, VecDeque};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Node {
+    Service(Service),
+    Users(Kind),
+}
+
+impl Node {
+    pub fn name(self, system: &System) -> &str {
+        match self {
+            Self::Service(service) => &system.services[service as usize].name,
+            Self::Users(group) => &system.kinds[group as usize].name,
+        }
+    }
+}
+
+impl From<Affected> for Node {
+    fn from(affected: Affected) -> Self {
+        match affected {
+            Affected::Users { group, .. } | Affected::Feature { group, .. } => Self::Users(group as Kind),
+            Affected::Service { service, .. } => Self::Service(service),
+        }
+    }
+}
+
+/// Empty for what can concern anything: a place, a link, maintenance, demand and the script.
+pub(super) fn nodes_of(label: Label, system: &System) -> Vec<Node> {
+    match label {
+        Label::NextEvent | Label::Demand | Label::Maintenance(..) => Vec::new(),
+        Label::Repair(component, _) => of_component(component, system),
+        Label::Failure(part, _) | Label::Task(Task::Repair(part), ..) => {
+            of_component(system.parts[part as usize].what, system)
+        }
+        Label::Instance(instance, _) => vec![Node::Service(system.service_of(instance))],
+        Label::Service(service, _) => vec![Node::Service(service)],
+        Label::Cluster(group, _) => vec![of_group(group, system)],
+        Label::Users(group, _) => vec![Node::Users(group)],
+        Label::Tolerance(spot, _) => vec![Node::Service(system.spots[spot as usize].service)],
+        Label::Task(Task::Runbook(runbook), ..) => of_runbook(runbook, system),
+    }
+}
+
+fn of_component(component: Component, system: &System) -> Vec<Node> {
+    match component {
+        Component::Instance(instance) | Component::Work(instance) => vec![Node::Service(system.service_of(instance))],
+        Component::Place(_) | Component::Link(_) | Component::Release(_) => Vec::new(),
+    }
+}
+
+fn of_group(group: Group, system: &System) -> Node {
+    Node::Service(system.groups[group as usize].service)
+}
+
+/// Its trigger comes first.
+fn of_runbook(runbook: Runbook, system: &System) -> Vec<Node> {
+    let spec = &system.runbooks[runbook as usize];
+    let mut nodes = vec![match spec.when {
+        When::Lost(service) | When::Back(service) | When::Bad(service) => Node::Service(service),
+        When::Leaderless(group, _) | When::Apart(group) => of_group(group, system),
+        When::Misled(group) => Node::Users(group),
+    }];
+    for &command in spec.steps.iter().flat_map(|step| &step.commands) {
+        nodes.push(match command {
+            Command::FailOver(group)
+            | Command::FailBack(group)
+            | Command::RemoveWitness(group)
+            | Command::Reconcile(group) => of_group(group, system),
+            Command::Repoint(service, _) | Command::Restore(service) => Node::Service(service),
+            Command::Start(instance) => Node::Service(system.service_of(instance)),
+            Command::Redirect(group) => Node::Users(group),
+            Command::Maintain(_) | Command::Fail(_) => continue,
+        });
+    }
+    nodes.dedup();
+    nodes
+}
+
+/// All that `origins` depend on, with the number of dependencies on the shortest way. `affected` decides whether features
+/// and optional dependencies count.
+pub(super) fn distances(origins: &[Node], affected: Affected, system: &System) -> BTreeMap<Node, u32> {
+    let mut distances = BTreeMap::new();
+    let mut open: VecDeque<(Node, u32)> = origins.iter().map(|&origin| (origin, 0)).collect();
+    while let Some((node, distance)) = open.pop_front() {
+        let Entry::Vacant(entry) = distances.entry(node) else { continue };
+        entry.insert(distance);
+        let needed = match node {
+            Node::Users(group) => needs_of_users(group, affected, system),
+            Node::Service(service) => needs_of_service(service, affected, system),
+        };
+        open.extend(needed.into_iter().map(|service| (Node::Service(service), distance + 1)));
+    }
+    distances
+}
+
+fn needs_of_users(group: Kind, affected: Affected, system: &System) -> Vec<Service> {
+    let graph = &system.graph;
+    let spec = &graph.groups[UserGroupId(group)];
+    let mut edges: Vec<_> = graph.entries[spec.entries].iter().map(|entry| entry.edge).collect();
+    if let Affected::Feature { group: owner, position } = affected
+        && owner == group as usize
+    {
+        edges.extend(spec.features[position].needs.iter().flat_map(|need| need.edges.iter()));
+    }
+    let pools = edges.into_iter().flat_map(|edge| graph.destinations(edge)).map(|pool| pool.0);
+    pools.chain(spec.sign_in_needs.iter().flat_map(NeedSpec::all)).collect()
+}
+
+fn needs_of_service(service: Service, affected: Affected, system: &System) -> Vec<Service> {
+    let counts_optional =
+        !matches!(affected, Affected::Users { full: false, .. } | Affected::Service { full: false, .. });
+    let spec = &system.services[service as usize];
+    let mut needed = spec.members.clone();
+    for spot in spec.spots.clone() {
+        let placement = &system.spots[spot as usize];
+        let needs = placement.needs.iter().filter(|need| counts_optional || !need.limits);
+        needed.extend(needs.chain(&placement.to_start).flat_map(NeedSpec::all));
+        needed.extend(placement.hosts.map(|hosts| system.spots[hosts as usize].service));
+    }
+    for node in spec.group().iter().flat_map(|&group| &system.groups[group as usize].nodes) {
+        match node.who {
+            Who::Instance(instance) => needed.push(system.service_of(instance)),
+            Who::Service(voter) => needed.push(voter),
+            Who::Managed => {}
+        }
+    }
+    // Users sign in to a member once the group around it has failed over.
+    needed.extend(spec.owners.iter().filter(|&&owner| !system.partitions_of(owner).is_empty()));
+    if let Some(scheduler) = system.hosts.get(&service).and_then(|pool| pool.reschedule.as_ref()) {
+        needed.extend(&scheduler.needs);
+    }
+    needed.sort_unstable();
+    needed.dedup();
+    needed
+}

@@ -1,0 +1,285 @@
+//! Observes a second run of a trial, to find what is missing during the longest wait of each path.
+
+use super::dependencies::{Node, nodes_of};
+use super::{Setting, Trace, longest};
+use crate::event::{Blocker, EventKind};
+use crate::numerals::count;
+use crate::ordering::SharedSort;
+use crate::phrase::{plural, some_of};
+use crate::record::TrialRecord;
+use crate::record::baseline::Affected;
+use crate::results::reason::{Obstacle, ObstacleKind, ScenarioKey};
+use crate::sim::obstacles::{self, Fault, HostShortage, Overload, Search};
+use crate::sim::system::{Component, Kind, Level, Service};
+use crate::sim::{Lacks, Observer, Trial};
+use std::collections::BTreeMap;
+
+/// The most obstacles of a path, and the most names in the text of one.
+const LISTED: usize = 4;
+
+pub(crate) struct ObstacleProbe<'a> {
+    traces: &'a [Trace],
+    /// By trace.
+    found: Vec<Vec<obstacles::Obstacle>>,
+    /// The pools that have crashed from overload and are not whole again, each with its state before the first crash.
+    crashes: BTreeMap<Service, Overload>,
+    /// The time of the previous instant, in seconds.
+    previous: f64,
+}
+
+impl<'a> ObstacleProbe<'a> {
+    pub fn new(traces: &'a [Trace]) -> Self {
+        Self { traces, found: vec![Vec::new(); traces.len()], crashes: BTreeMap::new(), previous: f64::NEG_INFINITY }
+    }
+
+    /// The obstacles of the trace with this index, the most important first.
+    pub fn obstacles(&self, index: usize, setting: &Setting, record: &TrialRecord) -> Vec<Obstacle> {
+        let trace = &self.traces[index];
+        let awaited = longest(&trace.steps).map_or_else(Vec::new, |step| nodes_of(step.label, setting.system));
+        let is_awaited = |found: &obstacles::Obstacle| {
+            found.chain.last().is_some_and(|&service| awaited.contains(&Node::Service(service)))
+        };
+        let mut found = self.found[index].clone();
+        if found.iter().any(|found| !found.is_bypassed) {
+            found.retain(|found| !found.is_bypassed);
+        }
+        // What is merely down needs no explanation beside a survivor that cannot take over.
+        found.shared_sort_by_key(|found| {
+            (!is_awaited(found), matches!(found.fault, Fault::Down { .. } | Fault::AwaitsRestore))
+        });
+
+        let subject = Node::from(trace.interruption.affected);
+        let mut obstacles = Vec::new();
+        for alike in found.chunk_by(are_down_together) {
+            let obstacle = setting.obstacle(alike, subject);
+            if obstacles.len() < LISTED && obstacles.iter().all(|known: &Obstacle| known.text != obstacle.text) {
+                obstacles.push(obstacle);
+            }
+        }
+        if let (Some(first), Some(obstacle)) = (found.first(), obstacles.first_mut()) {
+            setting.add_aborted_runbook(&first.chain, trace, record, obstacle);
+        }
+        obstacles
+    }
+}
+
+impl Observer for ObstacleProbe<'_> {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, trial: &Trial) {
+        let is_whole = |service: Service| {
+            trial.system.services[service as usize]
+                .instances
+                .clone()
+                .all(|one| trial.health.up(one) || !trial.health.is_provisioned(one))
+        };
+        self.crashes.retain(|&service, _| !is_whole(service));
+        for (service, load) in trial.traffic.crashes() {
+            self.crashes.entry(service).or_insert_with(|| Overload::of(load));
+        }
+
+        let now = trial.at.now;
+        for (trace, found) in self.traces.iter().zip(&mut self.found) {
+            // One time can have several instants, and a crash loop drops some timers.
+            if now == trace.blocked_at || self.previous < trace.blocked_at && trace.blocked_at < now {
+                let search = Search::new(trial, &self.crashes);
+                *found = match trace.interruption.affected {
+                    Affected::Users { group, full } => {
+                        search.of_users(group as Kind, if full { Lacks::FullService } else { Lacks::Service })
+                    }
+                    Affected::Feature { group, position } => search.of_users(group as Kind, Lacks::Feature(position)),
+                    Affected::Service { service, full } => {
+                        search.of_service(service, if full { Level::Full } else { Level::Limited })
+                    }
+                };
+            }
+        }
+        self.previous = now;
+    }
+}
+
+/// Whether two services with the same caller are wholly down for the same cause.
+fn are_down_together(one: &obstacles::Obstacle, other: &obstacles::Obstacle) -> bool {
+    let (Some((service, callers)), Some((other_service, other_callers))) =
+        (one.chain.split_last(), other.chain.split_last())
+    else {
+        return false;
+    };
+    matches!(one.fault, Fault::Down { up: 0, .. })
+        && one.fault == other.fault
+        && callers == other_callers
+        && service != other_service
+}
+
+impl Setting<'_> {
+    /// `alike` has one obstacle, or several that `are_down_together`.
+    fn obstacle(&self, alike: &[obstacles::Obstacle], subject: Node) -> Obstacle {
+        let obstacles::Obstacle { chain, fault, .. } = &alike[0];
+        let users = matches!(subject, Node::Users(_)).then(|| self.name(subject));
+        let names = users.into_iter().chain(chain.iter().map(|&service| self.service_name(service)));
+        let (kind, text, key) = match (chain.last(), fault) {
+            (None, Fault::Down { causes, .. }) => {
+                let it = self.name(subject);
+                (
+                    ObstacleKind::Instances,
+                    format!("{it} are in {}, which is down", self.components(causes)),
+                    format!("users.{it}.in"),
+                )
+            }
+            (None, _) => unreachable!("users can only be down with their place"),
+            (Some(&service), Fault::Down { causes, .. }) if alike.len() > 1 => {
+                let all = some_of(alike.iter().filter_map(|one| Some(self.service_name(*one.chain.last()?))), LISTED);
+                (
+                    ObstacleKind::Instances,
+                    format!("{all} are down{}", self.because(causes)),
+                    self.redundancy_key(service, causes),
+                )
+            }
+            (Some(&service), fault) => self.fault(service, fault),
+        };
+        Obstacle { kind, chain: names.map(String::from).collect(), text, key: Some(ScenarioKey::new(key)) }
+    }
+
+    fn fault(&self, service: Service, fault: &Fault) -> (ObstacleKind, String, String) {
+        use ObstacleKind::{Capacity, Data, GrayFailure, Instances, Link, Primary, Quorum};
+        let it = self.service_name(service);
+        let stated = self.stated(service);
+        let key = |key| self.service_key(service, key);
+        let excess = |&Overload { demand, capacity }| {
+            format!("{} {} for a capacity of {}", count(demand), self.system.unit_of(service), count(capacity))
+        };
+        let failover = key(if stated.failover.is_none() { "copies" } else { "failover" });
+        match fault {
+            Fault::Down { up: 0, causes } => (
+                Instances,
+                format!("{it} has no instance left{}", self.because(causes)),
+                self.redundancy_key(service, causes),
+            ),
+            Fault::Down { up, causes } => {
+                let needed = self.system.services[service as usize].min_available;
+                let text = format!("{it} has {up} of the {needed} instances needed{}", self.because(causes));
+                (Instances, text, self.redundancy_key(service, causes))
+            }
+            Fault::Unreachable(causes) => {
+                let link = causes
+                    .iter()
+                    .find(|cause| matches!(cause, Component::Link(_)))
+                    .map(|&link| self.system.name_of(link));
+                let stated = link.filter(|link| self.scenario.links.contains_key(link));
+                (
+                    Link,
+                    format!("{it} is unreachable{}", self.because(causes)),
+                    stated.map_or("links".into(), |link| format!("links.{link}")),
+                )
+            }
+            Fault::AwaitsStart { needs, .. } => {
+                (Instances, format!("{it} cannot start without {}", self.service_name(*needs)), key("needs"))
+            }
+            &Fault::NoHost { pool, shortage } => self.missing_host(service, pool, shortage),
+            Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { votes, needed }), causes } => {
+                (Quorum, format!("{it} has {votes} of the {needed} votes needed{}", self.because(causes)), failover)
+            }
+            Fault::NoPrimary { blocker: Some(blocker), causes } => {
+                (Primary, format!("{it} has no primary{}, and {blocker}", self.because(causes)), failover)
+            }
+            Fault::NoPrimary { blocker: None, causes } => {
+                (Primary, format!("{it} has no primary{}", self.because(causes)), failover)
+            }
+            Fault::NoWrites(causes) => (Primary, format!("{it} cannot write{}", self.because(causes)), failover),
+            Fault::Degraded => {
+                (Primary, format!("a standby of {it} gives degraded service"), key("failover.standby_serves"))
+            }
+            Fault::AllDataLost => (Data, format!("no copy of the data of {it} survives"), key("backups")),
+            Fault::NoServerForRestore(causes) => {
+                let key = key(if stated.host_pools.is_empty() { "restore.to" } else { "runs_on" });
+                (Instances, format!("{it} has no server to restore its data to{}", self.because(causes)), key)
+            }
+            Fault::AwaitsRestore => (Data, format!("the data of {it} is not restored yet"), key("restore")),
+            Fault::Refuses(load) => {
+                (Capacity, format!("{it} refuses users: {}", excess(load)), key(stated.key_for_more_capacity()))
+            }
+            Fault::Crashes(load) => {
+                (Capacity, format!("{it} crashes from overload: {}", excess(load)), key(stated.key_for_more_capacity()))
+            }
+            &Fault::Gray(cause) => {
+                let key = match cause {
+                    Component::Release(release) => {
+                        format!("bad_releases.{}", self.system.releases[release as usize].name)
+                    }
+                    _ => key("failures"),
+                };
+                (
+                    GrayFailure,
+                    format!("{} fails requests to {it}, but passes health checks", self.system.name_of(cause)),
+                    key,
+                )
+            }
+        }
+    }
+
+    fn missing_host(&self, guest: Service, pool: Service, shortage: HostShortage) -> (ObstacleKind, String, String) {
+        let hosts = self.service_name(pool);
+        let (reason, key) = match shortage {
+            HostShortage::Full { slots, guests } => (
+                format!("{hosts} has {} for {guests} guests", plural(slots, "slot")),
+                self.service_key(pool, "instances"),
+            ),
+            HostShortage::Needs(needs, _) => {
+                (format!("{hosts} needs {}", self.service_name(needs)), format!("services.{hosts}"))
+            }
+            HostShortage::NoScheduler => {
+                (format!("{hosts} does not move guests"), self.service_key(pool, "reschedule"))
+            }
+            HostShortage::NotEvicted => {
+                ("it stays on a failed one".into(), self.service_key(guest, "placement.reschedule"))
+            }
+            HostShortage::NotAllowed => {
+                (format!("its placement or volume allows no other in {hosts}"), self.service_key(guest, "placement"))
+            }
+        };
+        (ObstacleKind::Host, format!("{} has no host: {reason}", self.service_name(guest)), key)
+    }
+
+    /// More instances help against the failure of one, but not against that of their place.
+    fn redundancy_key(&self, service: Service, causes: &[Component]) -> String {
+        let key = if causes.iter().any(|cause| matches!(cause, Component::Place(_))) {
+            "in"
+        } else if self.system.services[service as usize].is_managed {
+            "sla"
+        } else {
+            "instances"
+        };
+        self.service_key(service, key)
+    }
+
+    /// ` without east, db/2`; empty without causes.
+    fn because(&self, causes: &[Component]) -> String {
+        if causes.is_empty() { String::new() } else { format!(" without {}", self.components(causes)) }
+    }
+
+    fn components(&self, components: &[Component]) -> String {
+        let name = |&component: &Component| match component {
+            Component::Work(instance) => {
+                format!("{} (in maintenance)", self.system.name_of(Component::Instance(instance)))
+            }
+            Component::Link(_) => format!("link {}", self.system.name_of(component)),
+            _ => self.system.name_of(component),
+        };
+        some_of(components.iter().map(name), LISTED)
+    }
+
+    /// Nobody comes again after a runbook is aborted, which explains a wait for a repair that it should have avoided.
+    fn add_aborted_runbook(&self, chain: &[Service], trace: &Trace, record: &TrialRecord, obstacle: &mut Obstacle) {
+        let runbooks = chain.iter().flat_map(|&service| &self.system.services[service as usize].runbooks);
+        let subjects: Vec<_> = runbooks.filter_map(|&runbook| self.system.runbook_subject(runbook)).collect();
+        for logged in record.log.iter().rev().filter(|logged| logged.at <= trace.blocked_at) {
+            if let EventKind::RunbookAborted { step, .. } = logged.event.kind
+                && subjects.contains(&logged.event.subject)
+            {
+                obstacle.text += &format!("; {}", logged.event);
+                obstacle.key = Some(ScenarioKey::new(format!("runbooks.{}.steps.{step}", logged.event.subject.name)));
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Finds where a file states the value of a key that its design has: through `in_each`, `like`, profiles and defaults.
+
+use super::complete::Assumption;
+use super::design::Design;
+use super::path::without_places;
+
+pub(crate) struct Location {
+    /// The path that sets the value.
+    pub path: String,
+    /// Of the value, of its product profile, or else of the entry that would state it. None for a default.
+    pub line: Option<usize>,
+    pub is_assumed: bool,
+}
+
+impl Design {
+    /// `path` names its entry as results do: `services.web@lisbon.start`.
+    pub(crate) fn locate(&self, path: &str) -> Location {
+        let is_stated = self.states(path);
+        let general = without_places(path);
+        // A stated object can have assumed values within it.
+        let is_assumed = self.defaults_within(path).any(|one| one.assumed && (!is_stated || one.path == general));
+        let is_default = !is_stated && (path.starts_with("assume.") || self.defaults_within(path).next().is_some());
+        let Some((section, name, key)) = self.split(path) else {
+            return Location { path: path.into(), line: if is_default { None } else { self.line(path) }, is_assumed };
+        };
+
+        let first_key = key.split('.').next().unwrap_or(key);
+        let has_profile = !is_assumed && self.states(&format!("{section}.{name}.{first_key}"));
+        let line = if is_default && !has_profile { None } else { self.line(path) };
+        let has_one_mode = key.starts_with("failures.") && self.has_short_form(section, name);
+        let written = if has_one_mode { key.rsplit('.').next().unwrap_or(key) } else { key };
+
+        let (mut base, place) = name.split_once('@').map_or((name, None), |(base, place)| (base, Some(place)));
+        let suffix = place.map_or_else(String::new, |place| format!("@{place}"));
+        while let Some(parent) = self.origins.parents.get(&format!("{section}.{base}"))
+            && is_stated
+            && ["", &suffix]
+                .iter()
+                .any(|suffix| self.offset(&format!("{section}.{parent}{suffix}.{key}")) == self.offset(path))
+        {
+            base = parent;
+        }
+        let is_local = self.is_overridden(name, written.split('.').next().unwrap_or(written));
+        let path = match place {
+            Some(place) if section == "services" && is_local => format!("services.{base}.in_each.{place}.{written}"),
+            _ => format!("{section}.{base}.{written}"),
+        };
+        Location { path, line, is_assumed }
+    }
+
+    /// The entries of `assumed` for a key, and for the keys below it.
+    fn defaults_within(&self, path: &str) -> impl Iterator<Item = &Assumption> {
+        let path = without_places(path);
+        self.assumed.iter().filter(move |assumption| assumption.is_within(&path))
+    }
+
+    /// (section, entry, key within that entry). The name of an entry may contain dots.
+    fn split<'p>(&self, path: &'p str) -> Option<(&'p str, &'p str, &'p str)> {
+        let scenario = &self.scenario;
+        let (section, rest) = path.split_once('.')?;
+        let is_entry = |name: &str| match section {
+            "services" => scenario.services.contains_key(name),
+            "users" => scenario.users.contains_key(name),
+            "places" => scenario.places.contains_key(name),
+            "links" => scenario.links.contains_key(name),
+            _ => false,
+        };
+        let (dot, _) = rest.rmatch_indices('.').find(|&(dot, _)| is_entry(&rest[..dot]))?;
+        Some((section, &rest[..dot], &rest[dot + 1..]))
+    }
+
+    /// Whether an entry states `mttr` itself, instead of `failures`.
+    fn has_short_form(&self, section: &str, name: &str) -> bool {
+        self.states(&format!("{section}.{name}.mttr"))
+    }
+
+    fn offset(&self, path: &str) -> Option<u32> {
+        self.origins.offsets.get(path).copied()
+    }
+}
+
+impl Assumption {
+    /// Whether it is the value at a path, or one below it.
+    pub(crate) fn is_within(&self, path: &str) -> bool {
+        self.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    }
+}

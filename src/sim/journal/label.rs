@@ -1,0 +1,148 @@
+//! What takes the time of a timer. Every timer states it, so that a recovery can be traced back to its failure.
+
+use crate::sim::system::{Component, Group, Instance, Kind, Link, Part, Person, Runbook, Service, Spot};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Label {
+    /// The time until a scripted or random event.
+    NextEvent,
+    /// The time until a demand profile or a surge changes.
+    Demand,
+    /// The failure mode is unknown if a script repairs the component.
+    Repair(Component, Option<Part>),
+    Failure(Part, FailureWait),
+    Instance(Instance, InstanceWait),
+    Service(Service, ServiceWait),
+    Cluster(Group, ClusterWait),
+    Users(Kind, UsersWait),
+    /// A placement works on without the dependency with this index.
+    Tolerance(Spot, u32),
+    Task(Task, Person, TaskWait),
+    /// Holds `MaintenanceSpec::key`.
+    Maintenance(u64, MaintenanceWait),
+}
+
+impl Label {
+    /// The parts of the wait of a service's clients, who time out and then retry at these times.
+    pub fn of_retry(service: Service, timeout_at: f64, retry_at: f64) -> [(f64, Self); 2] {
+        [
+            (timeout_at, Self::Service(service, ServiceWait::ClientTimeout)),
+            (retry_at, Self::Service(service, ServiceWait::Retry)),
+        ]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum FailureWait {
+    /// A periodic test or a delay reveals a hidden failure.
+    Detection,
+    /// Users report it.
+    Report,
+    SparePart,
+    Rollout,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum InstanceWait {
+    Start,
+    Restart,
+    Replacement,
+    /// The scheduler detects the failure of this host.
+    HostDetection,
+    /// Holds an index into the `eviction_timeouts` of the host's pool.
+    Eviction(u32),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum ServiceWait {
+    HealthCheck {
+        passes: bool,
+    },
+    /// The health check of a member fails, so that a spare is needed.
+    SpareDetection,
+    SpareStart,
+    PrimaryDiscovery,
+    ClientTimeout,
+    Retry,
+    SignIn,
+    ScaleOut,
+    ScaleIn,
+    CrashLoop,
+    CorruptionDetection,
+    /// The fixed part of a restore, with the index of its source if that is a backup or a copy.
+    Restore(Option<u32>),
+    /// Data is copied at the throughput of a restore, or of a rebuild.
+    Copy {
+        is_rebuild: bool,
+    },
+    /// Data is copied at the rate that a link allows.
+    Transfer {
+        link: Link,
+        is_shared: bool,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum ClusterWait {
+    Detection,
+    /// The next heartbeat or probe.
+    Heartbeat,
+    /// A standby keeps its users, although it hears the primary.
+    Return,
+    Election,
+    Fencing,
+    ColdStart,
+    Promotion,
+    CrossSitePromotion,
+    CopyPromotion,
+    /// The automatic promotion has failed.
+    ManualPromotion,
+    RestartFirst,
+    StepDown,
+    ReplicaDrop {
+        is_lagging: bool,
+    },
+    Reassignment,
+    FailoverLimit,
+    FailbackWindow,
+    FailbackCheck,
+    CatchUp,
+    Rebuild,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum UsersWait {
+    EntryCheck,
+    Migration,
+    Backlog,
+}
+
+/// Work that occupies a person.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Task {
+    Runbook(Runbook),
+    Repair(Part),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum TaskWait {
+    /// The `for` of a trigger.
+    Hold,
+    NextShift,
+    CallIn,
+    Response,
+    Notice,
+    Decision,
+    Window,
+    BusyTeam,
+    Act,
+    /// Holds the index of the step.
+    Step(u32),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum MaintenanceWait {
+    Window,
+    Drain,
+    Work,
+}

@@ -1,0 +1,82 @@
+//! The timers and tasks of a logged trial, from which `record::critical_path` traces a recovery.
+//!
+//! Nothing happens between instants, so whatever begins at a time was caused by a timer that expired at that time. That
+//! also holds for the end of a wait for a host, a vote, a link or a dependency. Times are in seconds, on the clock's grid.
+
+mod label;
+
+pub(crate) use label::{
+    ClusterWait, FailureWait, InstanceWait, Label, MaintenanceWait, ServiceWait, Task, TaskWait, UsersWait,
+};
+
+use super::engine::on_grid;
+use super::system::Person;
+use smallvec::SmallVec;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Journal {
+    /// Some of them were stale when they expired.
+    pub timers: Vec<LoggedTimer>,
+    /// In the order in which they began.
+    pub assignments: Vec<Assignment>,
+    /// Since when each task has lacked only a free person.
+    queued: BTreeMap<Task, f64>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct LoggedTimer {
+    pub start: f64,
+    pub due: f64,
+    /// Consecutive parts, each with its end. There is at least one, and some may take no time.
+    pub parts: SmallVec<[(f64, Label); 1]>,
+}
+
+/// A period in which a task occupies one person of a team.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Assignment {
+    pub task: Task,
+    pub team: Person,
+    /// When it could have begun with a free person.
+    pub ready: f64,
+    pub start: f64,
+    pub end: f64,
+}
+
+impl Journal {
+    #[cold]
+    pub(super) fn add_timer(&mut self, start: f64, due: f64, parts: &[(f64, Label)]) {
+        let start = on_grid(start);
+        if start < due {
+            let parts = parts.iter().map(|&(end, label)| (on_grid(end).clamp(start, due), label)).collect();
+            self.timers.push(LoggedTimer { start, due, parts });
+        }
+    }
+
+    pub(super) fn queue(&mut self, task: Task, now: f64) {
+        self.queued.entry(task).or_insert(now);
+    }
+
+    /// The task now waits for something else than a free person, or for nothing.
+    pub(super) fn dequeue(&mut self, task: Task) {
+        self.queued.remove(&task);
+    }
+
+    pub(super) fn assign(&mut self, task: Task, team: Person, now: f64, end: f64) {
+        let ready = self.queued.remove(&task).unwrap_or(now);
+        self.assignments.push(Assignment { task, team, ready, start: now, end });
+    }
+
+    pub(super) fn release(&mut self, task: Task, now: f64) {
+        if let Some(assignment) = self.assignments.iter_mut().rfind(|assignment| assignment.task == task) {
+            assignment.end = now;
+        }
+    }
+}
+
+impl LoggedTimer {
+    /// What its expiry completes.
+    pub fn label(&self) -> Label {
+        self.parts[self.parts.len() - 1].1
+    }
+}

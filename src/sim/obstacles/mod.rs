@@ -1,0 +1,159 @@
+//! What keeps users or a service from being served in one state of a trial: a search down their dependencies.
+
+mod faults;
+
+pub(crate) use faults::{Fault, HostShortage, Overload};
+
+use super::system::graph::UserGroupId;
+use super::system::{Component, Kind, Level, NeedSpec, Service, Site, Who};
+use super::traffic::Lacks;
+use super::trial::Trial;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+/// A fault, and the dependencies that lead to it.
+#[derive(Clone)]
+pub(crate) struct Obstacle {
+    /// Ends with the service that has the fault. Empty if the users' own place is down.
+    pub chain: Vec<Service>,
+    pub fault: Fault,
+    /// Whether something on the chain has an alternative that works.
+    pub is_bypassed: bool,
+}
+
+/// A service to look at, as its callers at a site see it.
+#[derive(Clone)]
+struct Visit {
+    /// Ends with that service.
+    chain: Vec<Service>,
+    from: Site,
+    is_bypassed: bool,
+}
+
+pub(crate) struct Search<'a> {
+    trial: &'a Trial<'a>,
+    /// The pools that have crashed from overload.
+    crashes: &'a BTreeMap<Service, Overload>,
+    required: Level,
+    open: VecDeque<Visit>,
+    seen: BTreeSet<(Service, Site, bool)>,
+}
+
+impl<'a> Search<'a> {
+    pub fn new(trial: &'a Trial<'a>, crashes: &'a BTreeMap<Service, Overload>) -> Self {
+        Self { trial, crashes, required: Level::Limited, open: VecDeque::new(), seen: BTreeSet::new() }
+    }
+
+    /// The nearest come first.
+    pub fn of_users(mut self, group: Kind, lacks: Lacks) -> Vec<Obstacle> {
+        let Trial { system, health, serve, .. } = self.trial;
+        let graph = &system.graph;
+        let spec = &graph.groups[UserGroupId(group)];
+        let from = system.kinds[group as usize].site;
+        let mut places = spec.place.into_iter().flat_map(|place| [system.sites[from as usize], place]);
+        if let Some(place) = places.find(|&place| !health.is_place_up(place)) {
+            let fault = Fault::Down { up: 0, causes: vec![Component::Place(place)] };
+            return vec![Obstacle { chain: Vec::new(), fault, is_bypassed: false }];
+        }
+
+        let feature = if let Lacks::Feature(position) = lacks { Some(&spec.features[position]) } else { None };
+        if lacks == Lacks::FullService || feature.is_some_and(|feature| !feature.works_limited) {
+            self.required = Level::Full;
+        }
+        let users = Visit { chain: Vec::new(), from, is_bypassed: false };
+        for routes in graph.entry_routes(UserGroupId(group)) {
+            self.add_options(&users, routes.iter().map(|route| (serve.destination(route, system), from)).collect());
+        }
+        for need in feature.iter().flat_map(|feature| &feature.needs) {
+            let routes = graph.routes[need.routes].iter();
+            let options =
+                routes.map(|route| (serve.destination(route, system), graph.views[graph.flows[route.to].view].from));
+            self.add_options(&users, options.collect());
+        }
+        for need in &spec.sign_in_needs {
+            self.add_need(&users, need, from);
+        }
+        self.run()
+    }
+
+    pub fn of_service(mut self, service: Service, required: Level) -> Vec<Obstacle> {
+        self.required = required;
+        self.open.push_back(Visit { chain: vec![service], from: self.trial.system.anywhere(), is_bypassed: false });
+        self.run()
+    }
+
+    fn run(mut self) -> Vec<Obstacle> {
+        let mut found = Vec::new();
+        while let Some(visit) = self.open.pop_front() {
+            let service = *visit.chain.last().expect("a visit has its service");
+            if !self.seen.insert((service, visit.from, visit.is_bypassed)) {
+                continue;
+            }
+            let fault = match self.crashes.get(&service) {
+                Some(&overload) => Some(Fault::Crashes(overload)),
+                None => faults::of(service, visit.from, self.required, self.trial),
+            };
+            self.add_dependencies(&visit, service, fault.as_ref());
+            found.extend(fault.map(|fault| Obstacle { chain: visit.chain, fault, is_bypassed: visit.is_bypassed }));
+        }
+        found
+    }
+
+    fn add_dependencies(&mut self, visit: &Visit, service: Service, fault: Option<&Fault>) {
+        let Trial { system, health, serve, at, .. } = self.trial;
+        let spec = &system.services[service as usize];
+        let works = self.works(service, visit.from);
+        for &member in &spec.members {
+            self.add(visit, member, visit.from, works && !self.works(member, visit.from));
+        }
+
+        for spot in spec.spots.clone().filter(|&spot| health.up_at(spot) > 0) {
+            let placement = &system.spots[spot as usize];
+            let is_bypassed = visit.is_bypassed || works && serve.fine(spot) < self.required;
+            let caller = Visit { is_bypassed, ..visit.clone() };
+            for (index, need) in placement.needs.iter().enumerate() {
+                let is_tolerated = serve
+                    .lacks(spot, index)
+                    .is_some_and(|since| at.now < super::engine::on_grid(since + need.tolerate));
+                if !is_tolerated && (!need.limits || self.required == Level::Full) {
+                    self.add_need(&caller, need, placement.site);
+                }
+            }
+        }
+
+        match fault {
+            Some(&Fault::AwaitsStart { needs, site }) => self.add(visit, needs, site, false),
+            Some(&Fault::NoHost { shortage: HostShortage::Needs(needs, site), .. }) => {
+                self.add(visit, needs, site, false)
+            }
+            Some(Fault::NoPrimary { blocker: Some(_), .. }) => {
+                for node in spec.group().iter().flat_map(|&group| &system.groups[group as usize].nodes) {
+                    if let Who::Service(voter) = node.who {
+                        self.add(visit, voter, visit.from, false);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn add_need(&mut self, caller: &Visit, need: &NeedSpec, from: Site) {
+        self.add_options(caller, self.trial.serve.options(need).map(|option| (option, from)).collect());
+    }
+
+    fn add_options(&mut self, caller: &Visit, options: Vec<(Service, Site)>) {
+        let has_alternative = options.iter().any(|&(option, from)| self.works(option, from));
+        for (option, from) in options {
+            self.add(caller, option, from, has_alternative && !self.works(option, from));
+        }
+    }
+
+    fn add(&mut self, caller: &Visit, service: Service, from: Site, is_bypassed: bool) {
+        let mut chain = caller.chain.clone();
+        chain.push(service);
+        self.open.push_back(Visit { chain, from, is_bypassed: is_bypassed || caller.is_bypassed });
+    }
+
+    fn works(&self, service: Service, from: Site) -> bool {
+        self.trial.serve.level(service, from, self.trial.system, &self.trial.health) >= self.required
+    }
+}
