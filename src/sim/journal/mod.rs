@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Journal {
-    /// Some of them were stale when they expired.
+    /// Some of them were stale when they expired. A wait for a free person counts as one.
     pub timers: Vec<LoggedTimer>,
     /// In the order in which they began.
     pub assignments: Vec<Assignment>,
@@ -64,6 +64,7 @@ impl Journal {
 
     pub(super) fn assign(&mut self, task: Task, team: Person, now: f64, end: f64) {
         let ready = self.queued.remove(&task).unwrap_or(now);
+        self.add_timer(ready, now, &[(now, Label::Task(task, team, TaskWait::BusyTeam))]);
         self.assignments.push(Assignment { task, team, ready, start: now, end });
     }
 
