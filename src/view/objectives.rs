@@ -1,13 +1,13 @@
 //! The verdict: one line for each objective, and any overload.
 
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
-use super::{outages, terms};
+use super::{outages, reason_lines, terms};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::{cut, length, one_line, plural, shell_option};
 use crate::results::amount::{availability, beside, count, figure, percent};
 use crate::results::data_risk::estimate_text;
 use crate::results::note::Note;
-use crate::results::overload::overloads;
+use crate::results::overload::{FULL, overloads};
 use crate::results::{Held, LostData, Metric, Report, Scope, Verdict};
 use crate::scenario::value::Share;
 use crate::seconds::YEAR;
@@ -71,8 +71,13 @@ fn screen_table(report: &Report, objectives: &[&Verdict]) -> (Table, Option<usiz
         } else if let Some(worst) = &outcome.worst_case {
             below.push(cut(&format!("{WORST_CASE}: {worst}"), WIDTH - 8));
         }
+        let reason = reason_of_miss(report, objective);
+        let has_reason = !reason.is_empty();
+        below.extend(reason);
         below.extend(note(report, objective).map(|note| cut(&note, 180)));
-        below.extend(outages::in_hours(report, objective).map(|downtime| cut(&downtime, 180)));
+        if !has_reason {
+            below.extend(outages::in_hours(report, objective).map(|downtime| cut(&downtime, 180)));
+        }
         below.extend(violations(report, objective).into_iter().flatten());
         let (_, ink) = terms::verdict(objective.verdict);
         table.row(vec![Cell::new(word, ink), name.into(), text.into()]);
@@ -82,6 +87,18 @@ fn screen_table(report: &Report, objectives: &[&Verdict]) -> (Table, Option<usiz
     }
     let worst_cases_at = WIDTH - room + result_width + GAP;
     (table, label.is_empty().then_some(worst_cases_at.min(WIDTH - WORST_CASE.len())))
+}
+
+/// A saturated link is a note already.
+fn reason_of_miss(report: &Report, objective: &Verdict) -> Vec<String> {
+    if objective.verdict != Held::Missed || has_saturated_link(report, objective) {
+        return Vec::new();
+    }
+    reason_lines::lines(report, objective)
+}
+
+fn has_saturated_link(report: &Report, objective: &Verdict) -> bool {
+    report.notes(objective).iter().any(|note| matches!(note, Note::SaturatedLink(_)))
 }
 
 /// The verdict and the name.
@@ -143,14 +160,20 @@ pub(super) fn banner(report: &Report) -> (Ink, String) {
 }
 
 fn overload(report: &Report) -> Option<String> {
-    let overloads = overloads(report);
+    let mut overloads = overloads(report);
+    let highest = overloads.first().map_or(0.0, |(utilization, _)| *utilization);
+    // The rows of a pool that refuses users stop at its capacity.
+    if let Some(offered) = report.extension().standing.overload.as_ref().filter(|row| row.value > highest * FULL) {
+        overloads.insert(0, (offered.value, offered));
+    }
     let &(utilization, peak) = overloads.first()?;
+    let verb = if utilization > highest { "is offered" } else { "at" };
     let others = overloads.iter().map(|(_, row)| &row.of).collect_tree::<BTreeSet<_>>().len() - 1;
     let others = if others > 0 { format!(" (+{})", plural(others, "pool")) } else { String::new() };
     let pool = cut(&peak.of, 40);
     let occasion = cut(&terms::occasion(report, &peak.when), 60);
     let utilization = beside(Metric::Utilization, "1", utilization, 1.0);
-    Some(one_line(&format!("Overload: {pool} at {utilization} {occasion}{others}.")))
+    Some(one_line(&format!("Overload: {pool} {verb} {utilization} {occasion}{others}.")))
 }
 
 /// `recovery time 15.1 min, target 15 min`.
@@ -175,9 +198,7 @@ pub(super) fn result(report: &Report, objective: &Verdict) -> String {
         (_, Some(pool), _) if objective.metric == Metric::Utilization => format!("{pool} at {value}"),
         (.., Some((_, high))) => format!("no outage observed: over {}", availability(high)),
         _ if objective.value.is_finite() => format!("{metric} {value}"),
-        _ if report.notes(objective).iter().any(|note| matches!(note, Note::SaturatedLink(_))) => {
-            "replication lag grows without bound".into()
-        }
+        _ if has_saturated_link(report, objective) => "replication lag grows without bound".into(),
         _ if objective.metric == Metric::DataLost => "all data lost".into(),
         _ if objective.metric == Metric::DoneAfter => "the backlog never drains".into(),
         _ => "no recovery".into(),
@@ -195,7 +216,7 @@ fn loss_frequency(report: &Report, objective: &Verdict, lost: LostData) -> Strin
 }
 
 /// For a miss that the table of failures does not show: how often it occurs, and how to replay it.
-fn violations(report: &Report, objective: &Verdict) -> Option<[String; 2]> {
+pub(super) fn violations(report: &Report, objective: &Verdict) -> Option<[String; 2]> {
     let worst = objective.worst_case().filter(|case| case.verdict == Held::Missed)?;
     let measure = &objective.figure.as_ref()?.measure;
     let trial = worst.worst_trial?;
@@ -240,7 +261,7 @@ fn standard_note(objective: &Verdict) -> Option<String> {
 }
 
 /// The failure, or for an annual figure the user group or service if there are several.
-fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
+pub(super) fn worst_case(report: &Report, objective: &Verdict) -> Option<String> {
     let when = match objective.when.as_deref() {
         Some(when) if objective.value > 0.0 => when,
         _ => return None,

@@ -3,8 +3,8 @@
 use super::table::{Cell, Ink, Table};
 use super::terms;
 use crate::ordering::SharedSort;
-use crate::phrase::{cut, plural};
-use crate::results::amount::{count, yearly};
+use crate::phrase::{cut, plural, some_of};
+use crate::results::amount::{beside, count, yearly};
 use crate::results::series::{Point, Series};
 use crate::results::{Comparison, Cost, Held, Inventory, Judged, Metric, Scorecard};
 
@@ -13,7 +13,7 @@ const METRICS: [Metric; 5] =
     [Metric::Unavailability, Metric::TimeToRecover, Metric::DataLost, Metric::DisasterDataLoss, Metric::Utilization];
 /// The most columns of figures in a table without a limit on its width.
 const COLUMNS: usize = 14;
-/// The most characters of a heading that the legend repeats.
+/// The most characters of a name in the legend or in a verdict.
 const LEGEND_NAME: usize = 20;
 
 /// The amount of detail in a table.
@@ -237,7 +237,7 @@ fn layout(
         cells.push(servers.unwrap_or_default().into());
         cells.push(total.unwrap_or_default().into());
         cells.extend(columns.iter().map(|column| column.cell(number, matters, layout)));
-        cells.push(verdict(scorecard, layout));
+        cells.push(verdict(scorecard, layout, matters.is_some()));
         table.row(cells);
     }
     table
@@ -255,20 +255,28 @@ pub(super) fn status(scorecard: &Scorecard) -> Option<(&'static str, Ink)> {
     }
 }
 
-fn verdict(scorecard: &Scorecard, layout: Layout) -> Cell {
+/// `has_details`: whether the text below the table names the objectives that are missed.
+fn verdict(scorecard: &Scorecard, layout: Layout, has_details: bool) -> Cell {
     let Some((word, ink)) = status(scorecard) else { return Cell::default() };
-    match scorecard.verdict() {
-        Some(held) if held != Held::Met && layout == Layout::Wide => {
-            Cell::new(format!("{word}: {}", objectives(scorecard, held)), ink)
-        }
-        _ => Cell::new(word, ink),
-    }
+    let text = match &obstacles(scorecard)[..] {
+        [] => word.into(),
+        all if layout == Layout::Wide || (word, ink) == terms::OVERLOAD => format!("{word}: {}", all.join(", ")),
+        _ if has_details => word.into(),
+        all => format!("{word}: {}", some_of(all.iter().map(|name| cut(name, LEGEND_NAME)), 2)),
+    };
+    Cell::new(text, ink)
 }
 
-/// The names of the objectives with this verdict.
-fn objectives(scorecard: &Scorecard, verdict: Held) -> String {
-    let matching = scorecard.objectives.iter().filter(|objective| objective.verdict == verdict);
-    matching.map(|objective| &*objective.name).collect::<Vec<_>>().join(", ")
+/// What gives a design its status: the names of objectives, or an overloaded pool with its offered load.
+pub(super) fn obstacles(scorecard: &Scorecard) -> Vec<String> {
+    let worst = scorecard.unmet().filter(|objective| Some(objective.verdict) == scorecard.verdict());
+    let mut obstacles: Vec<String> = worst.map(|objective| objective.name.clone()).collect();
+    if obstacles.is_empty()
+        && let Some(peak) = scorecard.unjudged_overload()
+    {
+        obstacles.push(format!("{} {}", cut(&peak.of, LEGEND_NAME), beside(Metric::Utilization, "1", peak.value, 1.0)));
+    }
+    obstacles
 }
 
 /// `web=5 (7 servers, $9,600 per year)`.

@@ -2,11 +2,14 @@
 
 mod key;
 mod path;
+mod terms;
 
 pub use key::ScenarioKey;
 pub use path::{CriticalPath, Obstacle, ObstacleKind, Wait, WaitKind};
+pub use terms::{Breakdown, Factor, FactorKind, LoadRatio, Term, TermKind};
 
 use super::endless;
+use crate::ordering::SharedSort;
 use serde::{Deserialize, Serialize};
 
 /// Why the figure of an objective is what it is. See [`Report::reason`](super::Report::reason).
@@ -31,12 +34,36 @@ pub struct Reason {
 pub enum Arithmetic {
     /// A recovery time is a sum of waits.
     Recovery(CriticalPath),
+    /// A utilization is offered load over surviving capacity.
+    Utilization(LoadRatio),
+    /// A data loss is what the newest surviving copy lacks.
+    DataLoss(Breakdown),
+    /// The longest delay in a backlog is the stall of its consumer, and the drain of the work ahead.
+    Backlog(Breakdown),
+    /// An unavailability, or a frequency of data loss, is a sum over its causes.
+    Annual(Breakdown),
 }
 
 impl Reason {
+    /// The paths of its keys, each once. Those of the longest waits come first.
+    pub(crate) fn key_paths(&self) -> Vec<String> {
+        let mut paths = Vec::new();
+        if let Arithmetic::Recovery(path) = &self.arithmetic {
+            let mut waits: Vec<&Wait> = path.waits.iter().collect();
+            waits.shared_sort_by(|a, b| b.duration.total_cmp(&a.duration));
+            paths.extend(waits.iter().flat_map(|wait| &wait.key).map(|key| key.path.clone()));
+        }
+        paths.extend(self.clone().keys_mut().into_iter().map(|key| key.path.clone()));
+        let mut seen = std::collections::BTreeSet::new();
+        paths.retain(|path| seen.insert(path.clone()));
+        paths
+    }
+
     pub(crate) fn keys_mut(&mut self) -> Vec<&mut ScenarioKey> {
         match &mut self.arithmetic {
             Arithmetic::Recovery(path) => path.keys_mut(),
+            Arithmetic::Utilization(load) => load.keys_mut(),
+            Arithmetic::DataLoss(sum) | Arithmetic::Backlog(sum) | Arithmetic::Annual(sum) => sum.keys_mut(),
         }
     }
 }

@@ -30,6 +30,12 @@ pub(crate) struct ObjectiveCaption {
     pub used: f64,
     /// The worst case.
     pub when: Option<String>,
+    /// Its arithmetic, in one or two lines.
+    #[serde(default)]
+    pub reason: Vec<String>,
+    /// The paths of the keys in that arithmetic, the most important first.
+    #[serde(default)]
+    pub keys: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -11,7 +11,9 @@ mod summary;
 
 use super::block::{Block, Detail};
 use super::failure_summary::summarize_failures;
-use super::{calibration, capacity, data_risk, designs, optimization, sensitivity, stress, sweep, terms, title};
+use super::{
+    calibration, capacity, data_risk, designs, optimization, reason, sensitivity, stress, sweep, terms, title,
+};
 use crate::results::sensitivity::Sensitivity;
 use crate::results::{Comparison, Report};
 
@@ -54,6 +56,7 @@ impl Outline {
         };
         let sensitivity = report.comparison.as_ref().and_then(sensitivity_of);
         outline.add_study(report, sensitivity.as_ref(), detail);
+        outline.add("reasons", "Reasons", Topic::Design, reason::blocks(report, detail));
         outline.add("availability", "Availability", Topic::Design, design::availability(report, detail));
         outline.add("data-loss", "Data loss", Topic::Design, data_risk::blocks(report, detail));
         outline.add("failures", "Failures", Topic::Design, design::failures(report, &failures, detail));

@@ -3,6 +3,7 @@
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::plural;
 use crate::results::amount::{beside, data, lasting, time};
+use crate::results::reason::Reason;
 use crate::results::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
 use crate::results::replay::{Recording, rounded_time};
 use crate::results::timeline::TimelineEntry;
@@ -11,7 +12,7 @@ use crate::view::backlog;
 use crate::view::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
 use crate::view::markup::Backticks;
 use crate::view::topology::cards::utilization;
-use crate::view::{objectives, terms};
+use crate::view::{objectives, reason_lines, terms};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most events of one instant, and roughly of one failure.
@@ -62,6 +63,8 @@ fn objective(verdict: &Verdict, report: &Report) -> ObjectiveCaption {
         result: objectives::result(report, verdict),
         used: (used * 1e3).round() / 1e3,
         when: verdict.when.clone(),
+        reason: reason_lines::lines(report, verdict),
+        keys: report.reason(&verdict.name).map(Reason::key_paths).unwrap_or_default(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Two parameters: a cell for each combination, in the color of its verdict.
 
 use super::Parameter;
+use crate::phrase::{one_line, some_of};
 use crate::results::series::Series;
 use crate::view::alike::together;
 use crate::view::chart::contender::Contender;
@@ -8,7 +9,7 @@ use crate::view::chart::letters::{INK, Letters};
 use crate::view::chart::plot::{LINE, Plot, axis_height};
 use crate::view::chart::scale::Scale;
 use crate::view::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT, write};
-use crate::view::terms;
+use crate::view::{scorecards, terms};
 use plotters::prelude::{Color, Rectangle, WHITE};
 use plotters::style::text_anchor::HPos;
 
@@ -26,7 +27,10 @@ pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contende
         plot.chart.draw_series([Rectangle::new(corners(index), WHITE.stroke_width(2))])?;
         let letters = Letters { bold: design.is_cheapest(), color: INK, ..NOTE };
         let figure = series.points[index].as_ref().map(|point| terms::amount(&point.figure));
-        let lines = [Some(word.to_owned()), figure, design.size()].into_iter().flatten();
+        let obstacles = some_of(scorecards::obstacles(&design.card), 1);
+        let named = format!("{word}: {}", one_line(&obstacles));
+        let status = if !obstacles.is_empty() && letters.width(&named) + 6.0 <= width { named } else { word.into() };
+        let lines = [Some(status), figure, design.size()].into_iter().flatten();
         let lines = lines.filter(|line| !line.is_empty() && letters.width(line) + 6.0 <= width);
         let lines: Vec<String> = lines.take(height as usize / LINE as usize).collect();
         write(area, &lines.join("\n"), plot.pixel((xs[index], ys[index])), HPos::Center, letters)?;

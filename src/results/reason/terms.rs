@@ -1,0 +1,145 @@
+//! The arithmetic of the objectives other than an RTO: a ratio for a utilization, and otherwise a sum.
+
+use super::key::ScenarioKey;
+use crate::numerals::endless;
+use serde::{Deserialize, Serialize};
+
+/// The busiest instances of a pool at their peak. The utilization is `offered / capacity`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LoadRatio {
+    /// The service with the highest utilization.
+    pub pool: String,
+    /// That of `offered` and `capacity`, such as `users`.
+    pub unit: String,
+    /// The load on those instances together, including what they refuse.
+    pub offered: f64,
+    /// How many they are. If the load is balanced, they are all that serve.
+    pub instances: u32,
+    /// Their capacity together.
+    pub capacity: f64,
+    /// None if their sizes differ.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub capacity_each: Option<f64>,
+    /// The key that states their capacity.
+    pub key: ScenarioKey,
+    /// Why the other instances carry less, and where the load comes from. The most important comes first.
+    pub factors: Vec<Factor>,
+}
+
+/// A figure as a sum.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Breakdown {
+    /// The service or user group with the worst figure.
+    pub subject: String,
+    /// They add up to the figure. If that is infinite, there are none.
+    pub terms: Vec<Term>,
+    /// Why the figure is not lower. The most important comes first.
+    pub factors: Vec<Factor>,
+}
+
+/// One part of a sum.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Term {
+    /// What it measures.
+    pub kind: TermKind,
+    /// In the unit of the verdict.
+    #[serde(deserialize_with = "endless")]
+    pub value: f64,
+    /// A short phrase for people: `age of backup nightly`.
+    pub text: String,
+    /// None if no key sets it. For a cut set, the entry of its first component.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<ScenarioKey>,
+}
+
+/// What a term measures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum TermKind {
+    /// The usual lag of the replica that takes over.
+    Lag,
+    /// The writes that a replica lacks because it was down, cut off or still catching up, with its usual lag.
+    MissedWrites,
+    /// The writes that a second primary has accepted.
+    SplitBrain,
+    /// The age of a backup, or of another copy that is restored, at the time of the damage.
+    CopyAge,
+    /// The writes between a corruption and its detection.
+    Undetected,
+    /// The time in which the consumer of a backlog takes no work.
+    Stall,
+    /// The work ahead in a backlog, over the rate at which it leaves.
+    Drain,
+    /// The part of an annual figure that one combination of failures causes.
+    CutSet,
+    /// What the other terms leave.
+    Rest,
+}
+
+/// A circumstance that contributes to a figure.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Factor {
+    /// What it is about.
+    pub kind: FactorKind,
+    /// A clause for people: `2 of 4 are down with zone a`.
+    pub text: String,
+    /// None if no key causes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<ScenarioKey>,
+}
+
+/// What a factor is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum FactorKind {
+    /// Instances are down.
+    Down,
+    /// Instances are up, but carry less load or none.
+    Imbalance,
+    /// An autoscaler has not added its instances yet, or has no more.
+    Scaling,
+    /// The size of the load, or its time.
+    Demand,
+    /// A pool, a `drain` or a link is the limit.
+    Capacity,
+    /// Replicas or backups are destroyed.
+    Destroyed,
+    /// Replicas have received a corruption, or it is never undone.
+    Corrupted,
+    /// There is no backup, or it is missed, unreadable or expired.
+    Backup,
+    /// The data is stored on another service, or is not replicated.
+    Storage,
+}
+
+impl Term {
+    pub(crate) fn new(kind: TermKind, value: f64, text: String, path: Option<String>) -> Self {
+        Self { kind, value, text, key: path.map(ScenarioKey::new) }
+    }
+}
+
+impl Factor {
+    pub(crate) fn new(kind: FactorKind, text: String, path: Option<String>) -> Self {
+        Self { kind, text, key: path.map(ScenarioKey::new) }
+    }
+}
+
+impl LoadRatio {
+    pub(super) fn keys_mut(&mut self) -> Vec<&mut ScenarioKey> {
+        let of_factors = self.factors.iter_mut().flat_map(|factor| &mut factor.key);
+        std::iter::once(&mut self.key).chain(of_factors).collect()
+    }
+}
+
+impl Breakdown {
+    pub(super) fn keys_mut(&mut self) -> Vec<&mut ScenarioKey> {
+        let of_factors = self.factors.iter_mut().flat_map(|factor| &mut factor.key);
+        self.terms.iter_mut().flat_map(|term| &mut term.key).chain(of_factors).collect()
+    }
+}
