@@ -5,7 +5,7 @@
 
 use super::admissions::Stragglers;
 use super::system::Service;
-use super::traffic::{Stages, Traffic};
+use super::traffic::{PoolLoad, Stages, Traffic};
 use super::trial::Trial;
 use super::watch::Watch;
 
@@ -60,6 +60,10 @@ impl<'t> Admitted<'t> {
     /// The highest load of an instance of the service, in users, scaled as in `Traffic::loads`.
     pub fn load(&self, service: Service) -> f64 {
         self.traffic.load(service, self.trial.system, &Stages { watch: &self.watch, ..self.trial.stages() })
+    }
+
+    pub fn pool_load(&self, service: Service) -> PoolLoad {
+        self.traffic.pool_load(service, self.trial.system, &Stages { watch: &self.watch, ..self.trial.stages() })
     }
 
     /// Whether the trial refuses users who would then be served.

@@ -11,6 +11,7 @@ mod ledger;
 mod measure;
 mod planned;
 mod pooling;
+mod reason;
 mod rows;
 mod survival;
 mod tally;

@@ -5,6 +5,7 @@ use crate::ordering::SharedSort;
 use crate::record::Counted;
 use crate::record::annual::{Estimate, Estimates, MIN_WINDOW, PERIODS, add_rows_in_hours, label};
 use crate::results::note::Note;
+use crate::results::reason::Reason;
 use crate::results::{FigureId, Held, Metric, ReportBuilder, Row, Scope, Verdict};
 use crate::scenario::model::{Planned, ServedAt};
 use crate::scenario::value::Span;
@@ -97,6 +98,10 @@ impl Goal<'_> {
             notes.push(Note::NoOutage { bound: high });
         }
         notes
+    }
+
+    pub(crate) fn downtime_reason(&self, estimates: &Estimates, system: &System) -> Option<Reason> {
+        self.worst(estimates, system)?.reason(system)
     }
 
     /// The verdict is on the annual mean, so this says how often a single window misses the target.

@@ -1,10 +1,13 @@
 //! Judges limits on the frequency of data loss by the annual estimate.
 
 use super::{Aim, Goal};
+use crate::ordering::SharedSort;
 use crate::record::annual::{LossEstimate, LossMeasures};
 use crate::results::note::Note;
+use crate::results::reason::Reason;
 use crate::results::{FigureId, Held, Scope, Verdict};
-use crate::sim::system::System;
+use crate::scenario::model::LossLimit;
+use crate::sim::system::{Service, System};
 
 impl Goal<'_> {
     /// The objective is met if the intervals of all its services are within the limit. `estimates` are by measure.
@@ -17,16 +20,8 @@ impl Goal<'_> {
         system: &System,
     ) -> Option<Note> {
         let Aim::LossFrequency(limit) = self.objective else { return None };
-        let mut covered = Vec::new();
-        for set in measures.sets.iter().filter(|set| !set.standing.is_follower() && set.is_covered_by(limit.of, system))
-        {
-            let position = measures.position(set, set.limited_by(limit));
-            if measures.all[position].is_possible {
-                covered.push((set.service, &estimates[position]));
-            }
-        }
-        let worst = covered.iter().max_by(|(_, a), (_, b)| a.per_year().total_cmp(&b.per_year()));
-        let Some(&(service, worst)) = worst else { return Some(Note::NoRandomLoss) };
+        let covered = covered(limit, estimates, measures, system);
+        let Some(&(service, worst)) = covered.last() else { return Some(Note::NoRandomLoss) };
 
         let intervals = covered.iter().map(|(_, estimate)| estimate.interval());
         let interval = intervals.fold((0.0, 0.0), |(low, high), bounds| (bounds.0.max(low), bounds.1.max(high)));
@@ -39,4 +34,33 @@ impl Goal<'_> {
         verdict.figure = Some(FigureId { design: None, when, of, measure: self.limited_measure() });
         None
     }
+
+    pub(crate) fn loss_reason(
+        &self,
+        estimates: &[LossEstimate],
+        measures: &LossMeasures,
+        system: &System,
+    ) -> Option<Reason> {
+        let Aim::LossFrequency(limit) = self.objective else { return None };
+        let (service, worst) = covered(limit, estimates, measures, system).pop()?;
+        worst.reason(service, system)
+    }
+}
+
+/// The services that a limit covers and that can have such a loss, the worst last.
+fn covered<'e>(
+    limit: LossLimit,
+    estimates: &'e [LossEstimate],
+    measures: &LossMeasures,
+    system: &System,
+) -> Vec<(Service, &'e LossEstimate)> {
+    let mut covered = Vec::new();
+    for set in measures.sets.iter().filter(|set| !set.standing.is_follower() && set.is_covered_by(limit.of, system)) {
+        let position = measures.position(set, set.limited_by(limit));
+        if measures.all[position].is_possible {
+            covered.push((set.service, &estimates[position]));
+        }
+    }
+    covered.shared_sort_by(|(_, a), (_, b)| a.per_year().total_cmp(&b.per_year()));
+    covered
 }

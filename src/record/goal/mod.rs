@@ -168,7 +168,7 @@ impl<'s> Goal<'s> {
     }
 
     /// The user group, service or pool with the highest value in one trial, and that value.
-    fn worst_subject<'n>(&self, record: &TrialRecord, system: &'n System) -> Option<(&'n str, f64)> {
+    pub(crate) fn worst_subject<'n>(&self, record: &TrialRecord, system: &'n System) -> Option<(&'n str, f64)> {
         let name = |service: Service| system.services[service as usize].name.as_str();
         let mut worst = None;
         // The first of equal values is kept.
@@ -198,7 +198,7 @@ impl<'s> Goal<'s> {
             Aim::Delay(_) => {
                 for &(group, figures) in &record.backlogs {
                     if self.covers_group(group) {
-                        consider(&system.kinds[group as usize].name, figures.longest_delay);
+                        consider(&system.kinds[group as usize].name, figures.longest.seconds);
                     }
                 }
             }
@@ -254,7 +254,7 @@ impl<'s> Goal<'s> {
     }
 
     /// The covered pool with the highest peak utilization; none if no covered pool has a capacity.
-    fn busiest(&self, record: &TrialRecord, system: &System) -> Option<(Service, f64)> {
+    pub(crate) fn busiest(&self, record: &TrialRecord, system: &System) -> Option<(Service, f64)> {
         let mut busiest: Option<(Service, f64)> = None;
         for pool in self.covered_pools(system) {
             let capacity = system.services[pool as usize].capacity;

@@ -8,6 +8,7 @@ use super::spec::{ClusterSpec, Layout};
 use super::writes::WriteLog;
 use crate::event::Subject;
 use crate::scenario::model::Enough;
+use crate::sim::bandwidth::Unsent;
 use crate::sim::system::{NodeId, NodeSet, Replication};
 
 #[derive(Clone, Copy)]
@@ -167,6 +168,12 @@ impl<'a> PartitionView<'a> {
     #[inline]
     pub fn stores(self) -> NodeSet {
         self.state.holders | self.spec.copies
+    }
+
+    /// Whether a replica gets the writes of its primary with no more than its usual lag.
+    pub fn receives_writes(self, node: NodeId) -> bool {
+        let member = self.member(node);
+        matches!(member.replica, Replica::Current(_)) && member.backlog == Unsent::NONE && self.state.data.is_flowing
     }
 
     pub fn has_data(self, node: NodeId) -> bool {

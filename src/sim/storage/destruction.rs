@@ -53,6 +53,9 @@ impl Storage {
             let instances = store.members().start..system.services[store.service as usize].copies.end;
             let hit: Vec<Instance> =
                 instances.filter(|&instance| erases(destroyed, instance, system, health)).collect();
+            if at.story.is_some() {
+                self.data_mut(store).history.destructions.push((destroyed, hit.len()));
+            }
             if !hit.is_empty() {
                 for shard in store.shards() {
                     self.erase(store, shard, &hit);

@@ -14,7 +14,13 @@ impl Storage {
         at.log_event(|| EventKind::DataRestored { from: run.slowest().copy.origin.name(store) }.of(store.subject()));
         self.roll_back_stored_services(store, run, at);
         self.note_restore_on_storage(store, at.now);
-        self.data_mut(store).lost += self.worst_rollback(store, run, at.now);
+        if let Some(point) = self.worst_point(store, run.plans.iter().map(|plan| (plan.shard, plan.copy)), at.now) {
+            let data = self.data_mut(store);
+            data.lost += point.loss.max(0.0);
+            if at.story.is_some() {
+                data.history.restored.push(point);
+            }
+        }
         let stranded = self.stranded(store);
         let mut missed = Vec::new();
         for &plan in &run.plans {
@@ -41,13 +47,6 @@ impl Storage {
             data.volume = Volume::default();
         }
         self.note_missed(store, missed, at);
-    }
-
-    /// The seconds of writes that the worst shard loses by returning to an earlier state.
-    fn worst_rollback(&self, store: Store, run: &Run, now: f64) -> f64 {
-        let rollbacks = run.plans.iter().filter(|plan| !matches!(plan.copy.origin, Origin::Node(..) | Origin::Empty));
-        let loss = |plan: &Plan| self.restore_loss(store, plan.shard, plan.copy.origin, plan.copy.point, now);
-        rollbacks.map(loss).fold(0.0, f64::max)
     }
 
     /// Gives a shard the writes of the restored copy.

@@ -6,6 +6,7 @@ mod backups;
 mod copying;
 mod corruption;
 mod destruction;
+mod history;
 mod loading;
 mod loss;
 mod restore;
@@ -27,6 +28,7 @@ pub(crate) use backups::BackupGap;
 use backups::BackupLog;
 use corruption::{Corruption, Spared};
 pub(super) use destruction::erases;
+pub(crate) use history::{DataHistory, RecoveryPoint};
 use restore::{Progress, Restore};
 use sources::Origin;
 use std::collections::{BTreeMap, BTreeSet};
@@ -112,6 +114,7 @@ struct Data {
     failovers: StorageFailovers,
     /// Seconds of writes that completed restores did not bring back.
     lost: f64,
+    history: DataHistory,
 }
 
 /// A service that has an entry in `Storage::data`, and its surroundings.

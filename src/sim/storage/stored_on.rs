@@ -40,7 +40,7 @@ impl Store<'_> {
 
 impl Data {
     /// Unlike `damaged_since`, it includes a corruption that nobody has noticed.
-    fn damage(&self, now: f64) -> Option<Damage> {
+    pub(super) fn damage(&self, now: f64) -> Option<Damage> {
         let destroyed_at = self.stranded.values().copied().chain(self.volume.destroyed_at).reduce(f64::min);
         let since = self.corruption.iter().map(|corruption| corruption.since).chain(destroyed_at).reduce(f64::min)?;
         let detected_at = self.known_corruption().map(|corruption| corruption.detected_at);

@@ -19,7 +19,7 @@ pub(in crate::study) fn report(
     for (when, record) in std::iter::once((ALWAYS, normal)).chain(failures) {
         for (&(group, backlog), (_, usual)) in record.backlogs.iter().zip(&normal.backlogs) {
             let is_worse = exceeds(backlog.peak, usual.peak)
-                || exceeds(backlog.longest_delay, usual.longest_delay)
+                || exceeds(backlog.longest.seconds, usual.longest.seconds)
                 || exceeds(backlog.time_to_drain, usual.time_to_drain);
             if is_worse || when == ALWAYS && backlog.peak > 0.0 {
                 let users = &system.kinds[group as usize];
@@ -28,7 +28,7 @@ pub(in crate::study) fn report(
                     of: users.name.clone(),
                     unit: users.unit.trim_end_matches("/s").into(),
                     peak_backlog: backlog.peak,
-                    longest_delay: backlog.longest_delay,
+                    longest_delay: backlog.longest.seconds,
                     time_to_drain: backlog.time_to_drain,
                     rejected: backlog.rejected,
                 });

@@ -1,15 +1,23 @@
 //! Gives each verdict its reason, by repeating the trial that decides it.
 
+mod backlog;
+mod data_loss;
 mod deciding;
+mod failovers;
 mod keys;
 mod recovery;
+mod utilization;
 
 pub(super) use keys::locate_keys;
 pub(super) use recovery::bottlenecks;
 
-use crate::record::{Key, Outcome};
-use crate::results::{Held, ReportBuilder};
-use crate::study::trial::failure_study::FailureStudy;
+use crate::record::{Goal, Key, Outcome};
+use crate::results::note::Note;
+use crate::results::reason::{Arithmetic, Breakdown, Factor, FactorKind, Reason};
+use crate::results::{Held, Report, ReportBuilder, Verdict};
+use crate::sim::Trial;
+use crate::sim::engine::Chance;
+use crate::study::trial::failure_study::{Detail, FailureStudy};
 use deciding::DecidingTrial;
 
 /// Adds the reasons of the objectives that are judged for each failure. `outcomes` are those of `study.cases`.
@@ -20,9 +28,50 @@ pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], asked_trial: Optio
             continue;
         }
         let trial = DecidingTrial::new(study, outcomes, (goal, Key::objective(number)), verdict, asked_trial);
-        let reason = if goal.limits_recovery() { recovery::reason(study, goal, trial.as_ref()) } else { None };
+        let reason = if goal.limits_recovery() {
+            recovery::reason(study, goal, trial.as_ref())
+        } else {
+            other_reason(study, goal, trial.as_ref(), verdict, report)
+        };
         if let Some(reason) = reason {
             report.set_reason(number as usize, reason);
         }
     }
+}
+
+/// The reason of an RPO, a utilization or a delay; none if its figure is 0.
+fn other_reason(
+    study: &FailureStudy,
+    goal: &Goal,
+    deciding: Option<&DecidingTrial>,
+    verdict: &Verdict,
+    report: &Report,
+) -> Option<Reason> {
+    if verdict.value == 0.0 {
+        return None;
+    }
+    if let Some(Note::SaturatedLink(saturation)) = report.notes(verdict).first() {
+        let path = format!("links.{}.bandwidth", saturation.link);
+        let factors = vec![Factor::new(FactorKind::Capacity, saturation.to_string(), Some(path))];
+        let sum = Breakdown { subject: verdict.figure.as_ref()?.of.clone()?, terms: Vec::new(), factors };
+        return Some(Reason { trial: None, value: verdict.value, arithmetic: Arithmetic::DataLoss(sum) });
+    }
+
+    let system = study.context.system;
+    let case = deciding.map(|trial| trial.case);
+    let trial = deciding.and_then(|trial| trial.number);
+    let chance = trial.map_or(Chance::Expected, |number| Chance::trial(study.context.seed, number));
+    let record = match case {
+        Some(case) => study.simulate(&mut Trial::new(system), case, chance, Detail::Figures(None)),
+        None => study.normal_operation(),
+    };
+    let (subject, value) = goal.worst_subject(&record, system)?;
+    let arithmetic = if goal.limits_load() {
+        Arithmetic::Utilization(utilization::ratio(study, goal, (case, chance), &record)?)
+    } else if goal.limits_data_loss() {
+        Arithmetic::DataLoss(data_loss::breakdown(study, deciding?, subject)?)
+    } else {
+        Arithmetic::Backlog(backlog::breakdown(subject, &record, system)?)
+    };
+    Some(Reason { trial, value, arithmetic })
 }

@@ -40,7 +40,7 @@ pub(crate) struct LossEstimate {
     /// The greatest contribution of one loss to the count, and the sum of the squares of all.
     largest: f64,
     squares: f64,
-    pub(super) causes: CutSets,
+    pub(in crate::record::annual) causes: CutSets,
     /// Per year: what untried failure combinations could add. If no loss was observed, this is the upper bound.
     pub untried: f64,
 }

@@ -22,6 +22,37 @@ struct Batch {
     rate: f64,
 }
 
+/// The wait of one piece of work.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Delay {
+    pub seconds: f64,
+    /// The part of them in which no work was done.
+    pub stalled: f64,
+    /// The work that was done before it.
+    pub ahead: f64,
+    /// Work per second: what arrived with it, and what left with it.
+    pub arrival: f64,
+    pub service: f64,
+}
+
+/// The rate of service from a time on, and the totals of the periods before it.
+#[derive(Clone, Copy, Default)]
+struct Period {
+    from: f64,
+    rate: f64,
+    done: f64,
+    stalled: f64,
+}
+
+impl Period {
+    /// What is left of it at a time.
+    fn at(self, time: f64) -> Self {
+        let elapsed = time - self.from;
+        let stalled = self.stalled + if self.rate == 0.0 { elapsed } else { 0.0 };
+        Self { from: time, done: self.done + self.rate * elapsed, stalled, ..self }
+    }
+}
+
 #[derive(Clone, Default)]
 pub(super) struct Lane {
     /// Its share of the demand of the user group, and what that consists of.
@@ -38,6 +69,8 @@ pub(super) struct Lane {
     pub is_limited: bool,
     pub amount: f64,
     batches: VecDeque<Batch>,
+    /// Since the arrival of the first batch.
+    periods: VecDeque<Period>,
     /// The last time at which it was empty.
     pub empty_at: f64,
     /// The integrals of the two rates.
@@ -53,10 +86,14 @@ impl Lane {
 
     /// A fraction of it. All its work has fared alike so far, so the part has that fraction of each batch.
     pub fn part(&self, fraction: f64, mix: Mix) -> Self {
-        let mut part = Self { mix, batches: self.batches.clone(), ..*self };
+        let mut part = Self { mix, batches: self.batches.clone(), periods: self.periods.clone(), ..*self };
         let totals = [&mut part.share, &mut part.pull, &mut part.amount, &mut part.offered, &mut part.capacity];
         for amount in part.batches.iter_mut().map(|batch| &mut batch.rate).chain(totals) {
             *amount *= fraction;
+        }
+        for period in &mut part.periods {
+            period.rate *= fraction;
+            period.done *= fraction;
         }
         part
     }
@@ -64,6 +101,9 @@ impl Lane {
     /// Adds seconds to all its times.
     pub fn shift(&mut self, by: f64) {
         self.empty_at += by;
+        for period in &mut self.periods {
+            period.from += by;
+        }
         for batch in &mut self.batches {
             batch.from += by;
             batch.to += by;
@@ -85,15 +125,20 @@ impl Lane {
     }
 
     /// Lets the rates apply between two times, in which it does not become empty, and the share `admitted` of its
-    /// excess finds room. Returns the longest delay of the work that leaves.
-    pub fn flow(&mut self, from: f64, to: f64, admitted: f64) -> f64 {
+    /// excess finds room. Raises `longest` to the delay of the work that leaves.
+    pub fn flow(&mut self, from: f64, to: f64, admitted: f64, longest: &mut Delay) {
         let Rates { arrival, service } = self.rates;
         self.offered += arrival * (to - from);
         self.capacity += service * (to - from);
         let accepted = if admitted < 1.0 { arrival.min(service) + admitted * self.excess() } else { arrival };
         if self.amount == 0.0 && accepted <= service {
             self.empty_at = to;
-            return 0.0;
+            return;
+        }
+        match self.periods.back() {
+            Some(last) if last.rate == service => {}
+            Some(last) => self.periods.push_back(Period { rate: service, ..last.at(from) }),
+            None => self.periods.push_back(Period { from, rate: service, ..Period::default() }),
         }
         match self.batches.back_mut() {
             Some(last) if last.to == from && last.rate == accepted => last.to = to,
@@ -101,32 +146,46 @@ impl Lane {
             _ => {}
         }
         self.amount = (self.amount + (accepted - service) * (to - from)).max(f64::MIN_POSITIVE);
-        self.serve(from, service * (to - from), service)
+        self.serve(from, service * (to - from), service, longest);
     }
 
     pub fn empty(&mut self, now: f64) {
         self.amount = 0.0;
         self.empty_at = now;
         self.batches.clear();
+        self.periods.clear();
     }
 
     /// Takes work from the head. The delay changes linearly within a batch, so it is longest at one of the ends.
-    fn serve(&mut self, mut now: f64, mut work: f64, rate: f64) -> f64 {
-        let mut longest: f64 = 0.0;
+    fn serve(&mut self, mut now: f64, mut work: f64, rate: f64, longest: &mut Delay) {
         while work > 0.0
             && let Some(head) = self.batches.front_mut()
         {
             let waiting = head.rate * (head.to - head.from);
             let taken = work.min(waiting);
-            let first_delay = now - head.from;
+            let first = (head.from, now);
             now += taken / rate;
             head.from += taken / head.rate;
-            longest = longest.max(first_delay).max(now - head.from);
+            for (arrived, left) in [first, (head.from, now)] {
+                while self.periods.get(1).is_some_and(|next| next.from <= arrived) {
+                    self.periods.pop_front();
+                }
+                if left - arrived > longest.seconds {
+                    let start = self.periods[0].at(arrived);
+                    let end = self.periods[self.periods.len() - 1].at(left);
+                    *longest = Delay {
+                        seconds: left - arrived,
+                        stalled: end.stalled - start.stalled,
+                        ahead: end.done - start.done,
+                        arrival: head.rate,
+                        service: rate,
+                    };
+                }
+            }
             work -= taken;
             if taken >= waiting * (1.0 - ROUNDING) {
                 self.batches.pop_front();
             }
         }
-        longest
     }
 }

@@ -1,7 +1,7 @@
 //! The books of a backlog: work that arrives is done, waits in a lane, or is rejected. The lanes share one limit, which
 //! only work that has to wait counts against. It knows nothing of pools. Times are in seconds.
 
-use super::lane::{Lane, ROUNDING, Rates};
+use super::lane::{Delay, Lane, ROUNDING, Rates};
 use crate::sim::engine::TICK;
 
 /// Queues whose amounts differ by less than the arrivals of so many seconds are equal. Event times are rounded.
@@ -11,7 +11,7 @@ const SLACK: f64 = 1e-3;
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct BacklogFigures {
     pub peak: f64,
-    pub longest_delay: f64,
+    pub longest: Delay,
     /// From the end of a peak until the queue is empty.
     pub time_to_drain: f64,
     /// The work that has found the queue full.
@@ -135,7 +135,10 @@ impl Queue {
         let waiting = self.lanes.iter().filter(|lane| lane.amount > 0.0);
         let turnover = waiting.map(|lane| lane.amount / lane.rates.service).fold(0.0, f64::max);
         if is_unbounded || turnover.is_infinite() {
-            self.figures.longest_delay = f64::INFINITY;
+            let stuck = self.lanes.iter().filter(|lane| lane.amount > 0.0 || lane.excess() > 0.0);
+            let arrival = stuck.clone().map(|lane| lane.rates.arrival).sum();
+            let service = stuck.map(|lane| lane.rates.service).sum();
+            self.figures.longest = Delay { seconds: f64::INFINITY, arrival, service, ..Delay::default() };
         } else {
             // By then, all that waits has arrived at these rates.
             self.advance(self.time + turnover);
@@ -176,7 +179,7 @@ impl Queue {
         }
         let is_constant = admitted < 1.0 || self.growth() == 0.0;
         for lane in &mut self.lanes {
-            self.figures.longest_delay = self.figures.longest_delay.max(lane.flow(from, to, admitted));
+            lane.flow(from, to, admitted, &mut self.figures.longest);
         }
         self.set_amount(if is_constant { self.amount } else { self.sum(|lane| lane.amount) });
     }

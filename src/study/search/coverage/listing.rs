@@ -119,7 +119,7 @@ fn figures_of_rivals(singles: &[Single], study: &FailureStudy) -> BTreeMap<usize
 fn backlog_figures(record: &TrialRecord) -> impl Iterator<Item = (Key, f64)> {
     record.backlogs.iter().flat_map(|&(group, backlog)| {
         let key = |metric| Key { of: Of::Users(group), metric, feature: None, because: None };
-        [(key(Metric::Count), backlog.peak), (key(Metric::DoneAfter), backlog.longest_delay)]
+        [(key(Metric::Count), backlog.peak), (key(Metric::DoneAfter), backlog.longest.seconds)]
     })
 }
 

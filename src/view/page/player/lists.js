@@ -93,7 +93,7 @@ export class ObjectiveList {
   show(design, doubts) {
     this.node.ariaBusy = "false";
     setText(this.tally, design?.tally ?? "");
-    const items = (design?.objectives ?? []).map(({ name, verdict, word, value, result, used, when }) => {
+    const items = (design?.objectives ?? []).map(({ name, verdict, word, value, result, used, when, reason }) => {
       const level = element("span");
       level.style.width = `${100 * used}%`;
       const parts = [
@@ -102,12 +102,13 @@ export class ObjectiveList {
         element("b", "", value),
         element("span", "used", level),
       ];
+      if (verdict === "missed") parts.push(...reason.map((line) => element("small", "", line)));
       const hasReplay = design?.failures.some(({ caption }) => caption.when === when);
       const classes = `objective ${verdict}`;
       const node = hasReplay
         ? button(classes, () => this.choose(when ?? ""), ...parts)
         : element("div", classes, ...parts);
-      node.title = hasReplay ? `${result}. Click to replay the worst case.` : result;
+      node.title = [hasReplay ? `${result}. Click to replay the worst case.` : result, ...reason].join("\n");
       return node;
     });
     const notes = doubts.map((text) => element("p", "doubt", text));

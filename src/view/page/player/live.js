@@ -216,7 +216,10 @@ class LiveHost {
     const design = this.listed?.designs[0];
     player.failures.show(design);
     player.failures.node.ariaBusy = "false";
-    if (about.is_judged) player.objectives.show(design, about.doubts);
+    if (about.is_judged) {
+      player.objectives.show(design, about.doubts);
+      this.trying.suggest(design?.objectives ?? []);
+    }
     const worst = design?.failures[0];
     if (!worst) {
       this.refusal = about.doubts.join("\n") || "Nothing in this design can fail.";

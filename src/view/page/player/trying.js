@@ -3,10 +3,12 @@
 import { button, element, labeled, setText } from "./dom.js";
 import { heading } from "./lists.js";
 
-/** @import {Control} from "./types.js" */
+/** @import {Control, Objective} from "./types.js" */
 
 /** A slider that is dragged reports its value after this pause. */
 const DRAG_MILLISECONDS = 120;
+/** The sliders that are shown without being added. */
+const SUGGESTED = 3;
 
 export class TrialPanel {
   /** @param {() => void} onChange */
@@ -18,6 +20,8 @@ export class TrialPanel {
     this.values = new Map();
     /** @type {Set<string>} The paths whose sliders the user has added. */
     this.added = new Set();
+    /** @type {string[]} The paths in the reasons of the verdicts, the most important first. */
+    this.deciding = [];
     this.timer = 0;
 
     this.reset = button("plain", () => this.change(() => this.values.clear()), "reset");
@@ -53,6 +57,18 @@ export class TrialPanel {
     this.fill();
   }
 
+  /**
+   * The sliders stay where they are while values are being tried.
+   * @param {Objective[]} objectives The missed ones first, and then the tightest.
+   */
+  suggest(objectives) {
+    const missed = objectives.filter(({ verdict }) => verdict === "missed");
+    const deciding = [...missed.flatMap(({ keys }) => keys.slice(0, 1)), ...objectives.flatMap(({ keys }) => keys)];
+    if (this.values.size > 0 || deciding.join() === this.deciding.join()) return;
+    this.deciding = deciding;
+    this.fill();
+  }
+
   settings() {
     return [...this.values].map(([path, value]) => `${path}=${value}`);
   }
@@ -78,10 +94,9 @@ export class TrialPanel {
 
   fill() {
     const { controls, values } = this;
-    const suggested = suggestions(controls);
-    const shown = controls.filter(
-      (control) => suggested.includes(control) || this.added.has(control.path) || values.has(control.path),
-    );
+    const suggested = suggestions(controls, this.deciding);
+    const chosen = controls.filter(({ path }) => this.added.has(path) || values.has(path));
+    const shown = [...new Set([...suggested, ...chosen])];
     const typed = [...values].filter(([path]) => !shown.some((control) => control.path === path));
     this.sliders.replaceChildren(
       ...shown.map((control) => this.slider(control)),
@@ -131,15 +146,18 @@ export class TrialPanel {
 }
 
 /**
- * The size of the largest pool, another of its values, and how long people take.
+ * The controls of the deciding paths; then the size of the largest pool, another of its values, and how long people take.
  * @param {Control[]} controls
+ * @param {string[]} deciding A path can also be that of an entry, such as a service.
  */
-function suggestions(controls) {
+function suggestions(controls, deciding) {
+  const ofReasons = deciding.map((key) => controls.find(({ path }) => `${path}.`.startsWith(`${key}.`)));
   const [first, ...others] = controls;
   const owner = first?.path.replace(/\w+$/, "") ?? "";
   const related = others.find(({ path }) => path.startsWith(owner));
   const human = others.find(({ path }) => path.startsWith("people.") && path.endsWith(".decide"));
-  return [first, related, human ?? others.find(({ path }) => path.startsWith("users."))];
+  const all = [...ofReasons, first, related, human ?? others.find(({ path }) => path.startsWith("users."))];
+  return [...new Set(all)].filter((control) => control !== undefined).slice(0, SUGGESTED);
 }
 
 /**

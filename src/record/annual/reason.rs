@@ -1,0 +1,59 @@
+//! The reason of an annual figure: the part of it that each cut set causes.
+
+use super::{Estimate, LossEstimate, label};
+use crate::results::cut_set::{CauseKind, CutSet};
+use crate::results::reason::{Arithmetic, Breakdown, Reason, Term, TermKind};
+use crate::sim::system::{Service, System};
+
+/// The most cut sets that get a term of their own.
+const TERMS: usize = 8;
+
+impl Estimate {
+    pub(crate) fn reason(&self, system: &System) -> Option<Reason> {
+        reason(label(self, system).0, self.value(), &self.causes.ranked(system), self.downtime)
+    }
+}
+
+impl LossEstimate {
+    pub(crate) fn reason(&self, service: Service, system: &System) -> Option<Reason> {
+        reason(
+            system.services[service as usize].name.clone(),
+            self.per_year(),
+            &self.causes.ranked(system),
+            self.count(),
+        )
+    }
+}
+
+/// The amounts of the `causes` are parts of `total`. None for a `value` of 0.
+fn reason(subject: String, value: f64, causes: &[(CutSet, f64)], total: f64) -> Option<Reason> {
+    if value <= 0.0 {
+        return None;
+    }
+    let mut terms = Vec::new();
+    for (cut_set, amount) in causes.iter().take(TERMS) {
+        terms.push(Term::new(TermKind::CutSet, value * amount / total, cut_set.label(), entry(cut_set)));
+    }
+    if causes.len() > TERMS {
+        let rest: f64 = causes[TERMS..].iter().map(|(_, amount)| amount).sum();
+        terms.push(Term::new(TermKind::Rest, value * rest / total, "other causes".into(), None));
+    }
+    Some(Reason {
+        trial: None,
+        value,
+        arithmetic: Arithmetic::Annual(Breakdown { subject, terms, factors: Vec::new() }),
+    })
+}
+
+/// The path of the first component in the scenario.
+fn entry(cut_set: &CutSet) -> Option<String> {
+    let first = cut_set.0.first()?;
+    let section = match first.kind {
+        CauseKind::Instance | CauseKind::Maintenance | CauseKind::DataLoss => "services",
+        CauseKind::Site => "places",
+        CauseKind::Link => "links",
+        CauseKind::Release => "bad_releases",
+        CauseKind::OnlySite | CauseKind::Zone | CauseKind::Outage | CauseKind::Corruption => return None,
+    };
+    Some(format!("{section}.{}", first.subject))
+}

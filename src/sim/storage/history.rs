@@ -1,0 +1,84 @@
+//! What has happened to the data of a service, for the reason of an RPO. Only logged trials keep it.
+
+use super::sources::{Candidate, Origin};
+use super::{Shard, Storage, Store, World};
+use crate::sim::order::Moment;
+use crate::sim::system::{Component, Service};
+
+#[derive(Clone, Default)]
+pub(crate) struct DataHistory {
+    /// Each destruction in the trial, and how many instances of the service it has erased.
+    pub destructions: Vec<(Component, usize)>,
+    /// What the completed restores have returned to.
+    pub restored: Vec<RecoveryPoint>,
+    /// The best copy of the worst shard that still waits for a restore, unless a replica is as good.
+    pub pending: Option<RecoveryPoint>,
+    pub is_corrupt: bool,
+}
+
+/// An earlier state of the data. All figures are in seconds of writes.
+#[derive(Clone)]
+pub(crate) struct RecoveryPoint {
+    /// As in the timeline.
+    pub name: String,
+    /// An index into `DataSpec::sources`, if the copy is one of them.
+    pub source: Option<usize>,
+    /// The two parts below, and what earlier failovers have lost.
+    pub loss: f64,
+    pub before_damage: f64,
+    pub after_damage: f64,
+    pub undoes_corruption: bool,
+}
+
+impl Storage {
+    pub fn history(&self, service: Service, at: &Moment, world: World) -> DataHistory {
+        let Some(store) = world.store(service) else { return DataHistory::default() };
+        let data = &self.data[&service];
+        let newest = |shard| {
+            let copies = self.own_copies(store, shard, at).into_iter();
+            Some((shard, copies.min_by(|a, b| a.loss.total_cmp(&b.loss))?))
+        };
+        let mut pending = self.worst_point(store, self.damaged(store).into_iter().filter_map(newest), at.now);
+        // Its own backups count while its storage waits for a restore.
+        let mut below = world.system.with_storage(service).skip(1).filter_map(|layer| self.data.get(&layer));
+        if pending.is_none()
+            && let Some(damage) = below.find_map(|layer| layer.damage(at.now))
+        {
+            let backups = store.spec.sources.iter().enumerate().filter_map(|(number, source)| {
+                let (point, _) = data.backups.newest(number, source, damage, at)?;
+                Some(self.recovery_point(store, None, Origin::Source(number), point, at.now))
+            });
+            pending = backups.min_by(|a, b| a.loss.total_cmp(&b.loss));
+        }
+        DataHistory { pending, is_corrupt: data.corruption.is_some(), ..data.history.clone() }
+    }
+
+    /// What the worst of these shards returns to. None if all go on from a replica, or from nothing.
+    pub(super) fn worst_point(
+        &self,
+        store: Store,
+        copies: impl Iterator<Item = (Shard, Candidate)>,
+        now: f64,
+    ) -> Option<RecoveryPoint> {
+        let earlier = copies.filter(|(_, copy)| !matches!(copy.origin, Origin::Node(..) | Origin::Empty));
+        let points = earlier.map(|(shard, copy)| self.recovery_point(store, shard, copy.origin, copy.point, now));
+        points.max_by(|a, b| a.loss.total_cmp(&b.loss))
+    }
+
+    fn recovery_point(&self, store: Store, shard: Shard, origin: Origin, point: f64, now: f64) -> RecoveryPoint {
+        let data = &self.data[&store.service];
+        let last_write = data.stranded_since(shard).unwrap_or(now);
+        let first_lost = point.min(last_write);
+        let damage = store.system.with_storage(store.service).find_map(|layer| self.data.get(&layer)?.damage(now));
+        let corruption = damage.filter(|damage| damage.destroyed_at != Some(damage.since));
+        let damaged_at = corruption.map_or(last_write, |damage| damage.since.clamp(first_lost, last_write));
+        RecoveryPoint {
+            name: origin.name(store),
+            source: if let Origin::Source(number) = origin { Some(number) } else { None },
+            loss: self.restore_loss(store, shard, origin, point, now),
+            before_damage: data.backups.idle.outside(first_lost, damaged_at),
+            after_damage: data.backups.idle.outside(damaged_at, last_write),
+            undoes_corruption: corruption.is_some(),
+        }
+    }
+}

@@ -1,0 +1,271 @@
+//! The reason of an RPO: what the newest surviving copy lacks, and why no newer one survives.
+
+use super::deciding::DecidingTrial;
+use super::failovers::{Failovers, ROUNDING, total};
+use crate::event::EventKind;
+use crate::phrase::{plural, some_of};
+use crate::record::TrialRecord;
+use crate::results::amount::time;
+use crate::results::reason::{Breakdown, Factor, FactorKind, Term, TermKind};
+use crate::scenario::Scenario;
+use crate::sim::system::data::Holds;
+use crate::sim::system::{Service, System, Who};
+use crate::sim::{DataHistory, RecoveryPoint, Trial};
+use crate::study::trial::failure_study::FailureStudy;
+
+/// In seconds: two sums of the same writes can differ by the rounding of event times.
+const TOLERANCE: f64 = 1e-4;
+
+pub(super) fn breakdown(study: &FailureStudy, deciding: &DecidingTrial, subject: &str) -> Option<Breakdown> {
+    let system = study.context.system;
+    let service = system.services.iter().position(|spec| spec.name == subject)? as Service;
+    let holders = holders(service, system);
+    let mut failovers = Failovers::new(holders.iter().flat_map(|&holder| system.partitions_of(holder)), study.scenario);
+    let (record, trial) = deciding.observe(study, &mut failovers);
+    let ended = EndedTrial { scenario: study.scenario, trial: &trial, record: &record, failovers: &failovers };
+    let (_, lost, _) = record.data[service as usize];
+
+    let mut sum = ended.empty(service);
+    if lost.is_finite() {
+        // The data is that of whichever holder has the newest, so its loss is that of the service.
+        let mut accounts: Vec<Breakdown> = holders.iter().map(|&holder| ended.account(holder)).collect();
+        accounts.retain(|account| total(&account.terms) <= lost + TOLERANCE);
+        let exact = accounts.iter().position(|account| total(&account.terms) >= lost - TOLERANCE);
+        if let Some(account) = accounts.into_iter().nth(exact.unwrap_or(0)) {
+            sum = Breakdown { subject: sum.subject, ..account };
+        }
+        let rest = lost - total(&sum.terms);
+        if rest > TOLERANCE {
+            sum.terms.push(Term::new(TermKind::Rest, rest, "lost in other failovers or restores".into(), None));
+        }
+    } else {
+        for &holder in &holders {
+            sum.factors.extend(ended.lost_copies(holder, None));
+        }
+        if sum.factors.is_empty() {
+            let text = format!("no replica of {subject} is running when the trial ends");
+            sum.factors.push(Factor::new(FactorKind::Down, text, None));
+        }
+    }
+    if let Some(storage) = system.storage_of(service) {
+        let text = format!("{subject} is stored on {}", ended.name(storage));
+        sum.factors.insert(0, ended.factor(FactorKind::Storage, text, service, "stored_on"));
+    }
+    Some(sum)
+}
+
+/// The service, and then all that can have its data: its storage, its members, and what replicates it.
+fn holders(service: Service, system: &System) -> Vec<Service> {
+    let mut all = vec![service];
+    let mut next = 0;
+    while let Some(&holder) = all.get(next) {
+        let owners = system.replicating(holder).into_iter().map(|(group, _)| system.groups[group as usize].service);
+        let members = system.services[holder as usize].members.iter().copied();
+        for other in system.storage_of(holder).into_iter().chain(members).chain(owners) {
+            if !all.contains(&other) {
+                all.push(other);
+            }
+        }
+        next += 1;
+    }
+    all
+}
+
+struct EndedTrial<'a> {
+    scenario: &'a Scenario,
+    trial: &'a Trial<'a>,
+    record: &'a TrialRecord,
+    failovers: &'a Failovers<'a>,
+}
+
+impl EndedTrial<'_> {
+    /// What a service has lost in its own restores, and in the failovers since.
+    fn account(&self, service: Service) -> Breakdown {
+        let mut sum = self.empty(service);
+        let history = self.history(service);
+        for point in history.restored.iter().chain(&history.pending) {
+            sum.terms.extend(self.rollback(service, point));
+            sum.factors = self.lost_copies(service, Some(point));
+        }
+        let bottom = self.trial.system.bottom_storage(service);
+        if history.pending.is_none()
+            && let Some((terms, holder)) = self.failovers.worst(bottom, self.trial)
+        {
+            sum.terms.extend(terms);
+            if sum.factors.is_empty() {
+                sum.factors = self.destroyed_instances(bottom);
+            }
+            if let Who::Service(member) = holder {
+                let inner = self.account(member);
+                sum.terms.extend(inner.terms);
+                sum.factors.extend(inner.factors);
+            }
+        }
+        sum
+    }
+
+    fn rollback(&self, service: Service, point: &RecoveryPoint) -> Vec<Term> {
+        let name = self.name(service);
+        let age_path = point.source.map(|source| match self.sources(service).swap_remove(source) {
+            (entry, Holds::Backups { .. }) => format!("services.{name}.{entry}.every"),
+            (entry, Holds::Delayed(_)) => format!("services.{name}.{entry}.lag"),
+        });
+        // The corruption of a storage is noticed there.
+        let mut layers = self.trial.system.with_storage(service);
+        let corrupted = layers.find(|&layer| self.has_event(layer, &EventKind::DataCorrupted)).unwrap_or(service);
+        let notice_path = Some(format!("services.{}.restore.noticed_after", self.name(corrupted)));
+        let earlier = point.loss - point.before_damage - point.after_damage;
+        let mut terms = vec![
+            Term::new(TermKind::Rest, earlier, format!("of earlier writes that {} lacks", point.name), None),
+            Term::new(TermKind::CopyAge, point.before_damage, format!("age of {}", point.name), age_path),
+            Term::new(TermKind::Undetected, point.after_damage, "until the corruption is noticed".into(), notice_path),
+        ];
+        terms.retain(|term| term.value > ROUNDING);
+        terms
+    }
+
+    /// What has become of the copies that would be newer than the one that is `used`, or of all copies.
+    fn lost_copies(&self, service: Service, used: Option<&RecoveryPoint>) -> Vec<Factor> {
+        let system = self.trial.system;
+        let name = self.name(service);
+        let history = self.history(service);
+        let mut factors =
+            self.destroyed_instances(if used.is_some() { system.bottom_storage(service) } else { service });
+        let was_corrupted = self.has_event(service, &EventKind::DataCorrupted);
+        match used {
+            Some(point) if point.undoes_corruption => {
+                let spread = if system.replicates(service) { "replication spreads the corruption, so " } else { "" };
+                let text = format!("{spread}{name} returns to {}", point.name);
+                factors.push(Factor::new(FactorKind::Corrupted, text, None));
+            }
+            None if was_corrupted && history.is_corrupt => {
+                let text = format!("{name} is corrupt, and is never restored");
+                factors.push(self.factor(FactorKind::Corrupted, text, service, "restore"));
+            }
+            _ => {}
+        }
+        if used.is_none() && !factors.is_empty() && self.scenario.services[name].backups.is_empty() {
+            factors.push(Factor::new(FactorKind::Backup, format!("{name} has no backup"), None));
+        }
+        let sources = 0..self.sources(service).len();
+        factors.extend(sources.filter_map(|number| self.lost_source(service, number, &history, used)));
+        factors
+    }
+
+    /// Why a backup schedule or a delayed replica offers nothing newer than the copy that is `used`.
+    fn lost_source(
+        &self,
+        service: Service,
+        number: usize,
+        history: &DataHistory,
+        used: Option<&RecoveryPoint>,
+    ) -> Option<Factor> {
+        let system = self.trial.system;
+        let source = &system.services[service as usize].data.as_ref()?.sources[number];
+        let name = &source.name;
+        let (entry, holds) = self.sources(service).swap_remove(number);
+        let factor = |kind, text, key: &str| Some(self.factor(kind, text, service, &format!("{entry}{key}")));
+        let is_used = used.is_some_and(|point| point.source == Some(number));
+        let best = used.or(history.pending.as_ref());
+        let age = best.map_or(f64::INFINITY, |point| point.before_damage);
+        let undetected = self.time_undetected(service);
+        let Holds::Backups { every, lasts, keep, .. } = holds else {
+            if undetected.is_none() || is_used || age <= ROUNDING {
+                return None;
+            }
+            return factor(FactorKind::Corrupted, format!("{name} has applied the corruption"), ".delay");
+        };
+        let destruction = history.destructions.iter().find(|(place, _)| system.contains(*place, source.place));
+        if self.has_event(service, &EventKind::RestoreFailed { from: name.clone() }) {
+            factor(FactorKind::Backup, format!("a restore from {name} fails"), ".success")
+        } else if !is_used && let Some((place, _)) = destruction {
+            factor(FactorKind::Destroyed, format!("{name} is destroyed with {}", system.name_of(*place)), ".in")
+        } else if age <= every + lasts + TOLERANCE {
+            None
+        } else if !is_used && keep < undetected.unwrap_or(0.0) + every + lasts {
+            let late = undetected.map(|delay| format!(", and the corruption is noticed after {}", time(delay)));
+            factor(
+                FactorKind::Backup,
+                format!("{name} is kept for {}{}", time(keep), late.unwrap_or_default()),
+                ".keep",
+            )
+        } else {
+            factor(FactorKind::Backup, format!("the latest runs of {name} were missed, or are out of reach"), "")
+        }
+    }
+
+    fn destroyed_instances(&self, service: Service) -> Vec<Factor> {
+        let system = self.trial.system;
+        let spec = &system.services[service as usize];
+        let mut destructions = self.history(service).destructions;
+        destructions.retain(|(_, erased)| *erased > 0);
+        let all = spec.instances.len() + spec.copies.len();
+        let erased: usize = destructions.iter().map(|(_, erased)| erased).sum();
+        let part = match erased {
+            0 => return Vec::new(),
+            _ if all == 1 => "the only instance".into(),
+            _ if erased >= all => format!("all {all} instances"),
+            _ => format!("{erased} of {}", plural(all, "instance")),
+        };
+        let places = some_of(destructions.iter().map(|(component, _)| system.name_of(*component)), 3);
+        let text = format!("the loss of {places} destroys {part} of {}", spec.name);
+        let mut factors = vec![Factor::new(FactorKind::Destroyed, text, Some(format!("services.{}", spec.name)))];
+        if let Some(needed) = system.pieces_needed.get(&service) {
+            factors.push(self.factor(
+                FactorKind::Storage,
+                format!("it needs {needed} pieces"),
+                service,
+                "pieces_needed",
+            ));
+        } else if erased < all && !system.replicates(service) {
+            factors.push(Factor::new(FactorKind::Storage, "its data is not replicated to the others".into(), None));
+        }
+        factors
+    }
+
+    /// For each of `DataSpec::sources`: its entry in the service, and what it holds.
+    fn sources(&self, service: Service) -> Vec<(String, Holds)> {
+        let name = self.name(service);
+        let copies = self.scenario.copies(name).filter(|(_, copy)| !copy.log_only);
+        let backups = self.scenario.order.sorted(&["services", name, "backups"], &self.scenario.services[name].backups);
+        let backups = backups.into_iter().map(|(backup, _)| format!("backups.{backup}"));
+        let specs = self.trial.system.services[service as usize].data.iter().flat_map(|data| &data.sources);
+        copies.map(|(copy, _)| format!("copies.{copy}")).chain(backups).zip(specs.map(|spec| spec.holds)).collect()
+    }
+
+    /// The seconds for which the first corruption of a service or of its storage goes unnoticed.
+    fn time_undetected(&self, service: Service) -> Option<f64> {
+        self.trial.system.with_storage(service).find_map(|layer| {
+            Some(
+                self.time_of(layer, &EventKind::CorruptionDetected)?
+                    - self.time_of(layer, &EventKind::DataCorrupted)?,
+            )
+        })
+    }
+
+    fn has_event(&self, service: Service, kind: &EventKind) -> bool {
+        self.time_of(service, kind).is_some()
+    }
+
+    fn time_of(&self, service: Service, kind: &EventKind) -> Option<f64> {
+        let event = kind.clone().of(self.trial.system.service_subject(service));
+        self.record.log.iter().find(|logged| logged.event == event).map(|logged| logged.at)
+    }
+
+    fn history(&self, service: Service) -> DataHistory {
+        let Trial { serve, at, system, health, .. } = self.trial;
+        serve.data_history(service, at, system, health)
+    }
+
+    fn empty(&self, service: Service) -> Breakdown {
+        Breakdown { subject: self.name(service).into(), terms: Vec::new(), factors: Vec::new() }
+    }
+
+    fn factor(&self, kind: FactorKind, text: String, service: Service, key: &str) -> Factor {
+        Factor::new(kind, text, Some(format!("services.{}.{key}", self.name(service))))
+    }
+
+    fn name(&self, service: Service) -> &str {
+        &self.trial.system.services[service as usize].name
+    }
+}

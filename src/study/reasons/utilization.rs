@@ -1,0 +1,225 @@
+//! The reason of a utilization: the state of the pool when it first reaches the judged load.
+
+use crate::ordering::SharedSort;
+use crate::record::{Goal, TrialRecord};
+use crate::results::amount::{count, percent};
+use crate::results::label::at_time;
+use crate::results::overload::FULL;
+use crate::results::reason::{Factor, FactorKind, LoadRatio, ScenarioKey};
+use crate::scenario::model::Overload;
+use crate::scenario::value::Hours;
+use crate::seconds::WEEK;
+use crate::sim::engine::Chance;
+use crate::sim::system::graph::{PoolId, PoolKind};
+use crate::sim::system::{Component, Instance, Service};
+use crate::sim::traffic::{ClassLoad, InstanceState, PoolLoad};
+use crate::sim::{Admitted, Observer, Trial, TrialSetup};
+use crate::study::failures::case::Case;
+use crate::study::failures::script::follow_demand;
+use crate::study::trial::failure_study::FailureStudy;
+use std::collections::BTreeMap;
+
+/// The relative difference up to which two loads are equal.
+const ROUNDING: f64 = 1e-5;
+/// A smaller rise of the load is not worth a mention.
+const NOTABLE_RISE: f64 = 1.02;
+
+/// Repeats the trial of `record`, without a case for normal operation. The judged load can be that of a trial in which
+/// no pool refuses users, or one that goes on into the objective's hours.
+pub(super) fn ratio(
+    study: &FailureStudy,
+    goal: &Goal,
+    (case, chance): (Option<&Case>, Chance),
+    record: &TrialRecord,
+) -> Option<LoadRatio> {
+    let (pool, utilization) = goal.busiest(record, study.context.system)?;
+    let script = case.map_or_else(|| follow_demand(0.0..WEEK).to_vec().into(), |case| case.script_in(chance));
+    let until = case.map_or(WEEK + 1.0, |case| case.end(&script, study.scenario).max(record.end));
+    let options = TrialSetup { chance, ..TrialSetup::mean_times(&script, study.context.stop) };
+    let hours = goal.hours();
+    let start = script.first().map_or(0.0, |(time, _)| *time);
+    for system in study.unlimited.into_iter().chain([study.context.system]) {
+        let mut trial = Trial::new(system);
+        trial.at.has_mean_repairs = case.is_some_and(|case| case.has_mean_repairs);
+        trial.at.deviation = case.map(|case| case.deviation).unwrap_or_default();
+        trial.at.follows_demand_until = (record.demand_until + if hours.is_some() { WEEK } else { 0.0 }).min(until);
+        let mut peak = Peak { study, pool, utilization, hours, start, first_load: None, found: None };
+        // The study has reported a trial that does not settle.
+        _ = trial.run_from_start(&options, until, &mut peak);
+        if let Some((_, ratio)) = peak.found {
+            return Some(ratio);
+        }
+    }
+    None
+}
+
+struct Peak<'a> {
+    study: &'a FailureStudy<'a>,
+    pool: Service,
+    utilization: f64,
+    hours: Option<Hours>,
+    /// When the script begins, in seconds.
+    start: f64,
+    /// The load of the whole pool before that.
+    first_load: Option<f64>,
+    /// The state, and the time until which it must last in order to count.
+    found: Option<(f64, LoadRatio)>,
+}
+
+impl Observer for Peak<'_> {
+    fn before(&mut self, trial: &Trial) {
+        self.observe(trial, trial.was_partly_admitted().then(|| Admitted::just_before(trial)));
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        self.observe(trial, trial.is_partly_admitted().then(|| Admitted::new(trial)));
+    }
+
+    fn deadline(&self) -> f64 {
+        self.found.as_ref().map_or(f64::INFINITY, |(counts_at, _)| *counts_at)
+    }
+}
+
+impl Peak<'_> {
+    fn observe(&mut self, trial: &Trial, admitted: Option<Admitted>) {
+        let Trial { system, traffic, .. } = trial;
+        let pool = self.pool;
+        let snapshot = || traffic.pool_load(pool, system, &trial.stages());
+        self.first_load.get_or_insert_with(|| snapshot().load);
+        let capacity = system.services[pool as usize].capacity;
+        let is_peak = |utilization: f64| (utilization - self.utilization).abs() <= ROUNDING * self.utilization;
+        let load = if let Some(admitted) = admitted.filter(|admitted| is_peak(admitted.load(pool) / capacity)) {
+            Some(admitted.pool_load(pool))
+        } else if is_peak(traffic.load(pool, system, &trial.stages()) / capacity) {
+            Some(snapshot())
+        } else {
+            let crash = traffic.crashes().find(|&(crashed, load)| crashed == pool && is_peak(highest(load)));
+            crash.map(|(_, load)| load.clone())
+        };
+
+        let now = trial.at.now.max(self.start);
+        let wait = self.hours.map_or(0.0, |hours| hours.wait(now));
+        if self.deadline() >= trial.at.now {
+            let counts_at = if wait > 0.0 { now + wait } else { f64::NEG_INFINITY };
+            self.found = load.map(|load| (counts_at, self.describe(&load, now + wait, trial)));
+        }
+    }
+
+    fn describe(&self, load: &PoolLoad, time: f64, trial: &Trial) -> LoadRatio {
+        let system = trial.system;
+        let name = &system.services[self.pool as usize].name;
+        let stated = &self.study.scenario.services[name];
+        let threshold = highest(load) * (1.0 - ROUNDING);
+        let (busiest, others): (Vec<&ClassLoad>, Vec<&ClassLoad>) =
+            load.classes.iter().partition(|class| class.load / class.capacity >= threshold);
+        let capacity: f64 = busiest.iter().map(|class| class.capacity * class.instances.len() as f64).sum();
+        let carried = busiest.iter().map(|class| class.load * class.instances.len() as f64).sum();
+        // A consumer carries what it pulls, and is judged by what arrives.
+        let is_consumer = system.graph.is_consumer(PoolId(self.pool));
+        let unit = system.unit_of(self.pool);
+
+        let mut factors = self.absences(load, trial);
+        factors.extend(self.scaling(load, trial));
+        if let Some(first) = self.first_load
+            && load.load > first * NOTABLE_RISE
+            && !is_consumer
+        {
+            let text = format!("the pool's load has risen from {} to {} {unit}", count(first), count(load.load));
+            factors.push(Factor::new(FactorKind::Demand, text, None));
+        }
+        factors.extend(self.imbalance(&others));
+        if !system.graph.profiled.is_empty() {
+            factors.push(Factor::new(FactorKind::Demand, at_time("with the demand", time), None));
+        }
+        if self.utilization > FULL && stated.overload != Overload::Serve {
+            let text =
+                if stated.overload == Overload::Crash { "it crashes above 100%" } else { "it refuses the excess" };
+            factors.push(Factor::new(FactorKind::Capacity, text.into(), Some(self.path("overload"))));
+        }
+        let size = busiest.first().map(|class| class.capacity);
+        LoadRatio {
+            pool: name.clone(),
+            unit,
+            offered: if is_consumer { self.utilization * capacity } else { carried },
+            instances: busiest.iter().map(|class| class.instances.len() as u32).sum(),
+            capacity,
+            capacity_each: size.filter(|&size| busiest.iter().all(|class| class.capacity == size)),
+            key: ScenarioKey::new(self.path(if stated.capacities.is_empty() { "capacity_each" } else { "capacities" })),
+            factors,
+        }
+    }
+
+    /// The instances that are down, by cause.
+    fn absences(&self, load: &PoolLoad, trial: &Trial) -> Vec<Factor> {
+        let provisioned = load.classes.iter().filter(|class| class.state != InstanceState::NotProvisioned);
+        let instances = provisioned.flat_map(|class| class.instances.iter().map(|instance| (instance, class.state)));
+        let mut total = 0;
+        let mut by_cause: BTreeMap<String, usize> = BTreeMap::new();
+        for (instance, state) in instances.filter(|&(instance, _)| !trial.health.is_launching(instance)) {
+            total += 1;
+            if state == InstanceState::Down {
+                *by_cause.entry(absence(instance, trial)).or_default() += 1;
+            }
+        }
+        let mut causes = Vec::from_iter(by_cause);
+        causes.shared_sort_by(|a, b| b.1.cmp(&a.1));
+        let factor = |(cause, down)| {
+            let text = format!("{down} of {total} {} {cause}", if down == 1 { "is" } else { "are" });
+            Factor::new(FactorKind::Down, text, Some(self.path("instances")))
+        };
+        causes.into_iter().map(factor).collect()
+    }
+
+    fn scaling(&self, load: &PoolLoad, trial: &Trial) -> Option<Factor> {
+        let autoscaler = trial.system.graph.autoscalers.iter().find(|spec| spec.pool.0 == self.pool)?;
+        let mut instances = trial.system.services[self.pool as usize].instances.clone();
+        let (text, key) = if instances.any(|instance| trial.health.is_launching(instance)) {
+            ("the autoscaler's new instances are not ready yet".into(), "autoscale.delay")
+        } else if load.classes.iter().all(|class| class.state != InstanceState::NotProvisioned) {
+            ("the autoscaler is at its maximum".into(), "autoscale.max")
+        } else {
+            (format!("the autoscaler aims at {}", percent(autoscaler.target)), "autoscale.target")
+        };
+        Some(Factor::new(FactorKind::Scaling, text, Some(self.path(key))))
+    }
+
+    /// Why the other instances that are up carry less than the busiest.
+    fn imbalance(&self, others: &[&ClassLoad]) -> Option<Factor> {
+        let up = others.iter().filter(|class| matches!(class.state, InstanceState::Serving | InstanceState::Idle));
+        let most = up.clone().map(|class| class.load / class.capacity).reduce(f64::max)?;
+        let system = self.study.context.system;
+        let (why, key) = match system.graph.pools[PoolId(self.pool)].kind {
+            PoolKind::Primary(_) => ("only the primary serves", None),
+            PoolKind::ReadReplicas(..) => ("reads and writes divide unevenly", Some("failover.read_from")),
+            PoolKind::Partitioned => ("the partitions divide unevenly", Some("failover.partitions")),
+            _ if most == 0.0 => ("callers do not use all instances", None),
+            _ => ("the load is uneven", None),
+        };
+        let number: usize = up.map(|class| class.instances.len()).sum();
+        let state = if most > 0.0 { format!("at up to {}", percent(most)) } else { "idle".into() };
+        let text = format!("{why}: {number} more {} {state}", if number == 1 { "is" } else { "are" });
+        Some(Factor::new(FactorKind::Imbalance, text, key.map(|key| self.path(key))))
+    }
+
+    fn path(&self, key: &str) -> String {
+        format!("services.{}.{key}", self.study.context.system.services[self.pool as usize].name)
+    }
+}
+
+/// The utilization of the busiest instance.
+fn highest(load: &PoolLoad) -> f64 {
+    load.classes.iter().map(|class| class.load / class.capacity).fold(0.0, f64::max)
+}
+
+fn absence(instance: Instance, trial: &Trial) -> String {
+    let system = trial.system;
+    match trial.health.cause(instance, system) {
+        Component::Work(_) => "in maintenance".into(),
+        Component::Instance(host) if host != instance => {
+            format!("down with host {}", system.name_of(Component::Instance(host)))
+        }
+        place @ Component::Place(_) => format!("down with {}", system.name_of(place)),
+        _ if trial.health.starts(instance) => "still starting".into(),
+        _ => "down".into(),
+    }
+}
