@@ -31,7 +31,7 @@
 //! | to | see |
 //! |---|---|
 //! | load a scenario, change a value or pick a variant | [`Model`] |
-//! | run, compare, sweep, optimize, fit incident logs, or divide a study into shards | [`Study`] |
+//! | run, explain, compare, sweep, optimize, fit incident logs, or divide a study into shards | [`Study`] |
 //! | read the figures and verdicts | [`Report`], and its parts in [`results`] |
 //! | render text, Markdown, CSV, HTML or charts | [`view`] |
 //! | convert Terraform or Kubernetes files | [`import`] |
@@ -55,6 +55,7 @@ mod draft;
 mod event;
 mod facade;
 mod fit;
+mod fix;
 mod graph;
 pub mod import;
 #[doc(hidden)]
@@ -83,7 +84,7 @@ pub use checkpoint::{Damage, Defect, Shard};
 #[doc(hidden)]
 pub use facade::Live;
 pub use facade::{
-    Analysis, Error, Event, FailureImpact, Fitted, Merged, Model, Parameter, SavedStudy, Study, read_report,
+    Analysis, Error, Event, FailureImpact, Fitted, Inquiry, Merged, Model, Parameter, SavedStudy, Study, read_report,
 };
 pub use fit::FitOptions;
 #[doc(inline)]

@@ -55,6 +55,7 @@ impl From<Error> for Failure {
             Error::Log(message) => Self { end: End::Invalid, reason: Reason::Message(message) },
             Error::UnknownVariant { .. }
             | Error::UnknownFailure { .. }
+            | Error::UnknownObjective { .. }
             | Error::Parameters(_)
             | Error::NoObjectives
             | Error::NoRound { .. } => Self::usage(error.to_string()),

@@ -4,7 +4,7 @@ use clap::Command;
 
 /// The subcommands by heading, in the order in which a user needs them.
 const GROUPS: [(&str, &[&str]); 4] = [
-    ("From a scenario to a chart", &["init", "import", "check", "show", "run", "chart", "report", "serve"]),
+    ("From a scenario to a chart", &["init", "import", "check", "show", "run", "explain", "chart", "report", "serve"]),
     ("Further studies", &["stress", "compare", "sweep", "optimize", "capacity", "sensitivity", "fit", "plan"]),
     ("Large studies", &["batch", "resume", "merge"]),
     ("Editors and shells", &["schema", "completions"]),

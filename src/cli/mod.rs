@@ -10,6 +10,7 @@ mod completions;
 mod console;
 mod csv;
 mod end;
+mod explain;
 mod fit;
 mod help;
 mod import;
@@ -66,6 +67,7 @@ enum Verb {
     Import(import::Import),
     #[command(flatten)]
     Study(studies::Studies),
+    Explain(explain::Explain),
     Fit(fit::Fit),
     Show(show::Show),
     Plan(plan::Plan),
@@ -96,6 +98,7 @@ fn run() -> Result<end::End, end::Failure> {
         Verb::Batch(batch) => batch.run(),
         Verb::Resume(resume) => resume.run(),
         Verb::Merge(merge) => merge.run(),
+        Verb::Explain(explain) => explain.run(),
         Verb::Fit(fit) => fit.run(),
         Verb::Show(show) => show.run(),
         Verb::Plan(plan) => plan.run(),

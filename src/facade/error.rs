@@ -52,7 +52,7 @@ pub enum Error {
         /// What to write instead, for people.
         help: String,
     },
-    /// The values of a sweep or search, or the options of a fit, are unusable.
+    /// The values of a sweep or search, or the options of a fit or an inquiry, are unusable.
     #[error("{0}")]
     Parameters(String),
     /// An incident log cannot be read or fitted.
@@ -96,6 +96,14 @@ pub enum Error {
         defects: Vec<Defect>,
         /// The shards to run again, which repairs all.
         shards: Vec<Shard>,
+    },
+    /// The scenario or result has no such objective.
+    #[error("unknown objective `{name}`: {help}")]
+    UnknownObjective {
+        /// The name that was asked for.
+        name: String,
+        /// What to write instead, for people.
+        help: String,
     },
 }
 

@@ -6,6 +6,7 @@ mod capacity;
 mod compare;
 mod concurrent;
 mod error;
+mod explain;
 mod failure_name;
 mod fit;
 #[cfg(feature = "charts")]
@@ -24,6 +25,7 @@ mod work_dir;
 
 pub use analysis::Analysis;
 pub use error::Error;
+pub use explain::Inquiry;
 pub use fit::Fitted;
 #[cfg(feature = "charts")]
 pub use live::Live;

@@ -166,6 +166,22 @@ impl Model {
         Source { name, text: text.into(), ..self.source.clone() }.try_into()
     }
 
+    /// The text of its file, if that is YAML in today's language.
+    pub(super) fn yaml(&self) -> Option<&str> {
+        let Source { name, text, .. } = &self.source;
+        let is_current = self.current_text().is_ok_and(|(_, current)| current == *text);
+        (is_current && !scenario::is_json(name, text)).then_some(text)
+    }
+
+    /// The same file as `--variant` and `-P` with only these settings read it.
+    pub(super) fn reread(&self, variant: Option<&str>, settings: &[Setting]) -> Result<Self, Error> {
+        let Source { name, text, .. } = &self.source;
+        match variant {
+            Some(variant) => Self::parse_variant(name, text.as_bytes(), variant, settings),
+            None => Self::parse_with(name, text.as_bytes(), settings),
+        }
+    }
+
     /// How many settings edit the selected design after so many are added.
     fn own_count(&self, added: usize) -> usize {
         if self.source.variant.is_some() { self.source.own_settings + added } else { 0 }

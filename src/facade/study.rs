@@ -2,6 +2,7 @@
 
 use super::analysis::{Analysis, Designs};
 use super::error::Error;
+use super::explain::{self, Inquiry, Simulator};
 use super::fit::{self, Fitted};
 use super::model::Model;
 use super::parameter::Parameter;
@@ -12,6 +13,7 @@ use crate::checkpoint::{Findings, Shard, Store};
 use crate::fit::FitOptions;
 use crate::phrase::one_line;
 use crate::results::Report;
+use crate::results::explanation::Explanation;
 use crate::study::{Asked, Progress, Runner};
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
@@ -207,6 +209,24 @@ impl<'a> Study<'a> {
             let study = Study { options: Options { trials, ..self.options.clone() }, ..Study::new(model) };
             study.threads(self.threads).cancel_on(self.stop).on_event(&self.on_event).run()
         })
+    }
+
+    /// Gives the reasons of verdicts, and searches for a change that meets each missed objective. It uses the seed, the
+    /// trials and the threads of this study, but no work directory.
+    ///
+    /// ```
+    /// let model = hadr::Model::load("scenarios/daily-peak.yaml")?;
+    /// let explanation = hadr::Study::new(&model).explain(&hadr::Inquiry::default().objective("headroom"))?;
+    /// assert_eq!(explanation.objectives[0].fixes[0].settings[0].to_string(), "services.web.instances=4");
+    /// println!("{}", hadr::view::explanation(&explanation, false));
+    /// # Ok::<(), hadr::Error>(())
+    /// ```
+    pub fn explain(&self, inquiry: &Inquiry) -> Result<Explanation, Error> {
+        let Options { seed, trials, skips_year, .. } = self.options;
+        let on_event = &*self.on_event;
+        let on_progress = &|progress| on_event(Event::Progress(progress));
+        let asked = Asked { seed, trials, threads: self.threads, ..Asked::default() };
+        explain::run(self.model, inquiry, &Simulator { asked, skips_year, stop: self.stop, on_progress })
     }
 
     /// Runs any kind of study.

@@ -428,3 +428,11 @@ fn quantity(of: &Text, text: &str) -> Option<String> {
     }
     Some(help)
 }
+
+/// The known name of which a new one is probably a misspelling. `web2` is none of `web1`, nor `wan-2` of `wan`.
+pub fn misspelled<'k>(new: &str, known: impl Iterator<Item = &'k str>) -> Option<&'k str> {
+    let is_numbering = |character: char| character.is_numeric() || character == '-';
+    let digits = |name: &str| name.matches(char::is_numeric).collect::<String>();
+    let has_same_stem = |name: &str| name.trim_end_matches(is_numbering) == new.trim_end_matches(is_numbering);
+    nearest(new, known.filter(|name| !has_same_stem(name) || digits(name) == digits(new)))
+}

@@ -23,6 +23,10 @@ pub(super) fn blocks(report: &Report, search: &Optimization, detail: Detail) -> 
         }
         blocks.extend(Block::list(reasons));
     }
+    if search.best.is_none() && search.candidates.len() == 1 {
+        let hint = "There was no other design to try. `hadr explain` searches for a change that passes.";
+        blocks.push(Block::Paragraph(Ink::Plain, hint.into()));
+    }
     blocks.push(Block::chart(Picture::Cost, [table(search, detail)]));
     blocks
 }

@@ -1,9 +1,7 @@
 //! Writes fitted values into the text of a scenario.
 //!
-//! `write` makes the edits, `guessed` updates the marks of guessed values, and `difference` finds what else an edit
-//! has changed.
+//! `write` makes the edits, and `guessed` updates the marks of guessed values.
 
-mod difference;
 mod guessed;
 mod write;
 

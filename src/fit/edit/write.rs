@@ -3,7 +3,6 @@
 //! `like`, variants and YAML anchors can carry an edit elsewhere. So each one is read back, and refused if the expanded
 //! designs differ in anything but the fitted values.
 
-use super::difference::{Difference, differences};
 use super::guessed::FittedValues;
 use crate::fit::log::places;
 use crate::fit::options::{FitError, FitOptions};
@@ -11,6 +10,7 @@ use crate::ordering::CollectTree;
 use crate::phrase::{all, plural, quote};
 use crate::results::calibration::{Calibration, Fit, FittedRates};
 use crate::scenario::edit::Source;
+use crate::scenario::edit::difference::{Difference, differences};
 use crate::scenario::model::{Rates, Service};
 use crate::scenario::value::Share;
 use crate::scenario::{Design, Document};

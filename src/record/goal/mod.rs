@@ -30,6 +30,8 @@ pub struct Goal<'s> {
     coverage: Coverage,
     /// Whether it is for failures during maintenance, and every maintenance has a window.
     is_confined: bool,
+    /// Whether it only measures, and so covers whatever is simulated.
+    pub(crate) covers_all: bool,
     of: Subject,
     hours: Option<Hours>,
 }
@@ -57,6 +59,7 @@ impl<'s> Goal<'s> {
             },
             coverage: coverage(name),
             is_confined: has_windows && coverage(name) == Coverage::DuringMaintenance,
+            covers_all: false,
             hours: scenario.hours_of(name),
             of: match (objective, objective.of()) {
                 // An objective on loss frequency finds its data sets by name.
@@ -109,6 +112,9 @@ impl<'s> Goal<'s> {
 
     /// Like `covers`, but ignores the objective's `hours`.
     fn covers_at_some_time(&self, failure: &Disruption, record: &TrialRecord) -> bool {
+        if self.covers_all {
+            return true;
+        }
         if failure.is_maintenance() {
             return false;
         }

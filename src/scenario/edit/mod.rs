@@ -1,5 +1,7 @@
 //! Changes single values in the text of a scenario, and keeps its comments and layout.
 
+pub(crate) mod difference;
+mod setting;
 mod written;
 
 use super::json;

@@ -45,8 +45,13 @@ impl Written {
         self.children.chunks(if matches!(self.form, Form::Object(_)) { 2 } else { 1 })
     }
 
-    /// The key and the value of an entry that the object itself states.
+    /// The key and the value of an entry that the object itself states. An object in a list goes by its number from 1,
+    /// and stands for its own key.
     pub fn stated_entry(&self, name: &str) -> Option<(&Self, &Self)> {
+        if let Form::List(_) = self.form {
+            let item = self.children.get(name.parse::<usize>().ok()?.checked_sub(1)?)?;
+            return matches!(item.form, Form::Object(_)).then_some((item, item));
+        }
         self.entries().find_map(|entry| match entry {
             [key, value] if key.text() == Some(name) => Some((key, value)),
             _ => None,

@@ -22,9 +22,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("study", &["checkpoint", "scenario", "event", "sim", "results", "record"]),
     ("view", &["scenario", "results"]),
     ("fit", &["scenario", "results"]),
+    ("fix", &["scenario", "results"]),
     ("legacy", &["scenario", "results"]),
     ("import", &["scenario", "legacy"]),
-    ("facade", &["checkpoint", "scenario", "sim", "results", "record", "study", "view", "fit", "legacy"]),
+    ("facade", &["checkpoint", "scenario", "sim", "results", "record", "study", "view", "fit", "fix", "legacy"]),
 ];
 
 /// The released wrappers of `results` that run trials. They are above `record`, and nothing imports them.

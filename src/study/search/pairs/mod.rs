@@ -56,6 +56,9 @@ pub(crate) struct Request {
     pub needs_replay: bool,
     /// Whether it leaves out the failures that no objective covers.
     pub is_covered_only: bool,
+    /// Whether every objective covers every case, whatever its options.
+    #[serde(skip)]
+    pub covers_all: bool,
     /// The only pairs to try.
     pub focus: Option<Focus>,
 }

@@ -5,11 +5,11 @@ use crate::scenario::without_place;
 use crate::scenario::{Design, Document};
 use serde_json::Value;
 
-/// The keys of a scenario that every fit changes, and that affect no figure of an existing name.
+/// The keys of a scenario that an edit may change, and that affect no figure of an existing name.
 const IGNORED: [&str; 2] = ["sources", "order"];
 
 /// A value that differs.
-pub(super) struct Difference<'d> {
+pub(crate) struct Difference<'d> {
     /// The design that has the value, in the earlier version of the file.
     pub design: &'d Design,
     pub path: Vec<String>,
@@ -35,15 +35,20 @@ impl Difference<'_> {
 }
 
 /// All differences of the baseline and the variants.
-pub(super) fn differences<'d>(before: &'d Document, after: &Document) -> Vec<Difference<'d>> {
+pub(crate) fn differences<'d>(before: &'d Document, after: &Document) -> Vec<Difference<'d>> {
     let mut all = Vec::new();
     for design in &before.designs {
         let edited = after.designs.iter().find(|candidate| candidate.name == design.name);
-        let mut paths = Vec::new();
-        compare(&expanded(design), &edited.map(expanded).unwrap_or_default(), &mut Vec::new(), &mut paths);
-        all.extend(paths.into_iter().map(|path| Difference { design, path }));
+        all.extend(changed_paths(design, edited).into_iter().map(|path| Difference { design, path }));
     }
     all
+}
+
+/// The keys of each value that differs between two designs.
+pub(crate) fn changed_paths(before: &Design, after: Option<&Design>) -> Vec<Vec<String>> {
+    let mut paths = Vec::new();
+    compare(&expanded(before), &after.map(expanded).unwrap_or_default(), &mut Vec::new(), &mut paths);
+    paths
 }
 
 fn expanded(design: &Design) -> Value {
