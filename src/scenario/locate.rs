@@ -17,9 +17,13 @@ impl Design {
     pub(crate) fn locate(&self, path: &str) -> Location {
         let is_stated = self.states(path);
         let general = without_places(path);
-        // A stated object can have assumed values within it.
-        let is_assumed = self.defaults_within(path).any(|one| one.assumed && (!is_stated || one.path == general));
-        let is_default = !is_stated && (path.starts_with("assume.") || self.defaults_within(path).next().is_some());
+        let defaults: Vec<&Assumption> = self.assumed.iter().filter(|one| one.is_within(&general)).collect();
+        // An object is not assumed because one of its values is.
+        let is_assumed = match defaults.iter().find(|one| one.path == general) {
+            Some(exact) => exact.assumed,
+            None => !is_stated && !defaults.is_empty() && defaults.iter().all(|one| one.assumed),
+        };
+        let is_default = !is_stated && (path.starts_with("assume.") || !defaults.is_empty());
         let Some((section, name, key)) = self.split(path) else {
             return Location { path: path.into(), line: if is_default { None } else { self.line(path) }, is_assumed };
         };
@@ -46,12 +50,6 @@ impl Design {
             _ => format!("{section}.{base}.{written}"),
         };
         Location { path, line, is_assumed }
-    }
-
-    /// The entries of `assumed` for a key, and for the keys below it.
-    fn defaults_within(&self, path: &str) -> impl Iterator<Item = &Assumption> {
-        let path = without_places(path);
-        self.assumed.iter().filter(move |assumption| assumption.is_within(&path))
     }
 
     /// (section, entry, key within that entry). The name of an entry may contain dots.

@@ -5,6 +5,7 @@ mod baseline;
 mod calendar;
 mod capacity;
 mod coverage;
+mod critical_path;
 mod designs;
 mod disasters;
 mod events;

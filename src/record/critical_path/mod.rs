@@ -65,7 +65,7 @@ pub(crate) struct Trace {
 impl Setting<'_> {
     /// `record` is that of a logged trial.
     pub fn trace(&self, interruptions: &[Interruption], record: &TrialRecord) -> Vec<Trace> {
-        let timers = &Timers::new(&record.journal);
+        let timers = &Timers::new(record);
         let mut traces = Vec::new();
         for &interruption in interruptions {
             let Interruption { affected, start, end } = interruption;
@@ -73,7 +73,7 @@ impl Setting<'_> {
             let steps = if end.is_finite() { walk.path(start..end) } else { Vec::new() };
             let blocked_at =
                 longest(&steps).map_or(record.end, |step| timers.instant_before(step.to).max(on_grid(self.start)));
-            traces.push(Trace { interruption, steps, before: walk.path(self.start..start), blocked_at });
+            traces.push(Trace { interruption, steps, before: walk.path_to_start(self.start..start), blocked_at });
         }
         traces
     }

@@ -131,7 +131,7 @@ impl Setting<'_> {
                 let all = some_of(alike.iter().filter_map(|one| Some(self.service_name(*one.chain.last()?))), LISTED);
                 (
                     ObstacleKind::Instances,
-                    format!("{all} are down{}", self.because(causes)),
+                    format!("{all} have no instance{}", self.because(causes)),
                     self.redundancy_key(service, causes),
                 )
             }
@@ -144,15 +144,24 @@ impl Setting<'_> {
         use ObstacleKind::{Capacity, Data, GrayFailure, Instances, Link, Primary, Quorum};
         let it = self.service_name(service);
         let stated = self.stated(service);
+        let instances = &self.system.services[service as usize].instances;
         let key = |key| self.service_key(service, key);
         let excess = |&Overload { demand, capacity }| {
             format!("{} {} for a capacity of {}", count(demand), self.system.unit_of(service), count(capacity))
         };
         let failover = key(if stated.failover.is_none() { "copies" } else { "failover" });
         match fault {
+            Fault::Down { causes, .. } if causes.is_empty() => {
+                (Instances, format!("{it} has not started yet"), self.start_key(service))
+            }
+            Fault::Down { causes, .. }
+                if causes[..] == [Component::Instance(instances.start)] && instances.len() == 1 =>
+            {
+                (Instances, format!("{it} is down, and has no second instance"), self.redundancy_key(service, causes))
+            }
             Fault::Down { up: 0, causes } => (
                 Instances,
-                format!("{it} has no instance left{}", self.because(causes)),
+                format!("{it} has no instance{}", self.because(causes)),
                 self.redundancy_key(service, causes),
             ),
             Fault::Down { up, causes } => {
@@ -172,8 +181,9 @@ impl Setting<'_> {
                     stated.map_or("links".into(), |link| format!("links.{link}")),
                 )
             }
-            Fault::AwaitsStart { needs, .. } => {
-                (Instances, format!("{it} cannot start without {}", self.service_name(*needs)), key("needs"))
+            &Fault::AwaitsStart { held, needs, .. } => {
+                let text = format!("{} cannot start without {}", self.service_name(held), self.service_name(needs));
+                (Instances, text, self.service_key(held, "needs"))
             }
             &Fault::NoHost { pool, shortage } => self.missing_host(service, pool, shortage),
             Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { votes, needed }), causes } => {
@@ -195,6 +205,9 @@ impl Setting<'_> {
                 (Instances, format!("{it} has no server to restore its data to{}", self.because(causes)), key)
             }
             Fault::AwaitsRestore => (Data, format!("the data of {it} is not restored yet"), key("restore")),
+            Fault::Refuses(load) if load.demand <= load.capacity => {
+                (Capacity, format!("{it} refuses users on its full instances"), key(stated.key_for_more_capacity()))
+            }
             Fault::Refuses(load) => {
                 (Capacity, format!("{it} refuses users: {}", excess(load)), key(stated.key_for_more_capacity()))
             }
@@ -252,9 +265,13 @@ impl Setting<'_> {
         self.service_key(service, key)
     }
 
-    /// ` without east, db/2`; empty without causes.
+    /// ` while east, db/2 are down`; empty without causes.
     fn because(&self, causes: &[Component]) -> String {
-        if causes.is_empty() { String::new() } else { format!(" without {}", self.components(causes)) }
+        match causes {
+            [] => String::new(),
+            [_] => format!(" while {} is down", self.components(causes)),
+            _ => format!(" while {} are down", self.components(causes)),
+        }
     }
 
     fn components(&self, components: &[Component]) -> String {

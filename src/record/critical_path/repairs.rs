@@ -18,6 +18,9 @@ impl Setting<'_> {
         {
             return Term::new(&it, (WaitKind::Repair, format!("the outage of {it}"), key));
         }
+        if let Some(corruption) = self.system.corruption(component) {
+            return self.of_failure(corruption.part, FailureWait::Detection);
+        }
         if let Component::Release(release) = component {
             let name = &self.system.releases[release as usize].name;
             let key = (!self.system.is_outage(component)).then(|| format!("bad_releases.{name}.rollback"));

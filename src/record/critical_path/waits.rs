@@ -94,7 +94,7 @@ impl Setting<'_> {
     }
 
     /// A guest without a start time has that of its scheduler.
-    fn start_key(&self, service: Service) -> String {
+    pub(super) fn start_key(&self, service: Service) -> String {
         let hosts = self.system.guests.get(&service).into_iter().flat_map(|guest| &guest.on);
         let scheduler =
             hosts.map(|&host| self.system.service_of(host)).find(|&pool| self.stated(pool).reschedule.is_some());

@@ -2,10 +2,13 @@
 //! was set, and so on. Of timers that expire together, the cause is the one that is nearest among the dependencies.
 
 use super::dependencies::{Node, distances, nodes_of};
+use crate::event::EventKind;
 use crate::ordering::SharedSort;
+use crate::record::TrialRecord;
 use crate::record::baseline::Affected;
+use crate::sim::LoggedEvent;
 use crate::sim::journal::{
-    Assignment, ClusterWait, FailureWait, Journal, Label, LoggedTimer, ServiceWait, Task, TaskWait,
+    Assignment, ClusterWait, FailureWait, InstanceWait, Label, LoggedTimer, ServiceWait, Task, TaskWait,
 };
 use crate::sim::system::{Person, Service, System};
 use std::ops::Range;
@@ -31,7 +34,7 @@ pub(super) struct Step {
 
 /// What begins at an instant.
 struct Effect {
-    /// None for a change in service.
+    /// None for the recovery.
     label: Option<Label>,
     nodes: Vec<Node>,
 }
@@ -61,15 +64,16 @@ pub(super) struct Timers<'a> {
     /// By due time, and then by start.
     sorted: Vec<&'a LoggedTimer>,
     assignments: &'a [Assignment],
+    log: &'a [LoggedEvent],
 }
 
 impl<'a> Timers<'a> {
-    pub fn new(journal: &'a Journal) -> Self {
+    pub fn new(TrialRecord { journal, log, .. }: &'a TrialRecord) -> Self {
         // The timer of a notice is only for observers. That of the decision has the notice as a part.
         let has_effect = |timer: &&LoggedTimer| !matches!(timer.label(), Label::Task(.., TaskWait::Notice));
         let mut sorted: Vec<_> = journal.timers.iter().filter(has_effect).collect();
         sorted.shared_sort_by(|a, b| a.due.total_cmp(&b.due).then(a.start.total_cmp(&b.start)));
-        Self { sorted, assignments: &journal.assignments }
+        Self { sorted, assignments: &journal.assignments, log }
     }
 
     /// The last time before this one at which a timer is due.
@@ -93,9 +97,14 @@ pub(super) struct Walk<'a> {
 }
 
 impl<'a> Walk<'a> {
-    /// The steps that lead to a change in service at the end of a period. They cover the period without a gap.
+    /// The steps that lead to the recovery at the end of a period. They cover the period without a gap.
     pub fn path(self, period: Range<f64>) -> Vec<Step> {
         self.trace(Effect { label: None, nodes: vec![self.affected.into()] }, period)
+    }
+
+    /// `path` for the start of an objective's clock, at which something fails or an operator has decided.
+    pub fn path_to_start(self, period: Range<f64>) -> Vec<Step> {
+        self.trace(Effect { label: Some(Label::NextEvent), nodes: vec![self.affected.into()] }, period)
     }
 
     fn trace(self, mut effect: Effect, period: Range<f64>) -> Vec<Step> {
@@ -169,6 +178,7 @@ impl<'a> Walk<'a> {
     }
 
     fn is_likely(self, timer: &LoggedTimer, effect: Option<Label>) -> bool {
+        let system = self.system;
         let is_seen_by_users = effect.is_none_or(is_of_clients);
         match timer.label() {
             Label::Task(Task::Repair(part), ..) => {
@@ -182,8 +192,21 @@ impl<'a> Walk<'a> {
                 self.timers.assignments.iter().any(|one| one.task == task && one.end == timer.due)
             }
             Label::Demand | Label::Failure(_, FailureWait::Rollout) => false,
-            Label::Tolerance(..) => effect.is_some(),
-            label => is_seen_by_users || !is_of_clients(label),
+            Label::Tolerance(..) => {
+                let mut logged = self.timers.log.iter().filter(|logged| logged.at == timer.due);
+                effect.is_some() && logged.any(|logged| matches!(logged.event.kind, EventKind::ToleranceEnded { .. }))
+            }
+            // An operator does not wait for the failure detector, and a pool that fails open serves before its check.
+            Label::Cluster(group, ClusterWait::Detection) if system.groups[group as usize].is_ordered => false,
+            Label::Service(service, ServiceWait::HealthCheck { passes: true })
+                if system.services[service as usize].check.as_ref().is_some_and(|check| check.fails_open) =>
+            {
+                false
+            }
+            label if is_of_clients(label) => is_seen_by_users && !matches!(self.affected, Affected::Service { .. }),
+            // An evicted guest has yet to start.
+            Label::Instance(_, InstanceWait::Eviction(_)) => effect.is_some(),
+            _ => true,
         }
     }
 
@@ -242,7 +265,7 @@ impl<'a> Walk<'a> {
                 && timer.due <= period.end
                 && !matches!(timer.label(), Label::Task(.., TaskWait::BusyTeam))
         };
-        let timers = &Timers { sorted: self.timers.sorted.iter().copied().filter(is_own).collect(), assignments: &[] };
+        let timers = &Timers { sorted: self.timers.sorted.iter().copied().filter(is_own).collect(), ..*self.timers };
         let label = Label::Task(assignment.task, assignment.team, TaskWait::Act);
         Walk { timers, ..self }.trace(Effect { label: Some(label), nodes: nodes_of(label, self.system) }, period)
     }
@@ -258,7 +281,11 @@ impl Effect {
                 | Label::Service(_, ServiceWait::Restore(_) | ServiceWait::Copy { .. } | ServiceWait::Transfer { .. })
         );
         let is_dependency = rank.relation == Relation::Direct && rank.distance > 0;
-        (restores && is_dependency && !is_of_clients(self.label?)).then_some(service)
+        (restores
+            && is_dependency
+            && !matches!(self.label?, Label::NextEvent | Label::Tolerance(..))
+            && !is_of_clients(self.label?))
+        .then_some(service)
     }
 }
 

@@ -19,8 +19,9 @@ pub(crate) enum Fault {
     },
     /// Enough are up, but these links and sites cut them off.
     Unreachable(Vec<Component>),
-    /// An instance or its host cannot start without a service that it calls from a site.
+    /// `held`, which is the service or its host pool, cannot start without a service that it calls from a site.
     AwaitsStart {
+        held: Service,
         needs: Service,
         site: Site,
     },
@@ -157,7 +158,7 @@ fn start_dependency(instance: Instance, trial: &Trial) -> Option<Fault> {
     let placement = &system.spots[health.spot_of(held, system) as usize];
     let is_down = |option| serve.level(option, placement.site, system, health) == Level::Nothing;
     let need = placement.to_start.iter().find(|need| serve.options(need).all(is_down))?;
-    Some(Fault::AwaitsStart { needs: serve.options(need).next()?, site: placement.site })
+    Some(Fault::AwaitsStart { held: placement.service, needs: serve.options(need).next()?, site: placement.site })
 }
 
 /// None unless a guest is down with its host, and stays there although other hosts run.

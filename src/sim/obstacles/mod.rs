@@ -121,7 +121,7 @@ impl<'a> Search<'a> {
         }
 
         match fault {
-            Some(&Fault::AwaitsStart { needs, site }) => self.add(visit, needs, site, false),
+            Some(&Fault::AwaitsStart { needs, site, .. }) => self.add(visit, needs, site, false),
             Some(&Fault::NoHost { shortage: HostShortage::Needs(needs, site), .. }) => {
                 self.add(visit, needs, site, false)
             }
