@@ -92,7 +92,7 @@ fn absence(verdict: &Verdict) -> &'static str {
     if verdict.verdict == Held::Untested {
         "Nothing was measured, so there is nothing to explain."
     } else if verdict.value > 0.0 {
-        "This result has no reason for it. Results from before hadr 0.6 have none: run the scenario again."
+        "This result has no reason for it. Results of an interrupted run, or from before hadr 0.6, have none."
     } else if verdict.is_annual() {
         "No failure in the simulated years affects it."
     } else if verdict.failures.iter().any(|failure| failure.violations > 0) {

@@ -72,7 +72,8 @@ fn sum(parts: &[Part], other: &str, end: &str) -> Option<String> {
         }
         format!("= {}{end}", terms.join(" + "))
     };
-    longest_fitting(parts.len(), line)
+    // A term is hardly longer than its count.
+    if parts.len() == 2 { Some(line(2)) } else { longest_fitting(parts.len(), line) }
 }
 
 /// The line with the most terms that fits, or else that with one. None without terms.

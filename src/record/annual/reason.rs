@@ -1,6 +1,6 @@
 //! The reason of an annual figure: the part of it that each cut set causes.
 
-use super::{Estimate, LossEstimate, label};
+use super::{Estimate, Estimates, LossEstimate, label};
 use crate::results::cut_set::{CauseKind, CutSet};
 use crate::results::reason::{Arithmetic, Breakdown, Reason, Term, TermKind};
 use crate::sim::system::{Service, System};
@@ -9,8 +9,10 @@ use crate::sim::system::{Service, System};
 const TERMS: usize = 8;
 
 impl Estimate {
-    pub(crate) fn reason(&self, system: &System) -> Option<Reason> {
-        reason(label(self, system).0, self.value(), &self.causes.ranked(system), self.downtime)
+    pub(crate) fn reason(&self, all: &Estimates, system: &System) -> Option<Reason> {
+        // An objective that counts all downtime has the causes of its column.
+        let charged = if self.measure.has_causes() { self } else { &all.of(self.group)[self.measure.column] };
+        reason(label(self, system).0, self.value(), &charged.causes.ranked(system), charged.downtime)
     }
 }
 

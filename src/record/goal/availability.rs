@@ -101,7 +101,7 @@ impl Goal<'_> {
     }
 
     pub(crate) fn downtime_reason(&self, estimates: &Estimates, system: &System) -> Option<Reason> {
-        self.worst(estimates, system)?.reason(system)
+        self.worst(estimates, system)?.reason(estimates, system)
     }
 
     /// The verdict is on the annual mean, so this says how often a single window misses the target.

@@ -66,6 +66,8 @@ pub enum TermKind {
     MissedWrites,
     /// The writes that a second primary has accepted.
     SplitBrain,
+    /// The writes from before its recovery point that a restored copy lacks, such as those lost in a failover.
+    Earlier,
     /// The age of a backup, or of another copy that is restored, at the time of the damage.
     CopyAge,
     /// The writes between a corruption and its detection.

@@ -3,6 +3,7 @@
 use super::deciding::DecidingTrial;
 use super::failovers::{Failovers, ROUNDING, total};
 use crate::event::EventKind;
+use crate::ordering::SharedSort;
 use crate::phrase::{plural, some_of};
 use crate::record::TrialRecord;
 use crate::results::amount::time;
@@ -116,7 +117,7 @@ impl EndedTrial<'_> {
         let notice_path = Some(format!("services.{}.restore.noticed_after", self.name(corrupted)));
         let earlier = point.loss - point.before_damage - point.after_damage;
         let mut terms = vec![
-            Term::new(TermKind::Rest, earlier, format!("of earlier writes that {} lacks", point.name), None),
+            Term::new(TermKind::Earlier, earlier, format!("of earlier writes that {} lacks", point.name), None),
             Term::new(TermKind::CopyAge, point.before_damage, format!("age of {}", point.name), age_path),
             Term::new(TermKind::Undetected, point.after_damage, "until the corruption is noticed".into(), notice_path),
         ];
@@ -149,6 +150,8 @@ impl EndedTrial<'_> {
         }
         let sources = 0..self.sources(service).len();
         factors.extend(sources.filter_map(|number| self.lost_source(service, number, &history, used)));
+        // Why a backup is older than its schedule says is the least obvious.
+        factors.shared_sort_by_key(|factor| used.is_none() || factor.kind != FactorKind::Backup);
         factors
     }
 
@@ -204,6 +207,7 @@ impl EndedTrial<'_> {
         let part = match erased {
             0 => return Vec::new(),
             _ if all == 1 => "the only instance".into(),
+            2.. if all == 2 => "both instances".into(),
             _ if erased >= all => format!("all {all} instances"),
             _ => format!("{erased} of {}", plural(all, "instance")),
         };

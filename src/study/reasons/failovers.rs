@@ -96,6 +96,15 @@ impl Account {
             return self.add(Term::new(TermKind::SplitBrain, rise, "of writes to a second primary".into(), path));
         }
         let key = lag_key(group, node, scenario, trial.system);
+        if key.is_none() && !self.behind.contains_key(&node) {
+            let path = Some(format!("services.{service}.failover.replication.synchronous.wait_for"));
+            return self.add(Term::new(
+                TermKind::Lag,
+                rise,
+                format!("lag of {name}, for which writes do not wait"),
+                path,
+            ));
+        }
         let lag = if key.is_some() { self.behind.get(&node).map_or(rise, |lag| lag.min(rise)) } else { 0.0 };
         self.add(Term::new(
             TermKind::Lag,
@@ -103,7 +112,7 @@ impl Account {
             format!("lag of {name}"),
             key.map(|key| format!("services.{service}.{key}")),
         ));
-        let text = format!("of writes while {name} was down, cut off or behind");
+        let text = format!("while {name} is cut off or behind");
         self.add(Term::new(
             TermKind::MissedWrites,
             rise - lag,
