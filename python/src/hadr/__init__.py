@@ -11,6 +11,7 @@ from importlib import metadata as _metadata
 
 from ._display import Document, Page, Picture
 from ._errors import Error, FileError, ScenarioError, UnstableError, UsageError
+from ._explanation import Explanation
 from ._report import Report, load_report
 from ._scenario import Scenario, compare, load, parse
 
@@ -19,6 +20,7 @@ __version__ = _metadata.version("hadr")
 __all__ = [
     "Document",
     "Error",
+    "Explanation",
     "FileError",
     "Page",
     "Picture",

@@ -49,7 +49,12 @@ class Report:
     @property
     def objectives(self) -> Table:
         """The verdict, worst value and limit of each objective."""
-        return self._entries("objectives")
+        return _tables.verdicts(self.data)
+
+    @property
+    def reasons(self) -> Table:
+        """The terms of each objective's value and what causes them, each with its key and line in the scenario."""
+        return _tables.reasons(self.data["objectives"])
 
     @property
     def rows(self) -> Table:

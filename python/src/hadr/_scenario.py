@@ -13,6 +13,7 @@ from ._arguments import value as scenario_value
 from ._command import Exit, Outcome, execute
 from ._display import Document, Picture
 from ._errors import UsageError
+from ._explanation import Explanation
 from ._files import FilePath, absolute, read
 from ._report import Report, Verdict
 
@@ -54,6 +55,13 @@ class Scenario:
     def run(self, **options: object) -> Report:
         """Simulates each failure, estimates annual downtime, and judges the objectives."""
         return _study("run", [self], self._overrides(), options)
+
+    def explain(self, objective: str | None = None, /, **options: object) -> Explanation:
+        """Gives the arithmetic behind a verdict, by default of those that are missed, and finds changes that pass."""
+        words = flags(options, _files([self._source])).words
+        names, inputs = _inputs([self._source])
+        operands = names if objective is None else [*names, objective]
+        return Explanation(execute("explain", ["--format=json", *self._overrides(), *words], operands, inputs).printed)
 
     def stress(self, **options: object) -> Report:
         """Tries every pair of failures."""

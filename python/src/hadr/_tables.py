@@ -67,6 +67,37 @@ def _children(context: Record, node: Any, key: str, is_last: bool) -> Iterator[t
         yield context, {key: node}
 
 
+def verdicts(data: Record) -> Table:
+    """The objectives without their reasons, whose columns differ by kind."""
+    entries = [{key: value for key, value in entry.items() if key != "reason"} for entry in data["objectives"]]
+    return rectangular(flatten(entry) for entry in entries)
+
+
+def reasons(objectives: Iterable[Record]) -> Table:
+    """A row for each term and each factor in the reasons of these objectives."""
+    rows = []
+    for objective in objectives:
+        if not objective.get("reason"):
+            continue
+        (arithmetic,) = objective["reason"]["arithmetic"].values()
+        for part, entry in _parts(arithmetic):
+            key = entry.get("key", {})
+            row = {"objective": objective["name"], "part": part, "kind": entry["kind"], "text": entry["text"]}
+            row["value"] = entry.get("duration", entry.get("value"))
+            rows.append(row | {name: key.get(name) for name in ("path", "line", "assumed")})
+    return rows
+
+
+def _parts(arithmetic: Record) -> Iterator[tuple[str, Record]]:
+    if "pool" in arithmetic:
+        pool = {"text": arithmetic["pool"]}
+        yield "ratio", pool | {"kind": "offered", "value": arithmetic["offered"]}
+        yield "ratio", pool | {"kind": "capacity", "value": arithmetic["capacity"], "key": arithmetic["key"]}
+    for part in ("before", "waits", "obstacles", "terms", "factors"):
+        for entry in arithmetic.get(part, []):
+            yield part, entry
+
+
 def designs(data: Record) -> Table:
     """The candidates of a search, or else the compared designs."""
     search = data.get("optimization")
