@@ -159,6 +159,16 @@ serverTest("hidden tabs leave connections for the others, and catch up when show
   await context.close();
 });
 
+const SMALL_DATABASE = SHOP.replace("failover: patroni", "failover: patroni, capacity_each: 2000 users");
+
+serverTest("the first slider is the key that decides a missed objective", SMALL_DATABASE, async (page) => {
+  await shows(page.locator(".objective small"), "= 1,800 users / (1 × 2,000)");
+  await shows(page.locator(".setting").first(), "database capacity each");
+  await page.getByRole("slider", { name: "services.database.capacity_each" }).press("End");
+  await shows(verdicts(page), "PASS");
+  await shows(page.locator(".setting").first(), "database capacity each");
+});
+
 serverTest("a name with = works in the sliders and the field", SHOP.replaceAll("web", "app=web"), async (page) => {
   const path = 'services."app=web".instances';
   await page.getByRole("slider", { name: path }).press("Home");

@@ -8,6 +8,7 @@ mod scenarios;
 mod size;
 #[cfg(feature = "charts")]
 pub mod svg;
+mod terms;
 
 pub use files::*;
 pub use program::*;
@@ -15,6 +16,7 @@ pub use random::Random;
 pub use replace::MustReplace;
 pub use scenarios::*;
 pub use size::*;
+pub use terms::check_terms;
 
 /// Asserts that `text` contains each phrase. Any run of whitespace in `text` counts as one space.
 #[track_caller]

@@ -14,6 +14,7 @@ mod links;
 mod people;
 mod restores;
 mod servers;
+mod terms;
 mod traffic;
 mod work;
 mod yaml;

@@ -32,6 +32,7 @@ mod planning;
 mod random_trials;
 mod relations;
 mod start_times;
+mod terms;
 
 // Running them
 mod fault;

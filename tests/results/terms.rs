@@ -1,0 +1,242 @@
+//! The reasons of utilizations, RPOs, delays and annual figures against arithmetic, and their views.
+
+use crate::support::{
+    MustReplace, assert_says, check_terms, model, read, run_mean_times, sample_size, study_mean_times,
+};
+use hadr::results::reason::{Arithmetic, TermKind};
+use hadr::{Report, Study, read_report, view};
+
+const HOUR: f64 = 3600.0;
+
+const POOL: &str = "hadr: 1
+places: {dc: {zones: [a, b]}}
+services:
+  web: {in: dc, instances: 4, capacity_each: 2000 users}
+users:
+  fans: {count: 5000, enter: web}
+objectives:
+  goal: {utilization: {at_most: 10%}}
+";
+
+const STORE: &str = "hadr: 1
+places: [east, west]
+links: {wan: {between: [east, west], latency: 0 s}}
+services:
+  db:
+    in: east
+    backups: {nightly: {every: 24 h, duration: 0 s, keep: 7 days, in: west}}
+    restore: {duration: 1 h, noticed_after: 3 h, to: west}
+users:
+  staff: {count: 10, enter: db}
+objectives:
+  goal: {rpo: {at_most: 0 s, after: disaster}}
+";
+
+const QUEUE: &str = "hadr: 1
+assume: {health_check: {noticed_after: 0 s}}
+services:
+  worker: {instances: 2, capacity_each: 40 messages/s, failures: {}}
+users:
+  orders: {rate: 50 messages/s, enter: worker, backlog: unlimited}
+incidents:
+  outage: {crash: worker, for: 200 s}
+objectives:
+  goal: {delay: {at_most: 1 s}}
+";
+
+/// Asserts what the summary says below the verdict.
+#[track_caller]
+fn says(text: &str, settings: &[&str], phrases: &[&str]) -> Report {
+    let report = run_mean_times(read(text, settings).designs.remove(0));
+    assert_eq!(check_terms(&report), Ok(1));
+    assert_says(&view::verdict(&report, false), phrases);
+    report
+}
+
+#[track_caller]
+fn assert_terms(report: &Report, expected: &[(TermKind, f64)]) {
+    let arithmetic = &report.reason("goal").expect("a reason").arithmetic;
+    let (Arithmetic::DataLoss(sum) | Arithmetic::Backlog(sum)) = arithmetic else { panic!("{arithmetic:?}") };
+    let found: Vec<_> = sum.terms.iter().map(|term| (term.kind, term.value.round())).collect();
+    assert_eq!(found, expected);
+}
+
+fn with_copy(text: &str) -> String {
+    text.must_replace(
+        "    backups:",
+        "    instances: 2\n    failover: patroni\n    copies: {dr: {in: west, lag: 40 s}}\n    backups:",
+    )
+}
+
+fn explained(report: &Report) -> String {
+    view::reason::explained(report, &report.objectives[0])
+}
+
+#[test]
+fn a_utilization_is_offered_load_over_surviving_capacity() {
+    let phrases = ["= 5,000 users / (2 × 2,000); 2 of 4 are down with", "(line 4)"];
+    for overload in ["serve", "refuse"] {
+        says(POOL, &[&format!("services.web.overload={overload}")], &phrases);
+    }
+    says(POOL, &["objectives.goal.utilization.after=instance"], &["(3 × 2,000); 1 of 4 is down"]);
+}
+
+#[test]
+fn only_the_busiest_instances_count() {
+    let one = "objectives.goal.utilization.after=instance";
+    says(POOL, &["services.web.failover=patroni"], &["5,000 users / (1 × 2,000)", "only the primary serves"]);
+    let sizes = POOL.must_replace(
+        "instances: 4, capacity_each: 2000 users",
+        "capacities: [1000 users, 2000 users, 3000 users, 4000 users]",
+    );
+    says(&sizes, &[one], &["5,000 users / (6,000 on 3 instances)"]);
+}
+
+#[test]
+fn a_peak_comes_before_the_autoscaler_reacts() {
+    says(POOL, &["services.web.autoscale={max: 9, target: 70%, delay: 5 min}"], &["(2 × 2,000)", "not ready yet"]);
+}
+
+#[test]
+fn only_the_load_in_the_hours_of_the_objective_counts() {
+    let settings = [
+        "users.fans.demand={base: 20%, periods: Mon-Fri 09:00-17:00}",
+        "objectives.goal.utilization.hours=Sat 10:00-12:00",
+    ];
+    says(POOL, &settings, &["= 1,000 users / (2 × 2,000)", "at Sat 1"]);
+}
+
+#[test]
+fn a_disaster_loses_the_age_of_the_newest_surviving_copy() {
+    let backup = says(STORE, &[], &["= 12 h age of backup nightly (line 7)", "east destroys the only instance of db"]);
+    assert_terms(&backup, &[(TermKind::CopyAge, 12.0 * HOUR)]);
+    let replica = says(&with_copy(STORE), &[], &["= 40 s lag of db/west"]);
+    assert_says(&explained(&replica), &["services.db.copies.dr.lag", "the trial with mean times"]);
+    says(STORE, &["services.db.backups.nightly.in=east"], &["all data lost", "backup nightly is destroyed with east"]);
+    says(STORE, &["services.db.backups=null", "services.db.restore=null"], &["db has no backup"]);
+}
+
+#[test]
+fn a_corruption_also_loses_the_writes_until_it_is_noticed() {
+    let corruption = STORE.must_replace("after: disaster", "after: data") + "incidents: {bug: {corrupt: db}}";
+    let report = says(&corruption, &[], &["3 h until the corruption is noticed"]);
+    assert_terms(&report, &[(TermKind::CopyAge, 12.0 * HOUR), (TermKind::Undetected, 3.0 * HOUR)]);
+    says(&corruption, &["services.db.restore.noticed_after=10 days"], &["kept for 7 days", "noticed after 10 days"]);
+}
+
+#[test]
+fn a_replica_that_was_cut_off_lacks_more_than_its_lag() {
+    let text = STORE.must_replace("after: disaster", "after: incident")
+        + "incidents: {both: [{at: 1 min, cut: wan, for: 1 h}, {at: 11 min, destroy: east}]}";
+    let report = says(&with_copy(&text), &["users.staff.in=east"], &["cut off"]);
+    assert_terms(&report, &[(TermKind::Lag, 40.0), (TermKind::MissedWrites, 600.0)]);
+}
+
+#[test]
+fn a_synchronous_replica_lags_if_another_one_acknowledges() {
+    let replicas =
+        "instances: {east: 2, west: 1}\n    failover: {like: patroni, replication: {synchronous: {wait_for: 1}}}\n";
+    says(
+        &STORE.must_replace("in: east\n", replicas),
+        &["services.db.restore.to=null"],
+        &["for which writes do not wait"],
+    );
+}
+
+#[test]
+fn a_stored_service_loses_what_its_storage_does() {
+    let text = STORE.must_replace("users:\n", "  vm: {in: east, stored_on: db}\nusers:\n");
+    says(
+        &text,
+        &["objectives.goal.rpo.of=vm", "users.staff.enter=vm"],
+        &["12 h age of backup nightly", "vm is stored on db"],
+    );
+}
+
+#[test]
+fn a_delay_is_a_stall_and_the_drain_of_the_work_ahead() {
+    let stall = says(QUEUE, &[], &["peaks at 10,000 messages"]);
+    assert_terms(&stall, &[(TermKind::Stall, 200.0)]);
+    // The work that leaves at the repair arrived after 160 s, behind 160 × (50 - 40) messages.
+    let slow = says(&QUEUE.must_replace("crash: worker", "crash: worker/1"), &[], &["1,600 messages ahead at 40/s"]);
+    assert_terms(&slow, &[(TermKind::Drain, 40.0)]);
+    says(QUEUE, &["services.worker.instances=1"], &["50 messages/s arrive, and worker takes 40"]);
+}
+
+#[test]
+fn annual_downtime_divides_among_its_causes() {
+    let text = "hadr: 1
+places: {dc: {failures: {}}}
+services:
+  web: {mtbf: 999 h, mttr: 1 h, needs: db}
+  db: {mtbf: 997 h, mttr: 3 h}
+users: {staff: {count: 10, enter: web}}
+objectives: {goal: {availability: 99.9%}}
+study: {year: {trials: 100, horizon: 1 year, sampling: plain}}";
+    let report = Study::new(&model(text)).trials(0).threads(1).run().expect("a report");
+    assert_eq!(check_terms(&report), Ok(1));
+    let Arithmetic::Annual(sum) = &report.reason("goal").expect("a reason").arithmetic else { panic!("no causes") };
+    // 880 outages of each give a standard error of 5 %.
+    for (term, (name, share)) in sum.terms[..2].iter().zip([("db", 0.003), ("web", 0.001)]) {
+        assert!(term.text == name && (term.value / share - 1.0).abs() < 0.2, "{term:?}");
+    }
+    assert_says(&view::verdict(&report, false), &["h a year, 8.8 h allowed: db 7"]);
+}
+
+#[test]
+fn annual_causes_are_those_that_the_objective_counts() {
+    let text = STORE
+        .must_replace("    backups:", "    mtbf: 30 days\n    corruptions: {bug: {mtbf: 1 year}}\n    backups:")
+        + "  all: {availability: 99.999%}
+  office: {availability: {at_least: 99.999%, hours: Mon-Fri 09:00-17:00}}
+  unplanned: {availability: {at_least: 99.999%, planned: excluded}}
+  writes: {write_loss: once in 100 years}
+maintenance: {patch: {of: db, every: 30 days, duration: 5 h}}
+study: {year: {trials: 10, horizon: 1 year, sampling: plain}}";
+    let report = Study::new(&model(&text)).trials(0).threads(1).run().expect("a report");
+    assert_eq!(check_terms(&report), Ok(5));
+    let terms = |number: usize| view::reason::arithmetic(&report, &report.objectives[number]);
+    assert_says(&terms(0), &["maintenance of db"]);
+    assert!(!terms(3).contains("maintenance"), "{}", terms(3));
+    assert_says(&terms(4), &["bug", "once in 100 years allowed"]);
+}
+
+#[test]
+fn a_saved_result_keeps_its_reasons_and_names_the_trial() {
+    let report = Study::new(&model(STORE)).without_annual_estimate().threads(1).run().expect("a report");
+    assert_eq!(check_terms(&report), Ok(1));
+    assert_says(&explained(&report), &["This is random trial", "at the 95th percentile"]);
+    assert_says(&view::markdown(&report), &["## Reasons", "age of backup nightly"]);
+    let saved = |json: &str| read_report("result.json", json.as_bytes()).expect("a result");
+    assert_eq!(explained(&saved(&view::json(&report))), explained(&report));
+
+    let mut earlier = serde_json::to_value(&report).expect("JSON");
+    earlier["objectives"][0].as_object_mut().expect("a verdict").remove("reason");
+    assert_says(&explained(&saved(&earlier.to_string())), &["This result has no reason"]);
+    let unaffected = study_mean_times(&model(&STORE.must_replace("disaster", "instance")));
+    assert_says(&explained(&unaffected), &["PASS", "No failure that it covers affects it"]);
+}
+
+#[test]
+fn an_overload_names_its_pool_and_the_refused_load() {
+    let text = POOL
+        .must_replace("{utilization: {at_most: 10%}}", "{rto: 9 days}")
+        .must_replace("users}", "users, overload: refuse}")
+        + "what_if: {larger: {services: {web: {instances: 6}}}}";
+    assert_says(&view::answer(&study_mean_times(&model(&text)), false), &["OVERLOAD: web 125%", "web is offered 125%"]);
+}
+
+#[test]
+fn the_terms_of_the_shipped_scenarios_give_their_figures_sampled() {
+    let mut checked = 0;
+    for entry in std::fs::read_dir("scenarios").expect("the scenarios") {
+        let path = entry.expect("an entry").path();
+        if path.extension().is_some_and(|extension| extension == "yaml") {
+            let text = std::fs::read_to_string(&path).expect("a scenario");
+            for design in read(&text, &[]).designs.into_iter().take(sample_size(1, usize::MAX)) {
+                checked += check_terms(&run_mean_times(design)).unwrap_or_else(|fault| panic!("{path:?}: {fault}"));
+            }
+        }
+    }
+    assert!(checked >= 10, "{checked}");
+}
