@@ -13,6 +13,8 @@ use crate::results::{ALWAYS, Held, Report, Verdict};
 
 /// A verdict rounds the figure of its trial up by less than this factor.
 const ROUNDED_UP: f64 = 1.006;
+/// The key and its line follow the text of a row.
+const KEY_COLUMNS: usize = 2;
 
 /// A verdict, its worst case and its [`arithmetic`].
 pub fn explained(report: &Report, verdict: &Verdict) -> String {
@@ -34,7 +36,7 @@ pub fn explained(report: &Report, verdict: &Verdict) -> String {
 /// Every term of a verdict's figure with its key and line, and the trial that they are from; or why there are none.
 pub fn arithmetic(report: &Report, verdict: &Verdict) -> String {
     let (table, remark) = match report.reason(&verdict.name) {
-        Some(reason) => (table(verdict, reason).print(usize::MAX, false), source(verdict, reason)),
+        Some(reason) => (table(verdict, reason).wrapped(KEY_COLUMNS).print(usize::MAX, false), source(verdict, reason)),
         None => (String::new(), absence(verdict).into()),
     };
     table + &wrap(&remark, WIDTH - 2, 0).iter().map(|line| format!("  {line}\n")).collect::<String>()
@@ -150,7 +152,7 @@ fn path_table(path: &CriticalPath, total: f64) -> Table {
     let end = if total.is_finite() { clock(total, has_seconds) } else { "never".into() };
     table.row(row(&[&end, "", &format!("recovery of {}", path.subject)], None));
     for obstacle in &path.obstacles {
-        add_wrapped(&mut table, &["cause", ""], &chained(obstacle), obstacle.key.as_ref());
+        table.row(row(&["cause", "", &chained(obstacle)], obstacle.key.as_ref()));
     }
     table
 }
@@ -175,7 +177,7 @@ fn load_table(load: &LoadRatio) -> Table {
 fn time_table(sum: &Breakdown, figure: &str) -> Table {
     let mut table = Table::text(&["  time", &format!("{figure} of {}", sum.subject), "key", "line"]);
     for term in &sum.terms {
-        add_wrapped(&mut table, &[&moment(term.value)], &term.text, term.key.as_ref());
+        table.row(row(&[&moment(term.value), &term.text], term.key.as_ref()));
     }
     with_factors(table, &sum.factors)
 }
@@ -184,26 +186,17 @@ fn annual_table(sum: &Breakdown, verdict: &Verdict) -> Table {
     let figure = if verdict.is_frequency() { "losses" } else { "downtime" };
     let mut table = Table::text(&["  share", figure, &format!("cause, for {}", sum.subject), "key", "line"]);
     for term in &sum.terms {
-        let figures = [&*percent(term.value / verdict.value), &annual_amount(term.value, verdict)];
-        add_wrapped(&mut table, &figures, &term.text, term.key.as_ref());
+        let texts = [&*percent(term.value / verdict.value), &annual_amount(term.value, verdict), &term.text];
+        table.row(row(&texts, term.key.as_ref()));
     }
     table
 }
 
 fn with_factors(mut table: Table, factors: &[Factor]) -> Table {
     for (position, factor) in factors.iter().enumerate() {
-        add_wrapped(&mut table, &[if position == 0 { "why" } else { "" }], &factor.text, factor.key.as_ref());
+        table.row(row(&[if position == 0 { "why" } else { "" }, &factor.text], factor.key.as_ref()));
     }
     table
-}
-
-/// Adds a row whose text goes on in further rows, which leaves room for the key.
-fn add_wrapped(table: &mut Table, figures: &[&str], text: &str, mut key: Option<&ScenarioKey>) {
-    let mut figures = figures.to_vec();
-    for line in wrap(text, WIDTH / 2, 2) {
-        table.row(row(&[&figures[..], &[&line]].concat(), key.take()));
-        figures.fill("");
-    }
 }
 
 /// The texts, and then the key and its line.

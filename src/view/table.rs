@@ -119,6 +119,21 @@ impl Table {
         self
     }
 
+    /// Continues the texts of one column in further rows, so that the table fits a terminal if they stay readable.
+    /// So many columns are `following` it, and no row spans them.
+    pub fn wrapped(mut self, following: usize) -> Self {
+        let column = self.head.len() - 1 - following;
+        let others = self.width() - self.widths(usize::MAX)[column];
+        let room = WIDTH.saturating_sub(others).max(WIDTH / 3);
+        for mut row in std::mem::take(&mut self.rows) {
+            for line in wrap(&row[column].text, room, 2) {
+                row[column].text = line;
+                self.rows.push(std::mem::replace(&mut row, vec![Cell::default(); self.head.len()]));
+            }
+        }
+        self
+    }
+
     /// Adds a faint row that spans all columns.
     pub fn note(&mut self, text: &str) {
         self.row(vec![Cell::new(format!("  {text}"), Ink::Faint)]);
