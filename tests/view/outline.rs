@@ -17,7 +17,8 @@ objectives: {headroom: {utilization: 80%}, sla: {availability: 99%}}
 ";
 
 /// The sections that follow those of the study.
-const DESIGN: [&str; 6] = ["Availability", "Failures", "Topology", "Findings", "Sources and assumptions", "Appendix"];
+const DESIGN: [&str; 7] =
+    ["Reasons", "Availability", "Failures", "Topology", "Findings", "Sources and assumptions", "Appendix"];
 
 #[derive(Debug, PartialEq)]
 enum Part {
@@ -160,7 +161,7 @@ fn assert_one_outline(command: &str, study: Option<&str>) -> [String; 2] {
     assert_same_words(&text, &html.text);
     let mut expected: Vec<&str> = study.into_iter().chain(DESIGN).collect();
     expected.retain(|heading| *heading != "Findings" || text.contains("\nFindings\n"));
-    expected.retain(|heading| *heading != "Availability" || study != Some("Double failures"));
+    expected.retain(|heading| !["Reasons", "Availability"].contains(heading) || study != Some("Double failures"));
     assert_eq!(sections(&html.parts), expected);
     [hadr("").stdout, source]
 }
