@@ -1,6 +1,7 @@
 //! The program as a user runs it.
 
 mod arguments;
+mod explain;
 mod failure_modes;
 mod names;
 mod overwriting;

@@ -1,0 +1,115 @@
+//! `hadr explain`, and the settings that its commands rely on.
+
+use crate::support::{MustReplace, Outcome, assert_says, hadr_in, temp_dir};
+use serde_json::Value;
+use std::fs;
+
+const SHOP: &str = "\
+hadr: 1
+services:
+  web: {instances: 3, capacity_each: 400 users, health_check: {noticed_after: 20 s}}
+users: {staff: {count: 1000, enter: web}}
+study: {year: {trials: 1}}
+";
+const OBJECTIVES: &str = "objectives: {headroom: {utilization: 90%}, back: {rto: 1 min}}\n";
+
+#[test]
+fn it_explains_the_missed_objectives_or_else_all() {
+    let names = |options: &str| {
+        let answer = json(OBJECTIVES, &format!("--no-fix {options}"));
+        let objectives = answer["objectives"].as_array().unwrap();
+        assert!(objectives.iter().all(|one| one["reason"].is_object() && one["searched"] == false), "{answer}");
+        objectives.iter().map(|one| one["name"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
+    };
+    assert_eq!(names(""), ["headroom"]);
+    assert_eq!(names("Back"), ["back"]);
+    assert_eq!(names("-P services.web.instances=4"), ["back", "headroom"]);
+}
+
+#[test]
+fn the_text_has_a_diff_and_does_not_depend_on_threads() {
+    let [one, two] =
+        [1, 2].map(|threads| run(OBJECTIVES, &format!("explain shop.yaml --threads {threads}")).exits(0).stdout);
+    assert_eq!(one, two);
+    assert_says(
+        &one,
+        &["--> shop.yaml:3", "3 - web: {instances: 3,", "3 + web: {instances: 4,", "verified: web at 83%"],
+    );
+}
+
+#[cfg(unix)]
+#[test]
+fn the_printed_command_keeps_the_options_and_passes() {
+    let directory = temp_dir();
+    let text = format!("{SHOP}{OBJECTIVES}what_if: {{-busy: {{users: {{staff: {{count: 1400}}}}}}}}");
+    let text = text.must_replace("web: {", "it's $a.b=c: {").must_replace("enter: web", "enter: it's $a.b=c");
+    let file = directory.path().join("my shop.yaml");
+    fs::write(&file, &text).unwrap();
+    let printed =
+        hadr_in(directory.path(), "explain 'my shop.yaml' --variant=-busy --seed 7 -P study.demand=2").exits(0).stdout;
+    let command = printed.lines().find_map(|line| line.strip_prefix("   = try: ")).expect(&printed);
+    // 2,800 users need 8 servers at 90 %.
+    assert_says(command, &["--variant=-busy", "-P study.demand=2", "=9 --seed 7"]);
+    assert_says(&crate::support::shell(directory.path(), command).exits(0).stdout, &["2 of 2 met"]);
+    assert_eq!(fs::read_to_string(file).unwrap(), text);
+    assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
+}
+
+#[test]
+fn a_failure_is_explained_without_objectives() {
+    let figure = |when: &str, name: &str| {
+        let answer =
+            json("maintenance: {patch: {of: web, duration: 1 h, every: 1 month}}", &format!("--when '{when}'"));
+        let figure = answer["figures"].as_array().unwrap().iter().find(|figure| figure["name"] == name).expect(name);
+        assert!(figure["reason"].is_object(), "{answer}");
+        figure["value"].as_f64().unwrap()
+    };
+    assert!((figure("web/2", "recovery time") - 20.0).abs() < 1e-6);
+    assert!((figure("web/2", "peak utilization") - 1.25).abs() < 1e-6);
+    assert!((figure("patch", "peak utilization") - 1.25).abs() < 1e-6);
+    assert!((figure("web/1, then web/2", "peak utilization") - 2.5).abs() < 1e-6);
+}
+
+#[test]
+fn a_saved_result_gives_the_same_reasons() {
+    let directory = temp_dir();
+    fs::write(directory.path().join("shop.yaml"), format!("{SHOP}{OBJECTIVES}")).unwrap();
+    let hadr = |arguments: &str| hadr_in(directory.path(), arguments);
+    hadr("run shop.yaml -o result.json").exits(4);
+    assert_eq!(hadr("explain result.json").exits(0).stdout, hadr("explain shop.yaml --no-fix").exits(0).stdout);
+    assert_says(&hadr("explain result.json --when web/1").exits(2).stderr, &["name its scenario"]);
+}
+
+#[test]
+fn unknown_names_get_help() {
+    assert_says(&run(OBJECTIVES, "explain shop.yaml hedroom").exits(2).stderr, &["did you mean `headroom`?"]);
+    assert_says(&run(OBJECTIVES, "explain shop.yaml --when db").exits(2).stderr, &["instance web/1"]);
+    assert_says(&run("", "explain shop.yaml").exits(2).stderr, &["no objective", "--when"]);
+}
+
+#[test]
+fn a_setting_adds_a_whole_entry_unless_its_name_is_misspelled() {
+    for name in ["cache", "web2"] {
+        run("", &format!("check shop.yaml -P 'services.{name}={{instances: 2}}' -P services.web.needs={name}"))
+            .exits(0);
+    }
+    for setting in ["services.wbe={instances: 2}", "services.cache.instances=2"] {
+        assert_says(&run("", &format!("check shop.yaml -P '{setting}'")).exits(3).stdout, &["unknown name"]);
+    }
+}
+
+#[test]
+fn optimize_without_candidates_points_to_explain() {
+    assert_says(&run(OBJECTIVES, "optimize shop.yaml").exits(4).stdout, &["hadr explain"]);
+}
+
+/// Runs hadr beside `shop.yaml`, which ends with `more`.
+fn run(more: &str, arguments: &str) -> Outcome {
+    let directory = temp_dir();
+    fs::write(directory.path().join("shop.yaml"), format!("{SHOP}{more}")).unwrap();
+    hadr_in(directory.path(), arguments)
+}
+
+fn json(more: &str, options: &str) -> Value {
+    serde_json::from_str(&run(more, &format!("explain shop.yaml --format json {options}")).exits(0).stdout).unwrap()
+}

@@ -1,0 +1,174 @@
+//! The search for a change that meets a missed objective.
+
+use crate::support::{MustReplace, assert_says, files, model, read_text, sample_size};
+use hadr::results::Held;
+use hadr::results::explanation::{ExplainedObjective, Fix};
+use hadr::{Inquiry, Model, Study};
+use std::collections::BTreeSet;
+
+/// Two of three servers carry 1,000 users at 125 %, and three of four at 83 %.
+const POOL: &str = "\
+hadr: 1
+services:
+  web: {instances: 3, capacity_each: 400 users, cost_each: $100/month}
+users: {staff: {count: 1000, enter: web}}
+objectives: {headroom: {utilization: 90%}}
+";
+
+/// The back end is down until its repair.
+const SINGLE: &str = "\
+hadr: 1
+services:
+  web: {instances: 2, needs: orders}
+  orders: {mttr: 4 h}
+users: {staff: {count: 1000, enter: web}}
+objectives: {back: {rto: 5 min}}
+";
+
+/// Each file says why it fails, and has a line `# fix of OBJECTIVE: SETTING; SETTING` for each objective.
+#[test]
+fn each_weakness_gets_its_fix_and_the_diff_passes() {
+    let paths = files("tests/fixtures/fixes", ".yaml");
+    assert!(paths.len() > 10);
+    for text in paths.iter().map(read_text) {
+        let expected: Vec<_> =
+            text.lines().filter_map(|line| line.strip_prefix("# fix of ")?.split_once(": ")).collect();
+        assert!(!expected.is_empty(), "{text}");
+        for (objective, settings) in expected {
+            assert_fix(&text, "", objective, settings);
+        }
+    }
+}
+
+#[test]
+fn shipped_designs_get_their_fix_without_the_help_of_variants_sampled() {
+    let cases = [
+        ("daily-peak", "headroom", "services.web.instances=4"),
+        ("shared-database", "headroom", "services.cache.instances=2"),
+        ("dr-strategies", "orders kept", "services.orders.copies.dr={in: west}"),
+        ("ledger-three-sites", "merchants can pay", "links.bypass={between: [trondheim, bergen], latency: 6 ms}"),
+        ("cloud-portal", "a region is lost", "people.on-call.hours=null; people.on-call.call_in=null"),
+        ("kubernetes-three-zones", "open again in a minute", "services.shop.instances=14"),
+        ("hospital", "the six are back", "services.mains.in=[basement, room-1]"),
+        ("bad-release", "four nines", "bad_releases.new version.rollout={instances: 1, every: 10 min}"),
+        (
+            "active-passive",
+            "four and a half nines",
+            "places.site={}; places.site-2={}; services.server.in=[site, site-2]",
+        ),
+    ];
+    for (name, objective, settings) in &cases[..sample_size(2, cases.len())] {
+        assert_fix(&read_text(format!("scenarios/{name}.yaml")), "", objective, settings);
+    }
+}
+
+#[test]
+fn the_fix_of_a_variant_edits_that_variant() {
+    let text = format!("{POOL}what_if:\n  busy: {{users: {{staff: {{count: 1400}}}}}}\n");
+    let fix = assert_fix(&text, "busy", "headroom", "services.web.instances=5");
+    assert_eq!(fix.diff.iter().map(|hunk| hunk.line).collect::<Vec<_>>(), [7]);
+    assert_eq!(fix.added_cost.map(f64::round), Some(2.0 * 1200.0));
+}
+
+#[test]
+fn the_cheapest_variant_that_passes_comes_first() {
+    let variant = |count: u32| format!("  n{count}: {{services: {{web: {{instances: {count}}}}}}}\n");
+    let text = format!("{POOL}what_if:\n{}", [12, 2, 6].map(variant).concat());
+    let fixes = explain(&model(&text), "headroom").fixes;
+    assert_eq!(fixes[0].variant.as_deref(), Some("n6"));
+    assert_eq!(fixes[1].changes, ["run 4 instances of web instead of 3"]);
+}
+
+#[test]
+fn a_variant_that_asks_less_is_no_fix() {
+    let cases = [
+        (POOL, "headroom", "{users: {staff: {count: 100}}}"),
+        (POOL, "headroom", "{study: {demand: 50%}}"),
+        (SINGLE, "back", "{objectives: {back: {rto: 9 days}}}"),
+        (SINGLE, "back", "{services: {orders: {mttr: 1 s}}}"),
+        (SINGLE, "back", "{services: {orders: {mttr: null, failures: {}}}}"),
+    ];
+    for (text, objective, variant) in cases {
+        let model = model(&format!("{text}what_if: {{easier: {variant}}}"));
+        assert_eq!(verdict(&model.variant("easier").unwrap(), objective), Held::Met, "{variant}");
+        assert_eq!(explain(&model, objective).fixes[0].variant, None, "{variant}");
+    }
+}
+
+#[test]
+fn a_change_that_loses_a_pass_or_overloads_a_pool_is_no_fix() {
+    let standby = "what_if: {pair: {services: {orders: {instances: 2, failover: patroni}}}}";
+    let first_variant = |text: &str| explain(&model(text), "back").fixes[0].variant.clone();
+    let text = format!("{SINGLE}{standby}");
+    assert_eq!(first_variant(&text).as_deref(), Some("pair"));
+    // Patroni replicates asynchronously.
+    assert_eq!(first_variant(&text.must_replace("{back:", "{kept: {rpo: {at_most: 0 s, of: orders}}, back:")), None);
+    assert_eq!(first_variant(&text.must_replace("patroni", "patroni, capacity_each: 900 users")), None);
+}
+
+#[test]
+fn a_back_end_is_not_duplicated_without_failover() {
+    let mirror = "services.orders.instances=2; services.orders.failover.replication=synchronous; \
+                  services.witness={}; services.orders.failover.witness=witness";
+    assert_fix(SINGLE, "", "back", mirror);
+    assert_fix(&SINGLE.must_replace("4 h", "4 h, stateful: false"), "", "back", "services.orders.instances=2");
+}
+
+#[test]
+fn pods_grow_with_their_hosts() {
+    // Three pods must survive, and each fills a node.
+    let text =
+        POOL.must_replace("  web: {", "  node: {instances: 3, capacity_each: 1 instances}\n  web: {runs_on: node, ");
+    assert_fix(&text, "", "headroom", "services.web.instances=4; services.node.instances=4");
+}
+
+#[test]
+fn an_assumed_time_is_a_requirement_to_be_measured() {
+    // The restore is assumed to take 4 h, after 15 min for the operator.
+    let text = SINGLE.must_replace("mttr: 4 h", "backups: {nightly: {every: 1 day}}");
+    let text = text.must_replace("5 min", "3.5 h, after: data") + "incidents: {attack: {corrupt: orders}}\n";
+    let fix = assert_fix(&text, "", "back", "services.orders.restore.duration=3 h");
+    assert_eq!((fix.changes.len(), fix.requirements.len()), (0, 1));
+    assert_says(&fix.caveats.concat(), &["only assumed"]);
+}
+
+#[test]
+fn nothing_is_proposed_where_only_a_premise_could_change() {
+    let provider = model(&SINGLE.must_replace("mttr: 4 h", "sla: 99.9%, mttr: 10 min"));
+    let mirror = Model::load("scenarios/sql-mirror.yaml").unwrap();
+    for explained in [explain(&provider, "back"), explain(&mirror, "never without full service")] {
+        assert!(explained.searched && explained.fixes.is_empty(), "{:?}", explained.fixes);
+    }
+}
+
+fn explain(model: &Model, objective: &str) -> ExplainedObjective {
+    let mut explanation = Study::new(model).threads(1).explain(&Inquiry::default().objective(objective)).unwrap();
+    explanation.objectives.remove(0)
+}
+
+/// Checks the settings of the first fix, and that the text with its diff meets the objective.
+#[track_caller]
+fn assert_fix(text: &str, variant: &str, objective: &str, expected: &str) -> Fix {
+    let fixes = explain(&model(text).variant(variant).unwrap(), objective).fixes;
+    let fix = fixes.into_iter().next().unwrap_or_else(|| panic!("no fix of {objective} in:\n{text}"));
+    let settings: BTreeSet<String> = fix.settings.iter().map(ToString::to_string).collect();
+    assert_eq!(settings, expected.split("; ").map(String::from).collect(), "{text}");
+
+    let mut lines: Vec<String> = text.lines().map(String::from).collect();
+    for hunk in fix.diff.iter().rev() {
+        let start = hunk.line - 1;
+        let removed: Vec<String> = lines.splice(start..start + hunk.removed.len(), hunk.added.clone()).collect();
+        assert_eq!(removed, hunk.removed);
+    }
+    let edited = lines.join("\n");
+    assert_eq!(verdict(&model(&edited).variant(variant).unwrap(), objective), Held::Met, "{edited}");
+    fix
+}
+
+fn verdict(model: &Model, objective: &str) -> Held {
+    let judge = |study: Study| {
+        study.threads(1).run().unwrap().objectives.into_iter().find(|one| one.name == objective).unwrap()
+    };
+    let verdict = judge(Study::new(model).without_annual_estimate());
+    if verdict.is_annual() { judge(Study::new(model)).verdict } else { verdict.verdict }
+}
