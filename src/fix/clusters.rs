@@ -45,7 +45,10 @@ pub(super) fn automatic_failovers(clues: &Clues) -> Vec<Remedy> {
         if failover.decided_by.is_some() {
             edit = edit.set(clues.path(name, "failover.decided_by"), "null");
         }
-        if failover.automatic != Automatic::Anywhere {
+        // What the profile of a product rules out stays so.
+        if failover.automatic != Automatic::Anywhere
+            && clues.design.states(&format!("services.{name}.failover.automatic"))
+        {
             edit = edit.set(clues.path(name, "failover.automatic"), "anywhere");
         }
         if let [(copy, spec)] = Vec::from_iter(&service.copies)[..]
@@ -79,7 +82,7 @@ pub(super) fn with_failover(clues: &Clues, name: &str, spots: &[String], mut edi
     edit.text += ", mirrored and failing over automatically";
     let edit = edit
         .set(clues.path(name, "failover.replication"), "synchronous")
-        .caveat("a new failover has default times, and the product must support it".into());
+        .caveat("the product must support synchronous mirroring; its failover gets default times".into());
     with_witness(clues, name, spots, edit)
 }
 

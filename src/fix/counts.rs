@@ -19,7 +19,7 @@ pub(super) fn larger(count: usize) -> impl Iterator<Item = usize> {
 
 pub(super) fn people(clues: &Clues) -> Vec<Remedy> {
     let mut stocks = Vec::new();
-    if clues.may_wait_for(&[WaitKind::BusyTeam]) {
+    if clues.may_wait_for(&[WaitKind::BusyTeam, WaitKind::Repair]) {
         stocks.extend(clues.scenario.people.iter().filter_map(|(name, team)| Some(("people", name, team.count?))));
     }
     if clues.may_wait_for(&[WaitKind::SparePart]) {

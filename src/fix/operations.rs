@@ -9,7 +9,8 @@ use crate::scenario::{find, without_place};
 pub(super) fn duty(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
     for (name, person) in &clues.scenario.people {
-        if person.hours.is_some() && clues.may_wait_for(&[WaitKind::Response]) {
+        // A repair can end the outage before the next shift begins.
+        if person.hours.is_some() && clues.may_wait_for(&[WaitKind::Response, WaitKind::Repair]) {
             let mut edit =
                 Edit::new(format!("put {name} on duty 24x7")).set(format!("people.{}.hours", key(name)), "null");
             if person.call_in.is_some() {

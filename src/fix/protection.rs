@@ -46,9 +46,13 @@ pub(super) fn copies(clues: &Clues) -> Vec<Remedy> {
         let Some(refuge) = refuge(clues, service) else { continue };
         if service.copies.iter().all(|(copy, spec)| spec.place.as_deref().unwrap_or(copy) != refuge) {
             let copy = new_name("dr", |copy| service.copies.contains_key(copy));
-            let edit = Edit::new(format!("add a copy of {} in {refuge}", without_place(name)))
+            let mut edit = Edit::new(format!("add a copy of {} in {refuge}", without_place(name)))
                 .set(clues.path(name, &format!("copies.{copy}")), format!("{{in: {}}}", scalar(&refuge)))
                 .caveat("a new copy has the default lag and promotion time, and `on-call` promotes it".into());
+            // A copy needs a primary.
+            if service.failover.is_none() && service.stated() == 1 {
+                edit = edit.set(clues.path(name, "failover.decided_by"), "on-call");
+            }
             all.push(Remedy::design([edit]));
         }
     }

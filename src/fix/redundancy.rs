@@ -38,12 +38,14 @@ pub(super) fn instances(clues: &Clues) -> Vec<Remedy> {
         let is_confined = |place: &&str| {
             count > 1 || grounds.concat().iter().all(|spot| find::is_within(clues.scenario, spot, Some(place)))
         };
-        if let Some(lost) = lost.filter(is_confined)
+        let is_down = lost.is_some() || clues.lacks(name, ObstacleKind::Instances);
+        let confined_to = lost.filter(is_confined);
+        if let Some(lost) = confined_to
             && service.in_each.is_empty()
             && let Some(target) = clues.peers(lost).first()
         {
             all.push(spread(clues, name, lost, target));
-        } else if lost.is_none() && !clues.loses_instance(name) && !clues.lacks(name, ObstacleKind::Instances) {
+        } else if !clues.loses_instance(name) && (confined_to.is_some() || !is_down) {
             continue;
         } else if let Some(failover) = &service.failover {
             // A further mirror does not make up for a witness, or for an operator.

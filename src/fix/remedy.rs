@@ -57,7 +57,7 @@ impl Plan {
     /// None if the remedy has no edit, or would overwrite a value that the plan sets and describes.
     pub fn with(&self, remedy: &Remedy) -> Option<Self> {
         let known = self.settings();
-        let overwrites = |new: &Setting| known.iter().any(|old| old.path == new.path && old.value != new.value);
+        let overwrites = |new: &Setting| known.iter().any(|old| old != new && overlap(&old.path, &new.path));
         if remedy.edits.last()?.settings.iter().any(overwrites) {
             return None;
         }
@@ -88,6 +88,11 @@ impl Plan {
     fn edits(&self) -> impl Iterator<Item = &Edit> {
         self.remedies.iter().filter_map(|remedy| remedy.edits.last())
     }
+}
+
+/// Whether two paths are the same, or one lies below the other.
+pub(super) fn overlap(one: &str, other: &str) -> bool {
+    one.split('.').zip(other.split('.')).all(|(key, other_key)| key == other_key)
 }
 
 /// The first of each value, in their order.

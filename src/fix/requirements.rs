@@ -2,7 +2,7 @@
 
 use super::clues::Clues;
 use super::counts::{full_pools, scales_out};
-use super::remedy::{Edit, Means, Remedy, distinct, key};
+use super::remedy::{Edit, Means, Remedy, distinct, key, overlap};
 use crate::numerals::magnitude;
 use crate::results::Metric;
 use crate::results::amount::data_rate;
@@ -25,11 +25,10 @@ pub(super) fn times(clues: &Clues) -> Vec<Remedy> {
         clues.design.assumed.iter().map(|default| Setting { path: default.path.clone(), value: default.value.clone() });
     let mut inputs: Vec<Setting> = clues.stated.iter().cloned().chain(defaults).collect();
     inputs.retain(|input| !input.path.split('.').skip(2).any(|key| FIXED.contains(&key)));
-    let is_below = |path: &str, owner: &str| format!("{path}.").starts_with(&format!("{owner}."));
     let mut all = Vec::new();
     for path in distinct(timed_paths(clues)) {
         // A short form states the value at a shorter path.
-        let related = inputs.iter().filter(|input| is_below(&input.path, &path) || is_below(&path, &input.path));
+        let related = inputs.iter().filter(|input| overlap(&input.path, &path));
         all.extend(related.map(|input| requirement(clues, &input.path, &input.value, shorter(input))));
     }
     all

@@ -52,6 +52,11 @@ impl Design {
         Location { path, line, is_assumed }
     }
 
+    /// Whether a service, named without its place, inherits with `like`.
+    pub(crate) fn is_like_another(&self, service: &str) -> bool {
+        self.origins.parents.contains_key(&format!("services.{service}"))
+    }
+
     /// (section, entry, key within that entry). The name of an entry may contain dots.
     fn split<'p>(&self, path: &'p str) -> Option<(&'p str, &'p str, &'p str)> {
         let scenario = &self.scenario;

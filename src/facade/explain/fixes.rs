@@ -7,12 +7,12 @@ use crate::facade::baseline::Baseline;
 use crate::facade::model::{Model, is_same};
 use crate::fix::{Means, Plan, changes_premises, hunks};
 use crate::ordering::SharedSort;
-use crate::phrase::{design_options, one_line};
+use crate::phrase::{design_options, one_line, some_of};
 use crate::results::explanation::{Fix, Hunk};
 use crate::results::{Held, Inventory, Report, Verdict};
 use crate::scenario::edit::Source;
 use crate::scenario::edit::difference::changed_paths;
-use crate::scenario::{Design, Setting};
+use crate::scenario::{Design, Setting, without_place};
 use crate::sim::system::System;
 use std::collections::BTreeMap;
 
@@ -106,7 +106,7 @@ impl<'a> Fixer<'a> {
             variant: (design.name != self.model.design().name).then(|| design.name.clone()),
             changes: plan.texts(Means::Design),
             requirements: plan.texts(Means::Requirement),
-            caveats: plan.caveats(),
+            caveats: plan.caveats().into_iter().chain(self.inherited_edits(design, &settings)).collect(),
             diff: self.diff(fixed, &settings).unwrap_or_default(),
             command: self.command(fixed),
             added_cost: price(&inventory).map(|price| price - old_price),
@@ -114,6 +114,26 @@ impl<'a> Fixer<'a> {
             objectives,
             inventory,
         })
+    }
+
+    /// A caveat if the settings change services that they do not name.
+    fn inherited_edits(&self, fixed: &Design, settings: &[Setting]) -> Option<String> {
+        let before = self.model.design();
+        let paths: Vec<String> =
+            settings.iter().map(|setting| setting.path.replace('"', "").replace('@', ".")).collect();
+        let mut heirs = Vec::new();
+        for keys in changed_paths(before, Some(fixed)) {
+            let [section, service, ..] = &keys[..] else { continue };
+            let name = without_place(service);
+            let owner = format!("services.{name}.");
+            let is_heir = section == "services" && before.is_like_another(name);
+            if is_heir && !paths.iter().any(|path| path.starts_with(&owner)) {
+                heirs.push(name.to_owned());
+            }
+        }
+        heirs.dedup();
+        (!settings.is_empty() && !heirs.is_empty())
+            .then(|| format!("through `like`, this also changes {}", some_of(heirs, 5)))
     }
 
     /// None unless the edited text is valid, and gives the fixed design with the user's own options.

@@ -22,6 +22,8 @@ const ANNUAL_PROBES: usize = 12;
 const BREADTH: usize = 3;
 /// A remedy helps if it brings the figure below this share.
 const PROGRESS: f64 = 0.97;
+/// A figure within this factor of the best is as good.
+const NEAR_BEST: f64 = 1.25;
 
 /// Gets a design that passes its probes, and returns whether the search can end.
 type Accept<'f> = &'f mut dyn FnMut(&Model, &Plan) -> bool;
@@ -93,7 +95,9 @@ impl<'a> Search<'a> {
                 helpful.push((self.verdict(&after).value.max(verdict.limit), plan, model));
             }
         }
-        helpful.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
+        // Of remedies that help about equally, the smaller change stays first.
+        let good_enough = NEAR_BEST * helpful.iter().map(|(value, ..)| *value).fold(f64::INFINITY, f64::min);
+        helpful.shared_sort_by(|a, b| a.0.max(good_enough).total_cmp(&b.0.max(good_enough)));
         for (_, plan, model) in helpful.iter().take(BREADTH) {
             if self.is_over() {
                 return false;
