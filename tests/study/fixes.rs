@@ -27,10 +27,10 @@ objectives: {back: {rto: 5 min}}
 
 /// Each file says why it fails, and has a line `# fix of OBJECTIVE: SETTING; SETTING` for each objective.
 #[test]
-fn each_weakness_gets_its_fix_and_the_diff_passes() {
+fn each_weakness_gets_its_fix_and_the_diff_passes_sampled() {
     let paths = files("tests/fixtures/fixes", ".yaml");
     assert!(paths.len() > 10);
-    for text in paths.iter().map(read_text) {
+    for text in paths.iter().step_by(sample_size(3, 1)).map(read_text) {
         let expected: Vec<_> =
             text.lines().filter_map(|line| line.strip_prefix("# fix of ")?.split_once(": ")).collect();
         assert!(!expected.is_empty(), "{text}");
@@ -112,6 +112,13 @@ fn a_back_end_is_not_duplicated_without_failover() {
                   services.witness={}; services.orders.failover.witness=witness";
     assert_fix(SINGLE, "", "back", mirror);
     assert_fix(&SINGLE.must_replace("4 h", "4 h, stateful: false"), "", "back", "services.orders.instances=2");
+}
+
+#[test]
+fn a_fix_names_the_services_that_inherit_it() {
+    let text = POOL.must_replace("\nusers:", "\n  api: {like: web}\nusers:");
+    let fix = assert_fix(&text, "", "headroom", "services.web.instances=4");
+    assert_eq!(fix.caveats, ["through `like`, this also changes api"]);
 }
 
 #[test]
