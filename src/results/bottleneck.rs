@@ -6,39 +6,37 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Bottleneck {
-    /// The kind of wait that takes the most time on the path. None without a recovery.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub longest_wait: Option<WaitKind>,
-    /// Whether a repair is on the path.
-    pub awaits_repair: bool,
+    /// (start, end, kind) of each wait on the path, in seconds since the failure. Empty without a recovery.
+    pub waits: Vec<(f64, f64, WaitKind)>,
     /// What is missing, if only a repair or a fall in demand ends the outage, or nothing does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub obstacle: Option<Obstacle>,
 }
 
-impl CriticalPath {
-    /// Whether only a repair or a fall in demand ends the outage, or nothing does.
-    pub(crate) fn lacks_failover(&self) -> bool {
-        self.waits.is_empty() || self.waits.iter().any(|wait| matches!(wait.kind, WaitKind::Repair | WaitKind::Demand))
-    }
-}
-
 impl Bottleneck {
-    pub fn of(path: CriticalPath) -> Self {
-        let mut totals: BTreeMap<WaitKind, f64> = BTreeMap::new();
+    /// Its obstacle takes another run of the trial, and is left to the caller.
+    pub fn of(path: &CriticalPath) -> Self {
+        let mut waits = Vec::new();
         for wait in &path.waits {
-            *totals.entry(wait.kind).or_default() += wait.duration;
+            let from = path.clock_start + wait.from;
+            waits.push((from, from + wait.duration, wait.kind));
         }
-        Self {
-            longest_wait: totals.iter().max_by(|a, b| a.1.total_cmp(b.1)).map(|(kind, _)| *kind),
-            awaits_repair: totals.contains_key(&WaitKind::Repair),
-            obstacle: if path.lacks_failover() { path.obstacles.into_iter().next() } else { None },
-        }
+        Self { waits, obstacle: None }
     }
 
-    /// Whether the path `lacks_failover`, and a service is to blame.
+    /// The recovery time, in seconds.
+    pub fn duration(&self) -> f64 {
+        self.waits.first().zip(self.waits.last()).map_or(f64::INFINITY, |((start, ..), (_, end, _))| end - start)
+    }
+
+    pub fn awaits(&self, kind: WaitKind) -> bool {
+        self.waits.iter().any(|&(.., other)| other == kind)
+    }
+
+    /// Whether only a repair or a fall in demand ends the outage of a service, or nothing does.
     pub fn lacks_failover(&self) -> bool {
-        (self.awaits_repair || self.longest_wait.is_none() || self.obstacle.is_some()) && !self.is_own_place()
+        (self.waits.is_empty() || self.awaits(WaitKind::Repair) || self.awaits(WaitKind::Demand))
+            && !self.is_own_place()
     }
 
     /// Whether the users are down with their own place, so that no service is to blame.
@@ -46,39 +44,52 @@ impl Bottleneck {
         self.obstacle.as_ref().is_some_and(|obstacle| obstacle.chain.len() == 1)
     }
 
-    /// A word or two for a table.
+    /// Whether what is missing says more than the waits do.
+    pub fn is_named_by_obstacle(&self) -> bool {
+        let lacks_capacity = self.obstacle.as_ref().is_some_and(|obstacle| obstacle.kind == ObstacleKind::Capacity);
+        self.waits.is_empty() || self.is_own_place() || lacks_capacity
+    }
+
+    /// A word or two for a table: the kind of wait that takes the most time, or else what is missing.
     pub fn label(&self) -> Option<&'static str> {
-        let obstacle = self.obstacle.as_ref().map(|obstacle| obstacle.kind);
-        match self.longest_wait {
-            _ if self.is_own_place() => Some("users' site down"),
-            Some(kind) if obstacle != Some(ObstacleKind::Capacity) => Some(wait_label(kind)),
-            _ => obstacle.map(obstacle_label),
+        if self.is_own_place() {
+            return Some("users' site down");
         }
+        if self.is_named_by_obstacle() {
+            return self.obstacle.as_ref().map(|obstacle| obstacle_label(obstacle.kind));
+        }
+        let mut totals: BTreeMap<&str, f64> = BTreeMap::new();
+        for (from, to, kind) in &self.waits {
+            *totals.entry(kind.label()).or_default() += to - from;
+        }
+        totals.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(label, _)| label)
     }
 }
 
-fn wait_label(kind: WaitKind) -> &'static str {
-    match kind {
-        WaitKind::Repair => "repair",
-        WaitKind::SparePart => "spare part",
-        WaitKind::NextEvent => "next event",
-        WaitKind::Detection | WaitKind::Notice => "detection",
-        WaitKind::Tolerance => "tolerance",
-        WaitKind::Response => "call-in",
-        WaitKind::Decision => "decision",
-        WaitKind::BusyTeam => "busy team",
-        WaitKind::Step => "runbook",
-        WaitKind::Window => "window",
-        WaitKind::Failover | WaitKind::Promotion => "failover",
-        WaitKind::CatchUp => "catch-up",
-        WaitKind::Restore => "restore",
-        WaitKind::Eviction => "eviction",
-        WaitKind::Start => "start",
-        WaitKind::Scaling => "scale-out",
-        WaitKind::Rerouting => "reconnection",
-        WaitKind::SignIn => "sign-in",
-        WaitKind::Demand => "over capacity",
-        WaitKind::Maintenance => "maintenance",
+impl WaitKind {
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Self::Repair => "repair",
+            Self::SparePart => "spare part",
+            Self::NextEvent => "next event",
+            Self::Detection | Self::Notice => "detection",
+            Self::Tolerance => "tolerance",
+            Self::Response => "response",
+            Self::Decision => "decision",
+            Self::BusyTeam => "busy team",
+            Self::Step => "runbook",
+            Self::Window => "window",
+            Self::Failover | Self::Promotion => "failover",
+            Self::CatchUp => "catch-up",
+            Self::Restore => "restore",
+            Self::Eviction => "eviction",
+            Self::Start => "start",
+            Self::Scaling => "scale-out",
+            Self::Rerouting => "reconnection",
+            Self::SignIn => "sign-in",
+            Self::Demand => "over capacity",
+            Self::Maintenance => "maintenance",
+        }
     }
 }
 

@@ -1,12 +1,13 @@
 //! Summarizes the impact of each failure over all user groups.
 
+use super::phases::slowest;
 use super::terms;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::{count, lasting, time};
 use crate::results::findings::until_repaired;
 use crate::results::overload::FULL;
 use crate::results::stages::stages;
-use crate::results::{Curve, Loss, Metric, Report, Row, Scope};
+use crate::results::{Bottleneck, Curve, Loss, Metric, Report, Row, Scope};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -319,9 +320,8 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
         let summary = FailureSummary::new(failure, own_rows, own_curves, peak, awaiting_repair.contains(name));
         let count = report.repeated().failure_count(name);
         // A result without critical paths keeps the phase in which users spend the most time.
-        let mut slowest = with_metric(own_rows, Metric::TimeToRecover)
-            .filter(|row| row.value == summary.recovery_time && row.value > NEGLIGIBLE_SECONDS);
-        let reason = slowest.find_map(|row| report.bottleneck(row)?.label()).map(String::from).or(summary.reason);
+        let bottleneck = if summary.recovery_time > NEGLIGIBLE_SECONDS { slowest(report, name) } else { None };
+        let reason = bottleneck.and_then(Bottleneck::label).map(String::from).or(summary.reason);
         summaries.push(FailureSummary {
             count,
             reason,

@@ -3,6 +3,7 @@
 mod assumptions;
 
 use super::label::split_variation;
+use super::reason::WaitKind;
 use super::stages::stages;
 use super::weakness::{Weakness, WeaknessKind};
 use super::{Loss, Metric, Report, ReportBuilder, Row, Scope, earlier, overload};
@@ -89,7 +90,7 @@ fn worst_outage(outages: &[Outage], report: &Report) -> Candidate {
     let recovery = report.recovery_row(when, of);
     let bottleneck = recovery.and_then(|row| report.bottleneck(row));
     let obstacle = bottleneck.and_then(|bottleneck| bottleneck.obstacle.as_ref());
-    let ends_with_demand = bottleneck.is_some_and(|one| one.longest_wait.is_some() && !one.awaits_repair);
+    let ends_with_demand = bottleneck.is_some_and(|one| one.awaits(WaitKind::Demand) && !one.awaits(WaitKind::Repair));
     let kind = WeaknessKind::DownUntilRepair {
         when: when.clone(),
         other_failures: failures.len() - 1,

@@ -56,15 +56,18 @@ pub(in crate::study) fn bottlenecks(
     }
     let setting = setting(study, Some(case));
     let traces = setting.trace(&interruptions, record);
-    let mut paths: Vec<_> = traces.iter().map(|trace| setting.describe(trace, Vec::new())).collect();
-    if paths.iter().any(CriticalPath::lacks_failover) {
+    let paths = traces.iter().map(|trace| setting.describe(trace, Vec::new()));
+    let mut all: Vec<_> = paths.map(|path| (path.subject.clone(), Bottleneck::of(&path))).collect();
+    if all.iter().any(|(_, bottleneck)| bottleneck.lacks_failover()) {
         let mut probe = ObstacleProbe::new(&traces);
         DecidingTrial { case, number }.observe(study, &mut probe);
-        for (index, path) in paths.iter_mut().enumerate() {
-            path.obstacles = probe.obstacles(index, &setting, record);
+        for (index, (_, bottleneck)) in all.iter_mut().enumerate() {
+            if bottleneck.lacks_failover() {
+                bottleneck.obstacle = probe.obstacles(index, &setting, record).into_iter().next();
+            }
         }
     }
-    paths.into_iter().map(|path| (path.subject.clone(), Bottleneck::of(path))).collect()
+    all
 }
 
 fn setting<'a>(study: &FailureStudy<'a>, case: Option<&'a Case>) -> Setting<'a> {

@@ -11,6 +11,7 @@ use crate::results::{Held, Redistribution, Report, Timeline, Verdict};
 use crate::view::backlog;
 use crate::view::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
 use crate::view::markup::Backticks;
+use crate::view::phases::phases;
 use crate::view::topology::cards::utilization;
 use crate::view::{objectives, reason_lines, terms};
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,7 +39,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
             }
         }
         if let Some(load) = loads.get(when) {
-            add_phases(&mut caption, load);
+            add_phases(&mut caption, report, load);
         }
         failures.push(caption);
     }
@@ -152,10 +153,10 @@ fn events(entries: &[&TimelineEntry]) -> Vec<EventCaption> {
     captions
 }
 
-fn add_phases(caption: &mut FailureCaption, load: &Redistribution) {
-    for phase in load.phases.iter().take(EVENTS) {
+fn add_phases(caption: &mut FailureCaption, report: &Report, load: &Redistribution) {
+    for phase in phases(report, load).iter().take(EVENTS) {
         let end = phase.to.is_finite().then(|| rounded_time(phase.to));
-        caption.phases.push((rounded_time(phase.from), end, terms::phase(&phase.reason).into()));
+        caption.phases.push((rounded_time(phase.from), end, phase.name.into()));
     }
     for mark in load.rto.iter().filter(|mark| mark.limit.is_finite()) {
         caption.deadlines.push((rounded_time(mark.from + mark.limit), mark.objective.clone(), mark.verdict));

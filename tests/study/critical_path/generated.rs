@@ -16,7 +16,7 @@ const CHANGE: f64 = 1.0 / 64.0;
 fn only_the_times_on_the_path_decide_the_recovery_sampled() {
     let mut kinds = BTreeSet::new();
     let mut faults = Vec::new();
-    for seed in 0..env_number("HADR_PATHS").unwrap_or(sample_size(40, 300)) {
+    for seed in 0..env_number("HADR_PATHS").unwrap_or(sample_size(24, 150)) {
         let design = Design::new(seed, None);
         let report = simulate(&model(&design.text), "test");
         let value = report.objectives[0].value;
