@@ -5,8 +5,8 @@ use super::cut_set::{Cause, CauseKind, CutSet};
 use super::extension::ObjectiveData;
 use super::identity::{Figure, FigureId, Measure, Statistic};
 use super::{
-    Comparison, FULL_SERVICE, Finding, Held, Judged, Loss, Metric, PLANNED, Report, Row, Scope, Scorecard, Summary,
-    Verdict, label,
+    Comparison, FULL_SERVICE, Finding, Held, Judged, Metric, PLANNED, Report, Row, Scope, Scorecard, Summary, Verdict,
+    label,
 };
 
 impl Verdict {
@@ -84,15 +84,6 @@ pub(super) fn risk_statement(finding: &str) -> Option<&str> {
 /// The instance whose maintenance ends in a moment of a timeline.
 pub(super) fn ended_maintenance(moment: &str) -> Option<&str> {
     moment.strip_prefix("maintenance ends on ")
-}
-
-/// Whether an outage without a critical path ends only with its failure. `recovery` is its row.
-pub(super) fn lasts_until_repair(report: &Report, failure: &Loss, recovery: &Row) -> bool {
-    /// In seconds: by how much the clock of a trial may round the time of a repair.
-    const CLOCK_ERROR: f64 = 1e-3;
-    let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
-    failure.lasts > 0.0 && recovery.value + CLOCK_ERROR >= failure.lasts
-        || points.any(|point| point.concerns(failure) && point.is_outage() && point.users.contains(&recovery.of))
 }
 
 pub(super) fn is_step_of(row: &Row, person: &str) -> bool {

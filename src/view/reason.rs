@@ -2,11 +2,11 @@
 
 use super::block::{Block, Detail};
 use super::objectives::{note, result, violations, worst_case};
-use super::reason_lines::{annual_amount, budget, chained, percentile, ratio};
+use super::reason_lines::{annual_amount, budget, chained, percentile, ratio, task_name};
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::terms;
 use crate::ordering::SharedSort;
-use crate::phrase::{length, plural};
+use crate::phrase::{length, plural, some_of};
 use crate::results::amount::{beside, count, moment, percent};
 use crate::results::reason::{Arithmetic, Breakdown, CriticalPath, Factor, LoadRatio, Reason, ScenarioKey, Wait};
 use crate::results::{ALWAYS, Held, Report, Verdict};
@@ -139,11 +139,15 @@ fn path_table(path: &CriticalPath, total: f64) -> Table {
     let mut times = waits().map(|wait| wait.from).chain([total]);
     let has_seconds = total < 60.0 || times.any(|time| time.is_finite() && time.round() % 60.0 != 0.0);
     let mut table = Table::text(&["  from", "takes", "critical path", "key", "line"]);
-    for Wait { from, duration, text, key, parts, ties, .. } in waits() {
+    for wait @ Wait { from, duration, text, key, parts, ties, .. } in waits() {
         table.row(row(&[&clock(*from, has_seconds), &moment(*duration), text], key.as_ref()));
         for (position, part) in parts.iter().enumerate() {
             let branch = if position + 1 < parts.len() { '├' } else { '└' };
-            table.row(row(&["", "", &format!("{branch}─{}  {}", moment(part.duration), part.text)], part.key.as_ref()));
+            let mut text = format!("{branch}─{}  {}", moment(part.duration), part.text);
+            if !part.ties.is_empty() {
+                text += &format!(", beside {}", some_of(part.ties.iter().map(|tie| task_name(tie, wait)), 3));
+            }
+            table.row(row(&["", "", &text], part.key.as_ref()));
         }
         for tie in ties {
             table.row(row(&["", "", &format!("tied with: {}", tie.text)], tie.key.as_ref()));
@@ -207,7 +211,7 @@ fn row(texts: &[&str], key: Option<&ScenarioKey>) -> Vec<Cell> {
         (Some(line), false) => line.to_string(),
         (Some(line), true) => format!("{line}, assumed"),
         (None, true) => "assumed".into(),
-        (None, false) => String::new(),
+        (None, false) => "default".into(),
     });
     cells.push(key.map_or("", |key| &key.path).into());
     cells.push(line.unwrap_or_default().into());

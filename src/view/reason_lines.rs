@@ -3,11 +3,11 @@
 use super::table::WIDTH;
 use crate::numerals::number;
 use crate::ordering::SharedSort;
-use crate::phrase::{cut, length, one_line, plural};
+use crate::phrase::{cut, length, one_line, plural, some_of};
 use crate::results::amount::{count, moment, percent, time};
 use crate::results::frequency::how_often;
 use crate::results::reason::{
-    Arithmetic, Breakdown, CriticalPath, Factor, LoadRatio, Obstacle, Reason, ScenarioKey, TermKind, WaitKind,
+    Arithmetic, Breakdown, CriticalPath, Factor, LoadRatio, Obstacle, Reason, ScenarioKey, TermKind, Wait, WaitKind,
 };
 use crate::results::{Report, Statistic, Verdict};
 
@@ -87,9 +87,24 @@ fn path_clauses(path: &CriticalPath) -> Vec<String> {
     if let Some(wait) = path.before.iter().rfind(|wait| wait.kind == WaitKind::Tolerance) {
         clauses.push(format!("after {} in which {}", moment(wait.duration), located(&wait.text, wait.key.as_ref())));
     }
-    clauses.extend(path.obstacles.first().map(|obstacle| located(&chained(obstacle), obstacle.key.as_ref())));
+    let longest = path.waits.iter().max_by(|a, b| a.duration.total_cmp(&b.duration));
+    if let Some(queue) = longest.filter(|wait| !wait.parts.is_empty()) {
+        let tasks = queue.parts.iter().flat_map(|part| [part].into_iter().chain(&part.ties));
+        let mut names: Vec<&str> = tasks.map(|task| task_name(task, queue)).collect();
+        names.dedup();
+        clauses.push(format!("ahead of it: {}", some_of(names, TERMS)));
+    } else if let Some(obstacle) = path.obstacles.first() {
+        let whole = located(&chained(obstacle), obstacle.key.as_ref());
+        let fits = clauses.is_empty() && length(&whole) <= ROOM;
+        clauses.push(if fits { whole } else { located(&obstacle.text, obstacle.key.as_ref()) });
+    }
     // As one clause, neither is left out.
     if clauses.is_empty() { clauses } else { vec![clauses.join("; ")] }
+}
+
+/// What a busy team works on. The subject of a runbook's step is the team itself.
+pub(super) fn task_name<'a>(task: &'a Wait, queue: &Wait) -> &'a str {
+    if task.subject == queue.subject { &task.text } else { &task.subject }
 }
 
 /// `fans → web → db: db has no primary`.

@@ -189,6 +189,9 @@ impl Setting<'_> {
             Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { votes, needed }), causes } => {
                 (Quorum, format!("{it} has {votes} of the {needed} votes needed{}", self.because(causes)), failover)
             }
+            Fault::NoPrimary { blocker: Some(Blocker::NeedsOperator), causes } => {
+                (Primary, format!("{it} needs a manual failover{}", self.because(causes)), failover)
+            }
             Fault::NoPrimary { blocker: Some(blocker), causes } => {
                 (Primary, format!("{it} has no primary{}, and {blocker}", self.because(causes)), failover)
             }

@@ -6,7 +6,7 @@ use super::label::split_variation;
 use super::reason::WaitKind;
 use super::stages::stages;
 use super::weakness::{Weakness, WeaknessKind};
-use super::{Loss, Metric, Report, ReportBuilder, Row, Scope, earlier, overload};
+use super::{Loss, Metric, Report, ReportBuilder, Row, Scope, overload};
 use crate::event::{Subject, SubjectKind};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::scenario::find::callers;
@@ -132,10 +132,19 @@ pub fn until_repaired(report: &Report) -> impl Iterator<Item = (f64, &Row)> {
         let waited = waits.map(|row| row.value).reduce(|a, b| a + b)?;
         let lacks_failover = match report.bottleneck(recovery) {
             Some(bottleneck) => bottleneck.lacks_failover(),
-            None => earlier::lasts_until_repair(report, failure, recovery),
+            None => lasts_until_repair(report, failure, recovery),
         };
         lacks_failover.then_some((waited, affected))
     })
+}
+
+/// Whether an outage in a result from before 0.6, which has no critical paths, ends only with its failure.
+fn lasts_until_repair(report: &Report, failure: &Loss, recovery: &Row) -> bool {
+    /// In seconds: by how much the clock of a trial may round the time of a repair.
+    const CLOCK_ERROR: f64 = 1e-3;
+    let mut points = report.topology.iter().flat_map(|topology| &topology.single_points);
+    failure.lasts > 0.0 && recovery.value + CLOCK_ERROR >= failure.lasts
+        || points.any(|point| point.concerns(failure) && point.is_outage() && point.users.contains(&recovery.of))
 }
 
 /// The worst overload of each service. An overload in normal operation takes precedence over one after a failure.
