@@ -29,9 +29,18 @@ pub(super) fn times(clues: &Clues) -> Vec<Remedy> {
     for path in distinct(timed_paths(clues)) {
         // A short form states the value at a shorter path.
         let related = inputs.iter().filter(|input| overlap(&input.path, &path));
-        all.extend(related.map(|input| requirement(clues, &input.path, &input.value, shorter(input))));
+        for input in related {
+            all.push(requirement(clues, &input.path, &input.value, shorter(input, floor(input, &inputs))));
+        }
     }
     all
+}
+
+/// The least seconds that make sense for a time: periodic work must pause for as long as it runs.
+fn floor(input: &Setting, inputs: &[Setting]) -> f64 {
+    let Some(owner) = input.path.strip_suffix(".every") else { return 0.0 };
+    let duration = inputs.iter().find(|other| other.path == format!("{owner}.duration"));
+    duration.and_then(|duration| duration.value.parse().ok()).map_or(0.0, |Span(seconds)| 2.0 * seconds)
 }
 
 /// The keys whose times make up the figure, or the objects that hold them.
@@ -59,7 +68,7 @@ fn timed_paths(clues: &Clues) -> Vec<String> {
 }
 
 /// Round values below a time, the longest first. A distribution keeps its shape.
-fn shorter(input: &Setting) -> Vec<String> {
+fn shorter(input: &Setting, floor: f64) -> Vec<String> {
     if input.value.starts_with('{') {
         return [0.75, 0.5, 0.25].iter().filter_map(|&factor| Some(input.scaled(factor)?.value)).collect();
     }
@@ -70,7 +79,7 @@ fn shorter(input: &Setting) -> Vec<String> {
     let hours = &[18.0, 12.0, 8.0, 6.0, 4.0, 3.0, 2.0, 1.5, 1.0][..];
     let units = [(DAY, &[30.0, 14.0, 7.0, 3.0, 2.0, 1.0][..]), (HOUR, hours), (60.0, sixtieths), (1.0, sixtieths)];
     let round = units.into_iter().flat_map(|(unit, counts)| counts.iter().map(move |count| count * unit));
-    round.filter(|new| (least..old).contains(new)).map(|new| Span(new).to_string()).collect()
+    round.filter(|new| (least.max(floor)..old).contains(new)).map(|new| Span(new).to_string()).collect()
 }
 
 /// The capacity of what cannot have more instances, the rates at which data and backlogs move, and the retention of backups.

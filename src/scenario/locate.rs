@@ -29,7 +29,9 @@ impl Design {
         };
 
         let first_key = key.split('.').next().unwrap_or(key);
-        let has_profile = !is_assumed && self.states(&format!("{section}.{name}.{first_key}"));
+        let has_profile = !is_assumed
+            && ["failover", "health_check", "reschedule"].contains(&first_key)
+            && self.states(&format!("{section}.{name}.{first_key}"));
         let line = if is_default && !has_profile { None } else { self.line(path) };
         let has_one_mode = key.starts_with("failures.") && self.has_short_form(section, name);
         let written = if has_one_mode { key.rsplit('.').next().unwrap_or(key) } else { key };

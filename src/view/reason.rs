@@ -37,6 +37,7 @@ pub fn explained(report: &Report, verdict: &Verdict) -> String {
 pub fn arithmetic(report: &Report, verdict: &Verdict) -> String {
     let (table, remark) = match report.reason(&verdict.name) {
         Some(reason) => (table(verdict, reason).wrapped(KEY_COLUMNS).print(usize::MAX, false), source(verdict, reason)),
+        None if report.interrupted => (String::new(), "The run was interrupted before its reason was found.".into()),
         None => (String::new(), absence(verdict).into()),
     };
     table + &wrap(&remark, WIDTH - 2, 0).iter().map(|line| format!("  {line}\n")).collect::<String>()

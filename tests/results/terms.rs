@@ -240,3 +240,39 @@ fn the_terms_of_the_shipped_scenarios_give_their_figures_sampled() {
     }
     assert!(checked >= 10, "{checked}");
 }
+
+#[test]
+fn a_rise_in_load_names_the_cache_that_is_missing() {
+    let text = "hadr: 1
+services:
+  api: {instances: 3, needs: {cache: {then: limited}, db: {load: 10%, load_without: {cache: 100%}}}}
+  cache: {}
+  db: {capacity_each: 2000 requests/s}
+users: {readers: {rate: 6000 requests/s, enter: api}}
+objectives: {headroom: {utilization: 80%}}";
+    says(text, &[], &["risen from 600 to 6,000 requests/s without cache (line 3)"]);
+}
+
+#[test]
+fn a_delay_names_what_its_consumer_lacks() {
+    let text = "hadr: 1
+services:
+  ingest: {instances: 3, capacity_each: 300 messages/s, mttr: 4 h}
+  db: {mttr: 9 h}
+users: {meters: {rate: 800 messages/s, enter: ingest, backlog: unlimited}}
+objectives: {fresh: {delay: 15 min}}";
+    says(text, &[], &["ingest has 2 of 3 instances for 4 h, at 300 messages/s each (line 3)"]);
+    says(text, &["services.ingest.needs=db"], &["db is down, and has no second instance (line 4)"]);
+}
+
+/// At 23:00 the running backup is incomplete. The one before began 25 h ago, and was complete 23 h ago.
+#[test]
+fn the_age_of_a_backup_includes_the_time_to_make_it() {
+    let text = "hadr: 1
+places: [hq, vault]
+services: {db: {in: hq, backups: {full: {every: 1 day, at: '22:00', duration: 2 h, in: vault}}}}
+users: {clerks: {count: 40, enter: db}}
+incidents: {fire: {at: Tue 23:00, destroy: hq}}
+objectives: {kept: {rpo: 1 h, after: incident}}";
+    says(text, &[], &["= 23 h age of backup full (line 3) + 2 h to make backup full"]);
+}

@@ -9,6 +9,7 @@ use crate::phrase::{plural, some_of};
 use crate::record::TrialRecord;
 use crate::record::baseline::Affected;
 use crate::results::reason::{Obstacle, ObstacleKind, ScenarioKey};
+use crate::sim::journal::{Label, ServiceWait};
 use crate::sim::obstacles::{self, Fault, HostShortage, Overload, Search};
 use crate::sim::system::{Component, Kind, Level, Service};
 use crate::sim::{Lacks, Observer, Trial};
@@ -40,7 +41,10 @@ impl<'a> ObstacleProbe<'a> {
             found.chain.last().is_some_and(|&service| awaited.contains(&Node::Service(service)))
         };
         let mut found = self.found[index].clone();
-        if found.iter().any(|found| !found.is_bypassed) {
+        // What has a working alternative matters only until users have left it.
+        let have_left =
+            longest(&trace.steps).is_some_and(|step| matches!(step.label, Label::Service(_, ServiceWait::SignIn)));
+        if have_left || found.iter().any(|found| !found.is_bypassed) {
             found.retain(|found| !found.is_bypassed);
         }
         // What is merely down needs no explanation beside a survivor that cannot take over.
@@ -187,7 +191,9 @@ impl Setting<'_> {
             }
             &Fault::NoHost { pool, shortage } => self.missing_host(service, pool, shortage),
             Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { votes, needed }), causes } => {
-                (Quorum, format!("{it} has {votes} of the {needed} votes needed{}", self.because(causes)), failover)
+                let text = format!("{it} has {votes} of the {needed} votes needed{}", self.because(causes));
+                let has_witness = stated.failover.as_ref().is_some_and(|failover| failover.witness.is_some());
+                (Quorum, text, if has_witness { key("failover.witness") } else { failover })
             }
             Fault::NoPrimary { blocker: Some(Blocker::NeedsOperator), causes } => {
                 (Primary, format!("{it} needs a manual failover{}", self.because(causes)), failover)
@@ -258,8 +264,17 @@ impl Setting<'_> {
 
     /// More instances help against the failure of one, but not against that of their place.
     fn redundancy_key(&self, service: Service, causes: &[Component]) -> String {
-        let key = if causes.iter().any(|cause| matches!(cause, Component::Place(_))) {
-            "in"
+        let stated = self.stated(service);
+        let is_confined_to = |cause: &Component| match *cause {
+            // Further instances go to the other zones of a site by themselves.
+            Component::Place(place) => {
+                let place = &self.system.places[place as usize];
+                !place.is_zone || stated.places.iter().any(|named| **named == place.name)
+            }
+            _ => false,
+        };
+        let key = if causes.iter().any(is_confined_to) {
+            if stated.in_each.is_empty() { "in" } else { "in_each" }
         } else if self.system.services[service as usize].is_managed {
             "sla"
         } else {

@@ -3,11 +3,13 @@
 use super::dependencies::{Node, nodes_of};
 use super::walk::Step;
 use super::{Interruption, Setting};
+use crate::numerals::number;
+use crate::results::amount::data_rate;
 use crate::results::reason::{ScenarioKey, Wait, WaitKind};
 use crate::scenario::model::{self, Via};
 use crate::scenario::without_place;
 use crate::sim::journal::{ClusterWait, InstanceWait, Label, MaintenanceWait, ServiceWait, Task, TaskWait, UsersWait};
-use crate::sim::system::{Component, Group, Instance, Kind, Person, Replication, Service, Spot};
+use crate::sim::system::{Component, Group, Instance, Kind, LinkSpec, Person, Replication, Service, Spot};
 
 /// A wait without its times.
 pub(super) struct Term {
@@ -87,7 +89,7 @@ impl Setting<'_> {
                 key("reschedule.noticed_after"),
             ),
             InstanceWait::Eviction(index) => {
-                (WaitKind::Eviction, format!("the guests of {it} are evicted"), self.eviction_key(service, index))
+                (WaitKind::Eviction, format!("the guests of {it} await eviction"), self.eviction_key(service, index))
             }
         };
         Term::new(&it, term)
@@ -139,7 +141,10 @@ impl Setting<'_> {
                 (Detection, format!("clients of {it} time out"), "assume.client.timeout".into())
             }
             ServiceWait::Retry => (Rerouting, format!("clients of {it} retry"), "assume.client.retry".into()),
-            ServiceWait::SignIn => (SignIn, format!("users sign in to {it}"), key("sign_in_rate_each")),
+            ServiceWait::SignIn => {
+                let rate = number(self.system.services[service as usize].sign_in_rate, 3);
+                (SignIn, format!("users sign in to {it}, {rate}/s per instance"), key("sign_in_rate_each"))
+            }
             ServiceWait::ScaleOut => (Scaling, format!("{it} scales out"), key("autoscale.delay")),
             ServiceWait::ScaleIn => (Scaling, format!("{it} scales in"), key("autoscale.scale_in_after")),
             ServiceWait::CrashLoop => (WaitKind::Demand, format!("{it} is in a crash loop"), key("overload")),
@@ -147,17 +152,33 @@ impl Setting<'_> {
                 (Detection, format!("the corruption of {it} is noticed"), self.corruption_key(service))
             }
             ServiceWait::Restore(source) => self.restore(service, source),
-            ServiceWait::Copy { is_rebuild: false } => {
-                (Restore, format!("the data of {it} is copied"), key("data.throughput"))
-            }
+            ServiceWait::Copy { is_rebuild: false } => (
+                Restore,
+                format!(
+                    "{} are copied at {} MB/s",
+                    self.data(service),
+                    number(self.system.sizes.get(&service).map_or(0.0, |size| size.restore_rate) / 1e6, 3)
+                ),
+                key("data.throughput"),
+            ),
             ServiceWait::Copy { is_rebuild: true } => (CatchUp, format!("a replica of {it} is rebuilt"), key("data")),
             ServiceWait::Transfer { link, is_shared } => {
-                let link = &self.system.links[link as usize].name;
-                let others = if is_shared { ", shared with other data" } else { "" };
-                (Restore, format!("the data of {it} crosses {link}{others}"), format!("links.{link}.bandwidth"))
+                let LinkSpec { name, bandwidth, .. } = &self.system.links[link as usize];
+                let share = if is_shared { "a share of " } else { "" };
+                let text = format!("{} cross {name} at {share}{}", self.data(service), data_rate(*bandwidth));
+                (Restore, text, format!("links.{name}.bandwidth"))
             }
         };
         Term::new(it, term)
+    }
+
+    /// `450 GB of db`. Only data with a size takes time to copy.
+    fn data(&self, service: Service) -> String {
+        format!(
+            "{} GB of {}",
+            number(self.system.sizes.get(&service).map_or(0.0, |size| size.bytes) / 1e9, 3),
+            self.service_name(service)
+        )
     }
 
     fn restore(&self, service: Service, source: Option<u32>) -> (WaitKind, String, String) {

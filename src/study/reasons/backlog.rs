@@ -1,28 +1,34 @@
 //! The reason of a delay: what the work that waits longest has waited for.
 
+use super::consumer;
+use super::deciding::DecidingTrial;
 use crate::numerals::number;
 use crate::record::TrialRecord;
 use crate::results::amount::{count, time};
 use crate::results::overload::FULL;
 use crate::results::reason::{Breakdown, Factor, FactorKind, Term, TermKind};
-use crate::sim::system::System;
 use crate::sim::system::graph::Id;
+use crate::study::trial::failure_study::FailureStudy;
 
 /// Fewer seconds than this are rounding error.
 const ROUNDING: f64 = 1e-6;
 
-pub(super) fn breakdown(users: &str, record: &TrialRecord, system: &System) -> Option<Breakdown> {
+pub(super) fn breakdown(
+    study: &FailureStudy,
+    deciding: Option<&DecidingTrial>,
+    users: &str,
+    record: &TrialRecord,
+) -> Option<Breakdown> {
+    let system = study.context.system;
     let graph = &system.graph;
     let mut backlogs = graph.backlogs.iter().zip(&record.backlogs);
     let (spec, (_, figures)) = backlogs.find(|(spec, _)| system.kinds[spec.group.index()].name == users)?;
     let delay = figures.longest;
     let unit = &system.kinds[spec.group.index()].unit;
-    let consumer = &system.services[graph.flows[*spec.consumers.first()?].pool.index()];
-    let name = if spec.consumers.iter().all(|&flow| graph.flows[flow].pool == graph.flows[spec.consumers[0]].pool) {
-        &consumer.name
-    } else {
-        "its consumer"
-    };
+    let pool = graph.flows[*spec.consumers.first()?].pool;
+    let consumer = &system.services[pool.index()];
+    let name =
+        if spec.consumers.iter().all(|&flow| graph.flows[flow].pool == pool) { &consumer.name } else { "its consumer" };
     let limit = if delay.service * FULL >= spec.drain {
         Some(format!("users.{users}.backlog.drain"))
     } else {
@@ -56,5 +62,7 @@ pub(super) fn breakdown(users: &str, record: &TrialRecord, system: &System) -> O
     } else {
         factors.push(Factor::new(FactorKind::Capacity, format!("in the long run, {rates}"), limit));
     }
+    // The size of the backlog, or its rates, come first.
+    factors.splice(1..1, deciding.into_iter().flat_map(|trial| consumer::factors(study, trial, pool.0)));
     Some(Breakdown { subject: users.into(), terms, factors })
 }

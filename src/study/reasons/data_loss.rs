@@ -107,10 +107,16 @@ impl EndedTrial<'_> {
 
     fn rollback(&self, service: Service, point: &RecoveryPoint) -> Vec<Term> {
         let name = self.name(service);
-        let age_path = point.source.map(|source| match self.sources(service).swap_remove(source) {
-            (entry, Holds::Backups { .. }) => format!("services.{name}.{entry}.every"),
-            (entry, Holds::Delayed(_)) => format!("services.{name}.{entry}.lag"),
-        });
+        // A backup holds the data as of its start, and can be restored only once it is complete.
+        let (age_path, making, making_path) = match point.source.map(|source| self.sources(service).swap_remove(source))
+        {
+            Some((entry, Holds::Backups { lasts, .. })) => {
+                let [every, duration] = ["every", "duration"].map(|key| Some(format!("services.{name}.{entry}.{key}")));
+                (every, lasts.min(point.before_damage), duration)
+            }
+            Some((entry, Holds::Delayed(_))) => (Some(format!("services.{name}.{entry}.lag")), 0.0, None),
+            None => (None, 0.0, None),
+        };
         // The corruption of a storage is noticed there.
         let mut layers = self.trial.system.with_storage(service);
         let corrupted = layers.find(|&layer| self.has_event(layer, &EventKind::DataCorrupted)).unwrap_or(service);
@@ -118,7 +124,8 @@ impl EndedTrial<'_> {
         let earlier = point.loss - point.before_damage - point.after_damage;
         let mut terms = vec![
             Term::new(TermKind::Earlier, earlier, format!("of earlier writes that {} lacks", point.name), None),
-            Term::new(TermKind::CopyAge, point.before_damage, format!("age of {}", point.name), age_path),
+            Term::new(TermKind::CopyAge, point.before_damage - making, format!("age of {}", point.name), age_path),
+            Term::new(TermKind::CopyAge, making, format!("to make {}", point.name), making_path),
             Term::new(TermKind::Undetected, point.after_damage, "until the corruption is noticed".into(), notice_path),
         ];
         terms.retain(|term| term.value > ROUNDING);

@@ -1,6 +1,7 @@
 //! Gives each verdict its reason, by repeating the trial that decides it.
 
 mod backlog;
+mod consumer;
 mod data_loss;
 mod deciding;
 mod failovers;
@@ -71,7 +72,7 @@ fn other_reason(
     } else if goal.limits_data_loss() {
         Arithmetic::DataLoss(data_loss::breakdown(study, deciding?, subject)?)
     } else {
-        Arithmetic::Backlog(backlog::breakdown(subject, &record, system)?)
+        Arithmetic::Backlog(backlog::breakdown(study, deciding, subject, &record)?)
     };
     Some(Reason { trial, value, arithmetic })
 }

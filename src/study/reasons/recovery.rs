@@ -17,15 +17,25 @@ pub(super) fn reason(study: &FailureStudy, goal: &Goal, trial: Option<&DecidingT
             let (record, _) = trial.observe(study, &mut Unobserved);
             let interruption =
                 goal.longest_interruption(&record, study.context.system).filter(|one| one.duration() > 0.0)?;
-            let setting = setting(study, Some(trial.case));
-            let traces = setting.trace(&[interruption], &record);
-            let mut probe = ObstacleProbe::new(&traces);
-            trial.observe(study, &mut probe);
-            (interruption.duration(), setting.describe(&traces[0], probe.obstacles(0, &setting, &record)))
+            (interruption.duration(), path(study, trial, interruption, &record))
         }
         None => (f64::INFINITY, without_failure(study, goal)?),
     };
     Some(Reason { trial: trial.and_then(|trial| trial.number), value, arithmetic: Arithmetic::Recovery(path) })
+}
+
+/// `record` is from an earlier run of the same trial.
+pub(super) fn path(
+    study: &FailureStudy,
+    trial: &DecidingTrial,
+    interruption: Interruption,
+    record: &TrialRecord,
+) -> CriticalPath {
+    let setting = setting(study, Some(trial.case));
+    let traces = setting.trace(&[interruption], record);
+    let mut probe = ObstacleProbe::new(&traces);
+    trial.observe(study, &mut probe);
+    setting.describe(&traces[0], probe.obstacles(0, &setting, record))
 }
 
 fn without_failure(study: &FailureStudy, goal: &Goal) -> Option<CriticalPath> {

@@ -1,6 +1,7 @@
 //! The reason of a utilization: the state of the pool when it first reaches the judged load.
 
 use crate::ordering::SharedSort;
+use crate::phrase::some_of;
 use crate::record::{Goal, TrialRecord};
 use crate::results::amount::{count, percent};
 use crate::results::label::at_time;
@@ -8,6 +9,7 @@ use crate::results::overload::FULL;
 use crate::results::reason::{Factor, FactorKind, LoadRatio, ScenarioKey};
 use crate::scenario::model::Overload;
 use crate::scenario::value::Hours;
+use crate::scenario::without_place;
 use crate::seconds::WEEK;
 use crate::sim::engine::Chance;
 use crate::sim::system::graph::{PoolId, PoolKind};
@@ -61,7 +63,7 @@ struct Peak<'a> {
     /// When the script begins, in seconds.
     start: f64,
     /// The load of the whole pool before that.
-    first_load: Option<f64>,
+    first_load: Option<PoolLoad>,
     /// The state, and the time until which it must last in order to count.
     found: Option<(f64, LoadRatio)>,
 }
@@ -85,7 +87,7 @@ impl Peak<'_> {
         let Trial { system, traffic, .. } = trial;
         let pool = self.pool;
         let snapshot = || traffic.pool_load(pool, system, &trial.stages());
-        self.first_load.get_or_insert_with(|| snapshot().load);
+        self.first_load.get_or_insert_with(snapshot);
         let capacity = system.services[pool as usize].capacity;
         let is_peak = |utilization: f64| (utilization - self.utilization).abs() <= ROUNDING * self.utilization;
         let load = if let Some(admitted) = admitted.filter(|admitted| is_peak(admitted.load(pool) / capacity)) {
@@ -120,12 +122,8 @@ impl Peak<'_> {
 
         let mut factors = self.absences(load, trial);
         factors.extend(self.scaling(load, trial));
-        if let Some(first) = self.first_load
-            && load.load > first * NOTABLE_RISE
-            && !is_consumer
-        {
-            let text = format!("the pool's load has risen from {} to {} {unit}", count(first), count(load.load));
-            factors.push(Factor::new(FactorKind::Demand, text, None));
+        if !is_consumer {
+            factors.extend(self.rise(load, trial));
         }
         factors.extend(self.imbalance(&others));
         if !system.graph.profiled.is_empty() {
@@ -147,6 +145,40 @@ impl Peak<'_> {
             key: ScenarioKey::new(self.path(if stated.capacities.is_empty() { "capacity_each" } else { "capacities" })),
             factors,
         }
+    }
+
+    /// How the load of the whole pool has risen since the start, and why if a cache or another entry has failed.
+    fn rise(&self, load: &PoolLoad, trial: &Trial) -> Option<Factor> {
+        let system = trial.system;
+        let graph = &system.graph;
+        let first = self.first_load.as_ref().filter(|first| load.load > first.load * NOTABLE_RISE)?;
+        let mut text = format!(
+            "the pool's load has risen from {} to {} {}",
+            count(first.load),
+            count(load.load),
+            system.unit_of(self.pool)
+        );
+        let name = |service: Service| &system.services[service as usize].name;
+
+        for miss in graph.misses.iter().filter(|miss| graph.destinations(miss.edge).any(|pool| pool.0 == self.pool)) {
+            let caller = &system.spots[miss.spot as usize];
+            let failed = miss.without.iter().find(|shield| trial.serve.lacks(miss.spot, shield.position).is_some());
+            let mut needs = self.study.scenario.services[name(caller.service)].needs.keys();
+            if let Some(shield) = failed
+                && let Some(need) = needs.find(|need| without_place(need) == without_place(name(self.pool)))
+            {
+                text += &format!(" without {}", name(caller.needs[shield.position].options[0]));
+                let path = format!("services.{}.needs.{need}.load_without", name(caller.service));
+                return Some(Factor::new(FactorKind::Demand, text, Some(path)));
+            }
+        }
+
+        let arrived = load.groups.iter().filter(|(group, _)| first.groups.iter().all(|(known, _)| known != group));
+        let names: Vec<_> = arrived.map(|&(group, _)| &system.kinds[group as usize].name).collect();
+        if !names.is_empty() {
+            text += &format!(", as it takes over {}", some_of(names, 2));
+        }
+        Some(Factor::new(FactorKind::Demand, text, None))
     }
 
     /// The instances that are down, by cause.

@@ -1,0 +1,86 @@
+//! Why the consumer of a backlog has stopped or slowed down in a trial.
+
+use super::deciding::DecidingTrial;
+use super::recovery;
+use crate::record::baseline::Affected;
+use crate::record::critical_path::Interruption;
+use crate::results::amount::{count, lasting, time};
+use crate::results::reason::{Factor, FactorKind};
+use crate::sim::system::{Level, Service};
+use crate::sim::{Observer, Trial};
+use crate::study::trial::failure_study::FailureStudy;
+
+/// The cause of the consumer's longest outage, and its longest time with fewer instances; the longer first.
+pub(super) fn factors(study: &FailureStudy, deciding: &DecidingTrial, service: Service) -> Vec<Factor> {
+    let system = study.context.system;
+    let spec = &system.services[service as usize];
+    let mut states = States { service, periods: Vec::new() };
+    let (record, _) = deciding.observe(study, &mut states);
+    let longest = |is_wanted: fn(State) -> bool| {
+        let wanted = states.periods.iter().filter(|(state, _)| is_wanted(*state));
+        wanted.max_by(|a, b| a.1.duration().total_cmp(&b.1.duration())).copied()
+    };
+
+    let mut factors = Vec::new();
+    let outage = longest(|state| state == State::Down);
+    if let Some((_, outage)) = outage {
+        let path = recovery::path(study, deciding, outage, &record);
+        if let Some(obstacle) = path.obstacles.into_iter().next() {
+            factors.push(Factor { kind: FactorKind::Down, text: obstacle.text, key: obstacle.key });
+        }
+        if let Some(wait) = path.waits.into_iter().max_by(|a, b| a.duration.total_cmp(&b.duration)) {
+            let text = format!("its longest wait: {} {}", time(wait.duration), wait.text);
+            factors.push(Factor { kind: FactorKind::Down, text, key: wait.key });
+        }
+    }
+    if let Some((State::Serving { up, down }, period)) =
+        longest(|state| matches!(state, State::Serving { down: 1.., .. }))
+        && spec.capacity.is_finite()
+        && spec.partitions.is_empty()
+    {
+        let mut text = format!("{} has {up} of {} instances {}", spec.name, up + down, lasting(period.duration()));
+        if study.scenario.services[&spec.name].capacities.is_empty() {
+            text += &format!(", at {} {} each", count(system.load(service, spec.capacity)), system.unit_of(service));
+        }
+        let is_longer = outage.is_none_or(|(_, outage)| outage.duration() < period.duration());
+        let factor = Factor::new(FactorKind::Down, text, Some(format!("services.{}.instances", spec.name)));
+        factors.insert(if is_longer { 0 } else { factors.len() }, factor);
+    }
+    factors
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum State {
+    Down,
+    /// Counts of instances.
+    Serving {
+        up: usize,
+        down: usize,
+    },
+}
+
+struct States {
+    service: Service,
+    periods: Vec<(State, Interruption)>,
+}
+
+impl Observer for States {
+    fn before(&mut self, _: &Trial) {}
+
+    fn after(&mut self, Trial { system, health, serve, at, .. }: &Trial) {
+        let service = self.service;
+        let instances = system.services[service as usize].instances.clone().filter(|&one| health.is_provisioned(one));
+        let up = instances.clone().filter(|&one| health.up(one)).count();
+        let state = match serve.level(service, system.anywhere(), system, health) {
+            Level::Nothing => State::Down,
+            _ => State::Serving { up, down: instances.count() - up },
+        };
+        match self.periods.last_mut() {
+            Some((last, _)) if *last == state => return,
+            Some((_, period)) => period.end = at.now,
+            None => {}
+        }
+        let affected = Affected::Service { service, full: false };
+        self.periods.push((state, Interruption { affected, start: at.now, end: f64::INFINITY }));
+    }
+}
