@@ -9,7 +9,7 @@ use crate::phrase::{plural, some_of};
 use crate::record::TrialRecord;
 use crate::record::baseline::Affected;
 use crate::results::reason::{Obstacle, ObstacleKind, ScenarioKey};
-use crate::sim::journal::{Label, ServiceWait};
+use crate::sim::journal::{Label, ServiceWait, Task, TaskWait};
 use crate::sim::obstacles::{self, Fault, HostShortage, Overload, Search};
 use crate::sim::system::{Component, Kind, Level, Service};
 use crate::sim::{Lacks, Observer, Trial};
@@ -62,6 +62,7 @@ impl<'a> ObstacleProbe<'a> {
         }
         if let (Some(first), Some(obstacle)) = (found.first(), obstacles.first_mut()) {
             setting.add_aborted_runbook(&first.chain, trace, record, obstacle);
+            setting.add_pending_task(&first.chain, trace, record, obstacle);
         }
         obstacles
     }
@@ -301,6 +302,23 @@ impl Setting<'_> {
             _ => self.system.name_of(component),
         };
         some_of(components.iter().map(name), LISTED)
+    }
+
+    /// A repair can come before an operator who is off duty, and then hides that wait from the path.
+    fn add_pending_task(&self, chain: &[Service], trace: &Trace, record: &TrialRecord, obstacle: &mut Obstacle) {
+        let Some(repair) = longest(&trace.steps).filter(|step| matches!(step.label, Label::Repair(..))) else { return };
+        for timer in record.journal.timers.iter().filter(|timer| timer.start < repair.to) {
+            if let Some(&(_, Label::Task(task @ Task::Runbook(runbook), person, wait))) =
+                timer.parts.iter().find(|(end, _)| *end >= repair.to)
+                && !matches!(timer.label(), Label::Task(.., TaskWait::Notice))
+                && chain.iter().any(|&service| self.system.services[service as usize].runbooks.contains(&runbook))
+            {
+                let term = self.of_task(task, person, wait);
+                obstacle.text += &format!("; {} meanwhile", term.text);
+                obstacle.key = term.key.map(ScenarioKey::new);
+                return;
+            }
+        }
     }
 
     /// Nobody comes again after a runbook is aborted, which explains a wait for a repair that it should have avoided.

@@ -282,7 +282,7 @@ impl Setting<'_> {
         Term::new(it, (WaitKind::Tolerance, format!("{it} works without {needed}"), self.service_key(owner, &key)))
     }
 
-    fn of_task(&self, task: Task, person: Person, wait: TaskWait) -> Term {
+    pub(super) fn of_task(&self, task: Task, person: Person, wait: TaskWait) -> Term {
         use WaitKind::{BusyTeam, Decision, Notice, Response, Window};
         let system = self.system;
         let team = &system.people[person as usize];

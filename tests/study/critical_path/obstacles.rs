@@ -52,6 +52,13 @@ fn a_wait_for_a_repair_names_why_nothing_takes_over() {
         obstacle("app: {in: a, instances: 3, capacity_each: 400 users, overload: crash}", "", "{crash: app/1}");
     assert_says(&crashed, &["app crashes from overload: 900 users for a capacity of 800"]);
 
+    let people = "people: {ops: {hours: Sat 08:00-18:00}}";
+    let manual = obstacle("app: {in: [a, b], failover: {decided_by: ops}}", people, "{outage: a}");
+    assert_says(
+        &manual,
+        &["app needs a manual failover while a is down; ops is off duty meanwhile (people.ops.hours)"],
+    );
+
     let runbook = "runbooks: {move: {when: {lost: app}, steps: [{fail_over: app, requires: {up: dns}}]}}";
     let aborted = obstacle("app: {in: [a, b], failover: {decided_by: move}}, dns: {in: a}", runbook, "{outage: a}");
     assert_says(&aborted, &["`move` is aborted: step 1 fails its precondition (runbooks.move.steps.1)"]);
