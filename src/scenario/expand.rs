@@ -184,6 +184,11 @@ fn split_objectives(objectives: &mut Node<'_>, problems: &mut Problems) {
     *entries = sorted(split, problems);
 }
 
+/// The entry that `split_objectives` has named an objective after: `dr` for `dr (rto)`.
+pub(crate) fn objective_entry(name: &str) -> &str {
+    name.rsplit_once('(').map_or(name, |(entry, _)| entry.trim_end())
+}
+
 /// Puts each clock time of an incident on the day, or in the week, of the event before it.
 ///
 /// If it then comes first, it moves on by a day or a week where that is nearer, as for 23:00 and 01:00. Otherwise the

@@ -91,7 +91,7 @@ fn two_parameters_make_a_grid_with_the_best_cell_outlined() {
     let [left, top, right, bottom] = svg.shapes("stroke-width=\"3\"")[0];
     assert_near((left + right) / 2.0, svg.text("5").x);
     assert_near((top + bottom) / 2.0, svg.text("1 h").y);
-    assert_near(svg.text("FAIL").x, svg.text("4").x);
+    assert_near(svg.text("FAIL: headroom").x, svg.text("4").x);
     svg.text("Smallest design that meets all objectives: web instances = 5, server MTTR = 1 h");
 }
 

@@ -74,7 +74,12 @@ fn a_failure_of_many_user_groups_is_one_finding_and_each_has_a_cause() {
     let users: String = (0..70).map(|number| format!("  team-{number}: {{count: 10, enter: web}}\n")).collect();
     let report = simulate(&format!("hadr: 1\nservices: {{web: {{}}}}\nusers:\n{users}"));
     let findings: Vec<&str> = report.findings.iter().map(|finding| &*finding.text).collect();
-    assert_eq!(findings, ["instance web/1: 700 users (team-0 and 69 other groups) down until the repair"]);
+    assert_eq!(
+        findings,
+        [
+            "instance web/1: 700 users (team-0 and 69 other groups) down until the repair; web is down, and has no second instance"
+        ]
+    );
     assert_eq!(report.rows.iter().filter(|row| row.because.as_deref() == Some("web")).count(), 70);
 }
 

@@ -13,6 +13,7 @@ use crate::phrase::{instead, one_line};
 use crate::record::Goal;
 use crate::results::explanation::{ExplainedObjective, Explanation};
 use crate::results::{Held, Report, Verdict};
+use crate::scenario::objective_entry;
 use crate::sim::system::System;
 use crate::spelling::folded;
 use fixes::Fixer;
@@ -72,7 +73,7 @@ impl Inquiry {
         let by_precedence = [
             matching(&|name| name == typed),
             matching(&|name| folded(name) == wanted),
-            matching(&|name| folded(name).starts_with(&format!("{wanted} ("))),
+            matching(&|name| folded(objective_entry(name)) == wanted),
         ];
         by_precedence.into_iter().find(|found| !found.is_empty()).ok_or_else(|| {
             let help = match matching(&|name| folded(name).contains(&wanted)) {

@@ -127,7 +127,14 @@ fn an_entry_that_a_caller_rewrites_has_no_data() {
 
 #[test]
 fn a_result_without_the_data_has_the_same_views() {
-    let report = shop();
+    // Reasons and bottlenecks have no sentence from which they could be recovered.
+    let mut result = json(&shop());
+    for (list, key) in [("objectives", "reason"), ("rows", "bottleneck")] {
+        for entry in result[list].as_array_mut().unwrap() {
+            entry.as_object_mut().unwrap().remove(key);
+        }
+    }
+    let report = read(&result);
     let earlier = read(&json(&Report { inventory: None, ..report.clone() }));
     assert!(earlier.inventory.is_none(), "no inventory is invented");
     assert_eq!(json(&earlier)["timelines"][0]["events"], Value::Null);

@@ -41,7 +41,10 @@ fn a_dependency_that_is_tolerated_for_a_while_is_a_single_point() {
         assert_eq!(points(&tolerant_store(mttr)), ["router"], "{mttr}");
     }
     let report = simulate(&tolerant_store("7 h"));
-    assert_eq!(report.findings[0].text, "instance router/1: 3 users (tills) down until the repair");
+    assert_eq!(
+        report.findings[0].text,
+        "instance router/1: 3 users (tills) down until the repair; router is down, and has no second instance"
+    );
 }
 
 #[test]
