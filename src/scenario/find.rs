@@ -296,6 +296,15 @@ pub fn is_within(scenario: &Scenario, spot: &str, place: Option<&str>) -> bool {
     place.is_none_or(|place| spot == place || site(scenario, spot) == Some(place))
 }
 
+/// Whether a name in an incident means a link. The ends of an implied link may be written in either order.
+pub(crate) fn is_link(written: &str, link: &str, scenario: &Scenario) -> bool {
+    if written == link {
+        return true;
+    }
+    let Some((from, to)) = written.split_once(" to ") else { return false };
+    !scenario.links.contains_key(written) && format!("{to} to {from}") == link
+}
+
 #[cfg(test)]
 mod tests {
     use super::super::read;

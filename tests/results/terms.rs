@@ -276,3 +276,12 @@ incidents: {fire: {at: Tue 23:00, destroy: hq}}
 objectives: {kept: {rpo: 1 h, after: incident}}";
     says(text, &[], &["= 23 h age of backup full (line 3) + 2 h to make backup full"]);
 }
+
+#[test]
+fn a_corruption_with_its_own_detection_time_names_that_key() {
+    let text = "hadr: 1
+services: {db: {backups: {nightly: {every: 1 day}}, corruptions: {bug: {mtbf: 5 years, noticed_after: 3 days}}}}
+users: {clerks: {count: 40, enter: db}}
+objectives: {kept: {rpo: 1 h}}";
+    assert_says(&explained(&study_mean_times(&model(text))), &["services.db.corruptions.bug.noticed_after"]);
+}

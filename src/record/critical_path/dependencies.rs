@@ -3,7 +3,7 @@
 use crate::record::baseline::Affected;
 use crate::sim::journal::{Label, Task};
 use crate::sim::system::graph::UserGroupId;
-use crate::sim::system::{Command, Component, Group, Kind, NeedSpec, Runbook, Service, System, When, Who};
+use crate::sim::system::{Command, Component, Group, Kind, NeedSpec, Place, Runbook, Service, System, When, Who};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -139,4 +139,26 @@ fn needs_of_service(service: Service, affected: Affected, system: &System) -> Ve
     needed.sort_unstable();
     needed.dedup();
     needed
+}
+
+/// Whether some of the nodes are in a place, or at both ends of a link.
+pub(super) fn touches(component: Component, nodes: &BTreeMap<Node, u32>, system: &System) -> bool {
+    let holds = |outer: Place| {
+        let is_inside = |place| system.contains(Component::Place(outer), place);
+        nodes.keys().any(|&node| match node {
+            Node::Users(group) => system.kinds[group as usize].place.is_some_and(is_inside),
+            Node::Service(service) => {
+                let spec = &system.services[service as usize];
+                let sources = spec.data.iter().flat_map(|data| &data.sources).map(|source| source.place);
+                spec.spots.clone().map(|spot| system.spots[spot as usize].place).chain(sources).any(is_inside)
+            }
+        })
+    };
+    match component {
+        Component::Place(place) => holds(place),
+        Component::Link(link) => {
+            system.links[link as usize].ends.iter().all(|&site| holds(system.sites[site as usize]))
+        }
+        Component::Instance(_) | Component::Work(_) | Component::Release(_) => true,
+    }
 }

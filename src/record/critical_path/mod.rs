@@ -71,8 +71,8 @@ impl Setting<'_> {
             let Interruption { affected, start, end } = interruption;
             let walk = Walk { timers, affected, system: self.system };
             let steps = if end.is_finite() { walk.path(start..end) } else { Vec::new() };
-            let blocked_at =
-                longest(&steps).map_or(record.end, |step| timers.instant_before(step.to).max(on_grid(self.start)));
+            let blocked_at = longest(&steps)
+                .map_or(record.end, |step| timers.instant_before(step.ended_at).max(on_grid(self.start)));
             traces.push(Trace { interruption, steps, before: walk.path_to_start(self.start..start), blocked_at });
         }
         traces

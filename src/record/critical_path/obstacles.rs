@@ -307,9 +307,9 @@ impl Setting<'_> {
     /// A repair can come before an operator who is off duty, and then hides that wait from the path.
     fn add_pending_task(&self, chain: &[Service], trace: &Trace, record: &TrialRecord, obstacle: &mut Obstacle) {
         let Some(repair) = longest(&trace.steps).filter(|step| matches!(step.label, Label::Repair(..))) else { return };
-        for timer in record.journal.timers.iter().filter(|timer| timer.start < repair.to) {
+        for timer in record.journal.timers.iter().filter(|timer| timer.start < repair.ended_at) {
             if let Some(&(_, Label::Task(task @ Task::Runbook(runbook), person, wait))) =
-                timer.parts.iter().find(|(end, _)| *end >= repair.to)
+                timer.parts.iter().find(|(end, _)| *end >= repair.ended_at)
                 && !matches!(timer.label(), Label::Task(.., TaskWait::Notice))
                 && chain.iter().any(|&service| self.system.services[service as usize].runbooks.contains(&runbook))
             {

@@ -4,6 +4,7 @@ use super::dependencies::Node;
 use super::waits::Term;
 use super::{Interruption, Setting};
 use crate::results::reason::WaitKind;
+use crate::scenario::find::is_link;
 use crate::scenario::model::{Event, Map, Rates};
 use crate::sim::engine::on_grid;
 use crate::sim::journal::FailureWait;
@@ -14,7 +15,7 @@ impl Setting<'_> {
     pub(super) fn repair(&self, component: Component, part: Option<Part>, end: f64) -> Term {
         let it = self.system.name_of(component);
         if part.is_none()
-            && let Some(key) = self.stated_end(end)
+            && let Some(key) = self.stated_end(end, Some(component))
         {
             return Term::new(&it, (WaitKind::Repair, format!("the outage of {it}"), key));
         }
@@ -66,7 +67,7 @@ impl Setting<'_> {
     }
 
     /// One of the `corruptions` of a service can have a detection time of its own.
-    pub(super) fn corruption_key(&self, service: Service) -> String {
+    pub fn corruption_key(&self, service: Service) -> String {
         let mut of_service = self.system.corruptions.iter().filter(|spec| spec.services.contains(&service));
         let position = of_service.position(|spec| self.modes.contains(&spec.part));
         match position.and_then(|position| self.stated(service).corruptions.iter().nth(position)) {
@@ -118,17 +119,34 @@ impl Setting<'_> {
         });
         let group = changes.map(|group| Node::Users(group.0)).min_by_key(|&group| group != node);
         let of_profile = || Some(format!("users.{}.demand", self.name(group?)));
-        let key = self.stated_end(time).or_else(of_profile).or_else(|| self.next_event(time).key);
+        let key = self.stated_end(time, None).or_else(of_profile).or_else(|| self.next_event(time).key);
         let text = if time <= interruption.start { "until demand rises" } else { "until demand falls" };
         Term { kind: WaitKind::Demand, subject: self.name(group.unwrap_or(node)).into(), text: text.into(), key }
     }
 
-    fn stated_end(&self, time: f64) -> Option<String> {
-        self.event_key("for", time, |event| Some(event.at.0 + event.lasts?.0))
+    /// The `for` that ends the outage of a component at a time, or without one, a change of demand.
+    fn stated_end(&self, time: f64, component: Option<Component>) -> Option<String> {
+        let system = self.system;
+        self.event_key("for", time, |event| {
+            let mut targets: Vec<&str> = event.crash.iter().chain(&event.kill).map(|name| &**name).collect();
+            targets.extend(event.destroy.iter().map(|name| &**name));
+            targets.extend(event.outage.iter().map(|name| &**name));
+            let is_match = match component {
+                Some(Component::Instance(instance)) => {
+                    targets.iter().any(|name| system.named(name).contains(&instance))
+                }
+                Some(link @ Component::Link(_)) => {
+                    event.cut.iter().any(|name| is_link(name, &system.name_of(link), self.scenario))
+                }
+                Some(place) => targets.contains(&&*system.name_of(place)),
+                None => targets.is_empty() && event.cut.is_empty(),
+            };
+            is_match.then_some(event.at.0 + event.lasts?.0)
+        })
     }
 
     /// A key of the incident's first event for which `time_of` gives this time.
-    fn event_key(&self, key: &str, time: f64, time_of: fn(&Event) -> Option<f64>) -> Option<String> {
+    fn event_key(&self, key: &str, time: f64, time_of: impl Fn(&Event) -> Option<f64>) -> Option<String> {
         let incident = self.incident?;
         let index = self
             .scenario

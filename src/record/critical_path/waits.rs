@@ -28,9 +28,9 @@ impl Term {
 impl Setting<'_> {
     pub(super) fn wait(&self, step: &Step, interruption: Interruption) -> Wait {
         let Term { kind, subject, mut text, key } = match step.label {
-            Label::NextEvent => self.next_event(step.to),
-            Label::Demand => self.demand(step.to, interruption),
-            Label::Repair(component, part) => self.repair(component, part, step.to),
+            Label::NextEvent => self.next_event(step.ended_at),
+            Label::Demand => self.demand(step.ended_at, interruption),
+            Label::Repair(component, part) => self.repair(component, part, step.ended_at),
             Label::Failure(part, wait) => self.of_failure(part, wait),
             Label::Instance(instance, wait) => self.of_instance(instance, wait),
             Label::Service(service, wait) => self.of_service(service, wait),

@@ -1,7 +1,7 @@
 //! Walks back through the journal of a trial: from an instant to the timer that expired at it, to the instant at which that
 //! was set, and so on. Of timers that expire together, the cause is the one that is nearest among the dependencies.
 
-use super::dependencies::{Node, distances, nodes_of};
+use super::dependencies::{Node, distances, nodes_of, touches};
 use crate::event::EventKind;
 use crate::ordering::SharedSort;
 use crate::record::TrialRecord;
@@ -23,6 +23,8 @@ const NEGLIGIBLE: f64 = 1e-5;
 pub(super) struct Step {
     pub from: f64,
     pub to: f64,
+    /// When it has really ended. `from` and `to` move if the steps of a loop are added up.
+    pub ended_at: f64,
     pub label: Label,
     /// How many timers it combines.
     pub count: u32,
@@ -157,11 +159,13 @@ impl<'a> Walk<'a> {
         for timer in timers {
             let label = timer.label();
             let nodes = nodes_of(label, self.system);
+            let is_elsewhere =
+                matches!(label, Label::Repair(component, _) if !touches(component, &indirect, self.system));
             let [direct, indirect] =
                 [&direct, &indirect].map(|all| nodes.iter().filter_map(|node| all.get(node).copied()).min());
             let relation = if direct.or(indirect).is_none() && !nodes.is_empty() {
                 Relation::None
-            } else if timer.due > time || !self.is_likely(timer, effect.label) {
+            } else if timer.due > time || is_elsewhere || !self.is_likely(timer, effect.label) {
                 Relation::Unlikely
             } else if direct.is_some() || nodes.is_empty() {
                 Relation::Direct
@@ -193,7 +197,10 @@ impl<'a> Walk<'a> {
             }
             Label::Demand | Label::Failure(_, FailureWait::Rollout) => false,
             Label::Tolerance(..) => {
-                let mut logged = self.timers.log.iter().filter(|logged| logged.at == timer.due);
+                let log = self.timers.log;
+                let mut logged = log[log.partition_point(|logged| logged.at < timer.due)..]
+                    .iter()
+                    .take_while(|logged| logged.at == timer.due);
                 effect.is_some() && logged.any(|logged| matches!(logged.event.kind, EventKind::ToleranceEnded { .. }))
             }
             // An operator does not wait for the failure detector, and a pool that fails open serves before its check.
@@ -294,6 +301,7 @@ impl Step {
         Self {
             from: period.start,
             to: period.end,
+            ended_at: period.end,
             label,
             count: 1,
             needed_by: None,
@@ -327,8 +335,13 @@ fn combined(mut steps: Vec<Step>, period: Range<f64>) -> Vec<Step> {
     }
     let mut time = period.start;
     for step in &mut kept {
-        step.to += time - step.from;
+        let shift = time - step.from;
+        for inner in step.parts.iter_mut().chain(&mut step.ties) {
+            inner.from += shift;
+            inner.to += shift;
+        }
         step.from = time;
+        step.to += shift;
         time = step.to;
     }
     kept

@@ -2,6 +2,7 @@
 
 use super::case::Case;
 use super::script::{Action, destruction, usual_rebuilding, usual_repair};
+use crate::scenario::find::is_link;
 use crate::scenario::model::{Event, Scenario};
 use crate::sim::system::graph::DemandStep;
 use crate::sim::system::runbook::commands;
@@ -123,13 +124,4 @@ fn stated_end(event: &Event, component: Component) -> Option<Action> {
 fn find_place(name: &str, system: &System) -> Option<Place> {
     let index = system.places.iter().position(|place| place.name == name)?;
     Some(index as Place)
-}
-
-/// Whether a name in an incident means a link. The ends of an implied link may be written in either order.
-pub(in crate::study) fn is_link(written: &str, link: &str, scenario: &Scenario) -> bool {
-    if written == link {
-        return true;
-    }
-    let Some((from, to)) = written.split_once(" to ") else { return false };
-    !scenario.links.contains_key(written) && format!("{to} to {from}") == link
 }

@@ -2,13 +2,14 @@
 
 use super::deciding::DecidingTrial;
 use super::failovers::{Failovers, ROUNDING, total};
+use super::recovery::setting;
 use crate::event::EventKind;
 use crate::ordering::SharedSort;
 use crate::phrase::{plural, some_of};
 use crate::record::TrialRecord;
+use crate::record::critical_path::Setting;
 use crate::results::amount::time;
 use crate::results::reason::{Breakdown, Factor, FactorKind, Term, TermKind};
-use crate::scenario::Scenario;
 use crate::sim::system::data::Holds;
 use crate::sim::system::{Service, System, Who};
 use crate::sim::{DataHistory, RecoveryPoint, Trial};
@@ -23,7 +24,8 @@ pub(super) fn breakdown(study: &FailureStudy, deciding: &DecidingTrial, subject:
     let holders = holders(service, system);
     let mut failovers = Failovers::new(holders.iter().flat_map(|&holder| system.partitions_of(holder)), study.scenario);
     let (record, trial) = deciding.observe(study, &mut failovers);
-    let ended = EndedTrial { scenario: study.scenario, trial: &trial, record: &record, failovers: &failovers };
+    let setting = setting(study, Some(deciding.case));
+    let ended = EndedTrial { setting, trial: &trial, record: &record, failovers: &failovers };
     let (_, lost, _) = record.data[service as usize];
 
     let mut sum = ended.empty(service);
@@ -73,7 +75,7 @@ fn holders(service: Service, system: &System) -> Vec<Service> {
 }
 
 struct EndedTrial<'a> {
-    scenario: &'a Scenario,
+    setting: Setting<'a>,
     trial: &'a Trial<'a>,
     record: &'a TrialRecord,
     failovers: &'a Failovers<'a>,
@@ -120,7 +122,7 @@ impl EndedTrial<'_> {
         // The corruption of a storage is noticed there.
         let mut layers = self.trial.system.with_storage(service);
         let corrupted = layers.find(|&layer| self.has_event(layer, &EventKind::DataCorrupted)).unwrap_or(service);
-        let notice_path = Some(format!("services.{}.restore.noticed_after", self.name(corrupted)));
+        let notice_path = Some(self.setting.corruption_key(corrupted));
         let earlier = point.loss - point.before_damage - point.after_damage;
         let mut terms = vec![
             Term::new(TermKind::Earlier, earlier, format!("of earlier writes that {} lacks", point.name), None),
@@ -152,7 +154,7 @@ impl EndedTrial<'_> {
             }
             _ => {}
         }
-        if used.is_none() && !factors.is_empty() && self.scenario.services[name].backups.is_empty() {
+        if used.is_none() && !factors.is_empty() && self.setting.scenario.services[name].backups.is_empty() {
             factors.push(Factor::new(FactorKind::Backup, format!("{name} has no backup"), None));
         }
         let sources = 0..self.sources(service).len();
@@ -237,8 +239,12 @@ impl EndedTrial<'_> {
     /// For each of `DataSpec::sources`: its entry in the service, and what it holds.
     fn sources(&self, service: Service) -> Vec<(String, Holds)> {
         let name = self.name(service);
-        let copies = self.scenario.copies(name).filter(|(_, copy)| !copy.log_only);
-        let backups = self.scenario.order.sorted(&["services", name, "backups"], &self.scenario.services[name].backups);
+        let copies = self.setting.scenario.copies(name).filter(|(_, copy)| !copy.log_only);
+        let backups = self
+            .setting
+            .scenario
+            .order
+            .sorted(&["services", name, "backups"], &self.setting.scenario.services[name].backups);
         let backups = backups.into_iter().map(|(backup, _)| format!("backups.{backup}"));
         let specs = self.trial.system.services[service as usize].data.iter().flat_map(|data| &data.sources);
         copies.map(|(copy, _)| format!("copies.{copy}")).chain(backups).zip(specs.map(|spec| spec.holds)).collect()

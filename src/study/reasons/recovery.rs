@@ -80,7 +80,7 @@ pub(in crate::study) fn bottlenecks(
     all
 }
 
-fn setting<'a>(study: &FailureStudy<'a>, case: Option<&'a Case>) -> Setting<'a> {
+pub(super) fn setting<'a>(study: &FailureStudy<'a>, case: Option<&'a Case>) -> Setting<'a> {
     let system = study.context.system;
     Setting {
         scenario: study.scenario,

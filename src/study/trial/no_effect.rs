@@ -2,11 +2,11 @@
 
 use crate::event::{EventKind, FailureKey, Futility, Subject, SubjectKind};
 use crate::record::TrialRecord;
+use crate::scenario::find::is_link;
 use crate::scenario::model::{Event, Scenario};
 use crate::sim::engine::on_grid;
 use crate::sim::system::{Component, System};
 use crate::sim::{LoggedEvent, NoEffect, Trial};
-use crate::study::failures::incident::is_link;
 
 /// One name in the `crash`, `kill`, `outage` or `cut` of an event.
 struct Target {

@@ -193,3 +193,19 @@ objectives: {back: {rto: {at_most: 1 h, of: b}}}
     );
     assert_eq!(terms(&path.waits[1].parts), ["120 services.a.mttr:3"]);
 }
+
+#[test]
+fn of_outages_that_end_together_the_path_has_the_one_that_matters() {
+    for (unrelated, related) in [("outage: c", "outage: a"), ("crash: other", "crash: web"), ("cut: ac", "cut: ab")] {
+        let text = format!(
+            "hadr: 1
+places: [a, b, c]
+links: {{ab: {{between: [a, b]}}, ac: {{between: [a, c]}}}}
+services: {{web: {{in: a}}, other: {{in: c}}}}
+users: {{staff: {{count: 10, in: b, enter: web}}}}
+incidents: {{both: [{{{unrelated}, for: 2 h}}, {{{related}, for: 2 h}}]}}
+objectives: {{back: {{rto: 1 h}}}}"
+        );
+        assert_eq!(terms(&path_of(&simulate(&model(&text), "both")).waits), ["120 incidents.both.2.for:6"]);
+    }
+}
