@@ -120,8 +120,8 @@ pub struct TrialRecord {
     /// The executed runbooks.
     #[doc(alias = "runbooks")]
     pub works: Vec<Work>,
-    /// When a repair has made a pending decision unnecessary.
-    pub(crate) called_off: Vec<f64>,
+    /// When an operator has decided, or a repair has made a pending decision unnecessary.
+    pub(crate) decisions: Vec<f64>,
     /// (component, time) of each completed repair.
     pub repaired: Vec<(Component, f64)>,
     /// Timeline: (time, description) of each event. Empty unless the trial was asked to log.
@@ -298,7 +298,7 @@ impl TrialRecord {
         let data = |service| trial.serve.data(service, &trial.at, system, &trial.health);
         self.data = (0..system.services.len() as Service).map(data).collect();
         self.works = trial.people.works.clone();
-        self.called_off = trial.people.called_off.clone();
+        self.decisions = trial.people.decisions.clone();
         self.repaired = trial.people.repairs.done.clone();
         self.log = std::mem::take(&mut trial.at.events);
         self.journal = std::mem::take(&mut trial.at.journal);

@@ -37,7 +37,7 @@ impl Interruption {
     /// or else a short failure would count for more than a long one.
     fn since_decision(self, record: &TrialRecord) -> Self {
         let mut start = self.start;
-        for decided in record.works.iter().map(|run| run.decided).chain(record.called_off.iter().copied()) {
+        for &decided in &record.decisions {
             if (self.start..=self.end).contains(&decided) {
                 start = start.max(decided);
             }

@@ -209,3 +209,21 @@ objectives: {{back: {{rto: 1 h}}}}"
         assert_eq!(terms(&path_of(&simulate(&model(&text), "both")).waits), ["120 incidents.both.2.for:6"]);
     }
 }
+
+/// The decision takes 15 min, and each promotion an hour.
+#[test]
+fn the_clock_since_a_decision_runs_while_the_work_waits() {
+    let text = "hadr: 1
+places: [main, dr]
+services: {a: {in: [main, dr], failover: {decided_by: ops, promotion: 1 h}}, b: {like: a}}
+users: {staff: {count: 10, enter: b}}
+people: {ops: {count: 2}}
+objectives: {back: {rto: {at_most: 90 min, since: decision}}}
+";
+    for (key, value, hours) in
+        [("people.ops.count", "2", 1.0), ("people.ops.count", "1", 2.0), ("services.b.needs", "a", 2.0)]
+    {
+        let report = simulate(&model(text).set(key, value).unwrap(), "site main");
+        assert_eq!((path_of(&report).clock_start, report.objectives[0].value), (900.0, hours * 3600.0), "{key}");
+    }
+}
