@@ -2,9 +2,10 @@
 
 use super::clues::Clues;
 use super::counts::placed;
-use super::remedy::{Edit, Remedy, distinct, list, new_name};
+use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
 use crate::draft::scalar;
 use crate::results::Metric;
+use crate::results::reason::ObstacleKind;
 use crate::scenario::model::{Automatic, Enough, Failover, Service};
 use crate::scenario::{find, without_place};
 
@@ -22,6 +23,23 @@ pub(super) fn witness_moves(clues: &Clues) -> Vec<Remedy> {
         let implied = (name == format!("{cluster}-witness")).then(|| clues.path(cluster, "failover.witness"));
         for path in implied.into_iter().chain([clues.path(name, "in")]) {
             all.push(Remedy::design([edit.clone().set(path, scalar(&target))]));
+        }
+    }
+    all
+}
+
+/// Of two zones, one holds the majority of the votes. Instances that name only their site spread over a third.
+pub(super) fn third_zones(clues: &Clues) -> Vec<Remedy> {
+    let mut all = Vec::new();
+    if clues.obstacles.iter().all(|obstacle| obstacle.kind != ObstacleKind::Quorum) {
+        return all;
+    }
+    for site in clues.failed_places().filter_map(|place| find::site(clues.scenario, place)) {
+        let mut zones = find::ground(clues.scenario, site);
+        if zones.len() == 2 {
+            zones.push(new_name("third-zone", |name| find::site(clues.scenario, name).is_some()));
+            let edit = Edit::new(format!("spread the servers of {site} over a third zone"));
+            all.push(Remedy::design([edit.set(format!("places.{}.zones", key(site)), list(&zones))]));
         }
     }
     all

@@ -28,7 +28,7 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest.
-const RULES: [Rule; 18] = [
+const RULES: [Rule; 19] = [
     counts::people,
     counts::hosts,
     counts::scaling_limits,
@@ -44,6 +44,7 @@ const RULES: [Rule; 18] = [
     protection::synchronous_replication,
     links::links,
     redundancy::instances,
+    clusters::third_zones,
     redundancy::second_site,
     requirements::times,
     requirements::capacities,
@@ -54,6 +55,7 @@ const RULES: [Rule; 18] = [
 pub(crate) fn remedies(clues: &Clues, means: &[Means]) -> Vec<Vec<Remedy>> {
     let (alone, together) = if clues.verdict.is_annual() { TRIED_ANNUALLY } else { TRIED };
     let mut groups = Vec::new();
+    let mut last = Vec::new();
     for rule in RULES {
         let mut distinct: Vec<Remedy> = Vec::new();
         for remedy in rule(clues) {
@@ -63,9 +65,13 @@ pub(crate) fn remedies(clues: &Clues, means: &[Means]) -> Vec<Vec<Remedy>> {
         }
         distinct.truncate(together);
         groups.extend(distinct.iter().take(alone).map(|remedy| vec![remedy.clone()]));
-        if distinct.len() > 1 {
-            groups.push(distinct);
+        match &distinct[..] {
+            // One requirement of any kind is easier to meet than several together.
+            [first, _, ..] if first.means == Means::Requirement => last.push(distinct),
+            [_, _, ..] => groups.push(distinct),
+            _ => {}
         }
     }
+    groups.append(&mut last);
     groups
 }

@@ -131,8 +131,12 @@ fn amount(value: f64, unit: &str) -> String {
 
 fn requirement(clues: &Clues, path: &str, old: &str, values: Vec<String>) -> Remedy {
     let is_assumed = clues.design.assumed.iter().any(|default| default.assumed && default.path == path);
+    let is_scripted = clues.verdict.when.as_ref().is_some_and(|when| clues.scenario.incidents.contains_key(when));
     let edit = |new: String| {
-        let edit = Edit::new(format!("`{path}: {new}` instead of {old}")).set(path.into(), new);
+        let mut edit = Edit::new(format!("`{path}: {new}` instead of {old}")).set(path.into(), new);
+        if is_scripted && path.rsplit('.').next() == Some("every") {
+            edit = edit.caveat("this holds for the incident's own time; at another, the copy can be older".into());
+        }
         if is_assumed { edit.caveat(format!("`{path}` is only assumed, so measure it first")) } else { edit }
     };
     Remedy { means: Means::Requirement, edits: values.into_iter().map(edit).collect() }

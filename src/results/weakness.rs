@@ -38,6 +38,9 @@ pub(crate) enum WeaknessKind {
         users: f64,
         unit: String,
         recovery: Option<f64>,
+        /// The text of the first obstacle.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cause: Option<String>,
     },
     /// `load` is that of one server.
     Overload {
@@ -258,7 +261,7 @@ impl Weakness {
         let it = &self.subject;
         let failure = |when: &str| with_others(&label::failure(report, when), report.repeated().failure_count(when));
         match &self.kind {
-            DownUntilRepair { when, other_failures, other_groups, users, unit, recovery } => {
+            DownUntilRepair { when, other_failures, other_groups, users, unit, recovery, cause } => {
                 let failures = failure(when) + &and_others(*other_failures, "other failure");
                 let groups = and_others(*other_groups, "other group");
                 let row = report.recovery_row(when, &it.name);
@@ -267,8 +270,7 @@ impl Weakness {
                     None if row.is_some_and(|row| row.value.is_infinite()) => "for good".into(),
                     None => "until the repair".into(),
                 };
-                let obstacle = row.and_then(|row| report.bottleneck(row)?.obstacle.as_ref());
-                let cause = obstacle.map_or_else(String::new, |obstacle| format!("; {}", obstacle.text));
+                let cause = cause.as_ref().map_or_else(String::new, |cause| format!("; {cause}"));
                 format!("{failures}: {} {unit} ({it}{groups}) down {until}{cause}", count(*users))
             }
             Overload { when, utilization, load, unit } => format!(

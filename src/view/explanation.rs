@@ -25,6 +25,7 @@ pub fn explanation(explanation: &Explanation, color: bool) -> String {
         }
     }
     parts.extend(explanation.figures.iter().map(|figure| figure_block(&explanation.measured, figure)));
+    parts.extend(unjudged(explanation));
     if explanation.report.interrupted {
         parts.push("note: the run was interrupted, so this is incomplete\n".into());
     }
@@ -42,6 +43,23 @@ pub fn explanation_json(explained: &Explanation) -> String {
     json["interrupted"] = (*interrupted).into();
     json["text"] = explanation(explained, false).into();
     format!("{json:#}\n")
+}
+
+/// The objectives that have no verdict for the one failure that is explained.
+fn unjudged(explanation: &Explanation) -> Option<String> {
+    let mut verdicts: Vec<&Verdict> = explanation.report.objectives.iter().collect();
+    verdicts.retain(|verdict| verdict.verdict == Held::Untested && !verdict.is_annual());
+    if explanation.when.is_none() || verdicts.is_empty() {
+        return None;
+    }
+    let mut text = format!(
+        "note: not judged for this failure: {}",
+        some_of(verdicts.iter().map(|verdict| quote(&verdict.name)), 5)
+    );
+    if verdicts.iter().any(|verdict| verdict.metric == Metric::DataLost) {
+        text += "; with backups at stated times, an RPO needs the time of a disaster too, such as `at Mon 21:00`";
+    }
+    Some(wrap(&one_line(&text), WIDTH, 6).join("\n") + "\n")
 }
 
 fn figure_block(measured: &Report, figure: &ExplainedFigure) -> String {

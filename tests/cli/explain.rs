@@ -113,3 +113,16 @@ fn run(more: &str, arguments: &str) -> Outcome {
 fn json(more: &str, options: &str) -> Value {
     serde_json::from_str(&run(more, &format!("explain shop.yaml --format json {options}")).exits(0).stdout).unwrap()
 }
+
+#[test]
+fn a_disaster_without_a_time_has_its_data_loss_and_names_the_rpo_that_needs_one() {
+    let directory = temp_dir();
+    let text = "hadr: 1
+places: [hq, vault]
+services: {db: {in: hq, backups: {full: {every: 1 day, at: '22:00', in: vault}}}}
+users: {clerks: {count: 40, enter: db}}
+objectives: {kept: {rpo: 1 h, after: disaster}}";
+    fs::write(directory.path().join("a.yaml"), text).unwrap();
+    let answer = hadr_in(directory.path(), "explain a.yaml --when 'disaster hq'").exits(0).stdout;
+    assert_says(&answer, &["data loss: 12 h", "not judged for this failure: `kept`"]);
+}

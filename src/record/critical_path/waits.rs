@@ -155,7 +155,7 @@ impl Setting<'_> {
             ServiceWait::Copy { is_rebuild: false } => (
                 Restore,
                 format!(
-                    "{} are copied at {} MB/s",
+                    "{} at {} MB/s",
                     self.data(service),
                     number(self.system.sizes.get(&service).map_or(0.0, |size| size.restore_rate) / 1e6, 3)
                 ),
@@ -165,17 +165,17 @@ impl Setting<'_> {
             ServiceWait::Transfer { link, is_shared } => {
                 let LinkSpec { name, bandwidth, .. } = &self.system.links[link as usize];
                 let share = if is_shared { "a share of " } else { "" };
-                let text = format!("{} cross {name} at {share}{}", self.data(service), data_rate(*bandwidth));
+                let text = format!("{} over {name} at {share}{}", self.data(service), data_rate(*bandwidth));
                 (Restore, text, format!("links.{name}.bandwidth"))
             }
         };
         Term::new(it, term)
     }
 
-    /// `450 GB of db`. Only data with a size takes time to copy.
+    /// `to copy 450 GB of db`. Only data with a size takes time to copy.
     fn data(&self, service: Service) -> String {
         format!(
-            "{} GB of {}",
+            "to copy {} GB of {}",
             number(self.system.sizes.get(&service).map_or(0.0, |size| size.bytes) / 1e9, 3),
             self.service_name(service)
         )

@@ -97,6 +97,7 @@ fn worst_outage(outages: &[Outage], report: &Report) -> Candidate {
         other_groups: of_worst.len() - 1,
         users: of_worst.iter().map(|outage| users_down_longest(report, outage.affected)).sum(),
         unit: unit.clone(),
+        cause: obstacle.map(|obstacle| obstacle.text.clone()),
         recovery: if ends_with_demand { recovery.map(|row| row.value) } else { None },
     };
     let severity = of_worst.iter().map(|outage| outage.waited).sum();

@@ -62,7 +62,8 @@ pub(super) fn breakdown(
     } else {
         factors.push(Factor::new(FactorKind::Capacity, format!("in the long run, {rates}"), limit));
     }
-    // The size of the backlog, or its rates, come first.
-    factors.splice(1..1, deciding.into_iter().flat_map(|trial| consumer::factors(study, trial, pool.0)));
+    // The rates of a backlog that never drains stay first.
+    let position = usize::from(delay.seconds.is_infinite());
+    factors.splice(position..position, deciding.into_iter().flat_map(|trial| consumer::factors(study, trial, pool.0)));
     Some(Breakdown { subject: users.into(), terms, factors })
 }

@@ -45,7 +45,8 @@ pub(super) fn ratio(
         trial.at.has_mean_repairs = case.is_some_and(|case| case.has_mean_repairs);
         trial.at.deviation = case.map(|case| case.deviation).unwrap_or_default();
         trial.at.follows_demand_until = (record.demand_until + if hours.is_some() { WEEK } else { 0.0 }).min(until);
-        let mut peak = Peak { study, pool, utilization, hours, start, first_load: None, found: None };
+        let mut peak =
+            Peak { study, pool, utilization, limit: goal.limit(), hours, start, first_load: None, found: None };
         // The study has reported a trial that does not settle.
         _ = trial.run_from_start(&options, until, &mut peak);
         if let Some((_, ratio)) = peak.found {
@@ -59,6 +60,8 @@ struct Peak<'a> {
     study: &'a FailureStudy<'a>,
     pool: Service,
     utilization: f64,
+    /// That of the objective.
+    limit: f64,
     hours: Option<Hours>,
     /// When the script begins, in seconds.
     start: f64,
@@ -120,7 +123,22 @@ impl Peak<'_> {
         let is_consumer = system.graph.is_consumer(PoolId(self.pool));
         let unit = system.unit_of(self.pool);
 
-        let mut factors = self.absences(load, trial);
+        let mut factors = Vec::new();
+        if let Some(first) = self.first_load.as_ref().map(highest)
+            && (first > self.limit * FULL || first >= threshold)
+            && !is_consumer
+        {
+            factors.push(Factor::new(
+                FactorKind::Demand,
+                format!("it is at {} without a failure", percent(first)),
+                None,
+            ));
+        }
+        // A standby of the same size adds no capacity.
+        if !matches!(system.graph.pools[PoolId(self.pool)].kind, PoolKind::Primary(_)) || !stated.capacities.is_empty()
+        {
+            factors.extend(self.absences(load, trial));
+        }
         factors.extend(self.scaling(load, trial));
         if !is_consumer {
             factors.extend(self.rise(load, trial));

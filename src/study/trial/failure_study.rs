@@ -277,8 +277,9 @@ impl FailureStudy<'_> {
     /// The value of a trial for each objective that covers its case.
     pub fn objective_values(&self, case: &Case, record: &TrialRecord) -> impl Iterator<Item = (Key, f64)> {
         let is_averaged = BackupTimes::are_averaged(case, self.context.system);
-        let is_judged =
-            move |goal: &Goal| goal.covers(&case.disruption, record) && !(is_averaged && goal.limits_data_loss());
+        let is_judged = move |goal: &Goal| {
+            goal.covers(&case.disruption, record) && (goal.covers_all || !(is_averaged && goal.limits_data_loss()))
+        };
         let goals = (0..).zip(self.context.goals).filter(move |(_, goal)| is_judged(goal));
         goals.map(|(number, goal)| {
             // Without an overlap the second failure is a single one, at a time that such an objective need not cover.
