@@ -74,7 +74,7 @@ fn explained(report: &Report) -> String {
 
 #[test]
 fn a_utilization_is_offered_load_over_surviving_capacity() {
-    let phrases = ["= 5,000 users / (2 × 2,000); 2 of 4 are down with", "(line 4)"];
+    let phrases = ["= 5,000 users / (2 × 2,000); it is at 63% without a failure; 2 of 4 are down with", "(line 4)"];
     for overload in ["serve", "refuse"] {
         says(POOL, &[&format!("services.web.overload={overload}")], &phrases);
     }
@@ -155,7 +155,8 @@ fn a_stored_service_loses_what_its_storage_does() {
 
 #[test]
 fn a_delay_is_a_stall_and_the_drain_of_the_work_ahead() {
-    let stall = says(QUEUE, &[], &["peaks at 10,000 messages"]);
+    let stall = says(QUEUE, &[], &["worker has no instance"]);
+    assert_says(&explained(&stall), &["peaks at 10,000 messages"]);
     assert_terms(&stall, &[(TermKind::Stall, 200.0)]);
     // The work that leaves at the repair arrived after 160 s, behind 160 × (50 - 40) messages.
     let slow = says(&QUEUE.must_replace("crash: worker", "crash: worker/1"), &[], &["1,600 messages ahead at 40/s"]);

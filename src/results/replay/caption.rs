@@ -31,10 +31,10 @@ pub(crate) struct ObjectiveCaption {
     /// The worst case.
     pub when: Option<String>,
     /// Its arithmetic, in one or two lines.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reason: Vec<String>,
     /// The paths of the keys in that arithmetic, the most important first.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<String>,
 }
 

@@ -93,7 +93,7 @@ export class ObjectiveList {
   show(design, doubts) {
     this.node.ariaBusy = "false";
     setText(this.tally, design?.tally ?? "");
-    const items = (design?.objectives ?? []).map(({ name, verdict, word, value, result, used, when, reason }) => {
+    const items = (design?.objectives ?? []).map(({ name, verdict, word, value, result, used, when, reason = [] }) => {
       const level = element("span");
       level.style.width = `${100 * used}%`;
       const parts = [

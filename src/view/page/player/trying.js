@@ -63,7 +63,8 @@ export class TrialPanel {
    */
   suggest(objectives) {
     const missed = objectives.filter(({ verdict }) => verdict === "missed");
-    const deciding = [...missed.flatMap(({ keys }) => keys.slice(0, 1)), ...objectives.flatMap(({ keys }) => keys)];
+    const foremost = missed.flatMap(({ keys = [] }) => keys.slice(0, 1));
+    const deciding = [...foremost, ...objectives.flatMap(({ keys = [] }) => keys)];
     if (this.values.size > 0 || deciding.join() === this.deciding.join()) return;
     this.deciding = deciding;
     this.fill();

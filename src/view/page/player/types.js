@@ -35,8 +35,8 @@
  * @property {string} result
  * @property {number} used
  * @property {string | null} when
- * @property {string[]} reason Its arithmetic, in one or two lines.
- * @property {string[]} keys The paths in that arithmetic, the most important first.
+ * @property {string[]} [reason] Its arithmetic, in one or two lines.
+ * @property {string[]} [keys] The paths in that arithmetic, the most important first.
  */
 
 /**
