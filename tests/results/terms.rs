@@ -78,7 +78,7 @@ fn a_utilization_is_offered_load_over_surviving_capacity() {
     for overload in ["serve", "refuse"] {
         says(POOL, &[&format!("services.web.overload={overload}")], &phrases);
     }
-    says(POOL, &["objectives.goal.utilization.after=instance"], &["(3 × 2,000); 1 of 4 is down"]);
+    says(POOL, &["objectives.goal.utilization.after=instance"], &["(3 × 2,000)", "1 of 4 is down"]);
 }
 
 #[test]
