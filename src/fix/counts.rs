@@ -71,7 +71,7 @@ pub(super) fn pools(clues: &Clues) -> Vec<Remedy> {
     pools.into_iter().filter(|(name, _)| scales_out(clues, name)).flat_map(|(name, _)| grown(clues, name)).collect()
 }
 
-/// The pools that are full in some case, or above the limit of a utilization objective. The fullest comes first.
+/// The pools that are full in some case, or above the limit of a utilization objective. The busiest comes first.
 pub(super) fn full_pools<'a>(clues: &Clues<'a>) -> Vec<(&'a str, &'a Service)> {
     let is_about_load = clues.verdict.metric == Metric::Utilization;
     let limit = if is_about_load { clues.verdict.limit.min(SATURATED) } else { SATURATED };
