@@ -7,7 +7,7 @@ use crate::results::Bottleneck;
 use crate::sim::engine::on_grid;
 use crate::sim::journal::Journal;
 use crate::sim::system::graph::UserGroupSpec;
-use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Service, System};
+use crate::sim::system::{Component, Instance, Kind, KindIs, Level, Runbook, Service, System};
 use crate::sim::{BacklogFigures, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
@@ -121,7 +121,7 @@ pub struct TrialRecord {
     #[doc(alias = "runbooks")]
     pub works: Vec<Work>,
     /// When an operator has decided, or a repair has made a pending decision unnecessary.
-    pub(crate) decisions: Vec<f64>,
+    pub(crate) decisions: Vec<(Runbook, f64)>,
     /// (component, time) of each completed repair.
     pub repaired: Vec<(Component, f64)>,
     /// Timeline: (time, description) of each event. Empty unless the trial was asked to log.

@@ -67,7 +67,15 @@ fn of_runbook(runbook: Runbook, system: &System) -> Vec<Node> {
         When::Leaderless(group, _) | When::Apart(group) => of_group(group, system),
         When::Misled(group) => Node::Users(group),
     }];
-    for &command in spec.steps.iter().flat_map(|step| &step.commands) {
+    nodes.extend(targets(runbook, system));
+    nodes.dedup();
+    nodes
+}
+
+/// What the steps of a runbook act on.
+pub(super) fn targets(runbook: Runbook, system: &System) -> Vec<Node> {
+    let mut nodes = Vec::new();
+    for &command in system.runbooks[runbook as usize].steps.iter().flat_map(|step| &step.commands) {
         nodes.push(match command {
             Command::FailOver(group)
             | Command::FailBack(group)
@@ -79,7 +87,6 @@ fn of_runbook(runbook: Runbook, system: &System) -> Vec<Node> {
             Command::Maintain(_) | Command::Fail(_) => continue,
         });
     }
-    nodes.dedup();
     nodes
 }
 

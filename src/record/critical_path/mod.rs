@@ -13,7 +13,7 @@ use super::baseline::Affected;
 use crate::results::reason::{CriticalPath, Obstacle, Wait};
 use crate::scenario::Scenario;
 use crate::sim::engine::on_grid;
-use crate::sim::system::{Part, System};
+use crate::sim::system::{Part, Runbook, System};
 use dependencies::Node;
 use walk::{Step, Timers, Walk};
 
@@ -33,6 +33,12 @@ impl Interruption {
     /// The name of the user group or service.
     pub fn subject<'n>(&self, system: &'n System) -> &'n str {
         Node::from(self.affected).name(system)
+    }
+
+    /// Whether a runbook acts on its subject, or on anything that this depends on.
+    pub fn depends_on(&self, runbook: Runbook, system: &System) -> bool {
+        let needed = dependencies::distances(&[self.affected.into()], self.affected, system);
+        dependencies::targets(runbook, system).iter().any(|target| needed.contains_key(target))
     }
 
     /// The first of the longest.

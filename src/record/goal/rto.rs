@@ -33,13 +33,13 @@ impl Interruption {
         }
     }
 
-    /// The part after the last decision of an operator in it. A repair that comes first takes the place of the decision,
+    /// The part after the last decision that it depends on. A repair that comes first takes the place of the decision,
     /// or else a short failure would count for more than a long one.
-    fn since_decision(self, record: &TrialRecord) -> Self {
+    fn since_decision(self, record: &TrialRecord, system: &System) -> Self {
         let mut start = self.start;
-        for &decided in &record.decisions {
-            if (self.start..=self.end).contains(&decided) {
-                start = start.max(decided);
+        for &(runbook, decided) in &record.decisions {
+            if (start..=self.end).contains(&decided) && self.depends_on(runbook, system) {
+                start = decided;
             }
         }
         Self { start, ..self }
@@ -96,7 +96,7 @@ impl Goal<'_> {
         let mut interruptions = self.interruptions(rto, record, system);
         interruptions.retain_mut(|interruption| {
             let Some(covered) = interruption.covered_part(rto, record) else { return false };
-            *interruption = if rto.since == Since::Decision { covered.since_decision(record) } else { covered };
+            *interruption = if rto.since == Since::Decision { covered.since_decision(record, system) } else { covered };
             true
         });
         interruptions

@@ -227,3 +227,21 @@ objectives: {back: {rto: {at_most: 90 min, since: decision}}}
         assert_eq!((path_of(&report).clock_start, report.objectives[0].value), (900.0, hours * 3600.0), "{key}");
     }
 }
+
+/// The decision for `a` takes 15 min, and its promotion 2 h. That for `b` falls within the promotion.
+#[test]
+fn a_decision_for_an_unrelated_service_does_not_restart_the_clock() {
+    let text = "hadr: 1
+places: [main, dr]
+services:
+  a: {in: [main, dr], failover: {decided_by: ops, promotion: 2 h}}
+  b: {in: [main, dr], failover: {decided_by: slow}}
+users: {staff: {count: 10, enter: a}, others: {count: 10, enter: b}}
+people: {ops: {}, slow: {decide: 100 min}}
+objectives: {back: {rto: {at_most: 100 min, of: staff, after: site, since: decision}}}
+";
+    for subject in ["of: staff", "of: a"] {
+        let report = simulate(&model(&text.must_replace("of: staff", subject)), "site main");
+        assert_eq!((path_of(&report).clock_start, report.objectives[0].value), (900.0, 7200.0), "{subject}");
+    }
+}
