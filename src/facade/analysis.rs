@@ -127,6 +127,15 @@ impl Designs {
             Analysis::Sweep(parameters) | Analysis::Optimize(parameters) => Some(baseline_of_grid(model, parameters)),
             _ => None,
         };
+        if let Some(baseline) = &mut designs.baseline {
+            let covers_sites = designs.entries.iter().any(|entry| entry.design.is_judged_on_sites());
+            for Entry { design, .. } in &mut designs.entries {
+                baseline.add_rival(&design.scenario);
+                if covers_sites {
+                    design.cover_only_site();
+                }
+            }
+        }
         let mut seen: BTreeMap<String, usize> = BTreeMap::new();
         for Entry { title, .. } in &mut designs.entries {
             let count =

@@ -5,9 +5,9 @@
 
 use crate::checkpoint::digest_of;
 use crate::ordering::CollectTree;
-use crate::record::Goal;
-use crate::results::Verdict;
+use crate::record::{Goal, Hazard};
 use crate::results::standing::LeftOut;
+use crate::results::{Kind, Verdict};
 use crate::scenario::model::{DataLossCost, Map, Objective};
 use crate::scenario::{Design, Scenario, without_place};
 use crate::sim::system::{Component, System};
@@ -16,11 +16,25 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct Baseline {
     scenario: Scenario,
     system: System,
+    /// Its own, and those of every rival.
+    hazards: BTreeSet<Hazard>,
 }
 
 impl Baseline {
     pub fn new(design: &Design) -> Self {
-        Self { scenario: design.scenario.clone(), system: System::new(&design.scenario) }
+        let system = System::new(&design.scenario);
+        Self { scenario: design.scenario.clone(), hazards: Hazard::all(&design.scenario, &system), system }
+    }
+
+    pub fn add_rival(&mut self, rival: &Scenario) {
+        if rival.needs_restores() {
+            self.hazards.extend(Hazard::all(rival, &System::new(rival)));
+        }
+    }
+
+    /// The kinds of failure that harm data only in other designs, and by which this one could miss an objective.
+    pub fn spared(&self, scenario: &Scenario) -> BTreeSet<Kind> {
+        Hazard::spared(&self.hazards, scenario)
     }
 
     /// A design with those of the baseline's objectives whose subject it has. None if its own objectives ask the same.

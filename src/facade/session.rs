@@ -145,7 +145,8 @@ impl<'a> Session<'a> {
         if let Some(baseline) = self.baseline {
             let overload = self.runner.unjudged_overload(&entry.design, asked, &report);
             let leaves_out = baseline.left_out_of(&entry.design.scenario);
-            report.extension_mut().standing = Standing { overload, leaves_out, ..Standing::default() };
+            let spared = baseline.spared(&entry.design.scenario);
+            report.extension_mut().standing = Standing { overload, leaves_out, spared, ..Standing::default() };
             report.interrupted |= self.is_stopped();
         }
         report
@@ -160,6 +161,7 @@ impl<'a> Session<'a> {
 
         let standing = &mut report.extension_mut().standing;
         standing.baseline_objectives = baseline.verdicts(&judged.objectives);
+        standing.spared.extend(baseline.spared(&imposed.scenario));
         standing.overload = standing.overload.take().or(overload);
         report.interrupted |= self.is_stopped();
         judged.unsettled.retain(|trial| !report.unsettled.contains(trial));

@@ -226,7 +226,8 @@ impl<'a> Study<'a> {
         let on_event = &*self.on_event;
         let on_progress = &|progress| on_event(Event::Progress(progress));
         let asked = Asked { seed, trials, threads: self.threads, ..Asked::default() };
-        explain::run(self.model, inquiry, &Simulator { asked, skips_year, stop: self.stop, on_progress })
+        let covers_sites = self.model.designs().iter().any(|design| design.is_judged_on_sites());
+        explain::run(self.model, inquiry, &Simulator { asked, covers_sites, skips_year, stop: self.stop, on_progress })
     }
 
     /// Runs any kind of study.

@@ -23,4 +23,5 @@ pub(crate) use figures::Outcome;
 pub(crate) use figures::changed_figures;
 pub use figures::{Figures, Key, Of, acts, figures, given};
 pub use goal::Goal;
+pub(crate) use goal::Hazard;
 pub use trial_record::{TrialRecord, UserGroupRecord};

@@ -44,7 +44,7 @@ pub(crate) enum Note {
     MaintenanceNotCovered {
         rounds: Vec<String>,
     },
-    /// An RTO is met, but the only site has a stated outage, with this mean repair time.
+    /// An RTO or a delay is met, but the only site has an outage, with this mean repair time.
     OnlySiteNotCovered {
         site: String,
         duration: f64,
@@ -88,6 +88,8 @@ pub(crate) enum Note {
     DisksComeBack(Destruction),
     /// What an RPO is exposed to, if it is untested or covers only other destructions.
     Exposed(Destruction),
+    /// A limit on the frequency of data loss is met, but no random failure destroys this site.
+    NeverDestroyed(Destruction),
 }
 
 /// Destroying a component loses up to `loss` seconds of the writes to the service `subject`.
@@ -148,7 +150,9 @@ impl Note {
                 format!("exceeded in maintenance, which it does not cover: {}", some_of(rounds.iter().cloned(), NAMED))
             }
             Self::OnlySiteNotCovered { site, duration } => {
-                format!("not covered: an outage of the only site, {site}, which lasts {}", time(*duration))
+                // A scenario without `places` has one of this name.
+                let name = if site == "site" { String::new() } else { format!(" {site},") };
+                format!("not covered: an outage of the only site,{name} which lasts {}", time(*duration))
             }
             Self::OutageWithoutFailure { subject, duration } => {
                 format!(
@@ -185,6 +189,9 @@ impl Note {
                 format!("below this target, but not covered: {}{scope}", worst_features(features, *limit))
             }
             Self::DisksComeBack(destruction) => format!("only because the disks come back: {}", destruction.text()),
+            Self::NeverDestroyed(destruction) => {
+                format!("not covered, since no stated failure does it: {}", destruction.text())
+            }
             Self::Exposed(destruction) => destruction.text(),
         }
     }

@@ -112,9 +112,12 @@ impl Scorecard {
     }
 
     /// Whether the design can be recommended: it meets its own objectives and the baseline's, without relying on
-    /// overloaded servers.
+    /// overloaded servers, or on the absence of a failure that destroys data in another design.
     pub fn passes(&self) -> bool {
-        self.verdict() == Some(Held::Met) && !self.has_unjudged_overload() && self.unmet_of_baseline().next().is_none()
+        self.verdict() == Some(Held::Met)
+            && !self.has_unjudged_overload()
+            && self.unmet_of_baseline().next().is_none()
+            && self.standing.spared.is_empty()
     }
 
     /// Whether it has another design's objective, with the same measure and a limit that is at least as strict.

@@ -1,7 +1,8 @@
 //! What a study of several designs knows about one of them, beyond its own verdicts.
 
-use super::{Row, Verdict};
+use super::{Kind, Row, Verdict};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// How a design stands in a study of several designs. These fields are saved beside those of its scorecard.
@@ -16,6 +17,9 @@ pub(crate) struct Standing {
     /// What the baseline has to withstand or to serve, and this design does not.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leaves_out: Vec<LeftOut>,
+    /// The kinds of failure that harm data only in other designs, and by which this one could miss an objective.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub spared: BTreeSet<Kind>,
     /// Whether it is one of several passing designs whose costs are within sampling error of the lowest.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub tied: bool,

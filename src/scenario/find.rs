@@ -169,7 +169,32 @@ pub fn ground(scenario: &Scenario, place: &str) -> Vec<String> {
     if zones.is_empty() { vec![place.to_owned()] } else { zones }
 }
 
-/// The place of a managed service that names no site in a scenario with several. Every site that is up reaches it.
+/// The sites that have a server, a backup, a restore, users or a stated link. If none has, the first.
+pub(crate) fn sites_in_use(scenario: &Scenario) -> BTreeSet<&str> {
+    let mut places: BTreeSet<&str> = BTreeSet::new();
+    let mut uses_first = false;
+    for service in scenario.services.values() {
+        let has_servers = service.sla.is_none() && service.runs_on.is_none() && service.members.is_empty();
+        uses_first |= has_servers && service.places.is_empty() && service.in_each.is_empty();
+        places.extend(service.places.iter().map(|place| &**place));
+        places.extend(service.in_each.keys().map(String::as_str));
+        places.extend(service.copies.iter().map(|(name, copy)| place_of(scenario, name, copy)));
+        places.extend(service.backups.values().filter_map(|backup| backup.place.as_deref()));
+        places.extend(service.restore.iter().filter_map(|restore| restore.to.as_deref()));
+    }
+    places.extend(scenario.users.values().filter_map(|users| users.place.as_deref()));
+    places.extend(scenario.links.values().flat_map(|link| &link.between).map(|end| &**end));
+    if uses_first || places.is_empty() {
+        places.extend(first_site(scenario));
+    }
+    places.into_iter().filter_map(|place| site(scenario, place)).collect_tree()
+}
+
+fn first_site(scenario: &Scenario) -> Option<&str> {
+    scenario.order.sorted(&["places"], &scenario.places).first().map(|(name, _)| name.as_str())
+}
+
+/// The place of a managed service that names no site while several are in use. Every site that is up reaches it.
 pub const OUTSIDE: &str = "outside of all sites";
 
 /// The candidate zones of a service: one list for each entry of its `in`. A managed service fails as a whole, so its
@@ -177,9 +202,14 @@ pub const OUTSIDE: &str = "outside of all sites";
 #[doc(alias = "candidate_zones")]
 pub fn grounds(scenario: &Scenario, service: &Service) -> Vec<Vec<String>> {
     let places = service.places.iter().map(|place| &**place).chain(service.in_each.keys().map(String::as_str));
-    // `places` is empty only if none could be parsed. The checks still run then, and need a place.
-    let is_outside = service.sla.is_some() && scenario.places.len() > 1 || scenario.places.is_empty();
-    let default_place = || if is_outside { OUTSIDE } else { scenario.order.sorted(&["places"], &scenario.places)[0].0 };
+    let default_place = || match service.sla {
+        // `places` is empty only if none could be parsed. The checks still run then, and need a place.
+        None => first_site(scenario).unwrap_or(OUTSIDE),
+        Some(_) => match Vec::from_iter(sites_in_use(scenario))[..] {
+            [only] => only,
+            _ => OUTSIDE,
+        },
+    };
     let only = places.clone().next().is_none().then(default_place);
     let ground = |place: &str| if service.sla.is_some() { vec![place.to_owned()] } else { ground(scenario, place) };
     places.chain(only).map(ground).collect()

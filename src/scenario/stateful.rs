@@ -35,7 +35,7 @@ impl Scenario {
     }
 
     /// Whether any trial corrupts or destroys data, so that there is something to restore.
-    pub(super) fn needs_restores(&self) -> bool {
+    pub(crate) fn needs_restores(&self) -> bool {
         self.has_destruction()
             || self.services.values().any(|service| !service.corruptions.is_empty())
             || self.incidents.values().flatten().any(|event| !event.corrupt.is_empty())

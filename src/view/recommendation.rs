@@ -9,7 +9,7 @@ use crate::phrase::{one_line, plural, some_of};
 use crate::results::amount::{count, percent};
 use crate::results::series::Series;
 use crate::results::{
-    Compared, Comparison, Evaluation, Held, Inventory, Judged, Optimization, Report, Scope, Scorecard, Verdict,
+    Compared, Comparison, Evaluation, Held, Inventory, Judged, Kind, Optimization, Report, Scope, Scorecard, Verdict,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,6 +59,9 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
         lines.push(format!("{}.", none_passes(&scorecards)));
     }
     lines.extend(only_by_own_objectives(comparison));
+    lines.extend(spared(
+        comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))),
+    ));
     lines.extend(unpriced(scorecards.into_iter()));
     lines
 }
@@ -75,6 +78,20 @@ fn only_by_own_objectives(comparison: &Comparison) -> Option<String> {
     let (_, title, objective) = unmet.min_by_key(|(rank, ..)| *rank)?;
     let obstacle = obstacle(&Report::default(), objective);
     Some(format!("{} passes only its own objectives. By the baseline's: {obstacle}", terms::design(title)))
+}
+
+/// Why the designs that pass without a failure which others must withstand are not recommended.
+fn spared<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
+    let mut titles = Vec::new();
+    let mut failures = BTreeSet::new();
+    for (title, scorecard) in designs.filter(|(_, scorecard)| scorecard.verdict() == Some(Held::Met)) {
+        let Some(&kind) = scorecard.standing.spared.first() else { continue };
+        titles.push(terms::design(title));
+        failures.insert(if kind == Kind::Data { "corruption".into() } else { format!("{kind} destruction") });
+    }
+    let failures = Vec::from_iter(failures).join(" or ");
+    (!titles.is_empty())
+        .then(|| format!("Not recommended, since only others are judged on {failures}: {}", some_of(titles, NAMED)))
 }
 
 /// The names of those designs that tie for the lowest cost.
@@ -109,9 +126,9 @@ pub(super) fn none_passes(all: &[&Scorecard]) -> &'static str {
         match design.verdict() {
             None | Some(Held::Missed) => {}
             Some(_) if design.has_unjudged_overload() => is_overload = true,
-            Some(Held::Undecided | Held::Untested) => return "No design is shown to meet all objectives",
             // It passes only by relaxing an objective of the baseline.
-            Some(Held::Met) => {}
+            Some(Held::Met) if design.standing.spared.is_empty() => {}
+            Some(_) => return "No design is shown to meet all objectives",
         }
     }
     if is_overload { "No design meets all objectives without overload" } else { "No design meets all objectives" }
@@ -257,6 +274,9 @@ pub(super) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement
         statements
             .push(format!("Inconclusive, which is not a pass: {designs}, starting with {title}. {advice}").into());
     }
+    statements.extend(
+        spared(search.cheaper().map(|candidate| (&candidate.title, &candidate.scorecard))).map(Statement::from),
+    );
     statements.extend(unpriced(search.candidates.iter().map(|candidate| &candidate.scorecard)).map(Statement::from));
     statements
 }

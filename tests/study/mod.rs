@@ -9,6 +9,7 @@ mod critical_path;
 mod designs;
 mod disasters;
 mod events;
+mod exemptions;
 mod fixes;
 mod never_fails;
 mod optimize;

@@ -73,7 +73,9 @@ impl<'a> Fixer<'a> {
         for variant in &self.model.designs()[1..] {
             let Some(model) = edited(self.model, &variant.name, &[]) else { continue };
             let design = model.design();
-            let is_easier = !baseline.left_out_of(&design.scenario).is_empty() || baseline.imposed_on(design).is_some();
+            let is_easier = !baseline.left_out_of(&design.scenario).is_empty()
+                || baseline.imposed_on(design).is_some()
+                || !baseline.spared(&design.scenario).is_empty();
             if !is_easier && !changes_premises(self.model.design(), design) {
                 all.push((inventory(design).rank(), model));
             }
@@ -91,10 +93,18 @@ impl<'a> Fixer<'a> {
     /// `fixed` is a variant, or the model with the edits of `plan`.
     fn confirm(&mut self, fixed: &Model, objective: &str, plan: &Plan) -> Option<Fix> {
         let design = fixed.design();
+        let adds_site = !self.simulator.covers_sites && design.is_judged_on_sites();
         let full_run = self.confirmed.entry(digest_of(&design.scenario)).or_insert_with(|| {
             let after = self.simulator.full_run(design);
             let verdicts = after.objectives.iter().map(Verdict::brief).collect();
-            is_no_worse(self.report, &after).then_some((verdicts, after.inventory?.detached()))
+            // A second site is not to blame for an outage of the first.
+            let on_equal_terms = adds_site.then(|| {
+                let mut unchanged = self.model.design().clone();
+                unchanged.cover_only_site();
+                self.simulator.full_run(&unchanged)
+            });
+            is_no_worse(on_equal_terms.as_ref().unwrap_or(self.report), &after)
+                .then_some((verdicts, after.inventory?.detached()))
         });
         let (objectives, inventory) = full_run.clone()?;
         objectives.iter().find(|verdict| verdict.name == objective && verdict.verdict == Held::Met)?;
@@ -102,11 +112,14 @@ impl<'a> Fixer<'a> {
         let price = |inventory: &Inventory| inventory.cost.as_ref().map(|cost| cost.infrastructure);
         let old_price = self.report.inventory.as_ref().and_then(price).unwrap_or(0.0);
         let settings = plan.settings();
+        let mut caveats: Vec<String> =
+            plan.caveats().into_iter().chain(self.inherited_edits(design, &settings)).collect();
+        caveats.extend(adds_site.then(|| "with a second site in use, the objectives cover site outages too".into()));
         Some(Fix {
             variant: (design.name != self.model.design().name).then(|| design.name.clone()),
             changes: plan.texts(Means::Design),
             requirements: plan.texts(Means::Requirement),
-            caveats: plan.caveats().into_iter().chain(self.inherited_edits(design, &settings)).collect(),
+            caveats,
             diff: self.diff(fixed, &settings).unwrap_or_default(),
             command: self.command(fixed),
             added_cost: price(&inventory).map(|price| price - old_price),

@@ -7,6 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 pub(in crate::facade) struct Simulator<'a> {
     pub asked: Asked,
+    /// Whether a design of the model is judged on outages of sites, so that all are.
+    pub covers_sites: bool,
     pub skips_year: bool,
     pub stop: &'a AtomicBool,
     pub on_progress: &'a (dyn Fn(Progress) + Sync),
@@ -28,12 +30,20 @@ impl Simulator<'_> {
     pub fn full_run(&self, design: &Design) -> Report {
         let mut runner = self.runner();
         runner.skips_year = self.skips_year || !design.scenario.has_annual_objectives();
-        runner.run(design, &self.asked)
+        runner.run(&self.as_judged(design), &self.asked)
+    }
+
+    fn as_judged(&self, design: &Design) -> Design {
+        let mut design = design.clone();
+        if self.covers_sites {
+            design.cover_only_site();
+        }
+        design
     }
 
     /// Judges one objective: in all failures, or with its reason in `only` one.
     pub fn probe(&self, design: &Design, objective: &Verdict, only: Option<&str>) -> Report {
-        let mut design = design.clone();
+        let mut design = self.as_judged(design);
         let mut runner = self.runner();
         let mut trials = self.asked.trials.unwrap_or(1).min(1);
         for scenario in design.guesses.iter_mut().chain([&mut design.scenario]) {

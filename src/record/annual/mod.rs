@@ -17,7 +17,7 @@ mod survival;
 mod tally;
 mod together;
 
-pub(crate) use data_loss::{LossEstimate, LossKind, LossMeasure, LossMeasures, add_risks};
+pub(crate) use data_loss::{DataSet, LossEstimate, LossKind, LossMeasure, LossMeasures, add_risks};
 pub(crate) use equal_sites::average_equal_sites;
 pub(crate) use estimate::{Estimate, Estimates};
 pub(crate) use ledger::Ledger;

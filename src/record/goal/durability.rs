@@ -50,7 +50,7 @@ impl Goal<'_> {
 }
 
 /// The components whose outage an RPO covers.
-fn destructible(after: Option<Kind>, service: Service, system: &System) -> Vec<Component> {
+pub(super) fn destructible(after: Option<Kind>, service: Service, system: &System) -> Vec<Component> {
     match after {
         None | Some(Kind::Site | Kind::Service | Kind::Incident) => {
             system.sites.iter().copied().map(Component::Place).collect()

@@ -9,7 +9,7 @@ use crate::results::target::Target;
 use crate::results::{
     ALWAYS, FailureVerdict, FigureId, Held, Kind, LostData, Measure, Metric, ReportBuilder, Statistic, Verdict,
 };
-use crate::scenario::model::{Availability, BacklogDelay, Lost, Planned, Rpo, Rto, Scenario};
+use crate::scenario::model::{Availability, BacklogDelay, Lost, Planned, Rpo, Rto};
 use crate::seconds::YEAR;
 use crate::sim::system::{Component, Service, System};
 use std::cmp::Reverse;
@@ -202,14 +202,13 @@ impl Goal<'_> {
         (!rounds.is_empty()).then_some(Note::MaintenanceNotCovered { rounds })
     }
 
-    /// The longest stated outage of the only site, beside an RTO that is met. It is not simulated, since nothing
+    /// The longest outage of the only site, beside an RTO or a delay that is met. It is not simulated, since nothing
     /// survives it, so even a shorter one is not known to meet the objective.
-    pub(crate) fn outage_of_only_site(&self, verdict: &Verdict, scenario: &Scenario, system: &System) -> Option<Note> {
-        let [place] = system.sites[..] else { return None };
+    pub(crate) fn outage_of_only_site(&self, verdict: &Verdict, system: &System) -> Option<Note> {
+        let place = system.exempt_site?;
         let site = &system.places[place as usize].name;
-        let is_stated = scenario.places.get(site).is_some_and(|spec| spec.failures.is_some());
-        let would_cover = matches!(self.objective, Aim::Rto(_)) && self.after.is_none_or(|kind| kind == Kind::Site);
-        if !is_stated || !would_cover || verdict.verdict != Held::Met {
+        let would_cover = matches!(self.objective, Aim::Rto(_) | Aim::Delay(_)) && self.covers_kind(Kind::Site);
+        if !would_cover || verdict.verdict != Held::Met {
             return None;
         }
         let outages = system.modes_of(Component::Place(place)).filter(|&part| !system.mode_of(part).destroys);

@@ -4,6 +4,7 @@ mod aim;
 mod availability;
 mod durability;
 mod frequency;
+mod hazard;
 mod judge;
 mod rto;
 
@@ -19,6 +20,7 @@ use crate::scenario::without_place;
 use crate::seconds::WEEK;
 use crate::sim::system::{Service, System};
 use aim::Aim;
+pub(crate) use hazard::Hazard;
 
 /// An objective whose subject is resolved to indices of a `System`.
 #[doc(alias = "objective")]
@@ -89,6 +91,12 @@ impl<'s> Goal<'s> {
     /// Whether the objective covers this failure.
     pub(crate) fn covers(&self, failure: &Disruption, record: &TrialRecord) -> bool {
         self.covers_at_some_time(failure, record) && record.start.is_none_or(|start| self.covers_start(start))
+    }
+
+    /// Whether its `after` or its `then` admits a kind of failure.
+    fn covers_kind(&self, kind: Kind) -> bool {
+        let admits = |only: Option<Kind>| only.is_none_or(|only| only == kind);
+        admits(self.after) || matches!(self.coverage, Coverage::Double { then } if admits(then))
     }
 
     /// The `hours` of a utilization select load, and not failures.

@@ -39,6 +39,10 @@ pub(crate) struct ScenarioExtension {
     #[serde(skip_deserializing, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(skip)]
     pub omitted_sites: super::Map<Vec<String>>,
+    /// Whether objectives cover an outage of the only site, because a rival design is judged on those of its sites.
+    #[serde(skip_deserializing, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    pub covers_only_site: bool,
 }
 
 impl ScenarioExtension {
@@ -204,6 +208,10 @@ impl FileOrder {
 
     pub(super) fn extension(&self) -> &ScenarioExtension {
         &self.extension
+    }
+
+    pub(in crate::scenario) fn cover_only_site(&mut self) {
+        self.extension.covers_only_site = true;
     }
 
     /// Takes the newer keys of another scenario's objectives in place of its own.

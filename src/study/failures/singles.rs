@@ -16,8 +16,9 @@ use crate::study::structure::symmetry::{Outline, Role, Symmetry};
 pub(in crate::study) struct Single {
     pub case: Case,
     pub effect: Effect,
-    /// False for the outage of a component whose modes all destroy it. That is simulated only if it is named.
-    can_occur: bool,
+    /// False for the outage of a component whose modes all destroy it, and for that of the only site. Those are
+    /// simulated only if they are named.
+    is_listed: bool,
     /// Failures with the same key may share a row, if their figures are equal too. None unless an instance fails.
     pub row_key: Option<RowKey>,
 }
@@ -57,7 +58,7 @@ impl<'a> Singles<'a> {
         for component in other_components(system).chain(corruptions(system)) {
             all.extend(self.of(component, 1, judges_disasters));
         }
-        all.retain(|single| single.can_occur);
+        all.retain(|single| single.is_listed);
         all.shared_sort_by_key(|single| single.effect);
         all
     }
@@ -89,12 +90,9 @@ impl<'a> Singles<'a> {
     fn of(&self, component: Component, count: u32, judges_disasters: bool) -> Vec<Single> {
         let system = self.system;
         let mut failures = Failure::all(component, system);
-        if kind(component, system) == Kind::Site {
-            // Nothing survives an outage of the only site.
-            failures.retain(|failure| system.sites.len() > 1 || failure.effect == Effect::Destruction);
-            if judges_disasters && failures.iter().all(|failure| failure.effect != Effect::Destruction) {
-                failures.push(Failure::hypothetical(component));
-            }
+        let is_destroyed = failures.iter().any(|failure| failure.effect == Effect::Destruction);
+        if judges_disasters && !is_destroyed && kind(component, system) == Kind::Site {
+            failures.push(Failure::hypothetical(component));
         }
         if failures.is_empty() {
             return Vec::new();
@@ -111,7 +109,9 @@ impl<'a> Singles<'a> {
                 outline: Outline::of(instance, &self.healthy),
             });
             let can_occur = failure.effect != Effect::Outage || failure.is_stated(system);
-            singles.push(Single { case, effect: failure.effect, can_occur, row_key });
+            let is_exempt =
+                system.exempt_site.map(Component::Place) == Some(component) && failure.effect != Effect::Destruction;
+            singles.push(Single { case, effect: failure.effect, is_listed: can_occur && !is_exempt, row_key });
         }
         singles
     }
@@ -153,11 +153,12 @@ impl<'a> Singles<'a> {
     }
 }
 
-/// The places, links and bad releases.
+/// The places and links that are in use, and the bad releases.
 pub(in crate::study) fn other_components(system: &System) -> impl Iterator<Item = Component> {
     let places = (0..system.places.len() as u32).map(Component::Place);
     let links = (0..system.links.len() as u32).map(Component::Link);
-    places.chain(links).chain((0..system.bad_releases as u32).map(Component::Release))
+    let in_use = places.chain(links).filter(|&component| !system.is_unused(component));
+    in_use.chain((0..system.bad_releases as u32).map(Component::Release))
 }
 
 fn corruptions(system: &System) -> impl Iterator<Item = Component> {

@@ -252,7 +252,7 @@ fn judge(
         }
         notes.extend(goal.incidents_outside_hours(outcomes));
         notes.extend(goal.exceeded_in_maintenance(&verdict, outcomes, system));
-        notes.extend(goal.outage_of_only_site(&verdict, study.scenario, system));
+        notes.extend(goal.outage_of_only_site(&verdict, system));
         for worst in
             verdict.failures.iter_mut().filter(|failure| time_matters && verdict.when.as_ref() == Some(&failure.when))
         {

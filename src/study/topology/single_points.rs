@@ -64,7 +64,8 @@ pub(super) fn find(context: &Context, cases: &[Case]) -> Vec<SinglePoint> {
     if context.is_interrupted() {
         return Vec::new();
     }
-    tallies.into_iter().filter_map(|(subject, tally)| tally.point(subject, system)).chain(only_site(system)).collect()
+    let only_site = only_site(system).filter(|site| !tallies.contains_key(&(Kind::Site, &*site.of)));
+    tallies.into_iter().filter_map(|(subject, tally)| tally.point(subject, system)).chain(only_site).collect()
 }
 
 /// Each place, link and class of instances, at each time at which a case fails it or its service.
@@ -246,8 +247,7 @@ impl Tally {
 
 /// The failure of the only site is not simulated, because nothing survives it.
 fn only_site(system: &System) -> Option<SinglePoint> {
-    let [site] = system.sites[..] else { return None };
-    let site = &system.places[site as usize];
+    let site = &system.places[system.exempt_site? as usize];
     let users = system.kinds.iter().map(|users| users.name.clone());
     site.repair.map(|_| SinglePoint { users: users.collect_tree(), ..point(Kind::Site, &site.name) })
 }

@@ -219,14 +219,10 @@ impl DataSet {
         let storage: Vec<Service> =
             system.with_storage(service).skip(1).flat_map(|layer| system.with_members(layer)).collect();
         let components = components(&[&services[..], &storage].concat(), system);
-        let is_harmful = |component: &Component| {
-            system.corruption(*component).is_some()
-                || system.modes_of(*component).any(|part| system.mode_of(part).destroys)
-        };
         let mut set = Self {
             service,
             standing: system.repeats.services.of(service),
-            is_exposed: components.iter().any(is_harmful),
+            is_exposed: components.iter().any(|&component| system.can_harm_data(component)),
             is_replicated: services.iter().chain(&storage).any(|&member| system.replicates(member)),
             services,
             storage,

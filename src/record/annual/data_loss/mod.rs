@@ -10,6 +10,6 @@ mod tracker;
 
 pub(crate) use estimate::LossEstimate;
 pub(super) use loss::DataLosses;
-pub(crate) use measure::{LossKind, LossMeasure, LossMeasures};
+pub(crate) use measure::{DataSet, LossKind, LossMeasure, LossMeasures};
 pub(crate) use report::add_risks;
 pub(super) use tracker::Tracker;

@@ -80,6 +80,9 @@ impl System {
         for spec in &mut system.services {
             spec.each_counts = spec.spots.len() > 1 || !spec.groups.is_empty() || spec.data.is_some();
         }
+        for place in system.places.iter().filter(|place| system.unused_sites.contains(&place.site)) {
+            debug_assert!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
+        }
         system.failback_delay = system.longest_failback_delay();
         system.is_plain = system.crews.is_empty() && system.maintenance.is_empty() && system.commons.is_empty();
         system.is_plain &= system.runbooks.is_empty() && system.graph.autoscalers.is_empty();

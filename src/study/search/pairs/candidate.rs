@@ -44,7 +44,7 @@ impl<'a> Candidates<'a> {
     pub fn new(scenario: &'a Scenario, system: &'a System) -> Self {
         let has_windows = system.maintenance.iter().any(|round| system.window_of(round).is_some());
         let is_combined = |failure: &Failure| {
-            let is_only_site = system.sites.len() == 1 && kind(failure.component, system) == Kind::Site;
+            let is_only_site = system.exempt_site.map(Component::Place) == Some(failure.component);
             !is_only_site || has_windows && failure.effect == Effect::Destruction
         };
         let failures = other_components(system).flat_map(|component| Failure::all(component, system));

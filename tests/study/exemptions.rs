@@ -1,0 +1,116 @@
+//! A PASS says what it leaves out, and no design wins by that.
+
+use crate::support::{MustReplace, assert_says, model, study_mean_times};
+use hadr::results::Held;
+use hadr::{Inquiry, Model, Parameter, Report, Study};
+
+const ONE_SITE: &str = "hadr: 1
+places: {dc: {}}
+assume: {site: {mtbf: 5 years, mttr: 2 days}}
+services: {web: {in: dc, instances: 2, cost_each: $100/month}}
+users: {staff: {count: 100, enter: web}}
+objectives: {back: {rto: 1 h}}
+";
+const OFF_SITE: &str =
+    "what_if: {off-site: {places: {vault: {}}, services: {web: {backups: {n: {every: 1 day, in: vault}}}}}}";
+
+fn study(model: &Model) -> Study<'_> {
+    Study::new(model).trials(0).without_annual_estimate()
+}
+
+fn winner(report: &Report) -> Option<&str> {
+    report.comparison.as_ref().unwrap().cheapest_passing().map(|design| &*design.title)
+}
+
+#[test]
+fn a_pass_notes_the_only_site_however_it_gets_its_rate() {
+    let by_default = ONE_SITE.must_replace("assume:", "#");
+    let queued = ONE_SITE
+        .must_replace("rto:", "delay:")
+        .must_replace("count: 100", "rate: 1 jobs/s, backlog: {drain: 9 jobs/s}");
+    for (text, lasts) in [(ONE_SITE, "2 days"), (&by_default, "14 h"), (&queued, "2 days")] {
+        let note = study_mean_times(&model(text)).objectives.remove(0).note.unwrap();
+        assert_eq!(note, format!("not covered: an outage of the only site, dc, which lasts {lasts}"));
+    }
+}
+
+#[test]
+fn a_place_that_nothing_refers_to_changes_no_verdict() {
+    let objectives =
+        ["site", "zone", "link", "disaster"].map(|kind| format!("{kind}: {{rto: {{at_most: 1 h, after: {kind}}}}}, "));
+    let text = ONE_SITE
+        .must_replace("back:", &(objectives.concat() + "kept: {rpo: {at_most: 1 h, of: saas, after: disaster}}, back:"))
+        .must_replace("services: {", "services: {saas: {sla: 99.9%}, ");
+    let verdicts = |text: &str| study_mean_times(&model(text)).objectives;
+    for places in ["{dc: {}, spare: {zones: 2}}", "{annex: {}, dc: {}}"] {
+        assert_eq!(verdicts(&text.must_replace("{dc: {}}", places)), verdicts(&text), "{places}");
+    }
+}
+
+#[test]
+fn the_only_site_is_judged_beside_a_design_with_two() {
+    let both = model(&format!("{ONE_SITE}{OFF_SITE}"));
+    let compared = study(&both.variant("off-site").unwrap()).compare(&[model(ONE_SITE)]).unwrap();
+    for report in [study(&both).run().unwrap(), compared] {
+        assert_eq!(winner(&report), None);
+        for design in report.comparison.unwrap().designs {
+            let verdict = &design.scorecard.unwrap().objectives[0];
+            assert_eq!((verdict.verdict, (verdict.value / 3600.0).round()), (Held::Missed, 48.0));
+            assert_eq!(design.single_points, ["dc"]);
+        }
+    }
+    let search = study(&both).optimize(&[Parameter::new("services.web.instances", [2, 3])]).unwrap();
+    assert_eq!(search.optimization.unwrap().best, None);
+}
+
+#[test]
+fn giving_up_the_second_site_is_no_fix() {
+    let text = ONE_SITE
+        .must_replace("{dc: {}}", "[dc, vault]")
+        .must_replace("instances: 2", "instances: 2, backups: {n: {every: 1 day, in: vault}}");
+    let model = model(&(text + "what_if: {local: {services: {web: {backups: {n: {in: dc}}}}}}"));
+    let explained = study(&model).explain(&Inquiry::default()).unwrap().objectives.remove(0);
+    assert!(explained.searched && explained.fixes.iter().all(|fix| fix.variant.is_none()));
+    assert_eq!(winner(&study(&model).sweep("services.web.backups.n.in", ["vault", "dc"]).unwrap()), None);
+}
+
+#[test]
+fn a_limit_on_losses_notes_a_site_that_nothing_destroys() {
+    let text = "hadr: 1
+places: [dc, vault]
+services: {db: {in: dc, failures: {disk: {mtbf: 5 years, mttr: 1 h, destroys: true}}, backups: {n: {every: 1 day, in: dc}}}}
+users: {staff: {count: 10, enter: db}}
+objectives: {all: {total_loss: once in 50 years}, some: {write_loss: once in 1 year}}";
+    let notes = |text: &str| -> Vec<String> {
+        let report = Study::new(&model(text)).trials(0).run().unwrap();
+        assert!(report.objectives.iter().all(|verdict| verdict.verdict == Held::Met));
+        report.objectives.into_iter().map(|verdict| verdict.note.unwrap_or_default()).collect()
+    };
+    assert_eq!(notes(text), ["not covered, since no stated failure does it: destroying dc loses all data of db"; 2]);
+    let off_site = notes(&text.must_replace("day, in: dc", "day, in: vault"));
+    assert_eq!(off_site[0], "");
+    assert_says(&off_site[1], &["destroying dc loses up to"]);
+}
+
+#[test]
+fn no_design_wins_because_nothing_destroys_its_data() {
+    let text = "hadr: 1
+places: {dc: {failures: {fire: {afr: 1%, mttr: 9 days, destroys: true}}}, colo: {}, vault: {}}
+services: {db: {in: dc, backups: {n: {every: 1 day, in: vault}}}}
+users: {staff: {count: 10, enter: db}}
+objectives: {kept: {rpo: 4 h}}
+what_if:
+  moved: {services: {db: {in: colo}}}
+";
+    let moved = model(text);
+    let report = study(&moved).run().unwrap();
+    assert_eq!(winner(&report), None);
+    assert_says(&hadr::view::recommendation(&report).join(" "), &["only others are judged on site destruction: moved"]);
+    assert_eq!(study(&moved).optimize(&[]).unwrap().optimization.unwrap().best, None);
+    let explained = study(&moved).explain(&Inquiry::default()).unwrap().objectives.remove(0);
+    assert!(explained.fixes.iter().all(|fix| fix.variant.is_none()));
+
+    // This one would meet its RPO after a fire too.
+    let hourly = model(&text.must_replace("in: colo", "in: colo, backups: {n: {every: 1 h}}"));
+    assert_eq!(winner(&study(&hourly).run().unwrap()), Some("moved"));
+}
