@@ -18,7 +18,7 @@ pub struct Capacity {
     pub inventory: Inventory,
     /// Every service that has instances. Empty if the study was interrupted before the margins were known.
     pub pools: Vec<PoolCapacity>,
-    /// The RTOs, by name.
+    /// The RTOs and delays, by name.
     pub objectives: BTreeMap<String, Headroom>,
     /// Each direction of a link with a bandwidth over which writes are replicated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -39,7 +39,10 @@ pub struct PoolCapacity {
     pub is_host: bool,
     /// Whether it runs on hosts, so that its instances are not servers.
     pub is_guest: bool,
-    /// None if the pool has no capacity.
+    /// Whether it only works off backlogs, so that its headroom is that of a `delay` objective.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_queued: bool,
+    /// None if the pool has no capacity, or `is_queued`.
     pub headroom: Option<Headroom>,
     /// The size that the scenario states.
     pub today: PoolSize,

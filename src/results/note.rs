@@ -21,6 +21,10 @@ pub(crate) enum Note {
         subject: String,
         value: f64,
     },
+    /// A delay is met although these pools are offered more than their capacity.
+    QueuedLoad {
+        pools: Vec<String>,
+    },
     /// The unavailability is below `bound`.
     NoOutage {
         bound: f64,
@@ -124,7 +128,7 @@ impl Note {
 
     /// Whether it is only for readers of the JSON, since views word the figure themselves.
     pub(super) fn repeats_figure(&self) -> bool {
-        matches!(self, Self::Utilization { .. } | Self::NoOutage { .. })
+        matches!(self, Self::Utilization { .. } | Self::NoOutage { .. } | Self::QueuedLoad { .. })
     }
 
     fn text(&self, verdict: &Verdict) -> String {
@@ -132,6 +136,9 @@ impl Note {
         match self {
             Self::Utilization { subject, value } => {
                 format!("{subject} at {} ({asks})", beside(Metric::Utilization, "1", *value, *limit))
+            }
+            Self::QueuedLoad { pools } => {
+                format!("work beyond the capacity of {} waits in the backlog", some_of(pools, NAMED))
             }
             Self::NoOutage { bound } => format!("no outage observed: over {} ({asks})", availability(*bound)),
             Self::TooClose { trials: 0, .. } => "no random trial has been run".into(),

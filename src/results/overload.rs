@@ -1,5 +1,6 @@
 //! Pools that carry more than their capacity.
 
+use super::note::Note;
 use super::{Metric, Report, Row};
 use crate::ordering::{CollectTree, SharedSort};
 use std::collections::BTreeMap;
@@ -16,8 +17,19 @@ impl Report {
     }
 }
 
-/// Each peak load above capacity with its utilization, the highest first. Of equal ones, normal operation comes first.
+/// `above_capacity`, without the pools that work off a backlog within its `delay`.
 pub(crate) fn overloads(report: &Report) -> Vec<(f64, &Row)> {
+    let mut all = above_capacity(report);
+    for note in report.objectives.iter().flat_map(|verdict| report.notes(verdict)) {
+        if let Note::QueuedLoad { pools } = note {
+            all.retain(|(_, row)| !pools.contains(&row.of));
+        }
+    }
+    all
+}
+
+/// Each peak load above capacity with its utilization, the highest first. Of equal ones, normal operation comes first.
+pub(crate) fn above_capacity(report: &Report) -> Vec<(f64, &Row)> {
     // Double failures are simulated only as far as an objective needs them, and it reports their load.
     let sequences: Vec<&str> =
         report.losses.iter().filter(|failure| failure.is_sequence()).map(|failure| &*failure.name).collect();

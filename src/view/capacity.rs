@@ -6,7 +6,7 @@ use super::{objectives, terms};
 use crate::ordering::SharedSort;
 use crate::phrase::{cut, design_options, one_line, plural, some_of};
 use crate::results::amount::{beside, count, data_rate, percent, time};
-use crate::results::{Capacity, Headroom, LinkCapacity, Metric, PoolCapacity, PoolSize, Report, Row};
+use crate::results::{Capacity, Headroom, Held, LinkCapacity, Metric, PoolCapacity, PoolSize, Report, Row};
 use crate::scenario::value::Share;
 use std::cmp::Ordering;
 
@@ -17,7 +17,7 @@ const NAMES: usize = 8;
 
 /// The margins, the plan, and the options that reproduce the proposed design.
 pub(super) fn blocks(report: &Report, result: &Capacity, detail: Detail) -> Vec<Block> {
-    let mut blocks = vec![Block::Paragraph(Ink::Heading, headline(result) + ".")];
+    let mut blocks = vec![Block::Paragraph(Ink::Heading, headline(report, result) + ".")];
     blocks.extend(tables(report, result, detail.rows(ROWS)).into_iter().map(Block::Table));
     blocks.extend(notes(result).into_iter().map(Block::Warning));
     if let Some(options) = options(report) {
@@ -93,7 +93,7 @@ fn by_urgency(a: &Headroom, b: &Headroom) -> Ordering {
 }
 
 /// `At 20% growth a year, web runs out of headroom in 4.2 months`.
-pub(super) fn headline(result: &Capacity) -> String {
+pub(super) fn headline(report: &Report, result: &Capacity) -> String {
     let rates = || result.growth.values().copied();
     let growth = result.common_growth().map_or_else(
         || format!("{} to {}", rounded(rates().fold(f64::MAX, f64::min)), rounded(rates().fold(f64::MIN, f64::max))),
@@ -102,21 +102,32 @@ pub(super) fn headline(result: &Capacity) -> String {
     let lines = lines(result);
     let years = plural(result.years as usize, "year");
     let pools = lines.iter().filter_map(|line| Some((cut(line.name, 60), line.pool.headroom.as_ref()?)));
-    let grows = result.objectives.iter().filter(|(_, headroom)| headroom.margin.is_some());
+    let grows = result.objectives.iter().filter(|(_, headroom)| headroom.margin.or(headroom.month).is_some());
     let links = result.links.iter().map(|link| (cut(&link.name, 60), &link.headroom));
     let all = pools.chain(links).chain(grows.map(|(name, headroom)| (format!("“{}”", cut(name, 60)), headroom)));
     let first = all.min_by(|a, b| by_urgency(a.1, b.1));
-    let outcome =
-        match first.as_ref().map(|(name, headroom)| (name, headroom.month.filter(|month| *month < result.months()))) {
-            None if result.pools.is_empty() => "no margin is known yet".into(),
-            None => "headroom is unknown: no pool has a `capacity_each`".into(),
-            Some((name, Some(0.0))) => format!("{name} has no headroom today"),
-            Some((name, Some(month))) => format!("{name} runs out of headroom in {} months", months(month)),
-            Some(_) if lines.iter().any(|line| line.pool.headroom.is_none()) => {
-                format!("no known limit is reached in {years}")
-            }
-            Some(_) => format!("headroom lasts for {years}"),
-        };
+    let runs_out = first
+        .as_ref()
+        .and_then(|(name, headroom)| Some((name, headroom.month.filter(|month| *month < result.months())?)));
+    // The margins know nothing of the other objectives.
+    let missed = report.objectives.iter().find(|verdict| {
+        let has_margin = verdict.metric == Metric::Utilization || result.objectives.contains_key(&verdict.name);
+        verdict.verdict == Held::Missed && !(has_margin && runs_out.is_some())
+    });
+    let is_delay_known =
+        report.objectives.iter().all(|verdict| verdict.metric != Metric::DoneAfter || verdict.verdict == Held::Met);
+    let is_known = |pool: &PoolCapacity| pool.headroom.is_some() || pool.is_queued && is_delay_known;
+    let outcome = match (runs_out, missed) {
+        (Some((name, 0.0)), _) => format!("{name} has no headroom today"),
+        (_, Some(verdict)) => format!("even the proposed design misses “{}”", cut(&verdict.name, 60)),
+        (Some((name, month)), _) => format!("{name} runs out of headroom in {} months", months(month)),
+        _ if result.pools.is_empty() => "no margin is known yet".into(),
+        _ if result.pools.iter().all(is_known) => format!("headroom lasts for {years}"),
+        _ if first.is_some() || result.pools.iter().any(|pool| pool.is_queued) => {
+            format!("no known limit is reached in {years}")
+        }
+        _ => "headroom is unknown: no pool has a `capacity_each`".into(),
+    };
     one_line(&format!("At {growth} growth a year, {outcome}"))
 }
 
@@ -185,12 +196,17 @@ fn links(report: &Report, result: &Capacity, max_rows: usize) -> Option<Table> {
     (!result.links.is_empty()).then_some(table)
 }
 
-/// The RTOs that are missed today or with more demand.
+fn is_delay(objective: &str, report: &Report) -> bool {
+    report.objectives.iter().any(|verdict| verdict.name == objective && verdict.metric == Metric::DoneAfter)
+}
+
+/// The RTOs and delays that are missed today or with more demand.
 fn recovery_times(report: &Report, result: &Capacity) -> Option<Table> {
     let mut all: Vec<_> =
         result.objectives.iter().filter(|(_, headroom)| headroom.margin.or(headroom.month).is_some()).collect();
     all.shared_sort_by(|a, b| by_urgency(a.1, b.1));
-    let mut table = headroom_table("RECOVERY TIME", result);
+    let has_delay = all.iter().any(|(name, _)| is_delay(name, report));
+    let mut table = headroom_table(if has_delay { "DELAY OR RECOVERY" } else { "RECOVERY TIME" }, result);
     for (name, headroom) in &all {
         let value = beside(Metric::TimeToRecover, "s", headroom.value, headroom.limit);
         table.row(headroom_row(report, result, name, headroom, [value, time(headroom.limit)]));
@@ -202,9 +218,11 @@ fn pools(report: &Report, result: &Capacity, max_rows: usize) -> Table {
     let lines = lines(result);
     let mut known = Vec::new();
     let mut unknown = Vec::new();
+    let mut queued = Vec::new();
     for line in &lines {
         match &line.pool.headroom {
             Some(headroom) => known.push((line, headroom)),
+            None if line.pool.is_queued => queued.push(line.name),
             None => unknown.push(line.name),
         }
     }
@@ -214,6 +232,9 @@ fn pools(report: &Report, result: &Capacity, max_rows: usize) -> Table {
         table.row(headroom_row(report, result, &line.label(), headroom, [value, Share(headroom.limit).to_string()]));
     }
     table.more(known.len().saturating_sub(max_rows), "see --full");
+    if !queued.is_empty() {
+        table.note(&format!("limited by a delay, since their work waits: {}", some_of(queued, max_rows.max(NAMES))));
+    }
     if !unknown.is_empty() {
         table.note(&format!("unknown, without a capacity: {}", some_of(unknown, max_rows.max(NAMES))));
     }
@@ -344,20 +365,22 @@ pub(super) fn options(report: &Report) -> Option<String> {
 /// The headline and the notes, for a result that goes to a file.
 #[doc(hidden)]
 pub fn capacity_summary(report: &Report) -> String {
-    let lines = report.capacity.iter().flat_map(|result| std::iter::once(headline(result) + ".").chain(notes(result)));
+    let lines =
+        report.capacity.iter().flat_map(|result| std::iter::once(headline(report, result) + ".").chain(notes(result)));
     let verdicts = options(report).map(|_| format!("{}:\n{}", proposal(report), objectives::verdict(report, false)));
     lines.chain(verdicts).collect::<Vec<_>>().join("\n")
 }
 
 /// The figures for CSV, each with the name of its metric.
-pub(super) fn rows(result: &Capacity) -> Vec<(&'static str, Row)> {
+pub(super) fn rows(report: &Report, result: &Capacity) -> Vec<(&'static str, Row)> {
     let mut all = Vec::new();
     let mut add = |when: &str, of: &str, because: Option<String>, metric, value: Option<f64>, unit: &str| {
         all.extend(value.map(|value| (metric, Row { because, ..Row::new(when, of, Metric::Count, value, unit) })));
     };
     let pools = result.pools.iter().filter_map(|pool| Some((&pool.name, pool.headroom.as_ref()?, "utilization", "1")));
+    let time_metric = |name: &str| if is_delay(name, report) { "longest_delay" } else { "time_to_recover" };
     for (name, headroom, metric, unit) in
-        pools.chain(result.objectives.iter().map(|(name, headroom)| (name, headroom, "time_to_recover", "s")))
+        pools.chain(result.objectives.iter().map(|(name, headroom)| (name, headroom, time_metric(name), "s")))
     {
         let figures = [
             (metric, Some(headroom.value), unit),

@@ -29,7 +29,7 @@ pub fn csv(report: &Report) -> String {
         records.push(fields(variant, &row, None, None));
     }
     records.extend(scorecards(report));
-    for (metric, row) in report.capacity.iter().flat_map(super::capacity::rows) {
+    for (metric, row) in report.capacity.iter().flat_map(|result| super::capacity::rows(report, result)) {
         records.push(with_metric(metric, variant, &row));
     }
     for (metric, row) in data_risk::rows(report.data_risks()).into_iter().chain(super::backlog::rows(report)) {

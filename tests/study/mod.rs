@@ -4,6 +4,7 @@ mod annual;
 mod baseline;
 mod calendar;
 mod capacity;
+mod capacity_objectives;
 mod coverage;
 mod critical_path;
 mod designs;

@@ -9,7 +9,7 @@ use crate::checkpoint::digest_of;
 use crate::facade::model::Model;
 use crate::fix::{Clues, Means, Plan, Remedy, obstacles, remedies};
 use crate::ordering::SharedSort;
-use crate::results::overload::overloads;
+use crate::results::overload::{above_capacity, overloads};
 use crate::results::{Held, Report, Scope, Verdict};
 use crate::scenario::Setting;
 use std::collections::BTreeMap;
@@ -202,6 +202,6 @@ pub(super) fn is_reliable(report: &Report) -> bool {
 }
 
 pub(super) fn has_new_overload(before: &Report, after: &Report) -> bool {
-    let known = overloads(before);
+    let known = above_capacity(before);
     overloads(after).iter().any(|(_, new)| known.iter().all(|(_, old)| old.of != new.of))
 }

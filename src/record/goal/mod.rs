@@ -296,13 +296,13 @@ impl<'s> Goal<'s> {
     pub(crate) fn limited_pools(&self, system: &System) -> Vec<Service> {
         match self.objective {
             Aim::Utilization(_) => self.covered_pools(system),
-            Aim::Delay(_) => self.pure_consumers(system),
-            _ => Vec::new(),
+            _ => self.pure_consumers(system),
         }
     }
 
     /// The pools that take only work from the backlogs that it covers. More than they can take merely waits.
-    fn pure_consumers(&self, system: &System) -> Vec<Service> {
+    pub(crate) fn pure_consumers(&self, system: &System) -> Vec<Service> {
+        let Aim::Delay(_) = self.objective else { return Vec::new() };
         let graph = &system.graph;
         let covered = graph.backlogs.iter().filter(|spec| self.covers_group(spec.group.0));
         let queued: Vec<_> = covered.flat_map(|spec| &spec.consumers).collect();
@@ -311,7 +311,7 @@ impl<'s> Goal<'s> {
         pure.map(|pool| pool.0).collect()
     }
 
-    fn covers_group(&self, group: u32) -> bool {
+    pub(crate) fn covers_group(&self, group: u32) -> bool {
         !matches!(&self.of, Subject::Users(only) if !only.contains(&(group as usize)))
     }
 

@@ -1,4 +1,4 @@
-//! Capacity planning: the growth margin of each pool and RTO, the servers to add each year, and a run of the result.
+//! Capacity planning: the growth margin of each pool, RTO and delay, the servers to add each year, and a run of the result.
 //!
 //! `docs/sizing.md` states the method.
 
@@ -146,6 +146,7 @@ impl<'a> CapacityStudy<'a> {
             name: pools.names[pool].to_owned(),
             is_host: pools.is_host(pool),
             is_guest: !pools.hosts[pool].is_empty(),
+            is_queued: self.probe.queued.contains(&pool),
             headroom: all.remove(&Gauge::Load(pool)).or_else(|| all.remove(&Gauge::Slots(pool))),
             today: counted[pool],
             plan: Vec::new(),

@@ -283,13 +283,17 @@ impl<'a> Planner<'_, 'a> {
         Ok(None)
     }
 
-    /// The pools that can grow, and whose size can delay users: by a limit on sign-ins, by refusing or by crashing.
+    /// The pools that can grow, and whose size can delay users: by a limit on sign-ins, by refusing, by crashing or by
+    /// a backlog.
     fn recovery_levers(self, sizes: &Sizes) -> Vec<Pool> {
         let pools = &self.probe.pools;
         let mut levers = Vec::new();
         for pool in pools.all() {
             let service = pools.service(pool);
-            if service.sign_in_rate_each.is_some() || service.overload != Overload::Serve {
+            if service.sign_in_rate_each.is_some()
+                || service.overload != Overload::Serve
+                || self.probe.consumers.contains(&pool)
+            {
                 levers.extend(pools.levers(pool));
             }
         }

@@ -15,9 +15,10 @@ use crate::ordering::CollectTree;
 use crate::record::{Goal, TrialRecord};
 use crate::results::exceeded::{Exceeded, ExceededKind};
 use crate::results::note::Note;
+use crate::results::overload::above_capacity;
 use crate::results::{Disruption, Held, Loss, Metric, Report, Verdict};
-use crate::scenario::Design;
 use crate::scenario::model::{AnyName, Coverage, Objective, Utilization};
+use crate::scenario::{Design, without_place};
 use crate::sim::system::System;
 use crate::study::{Asked, Focus, Phase, Progress, Request, Runner};
 use std::cell::{Cell, RefCell};
@@ -34,7 +35,7 @@ pub(super) type Demand = (f64, f64);
 pub(super) enum Gauge<'a> {
     Load(Pool),
     Slots(Pool),
-    /// The RTO of this name.
+    /// The RTO or the delay of this name.
     Recovery(&'a str),
 }
 
@@ -63,7 +64,11 @@ type Verdicts<'a> = BTreeMap<&'a str, &'a Verdict>;
 pub(super) struct Probe<'a> {
     pub pools: Pools<'a>,
     pub gauges: Vec<Gauge<'a>>,
-    /// By RTO.
+    /// The pools that take only work from backlogs, and whose only limit is a `delay`.
+    pub queued: Vec<Pool>,
+    /// The pools that take any work from a backlog.
+    pub consumers: Vec<Pool>,
+    /// By RTO or delay.
     allowances: BTreeMap<String, Allowance>,
     samples_loads: bool,
     pub unsettled: RefCell<BTreeSet<String>>,
@@ -87,17 +92,30 @@ pub(super) struct Probe<'a> {
 impl<'a> Probe<'a> {
     pub fn new(pools: Pools<'a>, runner: &'a Runner<'a>, asked: &Asked, expected_runs: u64) -> Self {
         let scenario = &pools.design.scenario;
-        let with_capacity = pools.all().filter(|&pool| pools.service(pool).smallest_capacity().is_some());
+        let system = System::new(scenario);
+        let goals = Goal::all(scenario, &system);
+        let limits = limits(&pools, &goals, &system);
+        let has_capacity = |pool: Pool| pools.service(pool).smallest_capacity().is_some();
+        let find =
+            |service: u32| pools.find(&system.services[service as usize].name).filter(|&pool| has_capacity(pool));
+        let consumers = system.graph.consumers.iter().filter_map(|pool| find(pool.0)).collect();
+        let mut queued: Vec<Pool> =
+            goals.iter().flat_map(|goal| goal.pure_consumers(&system)).filter_map(find).collect();
+        queued.retain(|&pool| limits[pool].len() == 1 && !pools.is_host(pool));
+        let with_capacity = pools.all().filter(|pool| has_capacity(*pool) && !queued.contains(pool));
         let of_pools =
             with_capacity.map(|pool| if pools.is_host(pool) { Gauge::Slots(pool) } else { Gauge::Load(pool) });
         let rtos = scenario.objectives.iter().filter(|(_, objective)| matches!(objective, Objective::Rto(_)));
+        let times = rtos.map(|(name, _)| name).chain(scenario.delay_objectives().map(|(name, _)| name));
         Self {
-            gauges: of_pools.chain(rtos.map(|(name, _)| Gauge::Recovery(name))).collect(),
+            gauges: of_pools.chain(times.map(|name| Gauge::Recovery(name))).collect(),
+            queued,
+            consumers,
             allowances: BTreeMap::new(),
             samples_loads: false,
             unsettled: RefCell::default(),
             exceeded_limits: RefCell::default(),
-            limits: limits(&pools),
+            limits,
             has_refusals: scenario.has_overload_limits(),
             runner,
             asked: Asked { verdicts_only: true, ..asked.clone() },
@@ -131,10 +149,11 @@ impl<'a> Probe<'a> {
     pub fn judge_today(&mut self, asked: &Asked) -> Step<()> {
         let mut design = self.pools.design.clone();
         design.guesses.clear();
-        let is_rto = |name: &str| self.gauges.iter().any(|gauge| matches!(gauge, Gauge::Recovery(rto) if *rto == name));
+        let is_time =
+            |name: &str| self.gauges.iter().any(|gauge| matches!(gauge, Gauge::Recovery(rto) if *rto == name));
         let objectives = &self.pools.design.scenario.objectives;
         let limits_load = |name: &str| matches!(objectives.get(name), Some(Objective::Utilization(_)));
-        design.scenario.retain_objectives(|name, _| is_rto(name) || limits_load(name));
+        design.scenario.retain_objectives(|name, _| is_time(name) || limits_load(name));
         if asked.trials == Some(0) || !design.scenario.has_objectives() {
             return Ok(());
         }
@@ -261,8 +280,13 @@ impl<'a> Probe<'a> {
 
     /// Learns from a run with all pairs. Estimates need an objective on pairs, and are wrong for one that has none.
     fn note_worst_pairs(&self, mode: Mode, design: &Design, report: &Report) {
-        let covers_pairs =
-            |verdict: &&Verdict| design.scenario.objectives[&verdict.name].coverage() != Coverage::Single;
+        let covers_pairs = |verdict: &&Verdict| {
+            design
+                .scenario
+                .objectives
+                .get(&verdict.name)
+                .is_some_and(|objective| objective.coverage() != Coverage::Single)
+        };
         let verdicts: Vec<&Verdict> = report.objectives.iter().filter(covers_pairs).collect();
         let mut worst_pairs = self.worst_pairs.borrow_mut();
         if verdicts.is_empty() || verdicts.iter().any(|verdict| verdict.verdict == Held::Untested) {
@@ -319,10 +343,20 @@ impl<'a> Probe<'a> {
 
     fn recovery(&self, verdict: &Verdict, report: &Report) -> Reading {
         let mean_times = Reading::of(verdict);
-        if !report.exceeded_limits.is_empty() {
+        if !report.exceeded_limits.is_empty() || self.overflows(verdict, report) {
             return Reading { value: f64::INFINITY, ..mean_times };
         }
         self.forecast(verdict).filter(|allowed| allowed.value > mean_times.value).unwrap_or(mean_times)
+    }
+
+    /// Whether a delay is kept only because a full backlog rejects the work that its consumers have no capacity for.
+    fn overflows(&self, verdict: &Verdict, report: &Report) -> bool {
+        let mut delays = self.pools.design.scenario.delay_objectives();
+        let Some((_, delay)) = delays.find(|(name, _)| **name == verdict.name) else { return false };
+        let is_covered = |users: &str| delay.of.as_deref().is_none_or(|of| of == users || of == without_place(users));
+        let peaks = above_capacity(report);
+        let mut full = report.backlogs().iter().filter(|backlog| backlog.rejected > 0.0 && is_covered(&backlog.of));
+        full.any(|backlog| peaks.iter().any(|(_, peak)| peak.when == backlog.when))
     }
 
     fn run(&self, design: &Design, mode: Mode, request: Request) -> Step<Report> {
@@ -354,17 +388,13 @@ fn by_name(report: &Report) -> Verdicts<'_> {
 }
 
 /// For each pool, the default limit and a copy of each utilization objective that covers it.
-fn limits(pools: &Pools) -> Vec<Vec<(String, Objective)>> {
-    let scenario = &pools.design.scenario;
-    let system = System::new(scenario);
-    let goals = Goal::all(scenario, &system);
-
+fn limits(pools: &Pools, goals: &[Goal], system: &System) -> Vec<Vec<(String, Objective)>> {
     let mut by_pool = Vec::new();
     for pool in pools.all() {
         let pool_name = pools.names[pool];
         let mut covering = vec![Utilization::within_capacity()];
         if let Some((service, _)) = (0..).zip(&system.services).find(|(_, spec)| spec.name == pool_name) {
-            covering.extend(goals.iter().filter_map(|goal| goal.utilization_of(service, &system)).cloned());
+            covering.extend(goals.iter().filter_map(|goal| goal.utilization_of(service, system)).cloned());
         }
 
         let mut limits = Vec::new();

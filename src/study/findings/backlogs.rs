@@ -1,9 +1,11 @@
 //! The backlogs of a report, and the finding on one that never drains.
 
 use crate::event::Subject;
-use crate::record::{Outcome, TrialRecord};
+use crate::record::{Goal, Outcome, TrialRecord};
+use crate::results::note::Note;
+use crate::results::overload::above_capacity;
 use crate::results::weakness::{Weakness, WeaknessKind};
-use crate::results::{ALWAYS, Backlog, ReportBuilder};
+use crate::results::{ALWAYS, Backlog, Held, ReportBuilder};
 use crate::sim::system::System;
 use crate::study::search::coverage::exceeds;
 use std::collections::BTreeSet;
@@ -33,6 +35,33 @@ pub(in crate::study) fn report(
                     rejected: backlog.rejected,
                 });
             }
+        }
+    }
+}
+
+/// Notes beside each `delay` that is met the pools whose excess load is neither late nor rejected.
+pub(in crate::study) fn note_queued_load(goals: &[Goal], system: &System, report: &mut ReportBuilder) {
+    for (number, goal) in goals.iter().enumerate() {
+        let is_covered =
+            |name: &str| (0..).zip(&system.kinds).any(|(group, users)| users.name == name && goal.covers_group(group));
+        let is_harmless = |when: &str| {
+            let mut backlogs =
+                report.backlogs().iter().filter(|backlog| backlog.when == when && is_covered(&backlog.of));
+            backlogs.all(|backlog| backlog.rejected == 0.0 && backlog.longest_delay <= goal.limit())
+        };
+        let mut pools = Vec::new();
+        for pool in goal.pure_consumers(system) {
+            let name = &system.services[pool as usize].name;
+            let mut peaks = above_capacity(report);
+            peaks.retain(|(_, peak)| peak.of == *name);
+            if !peaks.is_empty() && peaks.iter().all(|(_, peak)| is_harmless(&peak.when)) {
+                pools.push(name.clone());
+            }
+        }
+        let verdict = &report.objectives[number];
+        if verdict.verdict == Held::Met && !pools.is_empty() {
+            let notes = [report.notes(verdict), &[Note::QueuedLoad { pools }]].concat();
+            report.set_notes(number, notes);
         }
     }
 }

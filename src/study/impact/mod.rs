@@ -132,6 +132,7 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
     }
     count_equal_failures(&cases, system, &mut report);
     backlogs::report(&normal, &outcomes, system, &mut report);
+    backlogs::note_queued_load(context.goals, system, &mut report);
     let mut weaknesses = Vec::from_iter(study.baseline.and_then(|baseline| baseline::finding(baseline, system)));
     weaknesses.extend(links::findings(&link_use, system));
     weaknesses.extend(backlogs::findings(&normal, &outcomes, system));

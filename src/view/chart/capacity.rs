@@ -51,7 +51,8 @@ impl Chart<'_> {
         let all = lines(result);
         let end = result.months();
         let mut curves = curves(&self.wanted_lines(&all)?, end);
-        let mut slide = self.slide(headline(result), "Utilization in the worst covered failure, with today's servers");
+        let mut slide =
+            self.slide(headline(self.report, result), "Utilization in the worst covered failure, with today's servers");
         slide.omit(curves.len().saturating_sub(CURVES));
         curves.truncate(CURVES);
         slide.notes.extend(other_limits(result, &all));
@@ -66,6 +67,9 @@ impl Chart<'_> {
         match self.of {
             _ if !wanted.is_empty() => Ok(wanted),
             Some(_) => Err(self.unknown(all.iter().filter(has_curve).map(|line| line.name))),
+            None if all.iter().any(|line| line.pool.is_queued) => {
+                Err("no pool has a limit on its load: add a `utilization` objective".into())
+            }
             None => Err("no pool has a known capacity for load: state `capacity_each`".into()),
         }
     }

@@ -39,7 +39,7 @@ pub(super) fn blocks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block
 fn conclusions(report: &Report) -> Vec<Block> {
     let mut blocks = Vec::new();
     if let Some(result) = &report.capacity {
-        let headline = capacity::headline(result) + ".";
+        let headline = capacity::headline(report, result) + ".";
         blocks.push(Block::Verdict { ink: Ink::Plain, headline, detail: capacity::notes(result).join(" ") });
         if !result.settings.is_empty() {
             blocks.push(Block::Heading(capacity::proposal(report)));
