@@ -132,7 +132,10 @@ fn a_backlog_that_is_full_in_each_peak_is_not_charged() {
           staff: {count: 100, enter: web}
         objectives: {back: {rto: 1 min}}";
     let verdict = verdict(scenario);
-    assert!(verdict.verdict == Held::Met && verdict.note.is_some(), "{verdict:?}");
+    assert!(
+        verdict.verdict == Held::Met && verdict.note.as_ref().unwrap().contains("without any failure"),
+        "{verdict:?}"
+    );
 }
 
 #[test]

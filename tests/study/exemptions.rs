@@ -80,7 +80,8 @@ fn a_limit_on_losses_notes_a_site_that_nothing_destroys() {
 places: [dc, vault]
 services: {db: {in: dc, failures: {disk: {mtbf: 5 years, mttr: 1 h, destroys: true}}, backups: {n: {every: 1 day, in: dc}}}}
 users: {staff: {count: 10, enter: db}}
-objectives: {all: {total_loss: once in 50 years}, some: {write_loss: once in 1 year}}";
+objectives: {all: {total_loss: once in 50 years}, some: {write_loss: once in 1 year}}
+study: {year: {trials: 200}}";
     let notes = |text: &str| -> Vec<String> {
         let report = Study::new(&model(text)).trials(0).run().unwrap();
         assert!(report.objectives.iter().all(|verdict| verdict.verdict == Held::Met));
