@@ -47,12 +47,19 @@ impl Case {
 /// Every failure mode of every instance, zone and link, of every site if there are several, every bad release and
 /// every corruption. The only site counts if it is destroyed.
 pub fn failure_modes(scenario: &Scenario, system: &System) -> Vec<Part> {
+    let in_use = sites_in_use(scenario, system);
     let is_covered = |&part: &Part| match system.parts[part as usize].what {
-        Component::Place(place) => system.sites != [place] || system.mode_of(part).destroys,
+        Component::Place(place) => {
+            let site = system.sites[system.places[place as usize].site as usize];
+            in_use.contains(&site) && (in_use != [place] || system.mode_of(part).destroys)
+        }
+        Component::Link(link) => {
+            system.links[link as usize].ends.iter().all(|&end| in_use.contains(&system.sites[end as usize]))
+        }
         Component::Release(release) => {
             (release as usize) < scenario.bad_releases.len() || is_corruption(release, system)
         }
-        Component::Instance(_) | Component::Link(_) | Component::Work(_) => true,
+        Component::Instance(_) | Component::Work(_) => true,
     };
     (0..system.parts.len() as Part).filter(is_covered).collect()
 }
@@ -65,6 +72,21 @@ fn is_corruption(release: u32, system: &System) -> bool {
 /// The failure modes of one component, in file order.
 pub fn modes_of(component: Component, system: &System) -> Vec<Part> {
     (0..system.parts.len() as Part).filter(|&part| system.parts[part as usize].what == component).collect()
+}
+
+/// The sites with servers, backups, users or a stated link.
+fn sites_in_use(scenario: &Scenario, system: &System) -> Vec<Place> {
+    let users = scenario.users.values().filter_map(|users| users.place.as_deref());
+    let ends = scenario.links.values().flat_map(|link| &link.between).map(|end| &**end);
+    let named: Vec<&str> = users.chain(ends).collect();
+    let mut sites = Vec::new();
+    for place in
+        system.places.iter().filter(|place| !place.spots.is_empty() || place.keeps || named.contains(&&*place.name))
+    {
+        sites.extend(system.sites.get(place.site as usize));
+    }
+    sites.dedup();
+    sites
 }
 
 /// The sites that have no destroying failure mode.
