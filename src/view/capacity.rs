@@ -6,6 +6,7 @@ use super::{objectives, terms};
 use crate::ordering::SharedSort;
 use crate::phrase::{cut, design_options, one_line, plural, some_of};
 use crate::results::amount::{beside, count, data_rate, percent, time};
+use crate::results::note::Note;
 use crate::results::{Capacity, Headroom, Held, LinkCapacity, Metric, PoolCapacity, PoolSize, Report, Row};
 use crate::scenario::value::Share;
 use std::cmp::Ordering;
@@ -111,7 +112,9 @@ pub(super) fn headline(report: &Report, result: &Capacity) -> String {
         .and_then(|(name, headroom)| Some((name, headroom.month.filter(|month| *month < result.months())?)));
     // The margins know nothing of the other objectives.
     let missed = report.objectives.iter().find(|verdict| {
-        let has_margin = verdict.metric == Metric::Utilization || result.objectives.contains_key(&verdict.name);
+        let fills_link = report.notes(verdict).iter().any(|note| matches!(note, Note::SaturatedLink { .. }));
+        let has_margin =
+            fills_link || verdict.metric == Metric::Utilization || result.objectives.contains_key(&verdict.name);
         verdict.verdict == Held::Missed && !(has_margin && runs_out.is_some())
     });
     let is_delay_known =
