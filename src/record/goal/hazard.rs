@@ -49,14 +49,14 @@ impl Hazard {
         let Some(exposure) = Exposure::new(scenario, system) else { return kinds };
         let sets = LossMeasures::new(scenario, system).sets;
         let goals = Goal::all(scenario, system);
-        let own = Self::all(scenario, system);
+        let stated = Self::all(scenario, system);
         let name = |set: &DataSet| &*system.services[set.service as usize].base;
         for hazard in of_rivals {
             // Any service may have replaced one that the design does not have.
             let is_replaced = sets.iter().all(|set| name(set) != hazard.service);
             let is_meant = |service: &str| is_replaced || service == hazard.service;
             let is_alike = |other: &Self| other.kind == hazard.kind && (other.hits_primary || !hazard.hits_primary);
-            if own.iter().any(|other| is_meant(&other.service) && is_alike(other)) {
+            if stated.iter().any(|other| is_meant(&other.service) && is_alike(other)) {
                 continue;
             }
             for set in sets.iter().filter(|set| is_meant(name(set))) {
