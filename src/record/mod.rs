@@ -5,6 +5,7 @@
 pub(crate) mod annual;
 pub(crate) mod baseline;
 pub(crate) mod binomial;
+pub(crate) mod course;
 pub(crate) mod critical_path;
 mod curve;
 mod disaster;

@@ -1,5 +1,6 @@
 //! Observes one trial of a failure, and records its impact: affected users over time, peak loads and data loss.
 
+use super::course::CourseEvent;
 use super::curve::Curve;
 use super::load::{JudgedLoads, Transients};
 use super::periods::NEGLIGIBLE_SHARE;
@@ -15,8 +16,6 @@ use std::ops::Range;
 
 /// How many actions without effect can become findings. The timeline shows further ones too.
 const NO_EFFECTS: usize = 16;
-/// How many `transitions` are kept. Later ones belong to a crash loop.
-const TRANSITIONS: usize = 12;
 
 /// The state of a user group at one time.
 #[derive(Clone, Copy, Debug)]
@@ -143,11 +142,8 @@ pub struct TrialRecord {
     pub(crate) last_failure: Option<f64>,
     /// Whether anything was still down or being maintained just before `last_failure`; none if that is not observed.
     pub(crate) has_overlap: Option<bool>,
-    /// The instances that have changed at `last_failure`, and the first later times at which one starts or moves.
-    failed: Vec<Instance>,
-    pub(crate) transitions: Vec<f64>,
-    /// With mean times: the changes of state that follow the longest waits, longest first.
-    pub(crate) milestones: Vec<f64>,
+    /// The sequence of events. Empty in a random trial.
+    pub(crate) course: Vec<CourseEvent>,
     /// From this time on, demand keeps its level.
     pub(crate) demand_until: f64,
     pub(crate) events: u64,
@@ -155,7 +151,7 @@ pub struct TrialRecord {
     pub(crate) crash_loops: Vec<Service>,
     /// The probability that any of its promotions, cold starts and runbook steps fails.
     pub(crate) attempt_risk: f64,
-    /// Whether the trial has needed someone with duty hours.
+    /// Whether the trial has needed someone with duty hours, a window, or a backup with `at`.
     pub(crate) has_called: bool,
     /// Leaves out loads and wait reasons, which no RTO or RPO needs.
     pub(crate) is_brief: bool,
@@ -277,7 +273,8 @@ impl TrialRecord {
         self.events = trial.events.total;
         self.crash_loops = trial.crash_loops.services(system);
         self.attempt_risk = trial.at.attempts.risk();
-        self.has_called = !trial.at.calls.is_empty();
+        self.has_called =
+            !trial.at.calls.is_empty() || trial.serve.gaps_around_damage(system).iter().any(|gap| gap.at.is_some());
         self.demand_until = trial.traffic.demand_until();
         self.backlogs = trial.backlog_outlook();
         // The last loads hold only as long as the last demand.
@@ -318,18 +315,6 @@ impl TrialRecord {
             self.story.push((logged.at, logged.event.to_string()));
             self.log.push(logged.clone());
             self.no_effects.push(logged);
-        }
-    }
-
-    fn follow_failed(&mut self, last_failure: f64, trial: &Trial) {
-        let changed = trial.health.changed();
-        if trial.at.now == on_grid(last_failure) {
-            self.failed.extend(changed);
-            self.failed.sort_unstable();
-        } else if self.transitions.len() < TRANSITIONS
-            && changed.iter().any(|instance| self.failed.binary_search(instance).is_ok())
-        {
-            self.transitions.push(trial.at.now);
         }
     }
 
@@ -428,9 +413,6 @@ impl Observer for TrialRecord {
     }
 
     fn after(&mut self, trial: &Trial) {
-        if let Some(last_failure) = self.last_failure {
-            self.follow_failed(last_failure, trial);
-        }
         for (service, levels) in &mut self.watched {
             let level = trial.serve.level(*service, trial.system.anywhere(), trial.system, &trial.health);
             if levels.last().is_none_or(|last| last.1 != level) {

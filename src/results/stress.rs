@@ -258,7 +258,7 @@ impl Effect {
     }
 
     /// Equal for the same effect in different places, to two digits.
-    fn category(&self) -> (Metric, Option<&str>, &str, String) {
+    pub(crate) fn category(&self) -> (Metric, Option<&str>, &str, String) {
         let is_service = matches!(self.metric, Metric::DataLost | Metric::Utilization);
         let digits = if self.metric == Metric::Utilization { 2 } else { 1 };
         let figures = format!("{:.digits$e} {:.1} {}", self.value, self.share, self.other_groups);

@@ -1,5 +1,26 @@
-//! How a trial without random numbers differs from the one with mean times. Searches use it to find worst times.
+//! How a trial differs from the usual one. Searches use it to find worst times.
 
+use super::engine::owner;
+use super::system::data::SourceSpec;
+
+/// Where the backups without `at`, and the batches of replication, are in their intervals when data is needed from them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SchedulePhase {
+    /// Halfway with mean times, and otherwise at random.
+    Any,
+    /// Each is as old as its schedule allows.
+    Oldest,
+    /// The backups with the name that has this hash are new, and all else is as with `Oldest`.
+    Newest(u64),
+}
+
+impl SchedulePhase {
+    pub fn newest(source: &SourceSpec) -> Self {
+        Self::Newest(owner(&source.name))
+    }
+}
+
+/// For a trial without random numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Deviation {
     /// The quantile that replaces the mean of every duration.

@@ -31,6 +31,11 @@ fn the_recipes_show_real_output() {
 }
 
 #[test]
+fn the_method_of_the_search_shows_real_output() {
+    follow("docs/methods/search.md");
+}
+
+#[test]
 fn complete_scenarios_in_the_manual_are_valid() {
     let directory = temp_dir();
     let mut names = Vec::new();

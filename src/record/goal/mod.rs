@@ -100,7 +100,7 @@ impl<'s> Goal<'s> {
     }
 
     /// The `hours` of a utilization select load, and not failures.
-    fn covers_start(&self, start: f64) -> bool {
+    pub(crate) fn covers_start(&self, start: f64) -> bool {
         self.limits_load() || self.hours().is_none_or(|hours| hours.contains(start))
     }
 

@@ -9,6 +9,7 @@ use super::writes::ROUNDING;
 use crate::event::{EventKind, Fate};
 use crate::scenario::model::Diverged;
 use crate::sim::bandwidth::Unsent;
+use crate::sim::deviation::SchedulePhase;
 use crate::sim::engine::{Chance, TICK};
 use crate::sim::journal::ClusterWait;
 use crate::sim::order::Moment;
@@ -103,6 +104,7 @@ impl Cluster {
             Some(Replication::Asynchronous { lag }) => lagging(lag),
             Some(Replication::Batches { every, duration, .. }) => {
                 let age = match at.chance {
+                    _ if at.schedule_phase != SchedulePhase::Any => (every - TICK).max(0.0),
                     Chance::Expected => every / 2.0,
                     Chance::Drawn(_) => (at.now - duration + at.chance.phase(key, 0.0) * every).rem_euclid(*every),
                 };

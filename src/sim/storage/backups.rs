@@ -1,5 +1,6 @@
 //! Which backups exist. None is simulated as an event: they follow from the schedule and from when it could not run.
 
+use crate::sim::deviation::SchedulePhase;
 use crate::sim::order::Moment;
 use crate::sim::system::data::{Holds, SourceSpec, Timing};
 use std::ops::Range;
@@ -56,13 +57,22 @@ pub(crate) struct BackupGap {
     /// A backup that begins in this range is missed. It has no end while its cause lasts.
     pub starts: Range<f64>,
     pub every: f64,
+    pub at: Option<f64>,
     pub lasts: f64,
+    pub keep: f64,
+    /// The phase at which this schedule has just made a backup.
+    pub newest: SchedulePhase,
 }
 
 impl Schedule {
     pub fn gaps(&self, source: &SourceSpec) -> Vec<BackupGap> {
-        let Holds::Backups { every, lasts, .. } = source.holds else { return Vec::new() };
-        self.missed.0.iter().map(|&(from, to)| BackupGap { starts: from - lasts..to, every, lasts }).collect()
+        let Holds::Backups { every, at, lasts, keep } = source.holds else { return Vec::new() };
+        let newest = SchedulePhase::newest(source);
+        self.missed
+            .0
+            .iter()
+            .map(|&(from, to)| BackupGap { starts: from - lasts..to, every, at, lasts, keep, newest })
+            .collect()
     }
 
     /// Marks the backup that began at `point` as unreadable. The period is one interval long, so that it holds one backup
@@ -110,24 +120,36 @@ impl BackupLog {
             Holds::Delayed(delay) => return (at.now < since + delay).then_some((since, at.now)),
             Holds::Backups { every, at, lasts, keep } => (every, at, lasts, keep),
         };
-        // With mean times, the last usable backup began half an interval before the latest time at which one could.
-        let latest = damage.destroyed_at.map_or(since, |destroyed| since.min(destroyed - lasts));
-        let first = match stated {
-            Some(time) if self.timing == Timing::Exact => time,
-            _ => latest - at.chance.phase(source.key, 0.0) * every,
+        // The start of the newest usable backup, if one of them begins at `first`.
+        let usable = |first: f64| {
+            let mut last = since;
+            loop {
+                let began = last - (last - first).rem_euclid(every);
+                if began + keep < damage.known_at || began <= schedule.destroyed_at {
+                    return None;
+                }
+                let missed = schedule.missed.overlapping(began, began + lasts).map(|from| from - lasts);
+                let corrupt = self.corrupt.overlapping(began, began).filter(|from| *from < began);
+                match corrupt.or(missed).or_else(|| schedule.unreadable.overlapping(began, began)) {
+                    Some(before) => last = before.min(began) - EARLIER,
+                    None => return Some(began),
+                }
+            }
         };
-        let mut last = since;
-        loop {
-            let began = last - (last - first).rem_euclid(every);
-            if began + keep < damage.known_at || began <= schedule.destroyed_at {
-                return None;
+        let latest = damage.destroyed_at.map_or(since, |destroyed| since.min(destroyed - lasts));
+        let began = match (stated, at.schedule_phase) {
+            (Some(time), _) if self.timing == Timing::Exact => usable(time)?,
+            (_, SchedulePhase::Any) => usable(latest - at.chance.phase(source.key, 0.0) * every)?,
+            (_, phase) if phase == SchedulePhase::newest(source) => usable(latest - 2.0 * EARLIER)?,
+            // The worst schedule begins a backup just too late, before the damage or before an outage.
+            _ => {
+                let mut oldest = usable(latest + EARLIER)?;
+                for (from, _) in schedule.missed.0.iter().filter(|(from, _)| from - lasts < latest) {
+                    oldest = oldest.min(usable(from - lasts + EARLIER)?);
+                }
+                oldest
             }
-            let missed = schedule.missed.overlapping(began, began + lasts).map(|from| from - lasts);
-            let corrupt = self.corrupt.overlapping(began, began).filter(|from| *from < began);
-            match corrupt.or(missed).or_else(|| schedule.unreadable.overlapping(began, began)) {
-                Some(before) => last = before.min(began) - EARLIER,
-                None => return Some((began, at.now.max(began + lasts))),
-            }
-        }
+        };
+        Some((began, at.now.max(began + lasts)))
     }
 }

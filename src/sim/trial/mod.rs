@@ -31,6 +31,7 @@ use backlogs::{Past, UsualWeek};
 pub use compat::{ScriptAction, TrialOptions};
 use crash_loop::CrashLoops;
 pub(crate) use setup::{Injection, TrialSetup};
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -158,6 +159,30 @@ impl<'s> Trial<'s> {
     /// Whether this instant has changed an instance, a service or a load.
     pub(crate) fn has_changed_state(&self) -> bool {
         self.traffic.has_changed_loads() || !self.serve.changed().is_empty() || !self.health.changed().is_empty()
+    }
+
+    /// A hash of the events of this instant, the instances that they have changed, and the sources of running restores.
+    /// None for a step of a demand profile, and for a timer of routing that has changed nothing.
+    pub(crate) fn instant_kind(&self) -> Option<u64> {
+        if self.has_only_rerouted() {
+            let mut profiles = self.system.graph.groups.iter().filter_map(|group| group.profile.as_ref());
+            let is_step = self.due.iter().all(|event| *event == Event::DemandStep)
+                && profiles.any(|profile| profile.step_at(self.at.now).is_some());
+            if is_step || !self.has_changed_state() && self.traffic.changed().is_empty() {
+                return None;
+            }
+        }
+        let mut hasher = DefaultHasher::new();
+        for event in self.due.iter().filter(|event| **event != Event::DemandStep) {
+            event.hash(&mut hasher);
+        }
+        self.health.changed().hash(&mut hasher);
+        for &service in self.system.restores.keys() {
+            if let DataStage::Replaced { by: source, .. } = self.serve.data_stage(service) {
+                source.hash(&mut hasher);
+            }
+        }
+        Some(hasher.finish())
     }
 
     /// Whether this instant has changed nothing but where requests go.

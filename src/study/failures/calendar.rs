@@ -1,36 +1,40 @@
-//! The week as periods in which demand, duty, the windows of runbooks and failbacks, and the hours of objectives stay the same.
+//! Everything periodic: demand, duty, support contracts, windows, the hours of objectives, and backups with `at`.
 
-use super::peaks::after_start;
+use super::case::Case;
+use super::peaks::{self, after_start};
+use super::schedules::{Schedule, next_multiple};
 use crate::ordering::SharedSort;
 use crate::record::Goal;
+use crate::record::course::Track;
 use crate::scenario::value::{Hours, WorkWindow};
 use crate::seconds::{MINUTE, WEEK};
 use crate::sim::system::System;
 use crate::sim::system::graph::Profile;
-use std::ops::Range;
+use std::collections::BTreeSet;
 
-/// With so few levels of demand, every change is a major one.
-pub(in crate::study) const FEW_LEVELS: usize = 4;
-/// How many changes on each side of a time are near it.
-const NEARBY_CHANGES: usize = 3;
+/// The longest cycle that is searched, in seconds. It holds every day of the week for a backup every 31 days.
+const MAX_CYCLE: f64 = 31.0 * WEEK;
 
 /// What a trial can read from the calendar at one time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::study) struct Situation {
+struct Situation {
     /// An index into `Calendar::levels`.
-    pub demand: usize,
+    demand: usize,
     /// Equal if the same operators are on duty, and the hours of the same objectives apply.
-    pub hours: usize,
+    hours: usize,
 }
 
 /// Times are in seconds since Monday 00:00.
-#[derive(Clone)]
+#[derive(Default)]
 pub(in crate::study) struct Calendar {
     /// When each period begins, in order. It ends with the next, and the last one with the first of the next week.
     /// Empty if nothing ever changes.
     periods: Vec<(f64, Situation)>,
-    /// The starts of the periods with which events are aligned: all, unless the calendar is `coarse`.
-    aligned: Vec<f64>,
+    /// The times of the week at which each `Track` changes, in order.
+    coverage_changes: Vec<f64>,
+    demand_changes: Vec<f64>,
+    duty_changes: Vec<f64>,
+    backups: Vec<Schedule>,
     /// The distinct levels of all demand profiles.
     levels: Vec<Vec<f64>>,
     duty: Vec<Hours>,
@@ -39,6 +43,8 @@ pub(in crate::study) struct Calendar {
     has_backlogs: bool,
     /// Whether pools scale or work waits. Less demand can then be worse, and so can any rise.
     lags: bool,
+    /// Whether a replica falls ever further behind without any failure, so that no two times are alike.
+    drifts: bool,
 }
 
 impl Calendar {
@@ -63,10 +69,8 @@ impl Calendar {
         }
         let hours: Vec<Hours> = duty.iter().copied().chain(goals.iter().filter_map(Goal::hours)).collect();
 
-        let mut changes: Vec<f64> = profiles.iter().flat_map(|profile| profile.steps()).collect();
-        changes.extend(hours.iter().flat_map(Hours::boundaries));
-        changes.shared_sort_by(f64::total_cmp);
-        changes.dedup();
+        let steps = profiles.iter().flat_map(|profile| profile.steps());
+        let changes = in_order(steps.chain(hours.iter().flat_map(Hours::boundaries)));
 
         let mut levels = Vec::new();
         let mut in_hours = Vec::new();
@@ -85,50 +89,136 @@ impl Calendar {
         for hours in goals.iter().filter(|goal| !goal.limits_load()).filter_map(Goal::hours) {
             last_covered.extend(hours.boundaries().filter(|&time| !hours.contains(time)).map(|end| end - 1.0));
         }
-        let aligned = periods.iter().map(|(start, _)| *start).collect();
-        let lags = has_backlogs || !system.graph.autoscalers.is_empty();
-        Self { periods, aligned, levels, duty, last_covered, has_backlogs, lags }
+        let boundaries = |of_load: bool| {
+            let hours = goals.iter().filter(|goal| goal.limits_load() == of_load).filter_map(Goal::hours);
+            in_order(hours.collect::<Vec<_>>().iter().flat_map(Hours::boundaries))
+        };
+        let mut calendar = Self {
+            coverage_changes: boundaries(false),
+            demand_changes: Vec::new(),
+            duty_changes: in_order(duty.iter().flat_map(Hours::boundaries)),
+            backups: Schedule::all(system),
+            lags: has_backlogs || !system.graph.autoscalers.is_empty(),
+            drifts: false,
+            periods,
+            levels,
+            duty,
+            last_covered,
+            has_backlogs,
+        };
+        let steps = calendar.steps_of_demand(system.recovery_follows_load() || calendar.lags);
+        calendar.demand_changes = in_order(steps.into_iter().chain(boundaries(true)));
+        calendar
     }
 
-    /// The same week, with events aligned only with its major changes: those of duty and hours, the start and end of the
-    /// highest demand between them, and the steepest rise. An hourly profile has too many others to align each.
-    pub fn coarse(&self) -> Self {
-        if self.levels.len() <= FEW_LEVELS || self.lags {
-            return self.clone();
+    /// When demand changes. Unless load `changes_course` of a failure, more of it is only worse, so only the start of
+    /// each peak counts.
+    fn steps_of_demand(&self, changes_course: bool) -> Vec<f64> {
+        let previous = self.periods.iter().cycle().skip(self.periods.len().saturating_sub(1));
+        let mut steps = Vec::new();
+        for (&(_, before), &(start, situation)) in previous.zip(&self.periods) {
+            if before.demand != situation.demand {
+                steps.push((start, before, situation));
+            }
         }
-        let previous = self.periods.iter().cycle().skip(self.periods.len() - 1);
-        let changes = || previous.clone().zip(&self.periods).map(|(&(_, from), &(start, to))| (start, from, to));
-        let steepest = changes().map(|(_, from, to)| self.rise(from, to)).fold(0.0, f64::max);
-        let is_peak = |situation| !self.periods.iter().any(|&(_, other)| self.exceeds(other, situation));
-        let major = changes().filter(|&(_, from, to)| {
-            from.hours != to.hours || is_peak(from) || is_peak(to) || self.rise(from, to) == steepest
-        });
-        Self { aligned: major.map(|(start, ..)| start).collect(), ..self.clone() }
+        let mut times = Vec::new();
+        for (&(start, before, situation), &(_, _, after)) in steps.iter().zip(steps.iter().cycle().skip(1)) {
+            if changes_course || !self.is_at_least(before, situation) && !self.is_at_least(after, situation) {
+                times.push(start);
+            }
+        }
+        times
     }
 
-    /// Undoes `coarse`.
-    pub fn full(&self) -> Self {
-        Self { aligned: self.periods.iter().map(|(start, _)| *start).collect(), ..self.clone() }
+    /// Notes whether a node of a cluster has no route to the first one, although nothing has failed. That takes a trial.
+    pub fn with_drift(mut self, system: &System) -> Self {
+        if !system.groups.is_empty() && (!self.is_constant() || self.has_backups()) {
+            let (healthy, _) = peaks::simulate(system, &[], 0.0);
+            let mut clusters = system.groups.iter().map(|group| &group.nodes);
+            self.drifts = healthy.health.has_network_split()
+                && clusters.any(|nodes| nodes.iter().any(|node| !healthy.health.can_reach(nodes[0].home, node.home)));
+        }
+        self
     }
 
-    pub fn is_coarse(&self) -> bool {
-        self.aligned.len() < self.periods.len()
+    pub fn has_drift(&self) -> bool {
+        self.drifts
     }
 
-    /// The largest rise of any user group, as a share of its peak.
-    fn rise(&self, from: Situation, to: Situation) -> f64 {
-        let levels = self.levels[from.demand].iter().zip(&self.levels[to.demand]);
-        levels.map(|(from, to)| to - from).fold(0.0, f64::max)
+    /// The first change of a track after a time on a trial's clock; infinite if it has none.
+    pub fn period_end(&self, track: Track, time: f64) -> f64 {
+        let changes = match track {
+            Track::Coverage => &self.coverage_changes,
+            Track::Demand => &self.demand_changes,
+            Track::Duty => &self.duty_changes,
+            Track::Backups { every, first } => return next_multiple(first, every, time),
+        };
+        if changes.is_empty() || time.is_infinite() {
+            return f64::INFINITY;
+        }
+        let week = (time / WEEK).floor() * WEEK;
+        let next = changes.partition_point(|change| week + change <= time);
+        week + changes.get(next).copied().unwrap_or(changes[0] + WEEK)
     }
 
-    /// The starts of the periods around a time that a coarse calendar does not align.
-    pub fn minor_changes_near(&self, time: f64) -> impl Iterator<Item = f64> {
-        let next = self.periods.partition_point(|(start, _)| *start <= time % WEEK);
-        let first = (next + self.periods.len()).saturating_sub(NEARBY_CHANGES);
-        let nearby = self.periods.iter().cycle().skip(first).take(2 * NEARBY_CHANGES);
-        nearby.map(|(start, _)| *start).filter(|start| !self.aligned.contains(start))
+    /// Whether a case can take another course at another time.
+    pub fn matters_to(&self, case: &Case, system: &System) -> bool {
+        !self.is_constant() || self.has_backups() && case.damages_data(system)
     }
 
+    /// The starts with which the search of a case begins: its own, and then the openings of its window, or else those
+    /// that put a failure at a change, and the ends of the cycle. Of equally bad starts, the first is reported.
+    pub fn first_starts(&self, case: &Case, system: &System) -> Vec<f64> {
+        let has_backups = self.has_backups() && case.damages_data(system);
+        let cycle = if has_backups { self.cycle_with_backups() } else { WEEK };
+        let mut starts = vec![case.at];
+        if let Some(window) = case.window(system) {
+            starts.extend(self.openings(window, cycle));
+        } else if self.matters_to(case, system) {
+            for lead in [0.0, (case.last_failure() - case.at).floor()] {
+                let changes = self.duty_changes.iter().chain(&self.demand_changes).chain(&self.coverage_changes);
+                let times = changes.copied().chain(self.last_covered());
+                starts.extend(in_each_week(&self.by_wait(times.map(|time| time - lead)), cycle));
+                if has_backups {
+                    starts.extend(self.backups.iter().map(|schedule| schedule.last_second_after(lead) - lead));
+                }
+            }
+            starts.extend([cycle, 1.0]);
+        }
+        let mut seen = BTreeSet::new();
+        starts.retain(|start| seen.insert(start.to_bits()));
+        starts
+    }
+
+    pub fn openings(&self, window: WorkWindow, cycle: f64) -> Vec<f64> {
+        in_each_week(&window.openings().in_week().map(after_start).collect::<Vec<_>>(), cycle)
+    }
+
+    pub fn has_backups(&self) -> bool {
+        !self.backups.is_empty()
+    }
+
+    /// The seconds after which the week and all backups repeat together, as whole weeks.
+    pub fn cycle_with_backups(&self) -> f64 {
+        let cycle = self.backups.iter().map(|schedule| schedule.every).fold(WEEK, common_cycle);
+        (cycle / WEEK).ceil() * WEEK
+    }
+
+    /// By schedule: the last second of its first backup in each period, with the longest wait for operators first.
+    pub fn last_seconds_of_backups(&self) -> Vec<Vec<f64>> {
+        let periods = self.by_wait(self.duty_changes.iter().chain(&self.coverage_changes).copied());
+        let mut starts = in_each_week(&periods, self.cycle_with_backups());
+        starts.push(0.0);
+        let of_schedule = |schedule: &Schedule| starts.iter().map(|&start| schedule.last_second_after(start)).collect();
+        self.backups.iter().map(of_schedule).collect()
+    }
+
+    /// Whether each backup is equally old at two times.
+    pub fn has_same_backups(&self, [one, other]: [f64; 2]) -> bool {
+        self.backups.iter().all(|schedule| (one - other) % schedule.every == 0.0)
+    }
+
+    /// Whether nothing changes within the week, apart from backups.
     pub fn is_constant(&self) -> bool {
         self.periods.is_empty()
     }
@@ -151,7 +241,7 @@ impl Calendar {
         self.levels.len() > 1
     }
 
-    pub fn situation(&self, time: f64) -> Situation {
+    fn situation(&self, time: f64) -> Situation {
         let (situation, _) = self.period(time);
         situation
     }
@@ -170,7 +260,7 @@ impl Calendar {
     pub fn agrees(&self, times: [f64; 2], duration: f64) -> bool {
         let duration = if self.has_backlogs && self.has_varying_demand() { WEEK } else { duration.min(WEEK) };
         let mut elapsed = 0.0;
-        while elapsed <= duration {
+        while elapsed <= duration && !self.is_constant() {
             let [(first, first_lasts), (second, second_lasts)] = times.map(|time| self.period(time + elapsed));
             if first != second {
                 return false;
@@ -180,31 +270,12 @@ impl Calendar {
         true
     }
 
-    /// When each period begins and, if it is aligned, a minute before that and its middle. Those with the longest wait for
-    /// operators are first.
+    /// When each period begins, a minute before that, and its middle. Those with the longest wait for operators are first.
     pub fn start_times(&self) -> Vec<f64> {
         let starts = self.periods.iter().map(|(start, _)| *start);
-        let just_before = self.aligned.iter().map(|start| start - MINUTE);
-        let middles = self.aligned.iter().map(|&start| start + (self.period(start).1 / 2.0 / MINUTE).floor() * MINUTE);
+        let just_before = starts.clone().map(|start| start - MINUTE);
+        let middles = starts.clone().map(|start| start + (self.period(start).1 / 2.0 / MINUTE).floor() * MINUTE);
         self.by_wait(starts.chain(just_before).chain(middles).chain(self.last_covered()))
-    }
-
-    /// When a period begins within a span of a trial's clock, in no order.
-    pub fn changes_within(&self, span: Range<f64>) -> Vec<f64> {
-        let next = |(start, _): &(f64, Situation)| start + ((span.start - start) / WEEK).ceil() * WEEK;
-        // The later weeks of a longer span repeat the first.
-        self.periods.iter().map(next).filter(|time| *time <= span.end).collect()
-    }
-
-    /// When the next shift or window begins, of those that are closed at a time; infinite if none is.
-    pub fn next_opening(&self, time: f64) -> f64 {
-        let waits = self.duty.iter().map(|hours| hours.wait(time));
-        time + waits.filter(|wait| *wait > 0.0).fold(f64::INFINITY, f64::min)
-    }
-
-    /// The times of the week that are `lead` seconds before each aligned period begins.
-    pub fn before_changes(&self, lead: f64) -> Vec<f64> {
-        self.by_wait(self.aligned.iter().map(|start| start - lead))
     }
 
     /// One start time for each situation, except where another has the same hours and at least the same demand. If the
@@ -253,7 +324,7 @@ impl Calendar {
     }
 
     /// Whether one situation differs from the other only by more demand.
-    pub fn exceeds(&self, one: Situation, other: Situation) -> bool {
+    fn exceeds(&self, one: Situation, other: Situation) -> bool {
         one.hours == other.hours && one.demand != other.demand && self.is_at_least(one, other)
     }
 
@@ -273,6 +344,29 @@ impl Calendar {
 
 pub(in crate::study) fn within_week(time: f64) -> f64 {
     after_start(time.rem_euclid(WEEK))
+}
+
+/// The least common multiple of two intervals, or else the first multiple of the longer that reaches `MAX_CYCLE`.
+pub(in crate::study) fn common_cycle(one: f64, other: f64) -> f64 {
+    let longer = one.max(other);
+    let mut cycle = longer;
+    while cycle < MAX_CYCLE && cycle % one.min(other) != 0.0 {
+        cycle += longer;
+    }
+    cycle
+}
+
+/// Repeats times of the first week throughout a cycle.
+fn in_each_week(times: &[f64], cycle: f64) -> Vec<f64> {
+    let weeks = 0..(cycle / WEEK) as u32;
+    weeks.flat_map(|week| times.iter().map(move |time| f64::from(week) * WEEK + time)).collect()
+}
+
+fn in_order(times: impl Iterator<Item = f64>) -> Vec<f64> {
+    let mut times: Vec<f64> = times.collect();
+    times.shared_sort_by(f64::total_cmp);
+    times.dedup();
+    times
 }
 
 /// The position of a value among the distinct ones.

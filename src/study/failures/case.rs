@@ -11,7 +11,7 @@ use crate::scenario::value::WorkWindow;
 use crate::seconds::DAY;
 use crate::sim::engine::Chance;
 use crate::sim::system::{Command, Component, Part, Service, System};
-use crate::sim::{DataStage, Deviation, Injection, Trial, TrialSetup};
+use crate::sim::{DataStage, Deviation, Injection, SchedulePhase, Trial, TrialSetup};
 use std::borrow::Cow;
 use std::sync::atomic::AtomicBool;
 
@@ -39,6 +39,9 @@ pub(in crate::study) struct Case {
     pub is_timed_for_attempts: bool,
     /// Whether it meets the backups of its own time. Otherwise a destruction stands for every age of them.
     pub states_time: bool,
+    pub phase: SchedulePhase,
+    /// How its name states the `phase`.
+    phase_words: String,
     /// What `script` is made from.
     actions: Vec<Action>,
     /// The parts of its name before and after the time of the week, which it states only if that is not the usual one.
@@ -59,6 +62,8 @@ impl Case {
             is_late: false,
             is_timed_for_attempts: false,
             states_time: false,
+            phase: SchedulePhase::Any,
+            phase_words: String::new(),
             actions,
             name,
         }
@@ -82,7 +87,8 @@ impl Case {
             further.into_iter().map(|action| if self.states_time { action.with_exact_time() } else { action });
         let actions = self.actions.iter().copied().chain(further).collect();
         let [first, rest] = self.name.clone();
-        let sequence = Self::scripted(format!("{}{words}", self.disruption.name), actions, system);
+        let sequence = Self::scripted(format!("{}{words}", self.name_without_phase()), actions, system);
+        let sequence = sequence.into_phase(self.phase, self.phase_words.clone());
         Self { name: [first, rest + words], states_time: self.states_time, ..sequence.with_deviation(self.deviation) }
     }
 
@@ -91,6 +97,38 @@ impl Case {
             return self;
         }
         Self { script: resolve(&self.actions, Chance::Expected, deviation.quantile), deviation, ..self }
+    }
+
+    /// The same case at a phase of the schedules without `at`. The `words` for that are added to its name.
+    pub fn with_phase(&self, phase: SchedulePhase, words: String) -> Self {
+        self.clone().into_phase(phase, words)
+    }
+
+    fn into_phase(mut self, phase: SchedulePhase, phase_words: String) -> Self {
+        self.disruption.name = format!("{}{phase_words}", self.name_without_phase());
+        Self { phase, phase_words, ..self }
+    }
+
+    fn name_without_phase(&self) -> &str {
+        self.disruption.name.strip_suffix(&self.phase_words).unwrap_or(&self.disruption.name)
+    }
+
+    /// Sets how a trial treats durations, attempts and schedules.
+    pub fn prepare(&self, trial: &mut Trial) {
+        trial.at.has_mean_repairs = self.has_mean_repairs;
+        trial.at.deviation = self.deviation;
+        trial.at.schedule_phase = self.phase;
+    }
+
+    /// Whether it destroys or corrupts data, so that backups can matter.
+    pub fn damages_data(&self, system: &System) -> bool {
+        self.script.iter().any(|&(_, action)| match action {
+            Injection::Destroy(..) | Injection::Corrupt(_) => true,
+            Injection::Command(Command::Fail(part)) => {
+                system.mode_of(part).destroys || system.corruption(system.parts[part as usize].what).is_some()
+            }
+            _ => false,
+        })
     }
 
     /// Rows are keyed by name, so a name that is taken gets a prefix.
@@ -110,7 +148,7 @@ impl Case {
             has_mean_repairs: self.has_mean_repairs,
             is_late: self.is_late,
             states_time: true,
-            ..shifted
+            ..shifted.into_phase(self.phase, self.phase_words.clone())
         }
     }
 
@@ -134,7 +172,7 @@ impl Case {
     /// The case's name with its time of the week; none if the name already has a time, or cannot have one.
     pub fn name_with_time(&self) -> Option<String> {
         let [first, rest] = &self.name;
-        let suffix = if self.has_mean_repairs { MEAN_REPAIRS } else { "" };
+        let suffix = &format!("{}{}", self.phase_words, if self.has_mean_repairs { MEAN_REPAIRS } else { "" });
         let is_usual = self.is_movable() && self.disruption.name == format!("{first}{rest}{suffix}");
         is_usual.then(|| at_time(first, self.at) + rest + suffix)
     }
@@ -152,8 +190,8 @@ impl Case {
     }
 
     /// Equal for the cases that differ only in their time of the week.
-    pub fn apart_from_time(&self) -> (&[String; 2], bool) {
-        (&self.name, self.has_mean_repairs)
+    pub fn apart_from_time(&self) -> (&[String; 2], bool, SchedulePhase) {
+        (&self.name, self.has_mean_repairs, self.phase)
     }
 
     /// Whether the two scripts differ at most in the components that they concern.
@@ -161,6 +199,7 @@ impl Case {
         let mut pairs = self.actions.iter().zip(&other.actions);
         self.actions.len() == other.actions.len()
             && self.has_mean_repairs == other.has_mean_repairs
+            && self.phase == other.phase
             && pairs.all(|(action, other)| action.is_like(other, system))
     }
 
@@ -186,13 +225,13 @@ impl Case {
             disruption.lasts = last_repair(&script, system) - self.at;
         }
         let actions = self.actions.iter().map(|action| action.in_trial(chance)).collect();
-        Self { disruption, script, actions, name: self.name.clone(), ..*self }
+        Self { disruption, script, actions, name: self.name.clone(), phase_words: self.phase_words.clone(), ..*self }
     }
 
     /// Its trial with mean times, after all events before `time`.
     pub fn state_before<'s>(&self, time: f64, system: &'s System) -> Trial<'s> {
         let mut trial = Trial::new(system);
-        trial.at.deviation = self.deviation;
+        self.prepare(&mut trial);
         let stop = &AtomicBool::new(false);
         // A system that does not settle is reported when its failures are simulated.
         _ = trial.run_from_start(&TrialSetup::mean_times(&self.script, stop), time, &mut TrialRecord::new(system, &[]));

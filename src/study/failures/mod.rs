@@ -1,11 +1,11 @@
 //! What can be injected into a design, and when: single failures and incidents, each as a case with its script.
 
-pub(super) mod backup_times;
 pub(super) mod calendar;
 pub(super) mod case;
 pub(super) mod incident;
 pub(super) mod kinds;
 pub(super) mod modes;
 pub(super) mod peaks;
+pub(super) mod schedules;
 pub(super) mod script;
 pub(super) mod singles;

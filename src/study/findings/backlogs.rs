@@ -7,7 +7,7 @@ use crate::results::overload::above_capacity;
 use crate::results::weakness::{Weakness, WeaknessKind};
 use crate::results::{ALWAYS, Backlog, Held, ReportBuilder};
 use crate::sim::system::System;
-use crate::study::search::coverage::exceeds;
+use crate::study::search::refine::exceeds;
 use std::collections::BTreeSet;
 
 /// Adds those of normal operation, and those that a failure makes worse.

@@ -98,7 +98,10 @@ fn decide(
         for ((round, outcome), case) in rounds.iter_mut().zip(outcomes.iter()).zip(study.cases) {
             let decided = if case.has_random_repairs(context.system) { &missed.all } else { &missed.with_mean_repairs };
             let looks = outcome.drawn.tests.iter().filter_map(|(key, test)| {
-                let for_verdict = if decided.contains(key) { None } else { test.next_look() };
+                // A case that may miss the objective by more than any other would give its value.
+                let is_higher = |highest: &f64| test.violations() > 0 && test.quantile() > *highest;
+                let is_settled = decided.contains(key) && !missed.highest.get(key).is_some_and(is_higher);
+                let for_verdict = if is_settled { None } else { test.next_look() };
                 Some((for_verdict.or_else(|| test.look_for_value())?, test))
             });
             round.advance(looks);
@@ -203,6 +206,8 @@ struct Missed {
     all: BTreeSet<Key>,
     /// The objectives that are known to be missed even if no repair time varies.
     with_mean_repairs: BTreeSet<Key>,
+    /// By objective: the highest value of any failure that misses it.
+    highest: BTreeMap<Key, f64>,
 }
 
 impl Missed {
@@ -216,6 +221,9 @@ impl Missed {
                     continue;
                 }
                 missed.all.insert(key);
+                let value = outcome.drawn.tests.get(&key).map_or(outcome.expected[&key], |test| test.quantile());
+                let highest = missed.highest.entry(key).or_insert(value);
+                *highest = highest.max(value);
                 if outcome.expected[&key] > goal.limit() || !case.has_random_repairs(study.context.system) {
                     missed.with_mean_repairs.insert(key);
                 }

@@ -1,12 +1,12 @@
 //! Lets the trials of a failure stand for its other times of the week, as long as none of them reads the calendar.
 //!
-//! A trial that calls nobody with duty hours would take the same course at any time. So at another time, only trials that
-//! violate the objective or make a call can violate it, and without calls the test of those is the test at the first time.
+//! A trial that needs nobody with duty hours, no window and no backup with `at` would take the same course at any time.
+//! While no trial makes such a *call*, the test at the first time is therefore the test at the others.
 
 use super::rounds::Round;
 use crate::record::{Goal, Key, Outcome};
 use crate::sim::system::System;
-use crate::study::search::coverage::exceeds;
+use crate::study::search::refine::exceeds;
 use crate::study::trial::failure_study::FailureStudy;
 use std::collections::BTreeMap;
 

@@ -2,7 +2,7 @@
 
 use crate::ordering::{CollectTree, SharedSort};
 use crate::record::{Key, Outcome};
-use crate::study::search::coverage::exceeds;
+use crate::study::search::refine::exceeds;
 use crate::study::structure::equivalence::{Equivalence, Labels, Renaming};
 use crate::study::trial::failure_study::FailureStudy;
 use std::cell::LazyCell;

@@ -42,8 +42,9 @@ pub(super) fn ratio(
     let start = script.first().map_or(0.0, |(time, _)| *time);
     for system in study.unlimited.into_iter().chain([study.context.system]) {
         let mut trial = Trial::new(system);
-        trial.at.has_mean_repairs = case.is_some_and(|case| case.has_mean_repairs);
-        trial.at.deviation = case.map(|case| case.deviation).unwrap_or_default();
+        if let Some(case) = case {
+            case.prepare(&mut trial);
+        }
         trial.at.follows_demand_until = (record.demand_until + if hours.is_some() { WEEK } else { 0.0 }).min(until);
         let mut peak =
             Peak { study, pool, utilization, limit: goal.limit(), hours, start, first_load: None, found: None };

@@ -15,6 +15,8 @@ use std::collections::BTreeMap;
 /// Failed attempts and long durations each need no search within this part of the allowed share of violations, since
 /// together they cannot exceed it.
 pub(in crate::study) const NEGLIGIBLE_PART: f64 = 0.5;
+/// Durations are never searched below their median for the sake of a failed attempt.
+pub(in crate::study) const MEDIAN_TAIL: f64 = 0.5;
 /// The expected trials of a combination that is as likely as the allowed share, and the limits of all trials.
 const TRIALS_PER_SHARE: f64 = 32.0;
 const MIN_TRIALS: usize = 16;
@@ -97,7 +99,10 @@ fn sample(
 }
 
 fn is_alike(one: &TrialRecord, other: &TrialRecord) -> bool {
-    one.severity() == other.severity() && one.peaks == other.peaks && one.milestones == other.milestones
+    one.severity() == other.severity()
+        && one.peaks == other.peaks
+        && one.data == other.data
+        && one.course == other.course
 }
 
 /// Leaves out what is like the `usual` trial, which has its searches anyway.

@@ -2,5 +2,8 @@
 
 pub(super) mod coverage;
 pub(super) mod failed_attempts;
+mod line;
 pub(super) mod naming;
 pub(super) mod pairs;
+pub(super) mod refine;
+mod signature;

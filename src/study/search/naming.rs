@@ -2,9 +2,10 @@
 
 use super::coverage::PREFIX;
 use super::pairs;
-use crate::results::label::{MEAN_REPAIRS, split_time};
+use crate::results::label::{MEAN_REPAIRS, split_phase, split_time};
 use crate::spelling::same_name;
 use crate::study::failures::case::Case;
+use crate::study::failures::schedules;
 use crate::study::failures::singles::Singles;
 use crate::study::trial::failure_study::FailureStudy;
 
@@ -22,12 +23,19 @@ pub(in crate::study) fn case(name: &str, study: &FailureStudy) -> Result<Option<
         }
         return Ok(variation);
     }
-    let Some(usual) = name.strip_suffix(MEAN_REPAIRS) else { return unlisted(name, study) };
-    let found = match listed(usual, study) {
-        Some(case) => Some(case.clone()),
-        None => unlisted(usual, study)?,
-    };
-    Ok(found.map(|case| case.with_mean_repairs()))
+    if let Some(usual) = name.strip_suffix(MEAN_REPAIRS) {
+        return Ok(any_case(usual, study)?.map(|case| case.with_mean_repairs()));
+    }
+    let (usual, words) = split_phase(name);
+    match schedules::phase_named(words, study.context.system) {
+        Some(phase) => Ok(any_case(usual, study)?.map(|case| case.with_phase(phase, words.into()))),
+        None => unlisted(name, study),
+    }
+}
+
+/// `case`, including those that are listed.
+fn any_case(name: &str, study: &FailureStudy) -> Result<Option<Case>, String> {
+    listed(name, study).map_or_else(|| case(name, study), |case| Ok(Some(case.clone())))
 }
 
 fn listed<'a>(name: &str, study: &FailureStudy<'a>) -> Option<&'a Case> {

@@ -1,10 +1,10 @@
 //! One trial of a failure or incident.
 
-use super::milestones::Milestones;
 use super::no_effect::EventEffects;
 use super::settling::Settling;
 use super::{control, offered};
 use crate::record::baseline::Baseline;
+use crate::record::course::Course;
 use crate::record::load::{JudgedLoads, Recorder};
 use crate::record::replay::Tracer;
 use crate::record::{Goal, Key, TrialRecord};
@@ -16,8 +16,8 @@ use crate::sim::system::{Service, System};
 use crate::sim::{Deviation, Observer, Trial, TrialSetup};
 use crate::study::execution::context::Context;
 use crate::study::execution::limits::{Limit, RECORDED_BYTES};
-use crate::study::failures::backup_times::BackupTimes;
 use crate::study::failures::case::{Case, Script};
+use crate::study::failures::schedules;
 use crate::study::failures::script::follow_demand;
 
 /// A line of the timeline, in bytes.
@@ -75,8 +75,7 @@ impl FailureStudy<'_> {
         let reports_phases = chance != Chance::Expected && matches!(detail, Detail::Figures(Some(_)));
         trial.at.ramps.thresholds = context.goals.iter().filter_map(Goal::tolerated_share).collect();
         trial.at.ramps.is_enabled = !story && !needs_all_steps(trial, chance, reports_phases);
-        trial.at.has_mean_repairs = case.has_mean_repairs;
-        trial.at.deviation = case.deviation;
+        case.prepare(trial);
 
         let run = if self.has_week() {
             self.run_until_settled(trial, case, &options, detail, &mut effects)
@@ -162,8 +161,7 @@ impl FailureStudy<'_> {
         let end = (settled + WEEK).min(run.until);
         let harm = |script: &Script| {
             let mut longer = Trial::new(system);
-            longer.at.has_mean_repairs = case.has_mean_repairs;
-            longer.at.deviation = case.deviation;
+            case.prepare(&mut longer);
             longer.at.follows_demand_until = end;
             self.loads(longer, &TrialSetup { script, ..*options }, end).downtime_within(settled..end)
         };
@@ -203,9 +201,9 @@ impl FailureStudy<'_> {
         let mut until = case.end(options.script, self.scenario);
         trial.people.marks_notices = !record.is_brief;
         trial.skips_loads = record.is_brief;
-        let milestones = (options.chance == Chance::Expected).then(|| Milestones::after(case.at));
+        let course = (options.chance == Chance::Expected).then(Course::default);
         let mut observers =
-            Observers { record: &mut record, recorder, tracer, other, effects, settling, milestones, is_full: false };
+            Observers { record: &mut record, recorder, tracer, other, effects, settling, course, is_full: false };
         let mut result = trial.run_from_start(options, until, &mut observers);
         for _ in 0..MAX_EXTENSIONS {
             if result.is_err() {
@@ -217,8 +215,8 @@ impl FailureStudy<'_> {
         }
         trial.people.marks_notices = false;
         trial.skips_loads = false;
-        let Observers { milestones, is_full, .. } = observers;
-        record.milestones = milestones.as_ref().map_or_else(Vec::new, Milestones::times);
+        let Observers { course, is_full, .. } = observers;
+        record.course = course.unwrap_or_default().events;
         Run { record: record.finish(trial), result, until, is_full }
     }
 
@@ -239,8 +237,9 @@ impl FailureStudy<'_> {
         let system = self.context.system;
         let repeat = |system, demand_until: f64| {
             let mut trial = Trial::new(system);
-            trial.at.has_mean_repairs = case.is_some_and(|case| case.has_mean_repairs);
-            trial.at.deviation = case.map(|case| case.deviation).unwrap_or_default();
+            if let Some(case) = case {
+                case.prepare(&mut trial);
+            }
             trial.at.follows_demand_until = demand_until.min(until);
             self.loads(trial, &TrialSetup { story: false, ..*options }, until)
         };
@@ -276,16 +275,21 @@ impl FailureStudy<'_> {
 
     /// The value of a trial for each objective that covers its case.
     pub fn objective_values(&self, case: &Case, record: &TrialRecord) -> impl Iterator<Item = (Key, f64)> {
-        let is_averaged = BackupTimes::are_averaged(case, self.context.system);
-        let is_judged = move |goal: &Goal| {
-            goal.covers(&case.disruption, record) && (goal.covers_all || !(is_averaged && goal.limits_data_loss()))
-        };
-        let goals = (0..).zip(self.context.goals).filter(move |(_, goal)| is_judged(goal));
-        goals.map(|(number, goal)| {
-            // Without an overlap the second failure is a single one, at a time that such an objective need not cover.
-            let is_outside = record.has_overlap == Some(false) && goal.selects_times();
-            (Key::objective(number), if is_outside { 0.0 } else { goal.measure(record, self.context.system) })
-        })
+        let value = |number| Some((Key::objective(number as u32), self.objective_value(number, case, record)?));
+        (0..self.context.goals.len()).filter_map(value)
+    }
+
+    /// None unless the objective with this number covers the case.
+    pub fn objective_value(&self, number: usize, case: &Case, record: &TrialRecord) -> Option<f64> {
+        let system = self.context.system;
+        let goal = &self.context.goals[number];
+        let needs_time = !goal.covers_all && goal.limits_data_loss() && schedules::are_averaged(case, system);
+        if needs_time || !goal.covers(&case.disruption, record) {
+            return None;
+        }
+        // Without an overlap the second failure is a single one, at a time that such an objective need not cover.
+        let is_outside = record.has_overlap == Some(false) && goal.selects_times();
+        Some(if is_outside { 0.0 } else { goal.measure(record, system) })
     }
 }
 
@@ -333,7 +337,7 @@ struct Observers<'a> {
     other: Option<&'a mut dyn Observer>,
     effects: &'a mut EventEffects,
     settling: Option<&'a mut Settling>,
-    milestones: Option<Milestones>,
+    course: Option<Course>,
     /// Whether the observers have recorded too much, which ends the trial.
     is_full: bool,
 }
@@ -367,8 +371,8 @@ impl Observer for Observers<'_> {
         if let Some(settling) = &mut self.settling {
             settling.observe(trial);
         }
-        if let Some(milestones) = &mut self.milestones {
-            milestones.observe(trial);
+        if let Some(course) = &mut self.course {
+            course.observe(trial);
         }
         if trial.events.total % 16 == 15 {
             let timeline = trial.at.story.as_ref().map_or(0, |lines| LINE_BYTES * lines.len());

@@ -3,7 +3,6 @@
 pub(super) mod control;
 pub(super) mod failure_study;
 pub(super) mod maintenance;
-pub(super) mod milestones;
 pub(super) mod no_effect;
 pub(super) mod offered;
 pub(super) mod settling;

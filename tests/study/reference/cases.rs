@@ -412,7 +412,7 @@ fn each_server_of_a_sticky_pool_fails_during_maintenance() {
     }
 }
 
-/// The backup of half a day ago falls into the cut, even after its repair. The one before it is 36 h old.
+/// The backup of a day ago falls into the cut, even after its repair. The one before it is 48 h old.
 #[test]
 fn a_missed_backup_counts_after_the_repair_of_its_link() {
     let scenario = "
@@ -423,7 +423,7 @@ fn a_missed_backup_counts_after_the_repair_of_its_link() {
           orders: {in: north, backups: {nightly: {every: 1 day, in: west}}, failures: {disk: {mtbf: 3 years, destroys: true}}}
         users: {staff: {count: 100, enter: orders}}
         objectives: {data: {rpo: {at_most: 30 h, after: link, then: instance}}}";
-    assert_missed_with(scenario, 36.0 * HOUR);
+    assert_missed_with(scenario, 48.0 * HOUR);
 }
 
 /// At the end of the cut, long after the horizon, the newest backup is 30 h and up to two intervals old.

@@ -1,7 +1,7 @@
 //! Draws designs that are small enough for a check, with limits near their figures.
 
 use super::fault::Stop;
-use super::generator::{any_design, regular_design};
+use super::generator::{any_design, regular_design, scheduled_design};
 use super::judge::Judge;
 use super::objective::Figure;
 use super::tree::Tree;
@@ -36,6 +36,15 @@ pub fn draw(seed: u64, options: Options, sections: &[&str], max_size: usize) -> 
         }
     }
     panic!("no design with {sections:?} has a size of at most {max_size}");
+}
+
+/// A design with several schedules. One in `pairs_every` has an objective on pairs, which cost far more.
+pub fn draw_scheduled(seed: u64, pairs_every: u64) -> Tree {
+    if (seed + 1).is_multiple_of(pairs_every) {
+        scheduled_design(seed, &["scheduled objectives on pairs"])
+    } else {
+        scheduled_design(seed, &["scheduled objectives"; 2])
+    }
 }
 
 /// How the limit of an objective is chosen, so that both verdicts occur.

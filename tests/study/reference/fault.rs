@@ -3,6 +3,9 @@
 use super::objective::{Figure, Objective, Scope};
 use hadr::results::Held;
 
+/// The factor that separates `Understated` from `SlightlyUnderstated`.
+pub const MATERIAL: f64 = 1.01;
+
 /// The verdicts on which the product and the judge agree; none for a relation between figures.
 pub type Outcome = Result<Vec<Held>, Stop>;
 
@@ -29,8 +32,10 @@ pub struct FaultKind {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Problem {
-    /// A covered case is worse than the product's figure.
+    /// A covered case is worse than the product's figure, by over 1%.
     Understated,
+    /// The same by less, which is counted apart so that it does not hide the larger misses.
+    SlightlyUnderstated,
     /// The case that the product names is not covered, or does not give its figure.
     NotReproduced,
     FalsePass,

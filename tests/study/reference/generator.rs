@@ -1,4 +1,4 @@
-//! Generates small designs, by merging random entries of `options.txt`.
+//! Generates small designs, by merging random entries of `options.txt` and `schedules.txt`.
 
 use super::tree::Tree;
 use crate::support::Random;
@@ -10,9 +10,9 @@ const SITES: [&str; 3] = ["north", "south", "west"];
 /// An option that is still invalid after this many draws of its choices does not fit the design.
 const DRAWS: usize = 3;
 
-/// The entries of each section of `options.txt`.
+/// The entries of each section of `options.txt` and `schedules.txt`.
 static SECTIONS: LazyLock<BTreeMap<String, Vec<String>>> = LazyLock::new(|| {
-    let text = read_text("tests/fixtures/reference/options.txt");
+    let text = include_str!("schedules.txt").to_owned() + &read_text("tests/fixtures/reference/options.txt");
     let lines: Vec<&str> = text.lines().map(str::trim).filter(|line| !line.starts_with('#')).collect();
     let mut sections: Vec<(String, Vec<String>)> = Vec::new();
     for line in lines.into_iter().filter(|line| !line.is_empty()) {
@@ -26,7 +26,11 @@ static SECTIONS: LazyLock<BTreeMap<String, Vec<String>>> = LazyLock::new(|| {
             None => entries.last_mut().expect("an entry to continue").push_str(&format!(" {line}")),
         }
     }
-    sections.into_iter().collect()
+    let mut merged: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (name, entries) in sections {
+        merged.entry(name).or_default().extend(entries);
+    }
+    merged
 });
 
 /// A design that is valid after every step.
@@ -135,5 +139,20 @@ pub fn regular_design(random: &mut Random) -> Generator<'_> {
 pub fn whole_design(section: &str, random: &mut Random) -> Tree {
     let mut generator = Generator { design: Tree::Map(Vec::new()), random, sites: &SITES[..1] };
     generator.add_one(section);
+    generator.design
+}
+
+/// A small design that combines backups, replication, failed attempts and weekly hours, and an entry of each section.
+pub fn scheduled_design(seed: u64, sections: &[&str]) -> Tree {
+    let random = &mut Random::new(seed);
+    let data = random.pick(&[0, 1, 1, 2]);
+    let work = random.below(4);
+    let mut generator = Generator { design: whole_design("scheduled base", random), random, sites: &SITES[..2] };
+    generator.add_one("scheduled backups");
+    generator.add_some("scheduled data", data);
+    generator.add_some("scheduled work", work);
+    for section in sections {
+        generator.add_one(section);
+    }
     generator.design
 }

@@ -1,21 +1,25 @@
-//! The reference judge. It tries every single failure at every start time, and a random sample of the pairs.
+//! The reference judge. It tries every single failure on a grid of start times, and a random sample of the pairs.
 //!
 //! It has no symmetry, no pruning and no early end, and takes nothing from `hadr::study`.
 
 use super::failures::{Case, Cause, Step, failure_modes, further_disasters, kinds};
 use super::fault::Stop;
+use super::grid::Grid;
+use super::names::name;
 use super::objective::{Figure, Objective, Scope};
+use super::phases::{adverse_pins, oldest_batches, random_pins};
 use super::product;
 use super::simulation::{Measured, Simulation, State};
 use super::tree::Tree;
-use super::week::{DAY, Windows, backup_times, start_times, within_first_week};
+use super::week::{DAY, Windows};
 use crate::support::Random;
 use hadr::results::Kind;
 use hadr::scenario::Setting;
-use hadr::sim::engine::Chance;
+use hadr::sim::engine::{Chance, owner};
 use hadr::sim::system::{Component, Part};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// The product draws from other seeds.
 const SEED: u64 = 0x6A75_6467;
@@ -23,10 +27,19 @@ const SEED: u64 = 0x6A75_6467;
 const LONGEST_OF: u32 = 6;
 /// In seconds.
 const LEAD_STEP: f64 = 300.0;
+/// Every failure is tried at up to so many times of the grid. `Search` tries the worst failures at all of them.
+const COARSE_POINTS: usize = 12;
+/// How much more a design with weekly hours costs to check.
+const WEEKLY_WEIGHT: usize = 10;
 
 pub struct Judge {
     pub simulation: Simulation,
     pub objectives: Vec<Objective>,
+    pub grid: Grid,
+    /// The entries by which the judge has fixed the times of backups without `at`.
+    pins: Vec<String>,
+    /// The states of normal operation so far, by the bits of their time.
+    states: RefCell<BTreeMap<u64, Rc<State>>>,
     with_fixed_repairs: Simulation,
     modes: Vec<Part>,
     /// The mean-time trials so far, which objectives share.
@@ -45,8 +58,17 @@ pub enum Repairs {
 
 impl Judge {
     pub fn new(design: &Tree, settings: &[Setting]) -> Result<Self, Stop> {
+        Self::pinned(design, settings, random_pins(design, &mut seeded_by(design)))
+    }
+
+    /// Judges of the same design, whose backups without `at` come at bad times for this case.
+    pub fn at_adverse_phases(design: &Tree, case: &Case) -> Result<Vec<Self>, Stop> {
+        adverse_pins(design, case).into_iter().map(|pins| Self::pinned(design, &[], pins)).collect()
+    }
+
+    fn pinned(design: &Tree, settings: &[Setting], pins: Vec<String>) -> Result<Self, Stop> {
         // The judge applies `hours` itself, so the simulator's measures must not know of them.
-        let mut without_hours = design.clone();
+        let mut without_hours = design.with_all(&pins).with_all(&oldest_batches(design));
         let mut hours = BTreeMap::new();
         for name in design.keys("objectives") {
             for figure in [Figure::Rto, Figure::Rpo, Figure::Utilization] {
@@ -71,27 +93,52 @@ impl Judge {
         let simulation = Simulation::new(scenario, windows.clone());
         let modes = failure_modes(scenario, &simulation.system);
         let with_fixed_repairs = Simulation::new(scenario, windows).with_fixed_repairs();
-        Ok(Self { simulation, objectives, with_fixed_repairs, modes, known: RefCell::default() })
+        let grid = Grid::new(design, scenario, &mut seeded_by(design));
+        Ok(Self {
+            simulation,
+            objectives,
+            grid,
+            pins,
+            states: RefCell::default(),
+            with_fixed_repairs,
+            modes,
+            known: RefCell::default(),
+        })
     }
 
-    /// The most single failures or pairs of any objective, counted once for each start time.
+    /// The most single failures or pairs of any objective, weighted by their cost.
     pub fn size(&self) -> usize {
+        let Simulation { scenario, windows, .. } = &self.simulation;
+        let is_weekly = windows.delay_recovery()
+            || scenario.users.values().any(|users| users.demand.is_some())
+            || scenario.people.values().any(|person| person.hours.is_some());
         let size = |objective: &Objective| {
             let failures = self.modes.len().pow(if objective.scope == Scope::Singles { 1 } else { 2 });
-            failures * self.start_times(objective).len()
+            if is_weekly || objective.hours.is_some() { WEEKLY_WEIGHT * failures } else { failures }
         };
         self.objectives.iter().map(size).max().unwrap_or(0)
     }
 
-    pub fn start_times(&self, objective: &Objective) -> Vec<f64> {
-        start_times(&self.simulation.scenario, objective.hours, &self.simulation.windows)
+    /// The name of a case, and the times of backups that it assumes.
+    pub fn describe(&self, case: &Case) -> String {
+        let name = name(case, &self.simulation.system);
+        if self.pins.is_empty() { format!("`{name}`") } else { format!("`{name}` with {}", self.pins.join(", ")) }
     }
 
-    /// All covered cases other than pairs, and the covered ones among this many random pairs.
+    /// Every covered failure at evenly spaced times of the grid, and the covered ones among this many random pairs.
     pub fn cases(&self, objective: &Objective, pairs: usize, random: &mut Random) -> Result<Vec<Case>, Stop> {
-        let steps = self.first_steps(objective);
+        let steps = self.first_steps();
+        let mut by_cause: BTreeMap<&Cause, Vec<Case>> = BTreeMap::new();
+        for step in &steps {
+            by_cause.entry(&step.cause).or_default().push(Case::Single(step.clone()));
+        }
         let mut cases = vec![Case::Normal];
-        cases.extend(steps.iter().cloned().map(Case::Single));
+        for (index, mut line) in by_cause.into_values().enumerate() {
+            line.retain(|case| objective.covers(case));
+            // Each failure has its own offset, so that similar ones fill each other's gaps.
+            let stride = line.len().div_ceil(COARSE_POINTS).max(1);
+            cases.extend(line.into_iter().skip(index % stride).step_by(stride));
+        }
         cases.retain(|case| objective.covers(case));
 
         let firsts: Vec<Step> = steps.into_iter().filter(|step| objective.may_begin_with(step)).collect();
@@ -115,37 +162,63 @@ impl Judge {
         Ok(covered)
     }
 
-    /// The covered ones among so many single failures that begin up to three days before a start time. The
-    /// lead is log-uniform, so it assumes nothing about which events of a recovery matter.
-    pub fn early_cases(&self, objective: &Objective, count: usize, random: &mut Random) -> Vec<Case> {
-        let mut steps = self.first_steps(objective);
-        steps.retain(|step| matches!(step.cause, Cause::Mode(_)));
-        let times = self.start_times(objective);
-        let mut cases = Vec::new();
-        for _ in 0..if steps.is_empty() || times.len() == 1 { 0 } else { count } {
-            let exponent = random.below(10_000) as f64 / 10_000.0;
-            let lead = (3.0 * DAY / LEAD_STEP).powf(exponent).floor() * LEAD_STEP;
-            cases.extend(self.moved(random_step(&steps, random), random.pick(&times) - lead));
-        }
-        cases.retain(|case| objective.covers(case));
-        cases
+    /// Every covered single failure that can begin at this time.
+    pub fn singles_at(&self, at: f64, objective: &Objective) -> Vec<Case> {
+        self.steps_at(at).into_iter().map(Case::Single).filter(|case| objective.covers(case)).collect()
     }
 
-    /// The same failure at another time, if its component works then.
-    fn moved(&self, step: &Step, at: f64) -> Option<Case> {
-        let at = within_first_week(at);
-        let possible = self.possible_failures(at, &self.simulation.state_before(at, None));
-        possible.into_iter().find(|candidate| candidate.cause == step.cause).map(Case::Single)
+    /// The covered ones among so many cases that begin up to three days before one of the `worst`. The lead is
+    /// log-uniform, so it assumes nothing about which durations of a recovery can be long.
+    pub fn early_cases(
+        &self,
+        objective: &Objective,
+        worst: &[Case],
+        count: usize,
+        random: &mut Random,
+    ) -> Result<Vec<Case>, Stop> {
+        let mut cases = Vec::new();
+        for case in worst.iter().cycle().take(if self.grid.is_constant() { 0 } else { count }) {
+            let exponent = random.below(10_000) as f64 / 10_000.0;
+            let lead = (3.0 * DAY / LEAD_STEP).powf(exponent).floor() * LEAD_STEP;
+            cases.extend(self.shifted(case, [-lead; 2], objective)?);
+        }
+        Ok(cases)
+    }
+
+    /// The case with its first and its second failure later by so many seconds, if that is possible and covered.
+    pub fn shifted(&self, case: &Case, shifts: [f64; 2], objective: &Objective) -> Result<Option<Case>, Stop> {
+        let (Case::Single(old) | Case::Pair(old, _)) = case else { return Ok(None) };
+        let Some(first) = self.moved(old, old.at + shifts[0]) else { return Ok(None) };
+        let Case::Pair(_, second) = case else {
+            return Ok(Some(Case::Single(first)).filter(|case| objective.covers(case)));
+        };
+        let delay = second.at - old.at + shifts[1] - shifts[0];
+        if delay < 0.0 || !objective.may_begin_with(&first) || delay > self.longest_delay(&first)? {
+            return Ok(None);
+        }
+        let seconds = self.second_steps(&first, first.at + delay, objective);
+        Ok(seconds.into_iter().find(|step| step.cause == second.cause).map(|second| Case::Pair(first, second)))
+    }
+
+    /// The same cause at another time, if it can begin then.
+    fn moved(&self, step: &Step, at: f64) -> Option<Step> {
+        self.steps_at(self.grid.nearest_start(at)).into_iter().find(|candidate| candidate.cause == step.cause)
     }
 
     /// The covered ones among so many cases that are timed by a long random trial of their first failure: its repair
-    /// ends at a start time, or a second failure comes after its mean end.
-    pub fn long_cases(&self, objective: &Objective, count: usize, random: &mut Random) -> Result<Vec<Case>, Stop> {
-        let mut steps = self.first_steps(objective);
-        steps.retain(|step| match objective.scope {
-            Scope::Singles => matches!(step.cause, Cause::Mode(_)),
-            Scope::Pairs | Scope::Maintenance => objective.may_begin_with(step),
-        });
+    /// ends when that of one of the `worst` does, or a second failure comes after its mean end.
+    pub fn long_cases(
+        &self,
+        objective: &Objective,
+        worst: &[Case],
+        count: usize,
+        random: &mut Random,
+    ) -> Result<Vec<Case>, Stop> {
+        let steps: Vec<Step> = match objective.scope {
+            Scope::Singles if self.grid.is_constant() => Vec::new(),
+            Scope::Singles => worst.iter().flat_map(Case::steps).cloned().collect(),
+            _ => self.first_steps().into_iter().filter(|step| objective.may_begin_with(step)).collect(),
+        };
         let mut cases = Vec::new();
         for _ in 0..if steps.is_empty() { 0 } else { count } {
             let first = random_step(&steps, random);
@@ -158,7 +231,7 @@ impl Judge {
                 continue;
             }
             if objective.scope == Scope::Singles {
-                cases.extend(self.moved(first, random.pick(&self.start_times(objective)) - (end - first.at).floor()));
+                cases.extend(self.moved(first, first.at - (end - mean_end).floor()).map(Case::Single));
             } else {
                 // The components that work, and their roles, are those of the last second of the mean failure.
                 let pair = self.pair_at(first, (mean_end - 1.0).max(first.at), objective, random);
@@ -183,34 +256,39 @@ impl Judge {
     }
 
     /// Everything that can begin while all is well.
-    fn first_steps(&self, objective: &Objective) -> Vec<Step> {
+    fn first_steps(&self) -> Vec<Step> {
         let Simulation { scenario, system, windows, .. } = &self.simulation;
-        let openings = |round: u32| windows.openings(&system.maintenance[round as usize].name);
-        let rounds = 0..system.maintenance.len() as u32;
-        let mut steps = Vec::new();
-        for at in self.start_times(objective) {
-            let state = self.simulation.state_before(at, None);
-            steps.extend(self.possible_failures(at, &state));
-            let disasters = further_disasters(system).into_iter().map(Cause::Disaster);
-            let at_any_time = rounds.clone().filter(|&round| openings(round).is_none()).map(Cause::Maintenance);
-            steps.extend(disasters.chain(at_any_time).map(|cause| self.step(cause, at, &state)));
-        }
-        for at in backup_times(scenario) {
-            let state = self.simulation.state_before(at, None);
-            let damages_data = |step: &Step| step.kinds.contains(&Kind::Disaster) || step.kinds.contains(&Kind::Data);
-            // In a pair, any failure can abort the backup that the second one needs.
-            let matters = |step: &Step| damages_data(step) || objective.scope == Scope::Pairs;
-            steps.extend(self.possible_failures(at, &state).into_iter().filter(matters));
-            steps
-                .extend(further_disasters(system).into_iter().map(|site| self.step(Cause::Disaster(site), at, &state)));
-        }
-        for round in rounds {
-            for at in openings(round).unwrap_or_default() {
-                steps.push(self.step(Cause::Maintenance(round), at, &self.simulation.state_before(at, None)));
+        let mut steps: Vec<Step> = self.grid.times.iter().flat_map(|&at| self.steps_at(at)).collect();
+        for (round, spec) in (0..).zip(&system.maintenance) {
+            for opening in windows.openings(&spec.name).unwrap_or_default() {
+                for at in self.grid.in_each_week(opening) {
+                    steps.push(self.step(Cause::Maintenance(round), at, &self.normal_state(at)));
+                }
             }
         }
         steps.extend(scenario.incidents.keys().map(|name| self.incident(name)));
         steps
+    }
+
+    /// The failures and rounds that can begin at this time.
+    fn steps_at(&self, at: f64) -> Vec<Step> {
+        let Simulation { system, windows, .. } = &self.simulation;
+        let state = self.normal_state(at);
+        let mut steps = self.possible_failures(at, &state);
+        for site in further_disasters(system) {
+            steps.push(self.step(Cause::Disaster(site), at, &state));
+        }
+        for (round, spec) in (0..).zip(&system.maintenance) {
+            if windows.may_begin(&spec.name, at) {
+                steps.push(self.step(Cause::Maintenance(round), at, &state));
+            }
+        }
+        steps
+    }
+
+    pub fn normal_state(&self, at: f64) -> Rc<State> {
+        let mut states = self.states.borrow_mut();
+        states.entry(at.to_bits()).or_insert_with(|| Rc::new(self.simulation.state_before(at, None))).clone()
     }
 
     fn possible_failures(&self, at: f64, state: &State) -> Vec<Step> {
@@ -235,13 +313,17 @@ impl Judge {
 
     /// None if the objective covers no second failure at the delay that is drawn.
     fn random_pair(&self, first: &Step, objective: &Objective, random: &mut Random) -> Result<Option<Case>, Stop> {
-        let alone = Case::Single(first.clone());
-        let duration = (self.with_mean_times(&alone)?.over - first.at).min(7.0 * DAY);
-        let at = first.at + self.random_delay(first.at, duration, objective, random);
+        let at = first.at + random_delay(self.longest_delay(first)?, random);
         Ok(self.pair_at(first, at, objective, random))
     }
 
     fn pair_at(&self, first: &Step, at: f64, objective: &Objective, random: &mut Random) -> Option<Case> {
+        let seconds = self.second_steps(first, at, objective);
+        (!seconds.is_empty()).then(|| Case::Pair(first.clone(), random_step(&seconds, random).clone()))
+    }
+
+    /// The covered failures that can follow at this time.
+    fn second_steps(&self, first: &Step, at: f64, objective: &Objective) -> Vec<Step> {
         let state = self.simulation.state_before(at, Some(&Case::Single(first.clone())));
         let is_same_component = |second: &Step| match (&first.cause, &second.cause) {
             (Cause::Mode(a), Cause::Mode(b)) => self.component(*a) == self.component(*b),
@@ -250,18 +332,13 @@ impl Judge {
         let pair = |second: &Step| Case::Pair(first.clone(), second.clone());
         let mut seconds = self.possible_failures(at, &state);
         seconds.retain(|second| !is_same_component(second) && objective.covers(&pair(second)));
-        (!seconds.is_empty()).then(|| pair(random_step(&seconds, random)))
+        seconds
     }
 
-    /// Whole seconds, and at least one less than the duration: at once, during detection or failover, anywhere, at the
-    /// end, or at another start time.
-    fn random_delay(&self, start: f64, duration: f64, objective: &Objective, random: &mut Random) -> f64 {
-        let last = (duration.floor() - 1.0).max(0.0);
-        let mut delays = vec![0.0, last];
-        delays.extend([120, 5_000, last as usize + 1].map(|limit| random.below(limit) as f64));
-        delays.push(random.pick(&self.start_times(objective)) - start);
-        delays.retain(|delay| (0.0..=last).contains(delay));
-        random.pick(&delays)
+    /// Whole seconds, and at least one less than the first failure lasts.
+    fn longest_delay(&self, first: &Step) -> Result<f64, Stop> {
+        let duration = self.with_mean_times(&Case::Single(first.clone()))?.over - first.at;
+        Ok((duration.min(7.0 * DAY).floor() - 1.0).max(0.0))
     }
 
     /// The value of an objective in the mean-time trial of a case.
@@ -281,11 +358,11 @@ impl Judge {
         Ok(worst)
     }
 
-    /// Whether the random trial with this number exceeds the objective's limit.
-    pub fn violates(&self, objective: &Objective, case: &Case, repairs: Repairs, trial: u32) -> Result<bool, Stop> {
+    /// The value of an objective in the random trial with this number.
+    pub fn drawn_value(&self, objective: &Objective, case: &Case, repairs: Repairs, trial: u32) -> Result<f64, Stop> {
         let simulation = self.simulation_with(repairs);
         let measured = simulation.measure(case, Chance::trial(SEED, trial), std::slice::from_ref(objective))?;
-        Ok(measured.values[0] > objective.limit)
+        Ok(measured.values[0])
     }
 
     fn with_mean_times(&self, case: &Case) -> Result<Measured, Stop> {
@@ -301,6 +378,19 @@ impl Judge {
     fn index(&self, objective: &Objective) -> usize {
         self.objectives.iter().position(|known| known.name == objective.name).expect("one of the judge's objectives")
     }
+}
+
+/// Each design has its own grid and phases, and keeps them if only its objectives change.
+fn seeded_by(design: &Tree) -> Random {
+    Random::new(owner(&design.with("objectives: null").file()))
+}
+
+/// At once, during detection or failover, anywhere, or at the end.
+fn random_delay(longest: f64, random: &mut Random) -> f64 {
+    let mut delays = vec![0.0, longest];
+    delays.extend([120, 5_000, longest as usize + 1].map(|limit| random.below(limit) as f64));
+    delays.retain(|delay| *delay <= longest);
+    random.pick(&delays)
 }
 
 /// A third of the draws are among the primaries, which are few, and whose failures interact most.

@@ -1,14 +1,16 @@
 //! Compares the figures and verdicts of `run` and `stress` with the judge's, with mean times.
 
-use super::designs::{Limits, Options, draw, with_near_limits};
+use super::designs::{Limits, Options, draw, draw_scheduled, with_near_limits};
 use super::failures::Case;
-use super::fault::{Fault, Outcome, Problem, Stop, differs, exceeds};
+use super::fault::{Fault, MATERIAL, Outcome, Problem, Stop, differs, exceeds};
 use super::generator::whole_design;
 use super::judge::Judge;
-use super::names::{cases_named, name};
+use super::names::{cases_named, name, worst_case};
 use super::objective::{Figure, Objective, Scope};
+use super::phases::{FreeBackup, MARGIN};
 use super::product;
 use super::sample::Check;
+use super::search::Search;
 use super::tree::Tree;
 use crate::support::Random;
 use hadr::Report;
@@ -16,8 +18,6 @@ use hadr::results::{Held, Kind, Verdict};
 
 /// The random pairs that the judge tries for each objective.
 const PAIRS: usize = 150;
-/// The single failures that it tries at random times.
-const EARLY_CASES: usize = 100;
 const LIMITS: Limits = Limits { cases: 6, factors: [0.8, 1.05, 1.5, 4.0] };
 
 #[test]
@@ -74,7 +74,7 @@ fn run_agrees_on_repeated_places_sampled() {
 fn run_agrees_on_slow_recoveries_sampled() {
     Check::new("slow", "run --trials 0", 40).run(
         |seed| whole_design("slow recoveries", &mut Random::new(seed)),
-        |design, random| compare_with(10 * EARLY_CASES, design, random, || product::run(design, &[])),
+        |design, random| compare(design, random, || product::run(design, &[])),
     );
 }
 
@@ -94,66 +94,92 @@ fn run_agrees_on_pairs_that_depend_on_their_start_sampled() {
     );
 }
 
+#[test]
+fn run_agrees_on_combined_schedules_sampled() {
+    Check::new("schedules", "run --trials 0", 40)
+        .run(|seed| draw_scheduled(seed, 8), |design, random| compare(design, random, || product::run(design, &[])));
+}
+
 fn design_with_pairs(seed: u64) -> Tree {
     with_near_limits(draw(seed, Options::Any, &["objectives on pairs"; 2], 400), &LIMITS, seed)
 }
 
 fn compare(design: &Tree, random: &mut Random, ask: impl FnOnce() -> Result<Report, Stop>) -> Outcome {
-    compare_with(EARLY_CASES, design, random, ask)
-}
-
-fn compare_with(
-    early_cases: usize,
-    design: &Tree,
-    random: &mut Random,
-    ask: impl FnOnce() -> Result<Report, Stop>,
-) -> Outcome {
     let judge = Judge::new(design, &[])?;
     let mut covered = judge.cases_of_all(PAIRS, random)?;
     for (objective, cases) in judge.objectives.iter().zip(&mut covered) {
-        cases.extend(judge.early_cases(objective, early_cases, random));
+        cases.extend(Search { judge: &judge, objective }.refine(cases)?);
     }
 
     let report = ask()?;
     let mut verdicts = Vec::new();
+    let mut slight_miss = None;
     for (objective, cases) in judge.objectives.iter().zip(covered) {
         if report.stress.is_some() && objective.scope == Scope::Singles {
             continue;
         }
         let verdict = product::verdict(&report.objectives, &objective.name)?;
         if verdict.verdict != Held::Untested || objective.is_tested_by(&cases) {
-            compare_figure(verdict, &cases, objective, &judge)?;
+            match understatement(verdict, &cases, objective, &judge, design)? {
+                Some(fault) if fault.kind.problem == Problem::Understated => return Err(fault.into()),
+                Some(fault) => slight_miss = Some(fault),
+                None => reproduce(verdict, objective, &judge, design)?,
+            }
             compare_verdict(verdict, objective, design)?;
         }
         verdicts.push(verdict.verdict);
     }
-    Ok(verdicts)
+    slight_miss.map_or(Ok(verdicts), |fault| Err(fault.into()))
 }
 
-/// The product's figure is never below the judge's. It may be above, if the case that it names gives that figure.
-fn compare_figure(verdict: &Verdict, cases: &[Case], objective: &Objective, judge: &Judge) -> Result<(), Stop> {
-    let claim = format!("hadr has {} ({})", verdict.value, verdict.when.as_deref().unwrap_or("no case"));
-    if let Some((case, value)) = judge.worst(objective, cases)?.filter(|(_, value)| exceeds(*value, verdict.value)) {
-        let name = name(case, &judge.simulation.system);
-        let text = format!("{claim}, but `{name}` gives {value}");
-        return Err(Fault::of(objective, Problem::Understated, text, Some(name)).into());
+/// The product's figure is never below the judge's.
+fn understatement(
+    verdict: &Verdict,
+    cases: &[Case],
+    objective: &Objective,
+    judge: &Judge,
+    design: &Tree,
+) -> Result<Option<Fault>, Stop> {
+    let Some((case, mut value)) = judge.worst(objective, cases)? else { return Ok(None) };
+    let mut description = judge.describe(case);
+    for other in Judge::at_adverse_phases(design, case)? {
+        if other.value(objective, case)? > value {
+            value = other.value(objective, case)?;
+            description = other.describe(case);
+        }
     }
-    let when = match &verdict.when {
+    if !exceeds(value, verdict.value) {
+        return Ok(None);
+    }
+    let problem = if value > MATERIAL * verdict.value { Problem::Understated } else { Problem::SlightlyUnderstated };
+    let when = worst_case(verdict).unwrap_or("no case");
+    let text = format!("hadr has {} ({when}), but {description} gives {value}", verdict.value);
+    Ok(Some(Fault::of(objective, problem, text, Some(name(case, &judge.simulation.system)))))
+}
+
+/// The product's figure may be above the judge's, if the case that it names gives that figure.
+fn reproduce(verdict: &Verdict, objective: &Objective, judge: &Judge, design: &Tree) -> Result<(), Stop> {
+    let when = match worst_case(verdict) {
         Some(when) if verdict.value > 0.0 => when,
         _ => return Ok(()),
     };
-
+    // A name does not state the phase of a schedule, so the judge can only come close to it.
+    let has_free_phase = design.has_key("batches") || !FreeBackup::all(design).is_empty();
     let mut values = Vec::new();
     for case in cases_named(when, objective, judge) {
-        let value = judge.value(objective, &case)?;
-        if !differs(value, verdict.value) {
-            return Ok(());
+        let margin = if has_free_phase { MARGIN * case.steps().len() as f64 } else { 0.0 };
+        for judge in [judge].into_iter().chain(&Judge::at_adverse_phases(design, &case)?) {
+            let value = judge.value(objective, &case)?;
+            if !differs(verdict.value.clamp(value, value + margin), verdict.value) {
+                return Ok(());
+            }
+            values.push(value);
         }
-        values.push(value);
     }
+    values.sort_by(f64::total_cmp);
     values.dedup();
-    let text = format!("{claim}, but the covered cases of that name give {values:?}");
-    Err(Fault::of(objective, Problem::NotReproduced, text, Some(when.clone())).into())
+    let text = format!("hadr has {} ({when}), but the covered cases of that name give {values:?}", verdict.value);
+    Err(Fault::of(objective, Problem::NotReproduced, text, Some(when.into())).into())
 }
 
 /// The verdict follows from the figure, which the judge has confirmed.

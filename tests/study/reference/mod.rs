@@ -2,7 +2,8 @@
 //!
 //! The judge shares the simulator with the product, and none of the code that selects failures. A disagreement is
 //! shrunk, and saved as a scenario. `HADR_DESIGNS=2000` scales the sample, `HADR_DESIGN=7` runs only that seed, and
-//! `HADR_SHRUNK=0` saves disagreements as they are.
+//! `HADR_SHRUNK=0` saves disagreements as they are. `HADR_FIRST_DESIGN` and `HADR_DESIGN_COUNT` give each check a
+//! range of seeds.
 
 // The designs
 mod designs;
@@ -12,12 +13,15 @@ mod tree;
 
 // The judge
 mod failures;
+mod grid;
 mod judge;
 mod names;
 mod objective;
 mod observer;
 mod outages;
+mod phases;
 mod script;
+mod search;
 mod simulation;
 mod week;
 
@@ -33,6 +37,8 @@ mod random_trials;
 mod relations;
 mod start_times;
 mod terms;
+mod worst_case;
+mod worst_times;
 
 // Running them
 mod fault;

@@ -3,8 +3,8 @@
 use super::failures::{Case, Cause, Step, further_disasters, kind_of, modes_of};
 use super::judge::Judge;
 use super::objective::Objective;
-use super::week::{USUAL_TIME, WEEK, clock, read_clock};
-use hadr::results::{ALWAYS, Kind};
+use super::week::{USUAL_TIME, WEEK, clock, full_hours, read_clock};
+use hadr::results::{ALWAYS, Kind, Verdict};
 use hadr::scenario::value::Span;
 use hadr::sim::system::{Component, Part, System};
 
@@ -16,7 +16,7 @@ const ROLES: [&str; 10] =
 pub fn name(case: &Case, system: &System) -> String {
     let with_time = |step: &Step| match step.cause {
         Cause::Incident(_) => cause_name(&step.cause, system),
-        _ => format!("{} at {}", cause_name(&step.cause, system), clock(step.at)),
+        _ => format!("{} {}", cause_name(&step.cause, system), clock(step.at)),
     };
     match case {
         Case::Normal => ALWAYS.into(),
@@ -42,37 +42,54 @@ fn cause_name(cause: &Cause, system: &System) -> String {
     if modes_of(component, system).len() == 1 { name } else { format!("{name} ({})", system.mode_of(part).name) }
 }
 
+/// The worst case of a verdict, with its time if the product states one.
+pub fn worst_case(verdict: &Verdict) -> Option<&str> {
+    let when = verdict.when.as_deref()?;
+    let failure = verdict.failures.iter().find(|failure| failure.when == when);
+    Some(failure.and_then(|failure| failure.when_with_time.as_deref()).unwrap_or(when))
+}
+
+/// The two failures in the name of a pair, without their times.
+pub fn parts_of_pair(name: &str) -> Option<[String; 2]> {
+    let (name, _) = split_time(without_variation(name));
+    let (first, second) = name.split_once(", then ")?;
+    Some([first.into(), split_delay(second).0.into()])
+}
+
 /// The cases that a name of the product can mean, as far as the objective covers them. A name may leave out the usual
 /// mode and the usual time, so then all are returned.
 pub fn cases_named(name: &str, objective: &Objective, judge: &Judge) -> Vec<Case> {
-    // The judge tries every case both with drawn and with mean repair times.
-    let name = name.strip_suffix(" with mean repair time").unwrap_or(name);
+    let name = without_variation(name);
     let mut cases = if name == ALWAYS {
         vec![Case::Normal]
     } else if judge.simulation.scenario.incidents.contains_key(name) {
         vec![Case::Single(with_any_role(judge.incident(name)))]
     } else {
-        failures_named(name.trim_start_matches("variation "), objective, judge)
+        failures_named(name.trim_start_matches("variation "), judge)
     };
     cases.retain(|case| objective.covers(case));
     cases
 }
 
-fn failures_named(name: &str, objective: &Objective, judge: &Judge) -> Vec<Case> {
+/// The judge tries every case at the adverse phases of its schedules, and both with drawn and with mean repair times.
+fn without_variation(name: &str) -> &str {
+    let name = name.strip_suffix(" with mean repair time").unwrap_or(name);
+    name.split_once(" just ").map_or(name, |(name, _)| name)
+}
+
+fn failures_named(name: &str, judge: &Judge) -> Vec<Case> {
     let system = &judge.simulation.system;
     let (name, time) = split_time(name);
     let times = match time {
-        Some(time) => vec![time, time + WEEK],
-        None => {
-            let openings = system.maintenance.iter().filter_map(|round| judge.simulation.windows.openings(&round.name));
-            [vec![USUAL_TIME], judge.start_times(objective)].into_iter().chain(openings).flatten().collect()
-        }
+        Some(time) => vec![judge.grid.wrap(time), judge.grid.wrap(time) + judge.grid.cycle],
+        None if judge.grid.is_constant() => vec![USUAL_TIME],
+        None => full_hours().map(|offset| judge.grid.wrap((USUAL_TIME + offset) % WEEK)).collect(),
     };
     let (first, second) = name.split_once(", then ").map_or((&*name, None), |(first, second)| (first, Some(second)));
 
     let mut cases = Vec::new();
     for at in times {
-        let state = judge.simulation.state_before(at, None);
+        let state = judge.normal_state(at);
         for cause in causes_named(first, system) {
             let first = with_any_role(judge.step(cause, at, &state));
             let Some((second, delay)) = second.map(split_delay) else {
@@ -96,13 +113,18 @@ fn with_any_role(mut step: Step) -> Step {
     step
 }
 
-/// The name without its `at Sat 03:00`, and that time.
+/// The name without its `at Sat 03:00` or `at Sat 03:00 of week 2`, and that time.
 fn split_time(name: &str) -> (String, Option<f64>) {
     let words: Vec<&str> = name.split([' ', ',']).collect();
-    for window in words.windows(3).filter(|window| window[0] == "at") {
-        if let Some(time) = read_clock(window[1], window[2]) {
-            return (name.replace(&format!(" {}", window.join(" ")), ""), Some(time));
+    for start in 0..words.len() {
+        let ["at", day, time_of_day, rest @ ..] = &words[start..] else { continue };
+        let Some(mut time) = read_clock(day, time_of_day) else { continue };
+        let mut length = 3;
+        if let ["of", "week", week, ..] = rest {
+            time += (week.parse::<f64>().expect("the number of a week") - 1.0) * WEEK;
+            length = 6;
         }
+        return (name.replace(&format!(" {}", words[start..start + length].join(" ")), ""), Some(time));
     }
     (name.into(), None)
 }
@@ -150,4 +172,12 @@ fn split_mode(name: &str) -> (&str, Option<&str>) {
         return (name, Some(mode.trim_end_matches(')')));
     }
     name.split_once(" of ").map_or((name, None), |(mode, name)| (name, Some(mode)))
+}
+
+#[test]
+fn a_time_in_any_week_is_read_back() {
+    for time in [61.0, WEEK, 3.0 * WEEK - 1.0] {
+        let name = format!("link wan {}, then db/1 at once", clock(time));
+        assert_eq!(split_time(&name), ("link wan, then db/1 at once".into(), Some(time)));
+    }
 }

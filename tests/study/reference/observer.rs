@@ -24,7 +24,7 @@ pub struct Recorder {
     /// By the name of the RTO. Empty unless normal operation may have outages.
     pub rtos: BTreeMap<String, Outages>,
     outages: Vec<Outage>,
-    instants: usize,
+    pub instants: usize,
     /// When any instance, service or load has changed last.
     pub last_change: f64,
 }

@@ -16,8 +16,16 @@ pub fn ask(
     settings: &[Setting],
     command: impl FnOnce(Study) -> Result<Report, Error>,
 ) -> Result<Report, Stop> {
+    ask_with_default_trials(design, settings, |study| command(study.trials(0)))
+}
+
+pub fn ask_with_default_trials(
+    design: &Tree,
+    settings: &[Setting],
+    command: impl FnOnce(Study) -> Result<Report, Error>,
+) -> Result<Report, Stop> {
     let model = model(design, settings)?;
-    let study = Study::new(&model).trials(0).without_annual_estimate().threads(1);
+    let study = Study::new(&model).without_annual_estimate().threads(1);
     let report = match command(study) {
         Ok(report) => report,
         Err(Error::Scenario(_) | Error::Parameters(_)) => return Err(Stop::Skip("an invalid study")),

@@ -14,8 +14,6 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 /// The designs that a check should compare at the small size, as a percentage of its full sample.
 const SMALL_PERCENT: f64 = 12.0;
-/// The faults of each kind that are saved. Further ones are only counted.
-const SAVED: usize = 3;
 /// The faults of each kind that are shrunk before they are saved.
 const DEFAULT_SHRUNK: u64 = 2;
 
@@ -79,7 +77,7 @@ impl Check {
             faults.sort_by_key(|(seed, _)| *seed);
             let seeds: Vec<u64> = faults.iter().map(|(seed, _)| *seed).collect();
             lines.push(format!("{kind:?}, in {} designs: {seeds:?}", seeds.len()));
-            for (index, (seed, fault)) in (0..).zip(faults).take(SAVED) {
+            for (index, (seed, fault)) in (0..).zip(faults) {
                 let (design, fault) = if index < env_number("HADR_SHRUNK").unwrap_or(DEFAULT_SHRUNK) {
                     shrink(design(seed), fault, &|design| verify(design, seed))
                 } else {
@@ -101,13 +99,15 @@ impl Check {
         // A check that applies to few designs needs more of them to compare any.
         let small = (SMALL_PERCENT / (1.0 - self.max_skipped_share)).round() as u64;
         let percent = env_number("HADR_DESIGNS").unwrap_or(sample_size(small, 100));
+        let first = env_number("HADR_FIRST_DESIGN").unwrap_or(0);
+        let count = env_number("HADR_DESIGN_COUNT").unwrap_or((percent * self.designs).div_ceil(100));
         match env_number("HADR_DESIGN") {
             Some(seed) => seed..seed + 1,
-            None => 0..(percent * self.designs).div_ceil(100),
+            None => first..first + count,
         }
     }
 
-    /// Returns the fault's description, with the command that shows it.
+    /// Returns the fault's description, with the command that shows it and the design.
     fn save(&self, seed: u64, design: &Tree, fault: &Fault) -> String {
         let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}-{seed}.yaml", self.name));
         std::fs::write(&file, format!("# {}\n{}", fault.text, design.file())).expect("the file is writable");
@@ -115,7 +115,8 @@ impl Check {
             Some(case) if case != hadr::results::ALWAYS => format!("run --timeline \"{case}\""),
             _ => self.command.into(),
         };
-        format!("  seed {seed}: {}\n    hadr {command} {}", fault.text, file.display())
+        let yaml = design.file().trim_end().replace('\n', "\n      ");
+        format!("  seed {seed}: {}\n    hadr {command} {}\n      {yaml}", fault.text, file.display())
     }
 
     fn assert_not_vacuous(&self, tally: &Tally, designs: u64) {

@@ -14,7 +14,7 @@ use hadr::scenario::model::{self, Overload, Since};
 use hadr::sim::engine::{Chance, Law};
 use hadr::sim::system::{Component, Instance, Service, System, Who};
 use hadr::sim::{ScriptAction, Trial, TrialOptions};
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 
 /// A later step of demand can prolong a trial, up to the next one. An autoscaler that is always behind never settles.
@@ -24,6 +24,8 @@ pub struct Simulation {
     pub scenario: Scenario,
     pub system: System,
     pub windows: Windows,
+    /// The instants of all measured trials so far: a deterministic measure of their cost.
+    pub instants: Cell<usize>,
     /// The same system with `overload: serve` everywhere, if that is another one. Its load is the demand offered.
     offered: Option<System>,
     /// By RTO: two weeks without a failure. None for a crash loop.
@@ -54,7 +56,14 @@ impl Simulation {
         }
         let differs = scenario.services.values().any(|service| service.overload != Overload::Serve);
         let offered = differs.then(|| System::new(&serving));
-        Self { scenario: scenario.clone(), system: System::new(scenario), windows, offered, normal: OnceCell::new() }
+        Self {
+            scenario: scenario.clone(),
+            system: System::new(scenario),
+            windows,
+            instants: Cell::new(0),
+            offered,
+            normal: OnceCell::new(),
+        }
     }
 
     /// Every repair takes its mean time, even in a random trial.
@@ -112,6 +121,7 @@ impl Simulation {
             }
             let mut trial = Trial::new(system);
             let result = trial.simulate(&options(&script.actions, chance), horizon, &mut recorder);
+            self.instants.set(self.instants.get() + recorder.instants);
             if recorder.is_too_busy() {
                 return Err(Stop::Skip("a crash loop"));
             }

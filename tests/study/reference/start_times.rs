@@ -187,3 +187,41 @@ fn a_broad_second_peak_can_be_the_worst_for_a_pair() {
     );
     assert_eq!(verdicts(&scenario, ["5860 s", "6000 s"]), [Missed, Met]);
 }
+
+/// The peak begins just as 3,600 users retry, after 26 s. They sign in at one server before a second one starts.
+#[test]
+fn the_worst_start_can_be_seconds_before_a_peak() {
+    let scenario = "
+        hadr: 1
+        services:
+          front:
+            instances: 2
+            capacity_each: 2000 users
+            sign_in_rate_each: 1 users/s
+            mttr: 5 h
+            start: 100 min
+            autoscale: {max: 6, delay: 20 min}
+        users: {staff: {count: 7200, enter: front, demand: {base: 5%, periods: [Wed 09:00-10:00]}}}
+        objectives: {back: {rto: LIMIT, until: all users}}";
+    assert_eq!(verdicts(scenario, ["3600 s", "3700 s"]), [Missed, Met]);
+}
+
+/// A restore on Monday at 08:15 is too late for the delayed copy if the attack came before Sunday 08:15. The backup is
+/// then 79.25 h old, and 2 h pass until the attack is noticed.
+#[test]
+fn a_wait_for_the_next_shift_can_outlast_a_delayed_copy() {
+    let scenario = "
+        hadr: 1
+        places: [dc]
+        people: {admin: {hours: Mon-Sat 06:00-22:00, response: 2 h}}
+        services:
+          db:
+            failover: {decided_by: admin}
+            copies: {late: {in: dc, delay: 1 day, restore: 30 min}}
+            backups: {weekly: {every: 7 days, at: Thu 01:00, keep: 14 days}}
+            restore: {decided_by: admin}
+            corruptions: {ransomware: {mtbf: 10 years, noticed_after: 2 h}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {kept: {rpo: LIMIT, after: data}}";
+    assert_eq!(verdicts(scenario, ["81.2 h", "81.3 h"]), [Missed, Met]);
+}

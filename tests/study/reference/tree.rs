@@ -27,6 +27,10 @@ impl Tree {
         merged
     }
 
+    pub fn with_all(&self, entries: &[String]) -> Self {
+        if entries.is_empty() { self.clone() } else { self.with(&entries.join(", ")) }
+    }
+
     fn merge(&mut self, other: Self) {
         let changes = match other {
             Self::Map(changes) if !changes.is_empty() => changes,

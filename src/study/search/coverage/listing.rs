@@ -1,6 +1,6 @@
 //! Which failures get a row of their own.
 
-use super::{exceeds, is_covered};
+use super::{is_covered, rounds};
 use crate::ordering::CollectTree;
 use crate::record::{Key, Of, TrialRecord, figures};
 use crate::results::{ALWAYS, Metric};
@@ -9,8 +9,8 @@ use crate::spelling::folded;
 use crate::study::failures::case::Case;
 use crate::study::failures::incident;
 use crate::study::failures::singles::{RowKey, Single, Singles};
+use crate::study::search::refine::exceeds;
 use crate::study::trial::failure_study::FailureStudy;
-use crate::study::trial::maintenance;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(in crate::study) struct Listing {
@@ -38,15 +38,15 @@ impl Listing {
             typed.zip(repeats.sites.site_of(&name)).is_some_and(|(typed, site)| mentions(typed, site))
         };
         let is_wanted = |component| !repeats.standing(component, system).is_follower() || is_typed(component);
-        Self::of(study, |case| case.single_component(system).is_none_or(is_wanted))
+        Self::of(study, rounds::cases(study), |case| case.single_component(system).is_none_or(is_wanted))
     }
 
     /// Only the failures that an objective covers, in every site.
     pub fn covered(study: &FailureStudy) -> Self {
-        Self::of(study, |case| is_covered(case, study))
+        Self::of(study, Vec::new(), |case| is_covered(case, study))
     }
 
-    fn of(study: &FailureStudy, is_wanted: impl Fn(&Case) -> bool) -> Self {
+    fn of(study: &FailureStudy, rounds: Vec<Case>, is_wanted: impl Fn(&Case) -> bool) -> Self {
         let system = study.context.system;
         let mut singles = Singles::new(system).all(study.scenario.judges_disasters());
         singles.retain(|single| is_wanted(&single.case));
@@ -66,20 +66,20 @@ impl Listing {
             }
             listing.listed.push(case);
         }
-        listing.add_events(study);
+        listing.add_events(rounds, study);
         // Only events can go, and no index refers to those.
         listing.listed.retain(is_wanted);
         listing
     }
 
     /// Adds the incidents and the rounds of maintenance.
-    fn add_events(&mut self, study: &FailureStudy) {
+    fn add_events(&mut self, rounds: Vec<Case>, study: &FailureStudy) {
         let system = study.context.system;
         let reserved = [ALWAYS, "year", "month"].map(String::from);
         let singles = self.listed.iter().chain(self.unlisted.iter().map(|single| &single.case));
         let mut taken: BTreeSet<String> =
             singles.map(|case| case.disruption.name.clone()).chain(reserved).collect_tree();
-        for mut event in incident::cases(study.scenario, system).into_iter().chain(maintenance::cases(study)) {
+        for mut event in incident::cases(study.scenario, system).into_iter().chain(rounds) {
             let prefix = if event.disruption.is_maintenance() { "planned " } else { "incident " };
             while !taken.insert(event.disruption.name.clone()) {
                 event.add_prefix(prefix);

@@ -1,14 +1,14 @@
 //! Makes a verdict hold for every failure that its objective covers, while the report stays short.
 //!
 //! The report lists each failure once, at its usual time. A *variation* of a listed failure is an instance that shares
-//! its row, either of them at another time of the week, or any of these with mean repair times. Objectives judge each
+//! its row, either of them at another time or phase, or any of these with mean repair times. Objectives judge each
 //! variation separately, and the report gains only those that are worse.
 
+mod deviations;
 mod listing;
-mod long_durations;
-mod races;
-mod search;
-mod start_times;
+mod rounds;
+mod starts;
+mod sweep;
 mod worst;
 
 use crate::ordering::CollectTree;
@@ -17,9 +17,8 @@ use crate::sim::Trial;
 use crate::study::failures::case::Case;
 use crate::study::trial::failure_study::FailureStudy;
 pub(in crate::study) use listing::{Listing, Unlisted};
-pub(in crate::study) use search::{ALIGNED_EVENTS, changes_of_state, milestones, worst_start};
-use start_times::Sweep;
 use std::collections::BTreeSet;
+use sweep::Sweep;
 pub(in crate::study) use worst::worst;
 
 /// Tells a variation from an incident of the same name.
@@ -112,10 +111,4 @@ pub(in crate::study) fn add_mean_repairs(variations: &mut Vec<Variation>, outcom
 
 fn is_covered(case: &Case, study: &FailureStudy) -> bool {
     study.context.goals.iter().any(|goal| goal.may_cover(&case.disruption))
-}
-
-/// Whether a time in seconds or a utilization is higher than another by more than rounding error.
-pub(in crate::study) fn exceeds(value: f64, other: f64) -> bool {
-    const RELATIVE: f64 = 1e-6;
-    value > other * (1.0 + RELATIVE) + 1e-9
 }

@@ -1,9 +1,9 @@
 //! Chooses the variations that the report must show.
 
-use super::exceeds;
 use crate::ordering::CollectTree;
 use crate::record::{Goal, Key, Outcome, TrialRecord};
 use crate::results::{FailureVerdict, Held};
+use crate::study::search::refine::exceeds;
 use crate::study::trial::failure_study::FailureStudy;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,7 +38,10 @@ impl Judged {
     }
 
     fn is_clearly_above(&self, other: &Self) -> bool {
-        self.interval.zip(other.interval).is_some_and(|((low, _), (_, high))| exceeds(low, high))
+        // A value without an interval is infinite, or nearly so, or has no sampling error.
+        let [(low, _), (_, high)] =
+            [self, other].map(|judged| judged.interval.unwrap_or((judged.verdict.value, judged.verdict.value)));
+        exceeds(low, high)
     }
 }
 

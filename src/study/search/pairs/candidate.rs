@@ -8,6 +8,7 @@ use crate::sim::system::{Component, Instance, Part, Service, System};
 use crate::study::failures::case::Case;
 use crate::study::failures::kinds::kind;
 use crate::study::failures::modes::{Effect, Failure};
+use crate::study::failures::schedules;
 use crate::study::failures::script::{Action, assumed_repair, usual_repair};
 use crate::study::failures::singles::{instance, other_components};
 use crate::study::structure::symmetry::{Role, Symmetry};
@@ -179,9 +180,17 @@ impl<'a> Candidates<'a> {
         case
     }
 
+    /// The last failure of a sequence on its own, at the same time and with the same backups.
+    pub fn alone(&self, last: Candidate, sequence: &Case) -> Case {
+        let alone = schedules::at_phase(&self.begin(last, sequence.last_failure()), sequence.phase, self.system);
+        if sequence.states_time { alone.shifted(alone.at) } else { alone }
+    }
+
     /// Whether the component of a second failure is up after this delay, and has the same role.
     pub fn can_follow(&self, first: &Case, second: Candidate, delay: f64) -> bool {
-        let state = first.state_before(first.at + delay, self.system);
+        // A component can fail again at the instant of its repair.
+        let time = first.last_failure() + delay;
+        let state = first.state_before(if delay > 0.0 { time.next_up() } else { time }, self.system);
         !state.health.is_lost(second.failure.component) && self.one(second.failure, &state).key() == second.key()
     }
 

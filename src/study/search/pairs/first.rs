@@ -180,17 +180,26 @@ fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
     let calendar = Calendar::new(system, study.context.goals, true);
     let times = calendar.distinct_times(study.baseline.is_some());
     let is_judged = study.context.goals.iter().any(Goal::covers_pairs);
+    let judges_data = study.context.goals.iter().any(|goal| goal.covers_pairs() && goal.limits_data_loss());
     let work = |study: &FailureStudy, trial: &mut Trial, first: &First| {
         let case = &first.case;
-        let mut known = other_times(case, &calendar, &times, system);
-        let mut copies: Vec<First> = known.iter().map(|&at| first.shifted(at)).collect();
+        let mut cases: Vec<Case> =
+            other_times(case, &calendar, &times, system).iter().map(|&at| case.shifted(at)).collect();
+        let listed = cases.len();
         if is_judged {
-            known.push(case.at);
-            let longest = start_times::with_longest_recovery(case, &known, &calendar, study, trial);
-            for at in longest.into_iter().chain(start_times::for_backups(case, &calendar, study)) {
-                if copies.iter().all(|copy| copy.case.at != at) {
-                    copies.push(First { is_only_judged: true, ..first.shifted(at) });
-                }
+            let longest = start_times::with_longest_recovery(case, &calendar, study, trial);
+            cases.extend(longest.into_iter().filter(|&at| at != case.at).map(|at| case.shifted(at)));
+        }
+        if judges_data {
+            cases.extend(start_times::for_backups(case, &calendar, study));
+            let oldest = cases.iter().chain([case]).filter_map(|case| start_times::with_oldest_backups(case, study));
+            cases.extend(oldest.collect::<Vec<_>>());
+        }
+        let mut copies: Vec<First> = Vec::new();
+        for (position, case) in cases.into_iter().enumerate() {
+            if copies.iter().all(|copy| (copy.case.at, copy.case.phase) != (case.at, case.phase)) {
+                let copy = First::new(case, first.candidate, first.rate, first.footprint.clone());
+                copies.push(First { is_shifted: true, is_only_judged: position >= listed, ..copy });
             }
         }
         copies
@@ -241,10 +250,6 @@ impl First {
             windows: Windows::default(),
             has_crash_loop: false,
         }
-    }
-
-    fn shifted(&self, at: f64) -> Self {
-        Self { is_shifted: true, ..Self::new(self.case.shifted(at), self.candidate, self.rate, self.footprint.clone()) }
     }
 
     /// Fills in what its trial shows. `normal` is the harm without any failure.

@@ -203,6 +203,17 @@ impl Harm {
         self.0.get(&subject).copied().unwrap_or_default()
     }
 
+    /// The highest figure of the same kind as an effect.
+    pub fn largest_like(&self, effect: &Effect, system: &System) -> f64 {
+        let alike = self.0.iter().filter(|(subject, _)| subject.effect(system).is_same_kind(effect));
+        alike.map(|(_, amount)| amount.longest).fold(0.0, f64::max)
+    }
+
+    /// An effect of the gravest kind that it has, without figures.
+    pub fn gravest(&self, system: &System) -> Option<Effect> {
+        self.0.keys().next().map(|subject| subject.effect(system))
+    }
+
     /// The pools whose utilization is higher than in either part.
     pub fn raised_pools(&self, parts: [&Self; 2]) -> impl Iterator<Item = (Service, f64)> {
         self.0.iter().filter_map(move |(&subject, amount)| match subject {

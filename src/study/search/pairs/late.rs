@@ -9,26 +9,25 @@ use super::first::First;
 use super::pair::{Pair, Worst};
 use super::search::Search;
 use super::windows::roundest;
+use crate::record::Goal;
 use crate::record::binomial::BinomialTest;
-use crate::record::{Goal, Key};
 use crate::seconds::WEEK;
 use crate::sim::{Deviation, Trial};
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
-use crate::study::search::failed_attempts::{Combination, combinations};
+use crate::study::search::failed_attempts::{Combination, MEDIAN_TAIL, combinations};
 use crate::study::trial::failure_study::FailureStudy;
 use std::collections::BTreeMap;
 
 /// Where the delays lie between the earliest violation and the end of the last. The later the second failure, the
 /// rarer the overlap, but the less it takes to violate the limit.
-const POSITIONS: [f64; 3] = [0.25, 0.5, 0.75];
+const POSITIONS: [f64; 4] = [0.25, 0.5, 0.75, 0.9];
 /// Where the delay for the reported value lies between the mean and the long end of a failure without violations.
 const REPORTED_POSITION: f64 = 0.75;
 /// The relative precision of a delay.
 const PRECISION: f64 = 0.005;
 /// A failure that alone exceeds a limit so many times as often as allowed misses its objective beyond sampling error.
 const SURE_RISK: f64 = 4.0;
-const MEDIAN_TAIL: f64 = 0.5;
 
 /// The ways in which a first failure can last long, and still be likely enough to miss an objective.
 pub(super) fn deviations(case: &Case, test: &BinomialTest, study: &FailureStudy, trial: &mut Trial) -> Vec<Deviation> {
@@ -197,11 +196,8 @@ impl LongPair<'_> {
     fn violates(&self, delay: f64, trial: &mut Trial) -> bool {
         let case = self.candidates.extend(&self.first.case, self.pair.second, delay);
         let record = self.study.mean_times(trial, &case, None);
-        let key = Key::objective(self.objective as u32);
-        let is_above = self
-            .study
-            .objective_values(&case, &record)
-            .any(|(objective, value)| objective == key && value > self.limit);
+        let is_above =
+            self.study.objective_value(self.objective, &case, &record).is_some_and(|value| value > self.limit);
         is_above && self.candidates.can_follow(&self.first.case, self.pair.second, delay)
     }
 }

@@ -1,6 +1,5 @@
 //! Double failures: the search for them, and those that join the cases of the failure study.
 
-mod alignment;
 mod block;
 mod candidate;
 mod chains;
@@ -10,17 +9,18 @@ mod first;
 mod focus;
 mod harm;
 mod late;
+mod listed;
 mod pair;
 mod parts;
-mod peak;
 mod replay;
 mod search;
 mod start_times;
+mod timing;
 mod tolerance;
 mod trials;
 mod windows;
 
-use super::coverage::exceeds;
+use super::refine::exceeds;
 use crate::ordering::SharedSort;
 use crate::record::Goal;
 use crate::results::note::Note;
@@ -30,12 +30,13 @@ use crate::sim::system::Service;
 use crate::study::failures::case::Case;
 use crate::study::trial::failure_study::FailureStudy;
 use candidate::Candidates;
-use chains::Chain;
+use chains::{Chain, Link};
 pub(crate) use focus::Focus;
 use late::LateDelays;
 use pair::{Pair, Worst};
 use search::Search;
 use std::collections::{BTreeMap, BTreeSet};
+use timing::Timed;
 
 /// The report has the worst pairs of each objective, and of `hadr stress`.
 const PER_OBJECTIVE: usize = 3;
@@ -144,7 +145,7 @@ impl Pairs {
         for (index, chain) in chains.into_iter().enumerate() {
             let is_reported = reported == Some(index);
             if is_reported || !is_decided {
-                self.add(builder.with_free_name(chain.case), is_reported);
+                self.add(builder.named(chain.case), is_reported);
             }
         }
 
@@ -200,12 +201,14 @@ impl Pairs {
     /// Records all pairs that are worse than their parts, and adds the worst as cases.
     fn add_stress(&mut self, builder: &CaseBuilder) {
         let CaseBuilder { study, candidates, search } = *builder;
-        let (stress, positions) = search.stress(candidates);
+        let (mut stress, positions) = search.stress(candidates);
+        let firsts = listed::raise_to_worst(&mut stress.pairs, &positions, search, study, candidates);
         for group in stress.merged().iter().take(PER_STRESS) {
             let worst = group.pairs[0];
             let index = stress.pairs.iter().position(|pair| std::ptr::eq(pair, worst));
-            let pair = &search.pairs[positions[index.expect("a group borrows its pairs from the list")]];
-            self.add(builder.case(pair, worst.effects[0].delay), true);
+            let index = index.expect("a group borrows its pairs from the list");
+            let case = candidates.extend(&firsts[index], search.pairs[positions[index]].second, worst.effects[0].delay);
+            self.add(builder.named(case), true);
         }
         self.stress = Some(Stress { tolerance: tolerance::all(study.scenario, study.context), ..stress });
     }
@@ -253,10 +256,11 @@ impl CaseBuilder<'_> {
     fn chains(&self, covered: &[(&Pair, Worst)], objective: usize, is_missed: bool, is_sampled: bool) -> Vec<Chain> {
         let mut seen = BTreeSet::new();
         let mut links = Vec::new();
-        for (pair, _) in covered {
+        for (pair, worst) in covered {
             let first = &self.search.firsts.all[pair.first];
             if seen.insert((&first.step().name, pair.second.key())) {
-                links.push((&first.case, pair.second));
+                let known = Timed { first: first.case.clone(), delay: worst.delay, value: worst.value };
+                links.push(Link { known, second: pair.second, is_leading: links.len() < PER_OBJECTIVE });
             }
         }
         if is_missed {
@@ -266,16 +270,15 @@ impl CaseBuilder<'_> {
     }
 
     fn case(&self, pair: &Pair, delay: f64) -> Case {
-        let mut case = self.candidates.extend(&self.search.firsts.all[pair.first].case, pair.second, delay);
+        self.named(self.candidates.extend(&self.search.firsts.all[pair.first].case, pair.second, delay))
+    }
+
+    fn named(&self, mut case: Case) -> Case {
         // A name without a time is replayed at the worst one, which the `hours` of an objective may exclude.
         if self.study.context.goals.iter().any(|goal| goal.hours().is_some()) {
             case = case.shifted(case.at);
         }
-        self.with_free_name(case)
-    }
-
-    /// Rows are keyed by name, so a name that is taken gets a prefix.
-    fn with_free_name(&self, mut case: Case) -> Case {
+        // Rows are keyed by name, so a name that is taken gets a prefix.
         while self.study.cases.iter().any(|known| known.disruption.name == case.disruption.name) {
             case.add_prefix(parts::PREFIX);
         }

@@ -6,12 +6,13 @@ use super::first::other_times;
 use super::harm::Harm;
 use super::late;
 use super::parts::{self, Part, Timing};
+use super::timing::{Delays, Figure, Timed, TimingSearch};
 use super::windows::Windows;
 use crate::ordering::CollectTree;
 use crate::phrase::{instead, quote};
 use crate::record::Goal;
-use crate::results::Kind;
 use crate::results::label::split_time;
+use crate::results::{Kind, stress};
 use crate::scenario::find::is_link;
 use crate::seconds::YEAR;
 use crate::sim::Trial;
@@ -22,6 +23,7 @@ use crate::study::failures::case::Case;
 use crate::study::failures::modes::{Effect, Mode};
 use crate::study::failures::peaks::{self, Peaks, after_start};
 use crate::study::failures::singles::instance;
+use crate::study::search::line::highest;
 use crate::study::trial::failure_study::FailureStudy;
 use crate::study::trial::maintenance;
 use std::collections::BTreeSet;
@@ -30,6 +32,16 @@ const MAX_STEPS: usize = 8;
 
 /// Whether the component is up when it fails, and the harm that it adds.
 type Rank = (bool, Severity);
+
+/// A sequence, and the failure that follows it.
+struct Next {
+    earlier: Case,
+    failure: Candidate,
+    /// In seconds.
+    delay: f64,
+    /// Where it adds most harm, or else its gravest harm.
+    main_effect: Option<stress::Effect>,
+}
 
 /// The components that one part of a name can mean.
 struct Target<'a> {
@@ -61,11 +73,13 @@ pub(super) fn case(name: &str, study: &FailureStudy, candidates: &Candidates) ->
     }
     let replay = Replay { study, candidates, system: study.context.system };
     let mut cases = replay.firsts(&parts[0].text())?;
+    let may_move = split_time(&parts[0].text()).1.is_none();
     for part in &parts[1..] {
         let tried: Vec<_> = cases.iter().map(|earlier| replay.next(earlier, part)).collect();
         // Of equally bad ones, keep the first.
         let worst = tried.into_iter().rev().max_by_key(|result| result.as_ref().ok().map(|(rank, _)| *rank));
-        cases = worst.transpose()?.into_iter().map(|(_, case)| case).collect();
+        let (_, timing) = part.timed()?;
+        cases = worst.transpose()?.into_iter().map(|(_, next)| replay.at_worst(next, timing, may_move)).collect();
     }
     let Some(mut case) = cases.pop() else {
         return Err(format!("{} is no primary at the start: name its service", quote(&parts[0].text())));
@@ -162,8 +176,34 @@ impl Replay<'_> {
         if classes.is_empty() { any.take(1).collect() } else { classes }
     }
 
-    /// Adds the failure that a part names, at the worst time that it allows.
-    fn next(&self, earlier: &Case, part: &Part) -> Result<(Rank, Case), String> {
+    /// Adds a failure at the worst time that its name allows: for the covering objective that is nearest to being missed,
+    /// or else for its main effect.
+    fn at_worst(&self, next: Next, timing: Timing, may_move: bool) -> Case {
+        let Self { study, candidates, system } = *self;
+        let case = candidates.extend(&next.earlier, next.failure, next.delay);
+        let delays = match &timing {
+            Timing::Worst => Delays::Any,
+            Timing::In(phase) => Delays::In(std::slice::from_ref(phase)),
+            Timing::After(_) if may_move => Delays::Fixed,
+            Timing::After(_) => return case,
+        };
+        let trial = &mut Trial::new(system);
+        let record = study.mean_times(trial, &case, None);
+        let goals = study.context.goals.iter().enumerate();
+        let covering = goals.filter(|(_, goal)| goal.covers_pairs() && goal.may_cover(&case.disruption));
+        let nearest = highest(covering, |(_, goal)| Some((goal.measure(&record, system) / goal.limit()).max(0.0)));
+        let objective = nearest.map(|((number, _), _)| Figure::Objective(number));
+        let Some(figure) = objective.or(next.main_effect.as_ref().map(Figure::Effect)) else { return case };
+
+        let calendar = &Calendar::new(system, study.context.goals, true);
+        let search = TimingSearch { second: next.failure, figure, calendar, study, candidates };
+        let value = search.measure(&case, &record).unwrap_or(0.0);
+        let known = Timed { first: next.earlier, delay: next.delay, value };
+        search.worse_than(&known, delays, may_move, trial).map_or(case, |worst| search.case(&worst))
+    }
+
+    /// The component that a part names, and the state of the `earlier` failures in which it adds most harm.
+    fn next(&self, earlier: &Case, part: &Part) -> Result<(Rank, Next), String> {
         let study = self.study;
         let system = self.system;
         let (name, timing) = part.timed()?;
@@ -192,7 +232,7 @@ impl Replay<'_> {
             ));
         }
         let before = Harm::of(&study.mean_times(trial, earlier, None), system);
-        let mut worst: Option<(Rank, Case)> = None;
+        let mut worst: Option<(Rank, Next)> = None;
         for (delay, length) in moments.into_iter().take_while(|_| !study.context.is_stopped()) {
             // The state includes the events of that time.
             let time = (earlier.last_failure() + delay).next_up();
@@ -210,17 +250,15 @@ impl Replay<'_> {
                 let [both, alone] = [&case, &self.candidates.begin(second, case.last_failure())]
                     .map(|case| Harm::of(&study.mean_times(trial, case, None), system));
                 let overlap = earlier.disruption.lasts.min(self.candidates.duration(second.failure).unwrap_or(YEAR));
-                let harm = both
-                    .excess([&before, &alone], overlap, delay, system)
-                    .iter()
-                    .map(|effect| effect.harm)
-                    .fold(0.0, f64::max);
+                let effects = both.excess([&before, &alone], overlap, delay, system);
+                let (main_effect, harm) = highest(effects, |effect| Some(effect.harm)).unzip();
                 let component = second.failure.component;
                 let is_up = instance(component)
                     .map_or_else(|| !state.health.is_lost(component), |instance| state.health.up(instance));
-                let rank = (is_up, Severity::new(harm, length));
+                let rank = (is_up, Severity::new(harm.unwrap_or(0.0), length));
                 if worst.as_ref().is_none_or(|(known, _)| rank > *known) {
-                    worst = Some((rank, case));
+                    let main_effect = main_effect.or_else(|| both.gravest(system));
+                    worst = Some((rank, Next { earlier: earlier.clone(), failure: second, delay, main_effect }));
                 }
             }
         }

@@ -9,10 +9,10 @@ use crate::ordering::SharedSort;
 use crate::record::Goal;
 use crate::results::stress::{DoubleFailure, Step, Stress, rank};
 use crate::sim::system::Component;
-use crate::sim::{Deviation, Trial};
+use crate::sim::{Deviation, SchedulePhase, Trial};
 use crate::study::execution::context::Context;
 use crate::study::execution::progress::{Phase, Progress};
-use crate::study::failures::modes::Failure;
+use crate::study::failures::modes::{Effect, Failure};
 use crate::study::structure::independence::{Footprint, Influence};
 use crate::study::trial::failure_study::FailureStudy;
 use std::collections::{BTreeMap, BTreeSet};
@@ -259,6 +259,11 @@ impl<'a> Pruner<'a> {
             && is_stated(second)
             && first.candidate.is_none_or(is_stated);
         let is_left_out = |focus: &Focus| !focus.has_pair(first.step(), &self.candidates.step(second));
+        let needs_backups =
+            [Some(second), first.candidate].iter().flatten().any(|one| one.failure.effect == Effect::Destruction);
+        if first.case.phase != SchedulePhase::Any && !needs_backups {
+            return Decision::Unwanted;
+        }
         if objectives.is_empty() && !is_listed || self.request.focus.as_ref().is_some_and(is_left_out) {
             return Decision::Unwanted;
         }

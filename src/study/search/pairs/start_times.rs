@@ -1,22 +1,22 @@
-//! The further start times of a first failure that an objective on pairs needs.
+//! The further starts of a first failure that the search for the worst pair needs.
 //!
-//! A pair is later moved through the week as a whole. That cannot find a delay which only another start makes possible:
-//! one within a repair that waits over the weekend, or after a backup that the first failure has aborted.
+//! A pair is later moved through the calendar as a whole. That cannot find a delay which only another start makes
+//! possible: one within a repair that waits over the weekend, or after a backup that the first failure has aborted.
 
-use crate::seconds::MINUTE;
-use crate::sim::Trial;
-use crate::study::failures::backup_times::BackupTimes;
+use crate::record::TrialRecord;
+use crate::sim::{SchedulePhase, Trial};
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
-use crate::study::failures::peaks::after_start;
+use crate::study::failures::schedules;
+use crate::study::search::line::{Line, highest};
+use crate::study::search::refine::Effort;
 use crate::study::trial::failure_study::FailureStudy;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-/// For each combination of duty and `hours`, the start with the longest recovery, unless that is a `known` one.
-/// The end of the `hours` of an objective counts too, since only a second failure can come after it.
+/// For each combination of duty and `hours`, the start with the longest recovery. The end of the `hours` of an objective
+/// counts too, since only a second failure can come after it.
 pub(super) fn with_longest_recovery(
     case: &Case,
-    known: &[f64],
     calendar: &Calendar,
     study: &FailureStudy,
     trial: &mut Trial,
@@ -27,52 +27,57 @@ pub(super) fn with_longest_recovery(
     {
         return Vec::new();
     }
-    let mut times = [known, &calendar.start_times()].concat();
-    for call in trial.at.calls.iter().filter(|call| **call > case.at) {
-        times.extend(calendar.before_changes((call - case.at).floor()));
-    }
-
-    // By `Situation::hours`: the start, and the seconds of its recovery.
-    let mut longest: BTreeMap<usize, (f64, f64)> = BTreeMap::new();
-    for at in times.into_iter().take_while(|_| !study.context.is_stopped()) {
-        let record = study.mean_times(trial, &case.shifted(at), None);
+    let recovery = |case: &Case, record: &TrialRecord, _: &Trial| {
         let ends = record.repaired.iter().map(|(_, time)| *time).chain(record.works.iter().map(|work| work.ended));
-        let recovery = ends.filter(|end| end.is_finite()).fold(at, f64::max) - at;
-        let best = longest.entry(calendar.hours_at(at)).or_insert((at, recovery));
-        if recovery > best.1 + MINUTE / 2.0 {
-            *best = (at, recovery);
-        }
+        vec![Some(ends.filter(|end| end.is_finite()).fold(case.at, f64::max) - case.at)]
+    };
+    let points = Line { study, calendar, measure: &recovery, effort: Effort::REPEATED }.shifts(case, trial);
+
+    let mut times = Vec::new();
+    for at in one_for_each_shift(points.iter().map(|point| point.at), calendar) {
+        let alike = points.iter().filter(|point| calendar.hours_at(point.at) == calendar.hours_at(at));
+        times.extend(highest(alike, |point| point.values[0]).map(|(point, _)| point.at));
     }
-    let mut seen = BTreeSet::new();
-    let ends = calendar.by_wait(calendar.last_covered().map(|at| at + 1.0)).into_iter();
-    let ends = ends.map(|end| end - 1.0).filter(|&at| seen.insert(calendar.hours_at(at)));
-    longest.into_values().map(|(at, _)| at).chain(ends).filter(|at| !known.contains(at)).collect()
+    let ends = calendar.by_wait(calendar.last_covered().map(|at| at + 1.0));
+    times.extend(one_for_each_shift(ends.into_iter().map(|end| end - 1.0), calendar));
+    times
 }
 
-/// If an RPO covers pairs and backups have stated times: its own start, and those that are likeliest to abort a backup.
-pub(super) fn for_backups(case: &Case, calendar: &Calendar, study: &FailureStudy) -> Vec<f64> {
-    let context = study.context;
-    let backups = BackupTimes::all(context.system);
-    if backups.is_empty() || !context.goals.iter().any(|goal| goal.covers_pairs() && goal.limits_data_loss()) {
-        return Vec::new();
-    }
-
-    let mut times = vec![case.at];
-    let others = match case.window(context.system) {
-        Some(window) => window.openings().in_week().map(after_start).collect(),
-        None => {
-            for schedule in backups.last_seconds() {
-                let mut seen = BTreeSet::new();
-                times.extend(calendar.by_wait(schedule).into_iter().filter(|&at| seen.insert(calendar.hours_at(at))));
+/// The first failure where it is likeliest to abort a backup, and at its own start with the backups of that time.
+pub(super) fn for_backups(case: &Case, calendar: &Calendar, study: &FailureStudy) -> Vec<Case> {
+    let system = study.context.system;
+    let mut times = Vec::new();
+    if calendar.has_backups() {
+        times.push(case.at);
+        let others = match case.window(system) {
+            Some(window) => calendar.openings(window, calendar.cycle_with_backups()),
+            None => {
+                for schedule in calendar.last_seconds_of_backups() {
+                    times.extend(one_for_each_shift(schedule.into_iter(), calendar));
+                }
+                calendar.by_wait(calendar.last_covered())
             }
-            calendar.by_wait(calendar.last_covered())
-        }
-    };
-    for at in others {
-        let is_alike = |&known: &f64| backups.agree([known, at]) && calendar.hours_at(known) == calendar.hours_at(at);
-        if !times.iter().any(is_alike) {
-            times.push(at);
+        };
+        for at in others {
+            let is_alike = |&known: &f64| {
+                calendar.has_same_backups([known, at]) && calendar.hours_at(known) == calendar.hours_at(at)
+            };
+            if !times.iter().any(is_alike) {
+                times.push(at);
+            }
         }
     }
-    times
+    times.into_iter().map(|at| case.shifted(at)).collect()
+}
+
+/// A first failure with the oldest backups, if any has no `at`. Its windows then have their worst delays.
+pub(super) fn with_oldest_backups(case: &Case, study: &FailureStudy) -> Option<Case> {
+    let system = study.context.system;
+    schedules::has_untimed_backups(system).then(|| schedules::at_phase(case, SchedulePhase::Oldest, system))
+}
+
+/// The first of the times with each combination of duty and `hours`.
+fn one_for_each_shift(times: impl Iterator<Item = f64>, calendar: &Calendar) -> Vec<f64> {
+    let mut seen = BTreeSet::new();
+    times.filter(|&at| seen.insert(calendar.hours_at(at))).collect()
 }

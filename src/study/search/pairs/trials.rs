@@ -1,6 +1,5 @@
 //! The trials of pairs that begin with one failure: every second failure at every delay, with mean times.
 
-use super::alignment::Alignment;
 use super::block::Block;
 use super::candidate::{Candidate, Candidates};
 use super::effects::TrialEffect;
@@ -8,21 +7,20 @@ use super::extent::{self, Probe};
 use super::first::{Alone, First, Firsts};
 use super::harm::Harm;
 use super::pair::{Pair, Worst};
-use super::peak;
 use super::windows::Window;
 use crate::record::{Goal, TrialRecord};
 use crate::results::stress::{Effect, Phase};
 use crate::seconds::{WEEK, YEAR};
 use crate::sim::Trial;
-use crate::study::failures::backup_times::BackupTimes;
+use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
+use crate::study::search::line::highest;
+use crate::study::search::refine::{self, Effort, refine};
+use crate::study::search::signature::Signature;
 use crate::study::trial::failure_study::FailureStudy;
-use std::collections::BTreeMap;
 
 /// A smaller rise of an objective's value is rounding error.
 const TOLERANCE: f64 = 1e-6;
-/// An aligned trial can take a new course, such as a postponed round, whose events are aligned in turn.
-const ALIGNMENT_PASSES: usize = 2;
 
 /// The pairs of a block, in its order; none if the study has stopped. Their effects have their frequencies only if it
 /// `needs_frequencies`.
@@ -36,9 +34,10 @@ pub(super) fn run(
 ) -> Option<Vec<Pair>> {
     let first = &firsts.all[block.first];
     let first_record = study.mean_times(trial, &first.case, None);
-    let covers_pairs = study.context.goals.iter().any(Goal::covers_pairs);
-    let alignment = if covers_pairs { Alignment::new(&first.case, trial, study) } else { None };
-    let runner = PairRunner { study, candidates, first, first_record: &first_record, alignment };
+    let context = study.context;
+    let is_in_window = first.case.window(context.system).is_some();
+    let calendar = if is_in_window { Calendar::new(context.system, context.goals, true) } else { Calendar::default() };
+    let runner = PairRunner { study, candidates, first, first_record: &first_record, calendar };
 
     let mut pairs: Vec<Pair> = block.seconds.iter().map(|&second| Pair::new(block.first, second)).collect();
     for (number, window) in first.windows.all.iter().enumerate() {
@@ -76,7 +75,8 @@ struct PairRunner<'a> {
     first: &'a First,
     /// The trial of the first failure alone.
     first_record: &'a TrialRecord,
-    alignment: Option<Alignment>,
+    /// Empty if the pair is later moved through the calendar as a whole. A round in a window cannot be.
+    calendar: Calendar,
 }
 
 /// One trial of a pair.
@@ -91,48 +91,50 @@ struct PairTrial<'a> {
 }
 
 impl PairRunner<'_> {
-    /// Tries a second failure at each delay of the window with this number.
+    /// Tries a second failure at each delay of the window with this number, and searches it for each objective.
     fn try_window(&self, pair: &mut Pair, number: usize, second: Candidate, second_alone: &Alone, trial: &mut Trial) {
         let window = &self.first.windows.all[number];
         let per_year = self.frequency(window, second);
-        let mut values: BTreeMap<usize, Vec<peak::Point>> = BTreeMap::new();
-        let mut consequences = Vec::new();
-        for &delay in &window.delays {
+        let goals = self.study.context.goals;
+        let is_judged = goals.iter().any(Goal::covers_pairs);
+
+        // (delay, its trial for each objective that covers it).
+        let mut points: Vec<(f64, Vec<Option<Worst>>)> = Vec::new();
+        let mut probe_at = |delay: f64| {
             let tried = self.simulate(second, second_alone, delay, trial);
-            if let Some(alignment) = &self.alignment {
-                consequences.push(alignment.consequences(&tried.case, &tried.record, trial, self.study));
+            let mut probe = refine::Probe::default();
+            if is_judged {
+                let judged = self.measure_objectives(pair, &tried, window);
+                probe.values = judged.iter().map(|worst| worst.map(|worst| worst.value)).collect();
+                probe.events =
+                    Signature::new(&tried.case, &tried.record, trial, self.study).events(0.0, &self.calendar);
+                points.push((delay, judged));
             }
-            for effect in self.effects(&tried, trial) {
-                let effect = Effect { phases: vec![window.phase], per_year, ..effect };
-                pair.effects.push(TrialEffect { effect, window: number, window_length: window.length });
+            if window.delays.contains(&delay) {
+                for effect in self.effects(&tried, trial) {
+                    let effect = Effect { phases: vec![window.phase], per_year, ..effect };
+                    pair.effects.push(TrialEffect { effect, window: number, window_length: window.length });
+                }
             }
-            for (objective, value) in self.measure_objectives(pair, &tried, window) {
-                values.entry(objective).or_default().push((delay, value));
+            probe
+        };
+        refine(&window.delays, Effort::DELAY, &mut probe_at);
+        for span in &window.repeats {
+            let ends = [span.start.floor() + 1.0, span.end.ceil() - 1.0];
+            if is_judged && ends[0] <= ends[1] && self.candidates.can_follow(&self.first.case, second, ends[0]) {
+                refine(&ends, Effort::DELAY, &mut probe_at);
             }
         }
 
-        for alignment in self.alignment.iter().cycle().take(ALIGNMENT_PASSES) {
-            for delay in alignment.delays(window, &consequences) {
-                let is_inside = window.span.contains(&delay);
-                if !is_inside && !self.candidates.can_follow(&self.first.case, second, delay) {
-                    continue;
-                }
-                let tried = self.simulate(second, second_alone, delay, trial);
-                consequences.push(alignment.consequences(&tried.case, &tried.record, trial, self.study));
-                for (objective, value) in self.measure_objectives(pair, &tried, window) {
-                    let points = values.entry(objective).or_default();
-                    if is_inside {
-                        points.push((delay, value));
-                    }
+        // Each value that is kept may get random trials, so of the further delays only the worst is.
+        for objective in 0..goals.len() {
+            let usual = points.iter().filter(|(delay, _)| window.delays.contains(delay));
+            let worst = highest(&points, |(_, judged)| judged[objective].map(|worst| worst.value));
+            for (_, judged) in usual.chain(worst.map(|(point, _)| point)) {
+                if let Some(worst) = judged[objective] {
+                    pair.add_value(objective, worst);
                 }
             }
-        }
-
-        for (objective, tried) in values {
-            peak::search(tried, &mut |delay| {
-                let tried = self.simulate(second, second_alone, delay, trial);
-                self.measure_objectives(pair, &tried, window).get(&objective).copied().unwrap_or(0.0)
-            });
         }
     }
 
@@ -198,33 +200,23 @@ impl PairRunner<'_> {
         }
 
         // Duty hours, demand and backups can make the second failure worse at this time, even on its own.
-        let mut second_case = self.candidates.begin(tried.second, tried.case.last_failure());
-        if tried.case.states_time {
-            second_case = second_case.shifted(second_case.at);
-        }
+        let second_case = self.candidates.alone(tried.second, &tried.case);
         let second_record = self.study.mean_times(trial, &second_case, None);
         let second_harm = Harm::of(&second_record, system).max(&tried.second_alone.harm);
         tried.harm.excess([first_harm, &second_harm], overlap, tried.delay, system)
     }
 
-    /// Returns the value of each objective that covers the trial, by its number.
-    fn measure_objectives(&self, pair: &mut Pair, tried: &PairTrial, window: &Window) -> BTreeMap<usize, f64> {
-        let mut values = BTreeMap::new();
+    /// By objective: the trial, if that covers it. Adds the utilizations to the pair.
+    fn measure_objectives(&self, pair: &mut Pair, tried: &PairTrial, window: &Window) -> Vec<Option<Worst>> {
         let context = self.study.context;
+        let mut values = vec![None; context.goals.len()];
         let first_alone = &self.first.alone;
-        for (number, goal) in context.goals.iter().enumerate() {
-            if !goal.covers_pairs() || !goal.covers(&tried.case.disruption, &tried.record) {
-                continue;
-            }
-            if goal.limits_data_loss() && BackupTimes::are_averaged(&tried.case, context.system) {
-                continue;
-            }
-            let value = goal.measure(&tried.record, context.system);
+        for (number, goal) in context.goals.iter().enumerate().filter(|(_, goal)| goal.covers_pairs()) {
+            let Some(value) = self.study.objective_value(number, &tried.case, &tried.record) else { continue };
             let worse_part = first_alone.value(number).max(tried.second_alone.value(number));
             let mut worst = Worst::new(value, tried.delay, value > worse_part + TOLERANCE, window);
             worst.attempt_risk = tried.record.attempt_risk;
-            pair.add_value(number, worst);
-            values.insert(number, value);
+            values[number] = Some(worst);
 
             if goal.limits_load() {
                 for (pool, utilization) in tried.harm.raised_pools([&first_alone.harm, &tried.second_alone.harm]) {

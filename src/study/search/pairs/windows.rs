@@ -8,7 +8,6 @@ use crate::seconds::{HOUR, WEEK};
 use crate::sim::system::{Command, Group, Instance};
 use crate::sim::{Deviation, Injection, Observer, Trial, TrialSetup};
 use crate::study::execution::context::Context;
-use crate::study::failures::backup_times::BackupTimes;
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::{Case, Script};
 use crate::study::failures::modes::Effect;
@@ -79,7 +78,7 @@ impl Windows {
         let mut trace = |needed| {
             let mut tracer = Tracer::new(case, candidates, calendar, needed);
             trial.at.ramps.is_enabled = false;
-            trial.at.deviation = case.deviation;
+            case.prepare(trial);
             let result = trial.run_from_start(&options, end, &mut tracer);
             trial.at.deviation = Deviation::default();
             context.check_result(result, trial, &case.disruption.name);
@@ -95,22 +94,7 @@ impl Windows {
         for time in calendar.into_iter().flat_map(Calendar::start_times) {
             windows.add_time_of_week(time - case.last_failure());
         }
-        if case.states_time {
-            windows.add_backups(&BackupTimes::all(context.system), case.last_failure());
-        }
         windows
-    }
-
-    /// Also tries the delays after `start` at which the last backup is oldest.
-    fn add_backups(&mut self, backups: &BackupTimes, start: f64) {
-        for window in &mut self.all {
-            for time in backups.last_seconds_within(start + window.span.start..start + window.span.end) {
-                let delay = time - start;
-                if delay > 0.0 && !window.delays.contains(&delay) {
-                    window.delays.push(delay);
-                }
-            }
-        }
     }
 
     pub fn spans(&self) -> impl Iterator<Item = &Range<f64>> {

@@ -1,0 +1,93 @@
+//! Backups and batches. One with `at` is a part of the calendar, and one without is tried at its worst phases.
+
+use super::case::Case;
+use crate::results::label::{AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH};
+use crate::sim::system::data::{Holds, SourceSpec};
+use crate::sim::system::{Replication, System};
+use crate::sim::{Injection, SchedulePhase, Timing};
+
+/// The timing of a backup with `at`, in seconds.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Schedule {
+    pub first: f64,
+    pub every: f64,
+    pub lasts: f64,
+}
+
+impl Schedule {
+    /// The distinct ones.
+    pub fn all(system: &System) -> Vec<Self> {
+        let mut all = Vec::new();
+        for source in sources(system) {
+            if let Holds::Backups { every, at: Some(first), lasts, .. } = source.holds
+                && !all.contains(&Self { first, every, lasts })
+            {
+                all.push(Self { first, every, lasts });
+            }
+        }
+        all
+    }
+
+    /// The last second of the first backup that ends after a time. A failure that begins then aborts it, however short.
+    pub fn last_second_after(self, time: f64) -> f64 {
+        next_multiple(self.first + self.lasts, self.every, time + 1.0).ceil() - 1.0
+    }
+}
+
+/// The first time after `time` that differs from `origin` by a multiple of `step`.
+pub(super) fn next_multiple(origin: f64, step: f64, time: f64) -> f64 {
+    origin + (((time - origin) / step).floor() + 1.0) * step
+}
+
+fn sources(system: &System) -> impl Iterator<Item = &SourceSpec> {
+    system.services.iter().filter_map(|service| service.data.as_ref()).flat_map(|data| &data.sources)
+}
+
+fn untimed_backups(system: &System) -> impl Iterator<Item = &SourceSpec> {
+    sources(system).filter(|source| matches!(source.holds, Holds::Backups { at: None, .. }))
+}
+
+pub(in crate::study) fn has_untimed_backups(system: &System) -> bool {
+    untimed_backups(system).next().is_some()
+}
+
+pub(in crate::study) fn has_batches(system: &System) -> bool {
+    system.groups.iter().any(|group| matches!(group.replication, Some(Replication::Batches { .. })))
+}
+
+/// Whether a schedule without `at` can matter in a case.
+pub(in crate::study) fn has_phases(case: &Case, system: &System) -> bool {
+    has_batches(system) || case.damages_data(system) && has_untimed_backups(system)
+}
+
+/// Whether a case averages over the ages of backups with `at`. An RPO then judges its stated times instead.
+pub(in crate::study) fn are_averaged(case: &Case, system: &System) -> bool {
+    let is_at_any_time = |(_, action): &(f64, Injection)| matches!(action, Injection::Destroy(_, Timing::Any));
+    case.script.iter().any(is_at_any_time)
+        && (case.disruption.is_standard() || case.is_movable())
+        && sources(system).any(|source| matches!(source.holds, Holds::Backups { at: Some(_), .. }))
+}
+
+/// The same case at a phase of its schedules, which its name states.
+pub(in crate::study) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Case {
+    let words = match phase {
+        _ if phase == case.phase => return case.clone(),
+        SchedulePhase::Any => String::new(),
+        SchedulePhase::Oldest if has_batches(system) && !has_untimed_backups(system) => BEFORE_BATCH.into(),
+        SchedulePhase::Oldest if has_batches(system) && !case.damages_data(system) => BEFORE_BATCH.into(),
+        SchedulePhase::Oldest => BEFORE_BACKUP.into(),
+        SchedulePhase::Newest(_) => {
+            let source = sources(system).find(|source| SchedulePhase::newest(source) == phase);
+            format!("{AFTER_BACKUP}{}", source.expect("the phase was made from a source").name)
+        }
+    };
+    case.with_phase(phase, words)
+}
+
+/// The phase that the words at the end of a name state.
+pub(in crate::study) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase> {
+    match words.strip_prefix(AFTER_BACKUP) {
+        Some(name) => untimed_backups(system).find(|source| source.name == name).map(SchedulePhase::newest),
+        None => [BEFORE_BACKUP, BEFORE_BATCH].contains(&words).then_some(SchedulePhase::Oldest),
+    }
+}

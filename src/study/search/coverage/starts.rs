@@ -1,0 +1,138 @@
+//! The searches for the worst start of one case: with mean times, and with each deviation from them.
+
+use crate::record::TrialRecord;
+use crate::sim::{Deviation, SchedulePhase, Trial};
+use crate::study::failures::calendar::Calendar;
+use crate::study::failures::case::Case;
+use crate::study::failures::schedules;
+use crate::study::search::line::Line;
+use crate::study::search::refine::Effort;
+use crate::study::trial::failure_study::FailureStudy;
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Start {
+    /// In seconds on the trial's clock.
+    pub at: f64,
+    pub phase: SchedulePhase,
+}
+
+/// The value of each objective at a start. With mean times, a single failure also has the load of each pool after those.
+type Tried = (Start, Vec<Option<f64>>);
+
+pub(super) struct Starts<'a, 's> {
+    pub case: &'a Case,
+    pub study: &'a FailureStudy<'a>,
+    pub trial: &'a mut Trial<'s>,
+    calendar: &'a Calendar,
+    /// Whether the case can have another time, and that can matter.
+    is_moved: bool,
+    /// Finished searches, which objectives share.
+    searches: Vec<(Deviation, Vec<Tried>)>,
+    /// Where an attempt is likeliest to fail, with that probability. At other times, the repair may come before any.
+    riskiest: (Start, f64),
+}
+
+impl<'a, 's> Starts<'a, 's> {
+    pub fn new(
+        case: &'a Case,
+        is_moved: bool,
+        calendar: &'a Calendar,
+        study: &'a FailureStudy<'a>,
+        trial: &'a mut Trial<'s>,
+    ) -> Self {
+        let riskiest = (Start { at: case.at, phase: case.phase }, 0.0);
+        Self { case, study, trial, calendar, is_moved, searches: Vec::new(), riskiest }
+    }
+
+    pub fn usual(&self) -> Start {
+        Start { at: self.case.at, phase: self.case.phase }
+    }
+
+    pub fn riskiest(&self) -> Case {
+        self.case_at(self.riskiest.0)
+    }
+
+    /// Its name states only what differs from the usual case.
+    pub fn case_at(&self, start: Start) -> Case {
+        let system = self.study.context.system;
+        let case = schedules::at_phase(self.case, start.phase, system);
+        let is_usual = start.at == case.at && !(self.is_moved && schedules::are_averaged(&case, system));
+        if is_usual { case } else { case.shifted(start.at) }
+    }
+
+    /// The tried starts that have a figure, each with its value. Round times come first.
+    pub fn values(&mut self, deviation: Deviation, figure: usize) -> Vec<(Start, f64)> {
+        let position = self.searches.iter().position(|(known, _)| *known == deviation).unwrap_or(self.searches.len());
+        if position == self.searches.len() {
+            let tried = self.search(deviation);
+            self.searches.push((deviation, tried));
+        }
+        let (_, tried) = &self.searches[position];
+        tried.iter().filter_map(|(start, values)| Some((*start, (*values.get(figure)?)?))).collect()
+    }
+
+    /// The value of an objective at one start; none if it does not cover that.
+    pub fn value_at(&mut self, start: Start, deviation: Deviation, objective: usize) -> Option<f64> {
+        let case = self.case_at(start).with_deviation(deviation);
+        self.study.objective_value(objective, &case, &self.study.mean_times(self.trial, &case, None))
+    }
+
+    /// Searches the calendar, and again at each phase that its trials show to matter.
+    fn search(&mut self, deviation: Deviation) -> Vec<Tried> {
+        let study = self.study;
+        let system = study.context.system;
+        let is_main = deviation == Deviation::default() && !self.case.disruption.is_sequence();
+        let phases = RefCell::new(BTreeSet::new());
+        let riskiest = RefCell::new(self.riskiest);
+        let measure = |case: &Case, record: &TrialRecord, trial: &Trial| {
+            phases.borrow_mut().extend(worst_phases(case, record, trial));
+            if deviation.failed.is_none() && record.attempt_risk > riskiest.borrow().1 {
+                riskiest.replace((Start { at: case.at, phase: case.phase }, record.attempt_risk));
+            }
+            let objectives = 0..study.context.goals.len();
+            let mut values: Vec<_> = objectives.map(|number| study.objective_value(number, case, record)).collect();
+            if is_main {
+                let pools = system.services.iter().zip(&record.peaks);
+                values.extend(pools.filter(|(pool, _)| pool.capacity.is_finite()).map(|(_, load)| Some(*load)));
+            }
+            values
+        };
+        let effort = if self.case.disruption.is_sequence() { Effort::REPEATED } else { Effort::SINGLE };
+        let line = Line { study, calendar: self.calendar, measure: &measure, effort };
+
+        let mut tried = Vec::new();
+        let mut next = Some(self.case.phase);
+        while let Some(phase) = next {
+            let case = schedules::at_phase(self.case, phase, system).with_deviation(deviation);
+            let points = if self.is_moved {
+                line.shifts(&case, self.trial)
+            } else {
+                line.between(&[case.at], &|_, _| Some(case.clone()), self.trial)
+            };
+            // A repeat with mean times can still differ in random trials, which call other people.
+            let distinct = points.into_iter().filter(|point| !point.is_repeat || is_main);
+            tried.extend(distinct.map(|point| (Start { at: point.at, phase }, point.values)));
+            next = phases.borrow_mut().pop_first();
+        }
+        self.riskiest = riskiest.into_inner();
+        tried
+    }
+}
+
+/// The extreme phases of the schedules without `at` that a trial has depended on. An old backup loses most data. A new
+/// one can take longest: it may be of a slower kind, or not be complete yet.
+fn worst_phases(case: &Case, record: &TrialRecord, trial: &Trial) -> Vec<SchedulePhase> {
+    let mut phases = Vec::new();
+    if case.phase != SchedulePhase::Any {
+        return phases;
+    }
+    if schedules::has_batches(trial.system) && record.data.iter().any(|(missing, lost, _)| missing + lost > 0.0) {
+        phases.push(SchedulePhase::Oldest);
+    }
+    for gap in trial.serve.gaps_around_damage(trial.system).into_iter().filter(|gap| gap.at.is_none()) {
+        phases.extend([SchedulePhase::Oldest, gap.newest]);
+    }
+    phases
+}

@@ -1,0 +1,124 @@
+//! Chooses the starts at which a failure needs a verdict of its own.
+
+use super::deviations::Deviations;
+use super::starts::{Start, Starts};
+use super::{Variation, is_covered};
+use crate::sim::system::System;
+use crate::sim::{Deviation, Trial};
+use crate::study::failures::calendar::Calendar;
+use crate::study::failures::case::Case;
+use crate::study::failures::schedules;
+use crate::study::search::line::highest;
+use crate::study::structure::independence::Influence;
+use crate::study::trial::failure_study::FailureStudy;
+
+pub(super) struct Sweep {
+    with_operators: Calendar,
+    without_operators: Calendar,
+    /// Only if the two calendars may differ.
+    influence: Option<Influence>,
+    /// Whether the study has random trials.
+    is_sampled: bool,
+}
+
+impl Sweep {
+    pub fn new(study: &FailureStudy, is_sampled: bool) -> Self {
+        let system = study.context.system;
+        let has_shifts = system.people.iter().any(|person| person.hours.is_some());
+        let calendar = |has_operators| Calendar::new(system, study.context.goals, has_operators).with_drift(system);
+        Self {
+            with_operators: calendar(true),
+            without_operators: calendar(false),
+            influence: has_shifts.then(|| Influence::new(system)),
+            is_sampled,
+        }
+    }
+
+    /// The variations of a case at other starts. `origin` is the index of its row.
+    pub fn run(&self, origin: usize, case: &Case, study: &FailureStudy, trial: &mut Trial) -> Vec<Variation> {
+        let system = study.context.system;
+        let calendar = self.calendar(case, system);
+        let is_single = case.disruption.is_standard() && !case.disruption.is_scripted();
+        let is_wanted = is_covered(case, study) || is_single && calendar.has_varying_demand();
+        // The search for pairs tries each opening of a window.
+        let is_moved = case.is_movable() && case.window(system).is_none() && calendar.matters_to(case, system);
+        // A name that was typed with mean repair times states its own start.
+        if !is_wanted || !is_moved && !schedules::has_phases(case, system) || case.has_mean_repairs {
+            return Vec::new();
+        }
+        if is_moved && case.disruption.is_sequence() && repeats_earlier(case, &study.cases[..origin]) {
+            return Vec::new();
+        }
+
+        let mut starts = Starts::new(case, is_moved, calendar, study, trial);
+        let goals = study.context.goals;
+        let mut chosen = vec![starts.usual()];
+        add_worst(0..goals.len(), &mut starts, &mut chosen);
+        let mut timed_for_attempts = Vec::new();
+        for (objective, goal) in goals.iter().enumerate() {
+            if self.is_sampled
+                && goal.may_cover(&case.disruption)
+                && let Some(test) = goal.test()
+            {
+                let search =
+                    Deviations { starts: &mut starts, objective, limit: goal.limit(), test, chosen: &mut chosen };
+                timed_for_attempts.extend(search.run());
+            }
+        }
+        let leading = chosen.len();
+        if is_single {
+            add_worst(goals.len()..goals.len() + system.services.len(), &mut starts, &mut chosen);
+            add_each_shift(calendar, &mut starts, &mut chosen);
+        }
+
+        let mut variations = Vec::new();
+        for (position, start) in chosen.into_iter().enumerate() {
+            let mut varied = starts.case_at(start);
+            if varied.disruption.name != case.disruption.name {
+                varied.is_timed_for_attempts = timed_for_attempts.contains(&start);
+                let record = study.mean_times(starts.trial, &varied, None);
+                variations.push(Variation {
+                    is_leading: position < leading,
+                    ..Variation::new(origin, varied, &record, study)
+                });
+            }
+        }
+        variations
+    }
+
+    fn calendar(&self, case: &Case, system: &System) -> &Calendar {
+        let involves_operators = self.influence.as_ref().is_some_and(|influence| {
+            let failed = case.failures(system).map(|(_, component)| component);
+            case.has_maintenance() || influence.footprint(failed, system).involves_operators()
+        });
+        if involves_operators { &self.with_operators } else { &self.without_operators }
+    }
+}
+
+/// Whether a pair differs from an earlier one only in its start, so that one search serves both.
+fn repeats_earlier(case: &Case, earlier: &[Case]) -> bool {
+    earlier.iter().any(|known| known.apart_from_time() == case.apart_from_time() && known.is_late == case.is_late)
+}
+
+/// Adds the worst start with mean times for each of these figures.
+fn add_worst(figures: std::ops::Range<usize>, starts: &mut Starts, chosen: &mut Vec<Start>) {
+    for figure in figures {
+        if let Some(((start, _), _)) = highest(starts.values(Deviation::default(), figure), |(_, value)| Some(*value))
+            && !chosen.contains(&start)
+        {
+            chosen.push(start);
+        }
+    }
+}
+
+/// Adds a start for each combination of duty and `hours` that has none. Random trials can call an operator whom none of
+/// the searched trials needs.
+fn add_each_shift(calendar: &Calendar, starts: &mut Starts, chosen: &mut Vec<Start>) {
+    for objective in 0..starts.study.context.goals.len() {
+        for (start, _) in starts.values(Deviation::default(), objective) {
+            if chosen.iter().all(|known| calendar.hours_at(known.at) != calendar.hours_at(start.at)) {
+                chosen.push(start);
+            }
+        }
+    }
+}

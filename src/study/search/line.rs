@@ -1,0 +1,133 @@
+//! Moves a case through the calendar, and applies the rule of `refine` to its trials.
+
+use super::refine::{Effort, Probe, exceeds, refine};
+use super::signature::Signature;
+use crate::record::TrialRecord;
+use crate::seconds::DAY;
+use crate::sim::Trial;
+use crate::study::failures::calendar::Calendar;
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::FailureStudy;
+use std::collections::BTreeMap;
+
+/// The figures to maximize in a trial that has just ended; none for one that does not apply to it.
+pub(super) type Measure<'a> = &'a dyn Fn(&Case, &TrialRecord, &Trial) -> Vec<Option<f64>>;
+/// Makes the case for a time, if there is one.
+pub(super) type CaseAt<'a> = &'a dyn Fn(f64, &mut Trial) -> Option<Case>;
+
+/// A time that was tried, in seconds, and its figures.
+pub(super) struct Point {
+    pub at: f64,
+    pub values: Vec<Option<f64>>,
+    /// Whether its trial is that of an earlier point.
+    pub is_repeat: bool,
+}
+
+pub(super) struct Line<'a> {
+    pub study: &'a FailureStudy<'a>,
+    pub calendar: &'a Calendar,
+    pub measure: Measure<'a>,
+    pub effort: Effort,
+}
+
+/// One simulated time.
+struct Tried {
+    point: Point,
+    signature: Signature,
+    /// The seconds from its start to its last event.
+    duration: f64,
+}
+
+impl Line<'_> {
+    /// `starts` for a case that moves as a whole.
+    pub fn shifts(&self, case: &Case, trial: &mut Trial) -> Vec<Point> {
+        self.starts(case, &|at, _| Some(case.shifted(at)), trial)
+    }
+
+    /// Searches the starts that a case can have: any time, or the openings of its window. The `usual` one comes first.
+    pub fn starts(&self, usual: &Case, case_at: CaseAt, trial: &mut Trial) -> Vec<Point> {
+        let system = self.study.context.system;
+        let is_in_window = usual.window(system).is_some();
+        let effort = if is_in_window { Effort { patience: 0, ..self.effort } } else { self.effort };
+
+        let mut points = Vec::new();
+        // By the second of the day; none for the trials that have not read the calendar.
+        let mut known: BTreeMap<Option<u32>, Vec<Tried>> = BTreeMap::new();
+        refine(&self.calendar.first_starts(usual, system), effort, &mut |at| {
+            let time_of_day = Some((at % DAY) as u32);
+            let mut similar = [None, time_of_day].into_iter().filter_map(|key| known.get(&key)).flatten();
+            let probe = if let Some(same) = similar.find(|tried| self.repeats(tried, at)) {
+                Probe { is_repeat: true, ..self.probe(same, at) }
+            } else if let Some(tried) = self.simulate(at, case_at, trial) {
+                let probe = self.probe(&tried, at);
+                let key = if tried.signature.reads(self.calendar) { time_of_day } else { None };
+                known.entry(key).or_default().push(tried);
+                probe
+            } else {
+                return Probe::default();
+            };
+            points.push(Point { at, values: probe.values.clone(), is_repeat: probe.is_repeat });
+            probe
+        });
+        points
+    }
+
+    /// Searches any other time of a case, from the earliest of the `seeds` to the latest.
+    pub fn between(&self, seeds: &[f64], case_at: CaseAt, trial: &mut Trial) -> Vec<Point> {
+        let mut points = Vec::new();
+        refine(seeds, self.effort, &mut |at| {
+            let Some(tried) = self.simulate(at, case_at, trial) else { return Probe::default() };
+            let probe = self.probe(&tried, at);
+            points.push(tried.point);
+            probe
+        });
+        points
+    }
+
+    fn simulate(&self, at: f64, case_at: CaseAt, trial: &mut Trial) -> Option<Tried> {
+        if self.study.context.is_stopped() {
+            return None;
+        }
+        let case = case_at(at, trial)?;
+        let record = self.study.mean_times(trial, &case, None);
+        let values = (self.measure)(&case, &record, trial);
+        let mut signature = Signature::new(&case, &record, trial, self.study);
+        let mut goals = self.study.context.goals.iter().filter(|goal| goal.may_cover(&case.disruption));
+        if values.iter().all(Option::is_none) && !goals.any(|goal| goal.covers_start(signature.start())) {
+            signature.keep_only_start();
+        }
+        Some(Tried { point: Point { at, values, is_repeat: false }, signature, duration: record.end - case.at })
+    }
+
+    fn probe(&self, tried: &Tried, at: f64) -> Probe {
+        let events = tried.signature.events(at - tried.point.at, self.calendar);
+        Probe { events, values: tried.point.values.clone(), is_repeat: false }
+    }
+
+    /// Whether the trial of another start would be the same as one that was tried.
+    fn repeats(&self, tried: &Tried, at: f64) -> bool {
+        let shift = at - tried.point.at;
+        if self.calendar.has_drift() {
+            return shift == 0.0;
+        }
+        if !tried.signature.reads(self.calendar) {
+            let start = tried.signature.start();
+            let mut hours = self.study.context.goals.iter().filter_map(|goal| goal.hours());
+            return hours.all(|hours| hours.contains(start) == hours.contains(start + shift));
+        }
+        tried.signature.has_same_backups_after(shift) && self.calendar.agrees([tried.point.at, at], tried.duration)
+    }
+}
+
+/// The first of the items with the highest value, and that value.
+pub(super) fn highest<T>(items: impl IntoIterator<Item = T>, value_of: impl Fn(&T) -> Option<f64>) -> Option<(T, f64)> {
+    let mut highest: Option<(T, f64)> = None;
+    for item in items {
+        if let Some(value) = value_of(&item)
+            && highest.as_ref().is_none_or(|(_, known)| exceeds(value, *known))
+        {
+            highest = Some((item, value));
+        }
+    }
+    highest
+}

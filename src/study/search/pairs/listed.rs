@@ -1,0 +1,74 @@
+//! Gives each effect in the list of `stress` the figure of its worst timing. Frequencies and ranks stay as they are.
+
+use super::candidate::Candidates;
+use super::harm::Harm;
+use super::search::Search;
+use super::timing::{Delays, Figure, Timed, TimingSearch};
+use crate::results::stress::{DoubleFailure, Effect};
+use crate::seconds::YEAR;
+use crate::sim::Trial;
+use crate::study::failures::calendar::Calendar;
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::FailureStudy;
+use std::collections::BTreeMap;
+
+/// `positions` are those of the `listed` pairs in the search. Returns the first failure of each one's main effect.
+pub(super) fn raise_to_worst(
+    listed: &mut [DoubleFailure],
+    positions: &[usize],
+    search: &Search,
+    study: &FailureStudy,
+    candidates: &Candidates,
+) -> Vec<Case> {
+    // The largest effect of each kind, as (index of its pair, rank in that). Those of like pairs form a group.
+    let mut groups: BTreeMap<_, Vec<(usize, usize)>> = BTreeMap::new();
+    for (index, pair) in listed.iter().enumerate() {
+        for (rank, effect) in pair.effects.iter().enumerate() {
+            if pair.effects.iter().all(|other| !other.is_same_kind(effect) || other.value <= effect.value) {
+                let key = (pair.first.category(), pair.second.category(), effect.category());
+                groups.entry(key).or_default().push((index, rank));
+            }
+        }
+    }
+
+    let pair_of = |index: usize| &search.pairs[positions[index]];
+    let first_of = |index: usize| &search.firsts.all[pair_of(index).first].case;
+    let calendar = &Calendar::new(study.context.system, study.context.goals, true);
+    let work = |study: &FailureStudy, trial: &mut Trial, group: Vec<(usize, usize)>| {
+        let mut raised = Vec::new();
+        for (index, rank) in group {
+            let effect = &listed[index].effects[rank];
+            let second = pair_of(index).second;
+            let search = TimingSearch { second, figure: Figure::Effect(effect), calendar, study, candidates };
+            // If one of a group is at its worst, so are the others.
+            let Some(worse) = worse_effect(effect, first_of(index), &search, trial) else { break };
+            raised.push((index, rank, worse));
+        }
+        raised
+    };
+    let mut raised = Vec::new();
+    study.map_trials(groups.into_values(), work, |found| raised.extend(found));
+
+    let mut firsts: Vec<Case> = (0..listed.len()).map(|index| first_of(index).clone()).collect();
+    for (index, rank, (first, effect)) in raised {
+        listed[index].effects[rank] = effect;
+        if rank == 0 {
+            firsts[index] = first;
+        }
+    }
+    firsts
+}
+
+/// The effect at its worst timing, with the first failure of that. None if it is no larger there, or only because one of
+/// the failures is as bad on its own.
+fn worse_effect(effect: &Effect, first: &Case, search: &TimingSearch, trial: &mut Trial) -> Option<(Case, Effect)> {
+    let known = Timed { first: first.clone(), delay: effect.delay, value: effect.value };
+    let worst = search.worse_than(&known, Delays::In(&effect.phases), true, trial)?;
+    let system = search.study.context.system;
+    let pair = search.case(&worst);
+    let cases = [&pair, &worst.first, &search.candidates.alone(search.second, &pair)];
+    let [both, one, other] = cases.map(|case| Harm::of(&search.study.mean_times(trial, case, None), system));
+    let mut effects = both.excess([&one, &other], YEAR, worst.delay, system).into_iter();
+    let found = effects.find(|found| found.is_same_kind(effect) && found.value > effect.value)?;
+    Some((worst.first, Effect { phases: effect.phases.clone(), per_year: effect.per_year, harm: effect.harm, ..found }))
+}

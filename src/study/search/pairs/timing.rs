@@ -1,0 +1,222 @@
+//! The worst start and delay of one pair, for one figure. Objectives, the list of `stress` and typed names all end with
+//! this search, so that they agree on the worst case.
+
+use super::candidate::{Candidate, Candidates};
+use super::harm::Harm;
+use super::start_times;
+use super::windows::Windows;
+use crate::ordering::SharedSort;
+use crate::record::{Goal, TrialRecord};
+use crate::results::Metric;
+use crate::results::stress::{Effect, Phase};
+use crate::sim::{SchedulePhase, Trial};
+use crate::study::failures::calendar::Calendar;
+use crate::study::failures::case::Case;
+use crate::study::failures::schedules;
+use crate::study::search::line::{Line, highest};
+use crate::study::search::refine::{Effort, exceeds};
+use crate::study::trial::failure_study::FailureStudy;
+
+/// What a search maximizes.
+#[derive(Clone, Copy)]
+pub(super) enum Figure<'a> {
+    /// The value of the objective with this number.
+    Objective(usize),
+    /// The largest effect of the same kind as this one.
+    Effect(&'a Effect),
+}
+
+/// The delays that a search may choose.
+#[derive(Clone, Copy)]
+pub(super) enum Delays<'a> {
+    Any,
+    In(&'a [Phase]),
+    Fixed,
+}
+
+/// A first failure at its start, and the seconds from it to the second.
+#[derive(Clone)]
+pub(super) struct Timed {
+    pub first: Case,
+    pub delay: f64,
+    pub value: f64,
+}
+
+pub(super) struct TimingSearch<'a> {
+    pub second: Candidate,
+    pub figure: Figure<'a>,
+    pub calendar: &'a Calendar,
+    pub study: &'a FailureStudy<'a>,
+    pub candidates: &'a Candidates<'a>,
+}
+
+impl TimingSearch<'_> {
+    /// From a known timing, moves the second failure and, if it `may_move`, the first one too. None if no timing is worse.
+    pub fn worse_than(&self, known: &Timed, delays: Delays, may_move: bool, trial: &mut Trial) -> Option<Timed> {
+        if known.value.is_infinite() {
+            return None;
+        }
+        let system = self.study.context.system;
+        let pair = self.case(known);
+        let may_move = may_move && known.first.is_movable() && self.calendar.matters_to(&pair, system);
+        let mut first = known.first.clone();
+        if schedules::has_phases(&pair, system) && self.is_of_data() {
+            first = schedules::at_phase(&first, SchedulePhase::Oldest, system);
+        }
+
+        let mut firsts = vec![first.clone()];
+        if may_move && !matches!(delays, Delays::Fixed) {
+            let longest = start_times::with_longest_recovery(&first, self.calendar, self.study, trial);
+            firsts.extend(longest.into_iter().filter(|&at| at != first.at).map(|at| first.shifted(at)));
+            if pair.damages_data(system) {
+                firsts.extend(start_times::for_backups(&first, self.calendar, self.study));
+            }
+        }
+        let mut worst = known.clone();
+        worst.raise(self.timed(first, known.delay, trial));
+        for first in &firsts {
+            worst.raise(self.over_delays(first, delays, trial));
+        }
+        if may_move {
+            let Timed { first, delay, .. } = worst.clone();
+            worst.raise(self.over_starts(&first, delay, &|_, _| Some(delay), trial));
+            if matches!(delays, Delays::Any) {
+                worst.raise(self.chain(&first, trial));
+            }
+            if worst.first.at != first.at {
+                worst.raise(self.over_delays(&worst.first, delays, trial));
+            }
+        }
+        exceeds(worst.value, known.value).then_some(worst)
+    }
+
+    /// None if the figure does not apply to that timing.
+    fn timed(&self, first: Case, delay: f64, trial: &mut Trial) -> Option<Timed> {
+        let case = self.candidates.extend(&first, self.second, delay);
+        let value = self.measure(&case, &self.study.mean_times(trial, &case, None))?;
+        Some(Timed { first, delay, value })
+    }
+
+    pub fn case(&self, timed: &Timed) -> Case {
+        self.candidates.extend(&timed.first, self.second, timed.delay)
+    }
+
+    /// The worst *chain*: a pair whose second failure comes just before users have recovered from the first. None unless
+    /// demand decides how long that takes, since a fixed delay then finds the worst case.
+    pub fn chain(&self, first: &Case, trial: &mut Trial) -> Option<Timed> {
+        if !self.has_chains() {
+            return None;
+        }
+        let delay_in = |first: &Case, record: &TrialRecord| {
+            let delay = (self.recovery(record)? - first.last_failure()).round() - 1.0;
+            (delay.is_finite() && delay > 0.0).then_some(delay)
+        };
+        let measure = |first: &Case, record: &TrialRecord, _: &Trial| vec![delay_in(first, record).or(Some(0.0))];
+        let line = Line { study: self.study, calendar: self.calendar, measure: &measure, effort: Effort::DELAY };
+        let points = line.shifts(first, trial);
+        if points.iter().all(|point| point.values == points[0].values) {
+            return None;
+        }
+        let delay_of = |first: &Case, trial: &mut Trial| delay_in(first, &self.study.mean_times(trial, first, None));
+        let (_, longest) = highest(&points, |point| point.values[0])?;
+        self.over_starts(first, longest, &delay_of, trial)
+    }
+
+    pub fn has_chains(&self) -> bool {
+        let is_of_recovery = self.goal().map_or(!self.is_of_data(), Goal::limits_recovery);
+        is_of_recovery && self.study.context.system.recovery_follows_load() && self.calendar.has_varying_demand()
+    }
+
+    /// The pair, unless the component of its second failure is down after that delay, or has another role.
+    pub fn possible(&self, first: &Case, delay: f64) -> Option<Case> {
+        self.candidates.can_follow(first, self.second, delay).then(|| self.candidates.extend(first, self.second, delay))
+    }
+
+    /// Moves the first failure. `delay_of` places the second one for each start, typically after `usual_delay`.
+    fn over_starts(
+        &self,
+        first: &Case,
+        usual_delay: f64,
+        delay_of: &dyn Fn(&Case, &mut Trial) -> Option<f64>,
+        trial: &mut Trial,
+    ) -> Option<Timed> {
+        let pair_at = |at: f64, trial: &mut Trial| {
+            let first = first.shifted(at);
+            self.possible(&first, delay_of(&first, trial)?)
+        };
+        let measure = |case: &Case, record: &TrialRecord, _: &Trial| vec![self.measure(case, record)];
+        let line = Line { study: self.study, calendar: self.calendar, measure: &measure, effort: Effort::REPEATED };
+        let points = line.starts(&self.candidates.extend(first, self.second, usual_delay), &pair_at, trial);
+        let (point, value) = highest(points, |point| point.values[0])?;
+        let first = first.shifted(point.at);
+        Some(Timed { delay: delay_of(&first, trial)?, first, value })
+    }
+
+    /// Moves the second failure through each window of the first.
+    fn over_delays(&self, first: &Case, delays: Delays, trial: &mut Trial) -> Option<Timed> {
+        if matches!(delays, Delays::Fixed) {
+            return None;
+        }
+        let study = self.study;
+        let mut windows = Windows::after(first, self.candidates, study.scenario, study.context, trial);
+        let recovery = self.recovery(&study.mean_times(trial, first, None));
+        windows.add_ends(recovery.into_iter().map(|end| end - first.last_failure()));
+        if !windows.is_complete {
+            return None;
+        }
+
+        let measure = |case: &Case, record: &TrialRecord, _: &Trial| vec![self.measure(case, record)];
+        let line = Line { study, calendar: self.calendar, measure: &measure, effort: Effort::DELAY };
+        let pair_at = |delay: f64, _: &mut Trial| Some(self.candidates.extend(first, self.second, delay));
+        let mut points = Vec::new();
+        for window in &windows.all {
+            let is_excluded = matches!(delays, Delays::In(phases) if !phases.contains(&window.phase));
+            if !is_excluded
+                && self.candidates.can_follow(first, self.second, window.span.start.midpoint(window.span.end))
+            {
+                points.extend(line.between(&window.delays, &pair_at, trial));
+            }
+        }
+        // The role of a component can change at the very end of a window.
+        points
+            .shared_sort_by(|a, b| (b.values[0].unwrap_or(0.0) as f32).total_cmp(&(a.values[0].unwrap_or(0.0) as f32)));
+        let point = points.into_iter().find(|point| self.candidates.can_follow(first, self.second, point.at))?;
+        Some(Timed { first: first.clone(), delay: point.at, value: point.values[0]? })
+    }
+
+    pub fn measure(&self, case: &Case, record: &TrialRecord) -> Option<f64> {
+        let system = self.study.context.system;
+        match self.figure {
+            Figure::Objective(number) => self.study.objective_value(number, case, record),
+            Figure::Effect(like) => Some(Harm::of(record, system).largest_like(like, system)),
+        }
+    }
+
+    /// When the longest interruption of a trial ends.
+    fn recovery(&self, record: &TrialRecord) -> Option<f64> {
+        if let Some(goal) = self.goal() {
+            return goal.end_of_longest_interruption(record, self.study.context.system);
+        }
+        let interruptions = record.kinds.iter().flat_map(|group| group.interruptions(0.0, false));
+        highest(interruptions, |(start, end)| Some(end - start)).map(|((_, end), _)| end)
+    }
+
+    fn goal(&self) -> Option<&Goal<'_>> {
+        if let Figure::Objective(number) = self.figure { Some(&self.study.context.goals[number]) } else { None }
+    }
+
+    fn is_of_data(&self) -> bool {
+        match self.figure {
+            Figure::Objective(number) => self.study.context.goals[number].limits_data_loss(),
+            Figure::Effect(effect) => effect.metric == Metric::DataLost,
+        }
+    }
+}
+
+impl Timed {
+    fn raise(&mut self, other: Option<Self>) {
+        if let Some(other) = other.filter(|other| exceeds(other.value, self.value)) {
+            *self = other;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! What counts as an event in the search for a worst time, and in which period of the calendar each falls.
+
+use super::refine::Event;
+use crate::ordering::SharedSort;
+use crate::record::TrialRecord;
+use crate::record::course::{CourseEvent, Track};
+use crate::sim::Trial;
+use crate::study::failures::calendar::{Calendar, common_cycle};
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::FailureStudy;
+
+/// In seconds. A clock that stops with an event comes after it, whatever the rounding error.
+const SAME_TIME: f64 = 1e-3;
+/// Of more stops of one objective's clock, as in a crash loop, only the first count.
+const MAX_STOPS: usize = 12;
+
+/// The start of a case, the events of its trial with the stops of the RTO clocks, and the times that decide which
+/// backups exist.
+pub(super) struct Signature(Vec<CourseEvent>);
+
+impl Signature {
+    /// `trial` has just produced the `record` of the case, without random numbers.
+    pub fn new(case: &Case, record: &TrialRecord, trial: &Trial, study: &FailureStudy) -> Self {
+        let mut events = vec![CourseEvent { kind: 0, time: record.start.unwrap_or(case.at), track: Track::Coverage }];
+        events.extend(record.course.iter().filter(|event| event.time >= case.at));
+        for (kind, goal) in (1..).zip(study.context.goals) {
+            let mut stops = goal.recoveries(record, study.context.system);
+            stops.retain(|time| time.is_finite());
+            stops.shared_sort_by(f64::total_cmp);
+            stops.dedup_by(|later, earlier| *later - *earlier < SAME_TIME);
+            for time in stops.into_iter().take(MAX_STOPS) {
+                let is_later = |event: &CourseEvent| event.track == Track::Demand && event.time > time + SAME_TIME;
+                let position = events.iter().position(is_later).unwrap_or(events.len());
+                events.insert(position, CourseEvent { kind, time, track: Track::Demand });
+            }
+        }
+        events.extend(backup_events(case, trial));
+        Self(events)
+    }
+
+    /// The time by which the `hours` of objectives select the case.
+    pub fn start(&self) -> f64 {
+        self.0[0].time
+    }
+
+    /// Nothing else matters in a trial that is outside the `hours` of all its objectives.
+    pub fn keep_only_start(&mut self) {
+        self.0.truncate(1);
+    }
+
+    /// Whether any of its events but the start can be affected by the calendar.
+    pub fn reads(&self, calendar: &Calendar) -> bool {
+        self.0[1..].iter().any(|event| calendar.period_end(event.track, event.time).is_finite())
+    }
+
+    /// Whether a trial that starts so many seconds later meets backups of the same ages.
+    pub fn has_same_backups_after(&self, shift: f64) -> bool {
+        self.0.iter().all(|event| interval(event).is_none_or(|every| shift % every == 0.0))
+    }
+
+    /// The events of a trial that takes the same course so many seconds later.
+    pub fn events(&self, shift: f64, calendar: &Calendar) -> Vec<Event> {
+        let mut events = Vec::new();
+        let mut cycle = None;
+        for event in self.0.iter().rev() {
+            cycle = interval(event).map(|every| common_cycle(every, cycle.unwrap_or(every)));
+            let time = event.time + shift;
+            events.push(Event { kind: event.kind, time, period_end: calendar.period_end(event.track, time), cycle });
+        }
+        events.reverse();
+        events
+    }
+}
+
+fn interval(event: &CourseEvent) -> Option<f64> {
+    if let Track::Backups { every, .. } = event.track { Some(every) } else { None }
+}
+
+/// The times at which a backup would have to begin to be just in time, or just too old. The least frequent come first.
+fn backup_events(case: &Case, trial: &Trial) -> Vec<CourseEvent> {
+    let last_failure = case.last_failure();
+    let mut events = Vec::new();
+    for gap in trial.serve.gaps_around_damage(trial.system) {
+        let Some(first) = gap.at else { continue };
+        let stopped = gap.starts.start + gap.lasts;
+        let resumed = gap.starts.end.min(last_failure);
+        // A backup that ends at the very instant of a failure is aborted.
+        let aborted = gap.starts.start - SAME_TIME;
+        for time in [aborted, stopped - gap.keep, resumed, last_failure, last_failure - gap.keep] {
+            let event = CourseEvent { kind: 0, time, track: Track::Backups { every: gap.every, first } };
+            if time.is_finite() && !events.contains(&event) {
+                events.push(event);
+            }
+        }
+    }
+    events.shared_sort_by(|a, b| b.track.partial_cmp(&a.track).expect("a schedule has finite times"));
+    events
+}

@@ -1,0 +1,74 @@
+//! Schedules without a stated time. An objective must hold at every phase of them, so the judge may choose any.
+
+use super::failures::Case;
+use super::tree::Tree;
+use crate::support::Random;
+use hadr::scenario::value::Span;
+
+/// How far the judge stays from the worst phase, in seconds. At that phase itself, a backup is just complete.
+pub const MARGIN: f64 = 1.0;
+
+/// A backup schedule without `at`.
+pub struct FreeBackup {
+    path: String,
+    every: f64,
+    duration: f64,
+}
+
+impl FreeBackup {
+    pub fn all(design: &Tree) -> Vec<Self> {
+        let mut backups = Vec::new();
+        for service in design.keys("services") {
+            for name in design.keys(&format!("services.{service}.backups")) {
+                let path = format!("services.{service}.backups.{name}");
+                if design.get(&format!("{path}.at")).is_none()
+                    && let Some(every) = seconds(design, &path, "every")
+                {
+                    backups.push(Self { duration: seconds(design, &path, "duration").unwrap_or(0.0), every, path });
+                }
+            }
+        }
+        backups
+    }
+
+    fn pin(&self, start: f64) -> String {
+        format!("{}.at: {} s", self.path, start.rem_euclid(self.every))
+    }
+}
+
+/// The entries that give each backup without `at` a random one.
+pub fn random_pins(design: &Tree, random: &mut Random) -> Vec<String> {
+    FreeBackup::all(design).iter().map(|backup| backup.pin(random.below(backup.every as usize) as f64)).collect()
+}
+
+/// The choices of entries with which those backups begin, or end, just after a failure of the case.
+pub fn adverse_pins(design: &Tree, case: &Case) -> Vec<Vec<String>> {
+    let backups = FreeBackup::all(design);
+    let mut choices: Vec<Vec<String>> = Vec::new();
+    if !backups.is_empty() {
+        for step in case.steps() {
+            choices.push(backups.iter().map(|backup| backup.pin(step.at + MARGIN)).collect());
+            choices.push(backups.iter().map(|backup| backup.pin(step.at + MARGIN - backup.duration)).collect());
+        }
+    }
+    choices.dedup();
+    choices
+}
+
+/// Batches have no `at`. At their worst phase a replica is behind by an interval and a transfer, so these entries move
+/// the interval into the transfer time.
+pub fn oldest_batches(design: &Tree) -> Vec<String> {
+    let mut entries = Vec::new();
+    for service in design.keys("services") {
+        let path = format!("services.{service}.failover.replication.batches");
+        if let Some(every) = seconds(design, &path, "every") {
+            let duration = seconds(design, &path, "duration").unwrap_or(0.0) + every - MARGIN;
+            entries.push(format!("{path}: {{every: 1 ms, duration: {duration} s}}"));
+        }
+    }
+    entries
+}
+
+fn seconds(design: &Tree, path: &str, key: &str) -> Option<f64> {
+    Some(design.text(&format!("{path}.{key}"))?.parse::<Span>().ok()?.0)
+}

@@ -1,0 +1,222 @@
+//! Scenarios whose worst time lies where schedules, random delays and failed attempts meet. The values follow from
+//! arithmetic.
+
+use super::cases::with_random_trials;
+use super::week::{DAY, HOUR, MINUTE};
+use crate::support::{MustReplace, model, study_mean_times};
+use hadr::Study;
+use hadr::results::{Held, Metric, Verdict};
+use std::ops::RangeInclusive;
+
+/// A search can only approach the time at which a value jumps.
+fn near(seconds: f64) -> RangeInclusive<f64> {
+    seconds - 2.0..=seconds + 2.0
+}
+
+fn with_mean_times(scenario: &str) -> Verdict {
+    study_mean_times(&model(scenario)).objectives.swap_remove(0)
+}
+
+#[track_caller]
+fn assert_missed(verdict: &Verdict, expected: RangeInclusive<f64>) {
+    assert!(expected.contains(&verdict.value), "{} ({:?}) is not in {expected:?}", verdict.value, verdict.when);
+    assert_eq!(verdict.verdict, Held::Missed);
+}
+
+/// On Wednesday night, one server has all 150 users, however many shoppers there are on Saturday.
+#[test]
+fn unrelated_users_do_not_choose_the_night_of_a_round() {
+    let scenario = "
+        hadr: 1
+        places: {dc: {failures: {}}}
+        services:
+          web: {instances: 4, failures: {}}
+          batch: {instances: 2, capacity_each: 100 users, failures: {}}
+        users:
+          shoppers: {count: 5000, enter: web, demand: {base: 20%, periods: [Sat 20:00-24:00]}}
+          payroll: {count: 150, enter: batch, demand: {base: 20%, periods: [Wed 20:00-24:00]}}
+        maintenance:
+          patching: {of: batch, every: 1 month, at: '22:00', duration: 20 min, drain: 1 min}
+        objectives: {headroom: {utilization: 80%}}";
+    for count in ["count: 50", "count: 50000"] {
+        let report = study_mean_times(&model(&scenario.must_replace("count: 5000", count)));
+        let load = report.failure("maintenance patching").ok().and_then(|round| round.peak_load("batch"));
+        assert_eq!(load.map(f64::round), Some(150.0), "{count}");
+    }
+}
+
+/// The link aborts one backup, and the fire comes just before the next is complete: two days and 10 min.
+#[test]
+fn stress_lists_the_loss_after_an_aborted_backup() {
+    let scenario = "
+        hadr: 1
+        places: {main: {failures: {fire: {mtbf: 100 years, mttr: 3 days, destroys: true}}}, far: {failures: {}}}
+        links: {wan: {between: [main, far], mttr: {uniform: [10 min, 10 min]}}}
+        services:
+          db:
+            in: main
+            failures: {}
+            backups: {nightly: {every: 1 day, at: '22:00', duration: 10 min, in: far}}
+            restore: {to: far, duration: 3 h}
+        users: {staff: {count: 100, enter: db}}";
+    let report = Study::new(&model(scenario)).trials(0).threads(1).stress().expect("a report");
+    let pairs = report.stress.expect("the result of stress").pairs;
+    let losses = pairs.iter().flat_map(|pair| &pair.effects).filter(|effect| effect.metric == Metric::DataLost);
+    let worst = losses.map(|effect| effect.value).fold(0.0, f64::max);
+    assert!(near(2.0 * DAY + 10.0 * MINUTE).contains(&worst), "{worst}");
+}
+
+/// The second server fails just before the users of the first are back: twice 26 s.
+#[test]
+fn a_typed_pair_has_its_longest_interruption() {
+    let scenario = "
+        hadr: 1
+        places: {dc: {failures: {}}}
+        services:
+          web: {instances: 3, capacity_each: 1000 users, mttr: {uniform: [4 h, 4 h]}}
+        users:
+          staff: {count: 900, enter: web}";
+    let model = model(scenario);
+    let study = Study::new(&model).trials(0).without_annual_estimate().threads(1);
+    let report = study.replay("web, then web").run().expect("a report");
+    let time = report.failure("web, then web").expect("the pair").recovery_time("staff").expect("an interruption");
+    assert!(near(2.0 * 26.0).contains(&time), "{time}");
+}
+
+/// A crash at Tue 07:19:12 takes 101.2 min, because its sign-ins last into the peak.
+#[test]
+fn sign_ins_can_last_into_a_short_peak() {
+    let scenario = "
+        hadr: 1
+        places: {dc: {failures: {}}}
+        services:
+          app:
+            instances: 3
+            capacity_each: 1000 users
+            overload: refuse
+            sign_in_rate_each: 0.1 users/s
+            health_check: {noticed_after: 30 s}
+            mttr: {uniform: [8 h, 8 h]}
+        users: {staff: {count: 3000, enter: app, demand: {base: 50%, periods: [Tue 08:00-08:20]}}}
+        objectives: {back: {rto: 101 min}}";
+    assert_missed(&with_mean_times(scenario), 101.15 * MINUTE..=102.0 * MINUTE);
+}
+
+/// On Sunday evening the last good backup has 7 days left, and (10 - 7) / 9 of the attacks are noticed later.
+#[test]
+fn a_late_detection_can_outlast_the_last_good_backup() {
+    let scenario = "
+        hadr: 1
+        services:
+          files:
+            backups: {weekly: {every: 7 days, at: Sun 22:00, keep: 14 days}}
+            corruptions: {ransomware: {mtbf: 10 years, noticed_after: {uniform: [1 day, 10 days]}}}
+        users: {staff: {count: 100, enter: files}}
+        objectives:
+          any time: {rto: 8 h, after: data}";
+    assert_missed(&with_random_trials(scenario), f64::INFINITY..=f64::INFINITY);
+}
+
+/// One restore in ten falls back to the tape, which is up to a week old.
+#[test]
+fn a_failed_restore_falls_back_to_the_oldest_tape() {
+    let scenario = "
+        hadr: 1
+        places: [dc, vault]
+        services:
+          db:
+            in: dc
+            backups:
+              disk: {every: 1 day, at: '22:00', keep: 1 day, success: 90%, in: vault}
+              tape: {every: 7 days, at: Sun 03:00, in: vault}
+            restore: {to: vault}
+        users: {staff: {count: 100, enter: db}}
+        objectives:
+          two days: {rpo: 48 h, after: disaster}";
+    assert_missed(&with_random_trials(scenario), near(7.0 * DAY));
+}
+
+/// Three detections in ten are too late for the copy. The backup is up to 24 h old, and the 95th percentile of the
+/// detection adds 10.5 h, give or take its sampling error.
+#[test]
+fn a_late_detection_falls_back_to_the_oldest_backup() {
+    let scenario = "
+        hadr: 1
+        places: [dc]
+        services:
+          db:
+            failures: {}
+            failover: {decided_by: on-call}
+            copies: {late: {in: dc, delay: 8 h, restore: 30 min}}
+            backups: {nightly: {every: 1 day, at: '22:00'}}
+            restore: {noticed_after: {uniform: [1 h, 11 h]}}
+            corruptions: {dropped table: {mtbf: 10 years}}
+        users: {staff: {count: 100, enter: db}}
+        objectives:
+          a day: {rpo: 24 h, after: data}";
+    assert_missed(&with_random_trials(scenario), 33.5 * HOUR..=35.0 * HOUR);
+}
+
+/// Backups begin on days 0, 3, 6 and 9 at 22:00. The second Saturday is day 12, so 17:00 is 67 h after the last.
+#[test]
+fn a_period_that_does_not_divide_a_week_is_judged_in_every_week() {
+    let scenario = "
+        hadr: 1
+        places: [dc, vault]
+        services: {db: {in: dc, backups: {full: {every: 3 days, at: '22:00', in: vault}}, restore: {to: vault}}}
+        users: {staff: {count: 100, enter: db}}
+        objectives:
+          market day: {rpo: 48 h, after: disaster, hours: Sat 09:00-17:00}";
+    assert_missed(&with_mean_times(scenario), near(67.0 * HOUR));
+    assert_missed(&with_random_trials(scenario), near(67.0 * HOUR));
+}
+
+/// Just before a backup is complete, the last one began 24 h + 1 h ago.
+#[test]
+fn a_backup_without_a_time_is_judged_at_its_worst_phase() {
+    let scenario = "
+        hadr: 1
+        places: [dc, vault]
+        services: {db: {in: dc, backups: {nightly: {every: 1 day, duration: 1 h, in: vault}}, restore: {to: vault}}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {a day: {rpo: 24 h, after: disaster}}";
+    assert_missed(&with_mean_times(scenario), near(25.0 * HOUR));
+    assert_missed(&with_random_trials(scenario), near(25.0 * HOUR));
+}
+
+/// Just before a batch arrives, the last one left 15 min + 30 s ago.
+#[test]
+fn batches_are_judged_at_their_worst_phase() {
+    let scenario = "
+        hadr: 1
+        places: [dc, dr]
+        services:
+          share: {in: dr}
+          db:
+            in: [dc, dr]
+            failover: {witness: managed, replication: {batches: {every: 15 min, duration: 30 s, store: share}}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {quarter: {rpo: 15 min, after: primary}}";
+    assert_missed(&with_mean_times(scenario), near(15.5 * MINUTE));
+    assert_missed(&with_random_trials(scenario), near(15.5 * MINUTE));
+}
+
+/// On duty, the failover takes 75 min, which already misses the limit. From Friday evening it would take over 62 h, so
+/// users wait for the repair: 5.9 h on average for a server, and 22 h at the 95th percentile.
+#[test]
+fn a_missed_objective_still_reports_the_value_off_duty() {
+    let scenario = "
+        hadr: 1
+        places: [a, b]
+        services: {web: {in: [a, b], failover: {decided_by: move}}}
+        people: {ops: {hours: Mon-Fri 08:00-18:00}}
+        runbooks: {move: {when: {lost: web}, by: ops, steps: [{fail_over: web, duration: 1 h}]}}
+        users: {staff: {count: 100, enter: web}}
+        objectives: {back: {rto: 1 h}}";
+    let until_monday = 62.0 * HOUR + 80.0 * MINUTE;
+    assert_missed(&with_mean_times(scenario), 5.9 * HOUR..=until_monday);
+    assert_missed(&with_random_trials(scenario), 12.0 * HOUR..=until_monday);
+    // The default number of trials refutes the objective on duty already.
+    let report = Study::new(&model(scenario)).without_annual_estimate().threads(1).run().expect("a report");
+    assert_missed(&report.objectives[0], 12.0 * HOUR..=until_monday);
+}
