@@ -108,8 +108,8 @@ fn only_the_load_in_the_hours_of_the_objective_counts() {
 
 #[test]
 fn a_disaster_loses_the_age_of_the_newest_surviving_copy() {
-    let backup = says(STORE, &[], &["= 12 h age of backup nightly (line 7)", "east destroys the only instance of db"]);
-    assert_terms(&backup, &[(TermKind::CopyAge, 12.0 * HOUR)]);
+    let backup = says(STORE, &[], &["= 24 h age of backup nightly (line 7)", "east destroys the only instance of db"]);
+    assert_terms(&backup, &[(TermKind::CopyAge, 24.0 * HOUR)]);
     let replica = says(&with_copy(STORE), &[], &["= 40 s lag of db/west"]);
     assert_says(&explained(&replica), &["services.db.copies.dr.lag", "the trial with mean times"]);
     says(STORE, &["services.db.backups.nightly.in=east"], &["all data lost", "backup nightly is destroyed with east"]);
@@ -120,7 +120,7 @@ fn a_disaster_loses_the_age_of_the_newest_surviving_copy() {
 fn a_corruption_also_loses_the_writes_until_it_is_noticed() {
     let corruption = STORE.must_replace("after: disaster", "after: data") + "incidents: {bug: {corrupt: db}}";
     let report = says(&corruption, &[], &["3 h until the corruption is noticed"]);
-    assert_terms(&report, &[(TermKind::CopyAge, 12.0 * HOUR), (TermKind::Undetected, 3.0 * HOUR)]);
+    assert_terms(&report, &[(TermKind::CopyAge, 24.0 * HOUR), (TermKind::Undetected, 3.0 * HOUR)]);
     says(&corruption, &["services.db.restore.noticed_after=10 days"], &["kept for 7 days", "noticed after 10 days"]);
 }
 
@@ -149,7 +149,7 @@ fn a_stored_service_loses_what_its_storage_does() {
     says(
         &text,
         &["objectives.goal.rpo.of=vm", "users.staff.enter=vm"],
-        &["12 h age of backup nightly", "vm is stored on db"],
+        &["24 h age of backup nightly", "vm is stored on db"],
     );
 }
 
@@ -204,7 +204,9 @@ study: {year: {trials: 10, horizon: 1 year, sampling: plain}}";
 
 #[test]
 fn a_saved_result_keeps_its_reasons_and_names_the_trial() {
-    let report = Study::new(&model(STORE)).without_annual_estimate().threads(1).run().expect("a report");
+    let text = STORE.must_replace("after: disaster", "after: data") + "incidents: {bug: {corrupt: db}}";
+    let text = text.must_replace("noticed_after: 3 h", "noticed_after: {uniform: [1 h, 9 h]}");
+    let report = Study::new(&model(&text)).without_annual_estimate().threads(1).run().expect("a report");
     assert_eq!(check_terms(&report), Ok(1));
     assert_says(&explained(&report), &["This is random trial", "at the 95th percentile"]);
     assert_says(&view::markdown(&report), &["## Reasons", "age of backup nightly"]);

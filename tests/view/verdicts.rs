@@ -221,16 +221,18 @@ const ON_WEEKDAYS: &str = "{hadr: 1, places: {dc: {failures: {}}}, users: {staff
     people: {dba: {hours: Mon-Fri 08:00-18:00, notice: 5 min, decide: 10 min}},
     objectives: {day: {rto: {at_most: 1 h, hours: Mon-Fri 09:00-12:00}}, always: {rto: 1 h}}}";
 
+/// The worst failover is decided at 08:15, a second before the repair of 12 h ends.
 #[test]
 fn duty_hours_make_time_matter() {
     let text = view::verdict(&mean_times(ON_WEEKDAYS, &[]), false);
-    assert_says(&text, &["primary db/1 at Mon 10:00", "primary db/1 at Fri 18:00"]);
+    assert_says(&text, &["primary db/1 at Mon 10:00", "primary db/1 at Mon 20:15:01"]);
 }
 
 /// On Friday night, the repair comes before the operator.
 #[test]
 fn an_outage_that_the_repair_ends_before_the_failover_is_marked() {
-    let text = view::failures(&mean_times(ON_WEEKDAYS, &[]), false);
+    let on_friday = ON_WEEKDAYS.must_replace("{rto: 1 h}", "{rto: {at_most: 1 h, hours: Fri 18:00-23:00}}");
+    let text = view::failures(&mean_times(&on_friday, &[]), false);
     assert!(super::line(&text, "at Fri 18:00").starts_with("! primary db/1"), "{text}");
     assert_eq!(text.matches("\n! ").count(), 1, "{text}");
 }
@@ -266,8 +268,8 @@ fn the_designs_table_says_what_its_columns_are() {
 
 #[test]
 fn a_heading_replaces_the_labels_of_worst_cases_if_that_saves_a_line() {
-    let name = "the database is back in 1 hour";
+    let name = "database is back in an hour";
     let text = view::verdict(&mean_times(&ON_WEEKDAYS.must_replace("always", name), &[]), false);
-    let column = super::line(&text, name).find("primary db/1 at Fri 18:00");
+    let column = super::line(&text, name).find("primary db/1 at Mon 20:15:01");
     assert!(column.is_some() && column == super::line(&text, "OBJECTIVES").find("worst case"), "{text}");
 }
