@@ -71,7 +71,7 @@ impl Cluster {
         for (partition, layout) in self.partitions.iter_mut().zip(spec.partitions.iter()) {
             // The initial primary starts at a random phase of its heartbeat interval.
             let every = spec.rules.detect.every;
-            partition.reset(spec, layout, at.chance.phase(spec.key_of(layout.home()), 0.0) * every - every);
+            partition.reset(spec, layout, at.timer_phase(spec.key_of(layout.home()), every) * every - every);
         }
     }
 

@@ -157,7 +157,7 @@ impl Detector {
             // The node has returned, and its timeout starts again.
             let wait = spec.rules.detect.silence() + self.sticky_jitter(node, view, at);
             self.heard_at = now;
-            self.suspects_at = timeout(spec, node, at.chance, now, wait);
+            self.suspects_at = timeout(spec, node, at, now, wait);
         }
         let contact = self.contact(node, view);
         if self.is_hearing && contact != Some(self.primary) {
@@ -224,7 +224,7 @@ impl Detector {
             How::Heartbeat { reset: true, .. } if is_refused => (now, now),
             How::Heartbeat { .. } => {
                 let probed = if is_refused && detect.timeout_from_reset { now } else { next_probe(spec, node, at) };
-                (probed, timeout(spec, node, at.chance, probed, detect.timeout))
+                (probed, timeout(spec, node, at, probed, detect.timeout))
             }
             How::Check(check) => match &check.after {
                 Some(delay) => after(delay),
@@ -238,7 +238,7 @@ impl Detector {
                 let since = view.member(self.primary).promoted_at;
                 let heartbeat = since + ((now - since) / detect.every - 1e-6).floor() * detect.every;
                 let heard = if detect.renewed_by_writes { now } else { heartbeat };
-                (heard, timeout(spec, node, at.chance, heard, detect.timeout + self.sticky_jitter(node, view, at)))
+                (heard, timeout(spec, node, at, heard, detect.timeout + self.sticky_jitter(node, view, at)))
             }
         }
     }

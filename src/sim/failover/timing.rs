@@ -116,12 +116,13 @@ pub(super) fn jitter(
 
 /// When a node's own clock has counted `wait` seconds from `since`. A clock with ticks counts the current tick in
 /// full, and one that is polled is late by up to one poll.
-pub(super) fn timeout(spec: &ClusterSpec, node: NodeId, chance: Chance, since: f64, wait: f64) -> f64 {
-    let phase = chance.phase(spec.key_of(node), 0.0);
+pub(super) fn timeout(spec: &ClusterSpec, node: NodeId, at: &Moment, since: f64, wait: f64) -> f64 {
     let detect = &spec.rules.detect;
     on_grid(if detect.poll > 0.0 {
+        let phase = at.timer_phase(spec.key_of(node), detect.poll);
         (((since + wait) / detect.poll - phase - 1e-5).ceil() + phase) * detect.poll
     } else if detect.tick > 0.0 {
+        let phase = at.timer_phase(spec.key_of(node), detect.tick);
         let first = (since / detect.tick - phase + 1e-5).floor() + 1.0;
         (first + (wait / detect.tick).round() - 1.0 + phase) * detect.tick
     } else {
@@ -137,7 +138,7 @@ pub(super) fn next_heartbeat(spec: &ClusterSpec, promoted_at: f64, now: f64) -> 
 
 /// When a node next probes the primary.
 pub(super) fn next_probe(spec: &ClusterSpec, node: NodeId, at: &Moment) -> f64 {
-    let phase = at.chance.phase(spec.key_of(node), 0.0);
     let every = spec.rules.detect.every;
+    let phase = at.timer_phase(spec.key_of(node), every);
     on_grid(((at.now / every - phase - 1e-6).ceil() + phase) * every)
 }

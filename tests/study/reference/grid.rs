@@ -15,25 +15,15 @@ pub struct Grid {
     pub cycle: f64,
     /// Whole minutes, in ascending order. There is only one if the design has no schedule.
     pub times: Vec<f64>,
-    /// Every start is a multiple of this. With mean times, heartbeats and leases are halfway through their interval
-    /// only on the full minute. Another second would choose their phase, which is random and no time of the week.
-    resolution: f64,
 }
 
 impl Grid {
     pub fn new(design: &Tree, scenario: &Scenario, random: &mut Random) -> Self {
         if !["hours", "periods", "at", "failback_at", "backups"].iter().any(|key| design.has_key(key)) {
-            return Self { cycle: WEEK, times: vec![USUAL_TIME], resolution: MINUTE };
+            return Self { cycle: WEEK, times: vec![USUAL_TIME] };
         }
         let backups = scenario.services.values().flat_map(|service| service.backups.values());
-        let mut grid = Self::over(&backups.map(|backup| backup.every.0).collect::<Vec<_>>(), random);
-        for service in design.keys("services") {
-            let keys = design.keys(&format!("services.{service}.failover"));
-            if keys.contains(&"like") || keys.contains(&"detect") {
-                grid.resolution = MINUTE;
-            }
-        }
-        grid
+        Self::over(&backups.map(|backup| backup.every.0).collect::<Vec<_>>(), random)
     }
 
     fn over(periods: &[f64], random: &mut Random) -> Self {
@@ -45,11 +35,11 @@ impl Grid {
         let spacing = cycle / points as f64;
         let offset = 1.0 + random.below(spacing as usize) as f64;
         let times = (0..points).map(|point| ((offset + point as f64 * spacing) / MINUTE).ceil() * MINUTE);
-        Self { cycle, times: times.collect(), resolution: 1.0 }
+        Self { cycle, times: times.collect() }
     }
 
     pub fn nearest_start(&self, time: f64) -> f64 {
-        self.wrap((time / self.resolution).round() * self.resolution)
+        self.wrap(time.round())
     }
 
     pub fn is_constant(&self) -> bool {

@@ -220,3 +220,23 @@ fn a_missed_objective_still_reports_the_value_off_duty() {
     let report = Study::new(&model(scenario)).without_annual_estimate().threads(1).run().expect("a report");
     assert_missed(&report.objectives[0], 12.0 * HOUR..=until_monday);
 }
+
+/// With mean times, the first unanswered heartbeat comes after half an interval, and the timeout counts from then.
+#[test]
+fn the_second_of_a_start_does_not_choose_the_phase_of_heartbeats() {
+    let model = model(
+        "
+        hadr: 1
+        services:
+          db:
+            instances: 2
+            failover: {voters: managed, promotion: 4 s, detect: {heartbeat: {interval: 14 s, timeout: 60 s, reset: false}}}
+        users: {staff: {count: 100, enter: db}}",
+    );
+    for time in ["Mon 10:00", "Tue 03:00:05", "Sun 16:59:46"] {
+        let name = format!("leader db/1 at {time}");
+        let report = Study::new(&model).replay(name.as_str()).run().expect("a report");
+        let recovery = report.failure(&name).expect("the failure").recovery_time("staff").expect("an outage");
+        assert!((recovery - (7.0 + 60.0 + 4.0)).abs() < 1e-3, "{name}: {recovery}");
+    }
+}

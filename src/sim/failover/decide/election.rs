@@ -108,7 +108,7 @@ impl Decider<'_> {
         let is_first = matches!(detect.how, How::Election { sticky: true }) && since == detector.heard_at;
         let random =
             if is_first { 0.0 } else { jitter(view.spec, view.layout, [node, detector.primary], chance, since) };
-        let due = timeout(view.spec, node, chance, since, detect.timeout + random);
+        let due = timeout(view.spec, node, self.scheduler.at, since, detect.timeout + random);
         // If the timeout has passed, the node's election rounds went on meanwhile, and one of them is under way.
         if due < self.now { self.now + (due - since) * chance.phase(view.spec.key_of(node), self.now) } else { due }
     }
