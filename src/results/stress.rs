@@ -98,7 +98,7 @@ pub struct Effect {
     pub share: f64,
     /// How many further user groups have this effect.
     pub other_groups: u32,
-    /// The seconds between the failures that give `value`.
+    /// The seconds between the failures that give `value`, to within 0.5% of it.
     pub delay: f64,
     /// The phases of the first failure in which the second has this effect, or a like one of at least a quarter of it.
     pub phases: Vec<Phase>,

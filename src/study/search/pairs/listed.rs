@@ -9,8 +9,13 @@ use crate::seconds::YEAR;
 use crate::sim::Trial;
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
+use crate::study::failures::schedules;
+use crate::study::search::refine::exceeds;
 use crate::study::trial::failure_study::FailureStudy;
 use std::collections::BTreeMap;
+
+/// A figure that rises by less than this factor keeps its round delay, by which rows are named.
+const NEW_TIMING: f64 = 1.005;
 
 /// `positions` are those of the `listed` pairs in the search. Returns the first failure of each one's main effect.
 pub(super) fn raise_to_worst(
@@ -20,12 +25,13 @@ pub(super) fn raise_to_worst(
     study: &FailureStudy,
     candidates: &Candidates,
 ) -> Vec<Case> {
-    // The largest effect of each kind, as (index of its pair, rank in that). Those of like pairs form a group.
+    // The largest effect of each kind, as (index of its pair, rank in that). Equal effects of like pairs form a group.
     let mut groups: BTreeMap<_, Vec<(usize, usize)>> = BTreeMap::new();
     for (index, pair) in listed.iter().enumerate() {
         for (rank, effect) in pair.effects.iter().enumerate() {
             if pair.effects.iter().all(|other| !other.is_same_kind(effect) || other.value <= effect.value) {
-                let key = (pair.first.category(), pair.second.category(), effect.category());
+                let (metric, feature, service, figures) = effect.category();
+                let key = (pair.first.category(), pair.second.category(), metric, feature.is_some(), service, figures);
                 groups.entry(key).or_default().push((index, rank));
             }
         }
@@ -36,13 +42,26 @@ pub(super) fn raise_to_worst(
     let calendar = &Calendar::new(study.context.system, study.context.goals, true);
     let work = |study: &FailureStudy, trial: &mut Trial, group: Vec<(usize, usize)>| {
         let mut raised = Vec::new();
+        let mut previous: Option<Timed> = None;
         for (index, rank) in group {
             let effect = &listed[index].effects[rank];
             let second = pair_of(index).second;
             let search = TimingSearch { second, figure: Figure::Effect(effect), calendar, study, candidates };
+            let known = Timed { first: first_of(index).clone(), delay: effect.delay, value: effect.value };
+            let worst = previous.and_then(|other| at_timing_of(&other, &known.first, &search, trial));
+            let worst = worst.or_else(|| search.worse_than(&known, Delays::In(&effect.phases), true, trial));
             // If one of a group is at its worst, so are the others.
-            let Some(worse) = worse_effect(effect, first_of(index), &search, trial) else { break };
-            raised.push((index, rank, worse));
+            let Some(worst) = worst else { break };
+            match worse_effect(effect, &worst, &search, trial) {
+                Some(worse) if worse.value > NEW_TIMING * effect.value => {
+                    raised.push((index, rank, (worst.first.clone(), worse)));
+                }
+                Some(Effect { value, .. }) => {
+                    raised.push((index, rank, (known.first, Effect { value, ..effect.clone() })))
+                }
+                None => break,
+            }
+            previous = Some(worst);
         }
         raised
     };
@@ -59,16 +78,28 @@ pub(super) fn raise_to_worst(
     firsts
 }
 
-/// The effect at its worst timing, with the first failure of that. None if it is no larger there, or only because one of
-/// the failures is as bad on its own.
-fn worse_effect(effect: &Effect, first: &Case, search: &TimingSearch, trial: &mut Trial) -> Option<(Case, Effect)> {
-    let known = Timed { first: first.clone(), delay: effect.delay, value: effect.value };
-    let worst = search.worse_than(&known, Delays::In(&effect.phases), true, trial)?;
+/// A pair at the worst timing of a like one, if it has the same figure there. It then needs no search of its own.
+fn at_timing_of(other: &Timed, first: &Case, search: &TimingSearch, trial: &mut Trial) -> Option<Timed> {
     let system = search.study.context.system;
-    let pair = search.case(&worst);
+    let mut first = schedules::at_phase(first, other.first.phase, system);
+    if other.first.states_time || other.first.at != first.at {
+        if !first.is_movable() || first.window(system).is_some() {
+            return None;
+        }
+        first = first.shifted(other.first.at);
+    }
+    search.possible(&first, other.delay)?;
+    let timed = search.timed(first, other.delay, trial)?;
+    (!exceeds(timed.value, other.value) && !exceeds(other.value, timed.value)).then_some(timed)
+}
+
+/// The effect at its worst timing. None if it is larger there only because one of the failures is as bad on its own.
+fn worse_effect(effect: &Effect, worst: &Timed, search: &TimingSearch, trial: &mut Trial) -> Option<Effect> {
+    let system = search.study.context.system;
+    let pair = search.case(worst);
     let cases = [&pair, &worst.first, &search.candidates.alone(search.second, &pair)];
     let [both, one, other] = cases.map(|case| Harm::of(&search.study.mean_times(trial, case, None), system));
     let mut effects = both.excess([&one, &other], YEAR, worst.delay, system).into_iter();
     let found = effects.find(|found| found.is_same_kind(effect) && found.value > effect.value)?;
-    Some((worst.first, Effect { phases: effect.phases.clone(), per_year: effect.per_year, harm: effect.harm, ..found }))
+    Some(Effect { phases: effect.phases.clone(), per_year: effect.per_year, harm: effect.harm, ..found })
 }

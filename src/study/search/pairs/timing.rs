@@ -16,6 +16,7 @@ use crate::study::failures::schedules;
 use crate::study::search::line::{Line, highest};
 use crate::study::search::refine::{Effort, exceeds};
 use crate::study::trial::failure_study::FailureStudy;
+use std::cell::Cell;
 
 /// What a search maximizes.
 #[derive(Clone, Copy)]
@@ -91,7 +92,7 @@ impl TimingSearch<'_> {
     }
 
     /// None if the figure does not apply to that timing.
-    fn timed(&self, first: Case, delay: f64, trial: &mut Trial) -> Option<Timed> {
+    pub fn timed(&self, first: Case, delay: f64, trial: &mut Trial) -> Option<Timed> {
         let case = self.candidates.extend(&first, self.second, delay);
         let value = self.measure(&case, &self.study.mean_times(trial, &case, None))?;
         Some(Timed { first, delay, value })
@@ -140,11 +141,24 @@ impl TimingSearch<'_> {
         delay_of: &dyn Fn(&Case, &mut Trial) -> Option<f64>,
         trial: &mut Trial,
     ) -> Option<Timed> {
+        let delay = Cell::new(usual_delay);
         let pair_at = |at: f64, trial: &mut Trial| {
             let first = first.shifted(at);
-            self.possible(&first, delay_of(&first, trial)?)
+            delay.set(delay_of(&first, trial)?);
+            Some(self.candidates.extend(&first, self.second, delay.get()))
         };
-        let measure = |case: &Case, record: &TrialRecord, _: &Trial| vec![self.measure(case, record)];
+        // It takes a further trial to know whether a pair is possible, so only each new highest one is checked.
+        let known = Cell::new(f64::NEG_INFINITY);
+        let measure = |case: &Case, record: &TrialRecord, _: &Trial| {
+            let Some(value) = self.measure(case, record) else { return vec![None] };
+            if exceeds(value, known.get()) {
+                if !self.candidates.can_follow(&first.shifted(case.at), self.second, delay.get()) {
+                    return vec![None];
+                }
+                known.set(value);
+            }
+            vec![Some(value)]
+        };
         let line = Line { study: self.study, calendar: self.calendar, measure: &measure, effort: Effort::REPEATED };
         let points = line.starts(&self.candidates.extend(first, self.second, usual_delay), &pair_at, trial);
         let (point, value) = highest(points, |point| point.values[0])?;
