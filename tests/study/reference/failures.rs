@@ -65,7 +65,7 @@ pub fn failure_modes(scenario: &Scenario, system: &System) -> Vec<Part> {
 }
 
 /// Unlike a bad release or an outage, it makes no instance fail requests.
-fn is_corruption(release: u32, system: &System) -> bool {
+pub fn is_corruption(release: u32, system: &System) -> bool {
     system.releases[release as usize].instances.is_empty()
 }
 

@@ -8,6 +8,9 @@ use hadr::scenario::value::Span;
 /// How far the judge stays from the worst phase, in seconds. At that phase itself, a backup is just complete.
 pub const MARGIN: f64 = 1.0;
 
+/// In seconds. A backup that is pinned this close to a failure stays in the same state of the system.
+const CLOSE: f64 = 0.01;
+
 /// A backup schedule without `at`.
 pub struct FreeBackup {
     path: String,
@@ -41,16 +44,26 @@ pub fn random_pins(design: &Tree, random: &mut Random) -> Vec<String> {
     FreeBackup::all(design).iter().map(|backup| backup.pin(random.below(backup.every as usize) as f64)).collect()
 }
 
-/// The choices of entries with which those backups begin, or end, just after a failure of the case.
+/// The choices of entries with which those backups begin, or end, just after a failure of the case. One of them may
+/// do so just before it instead, which makes it the one to restore.
 pub fn adverse_pins(design: &Tree, case: &Case) -> Vec<Vec<String>> {
     let backups = FreeBackup::all(design);
     let mut choices: Vec<Vec<String>> = Vec::new();
     if !backups.is_empty() {
         for step in case.steps() {
-            choices.push(backups.iter().map(|backup| backup.pin(step.at + MARGIN)).collect());
-            choices.push(backups.iter().map(|backup| backup.pin(step.at + MARGIN - backup.duration)).collect());
+            for elapsed in [0.0, 1.0] {
+                let pin = |backup: &FreeBackup, offset: f64| backup.pin(step.at + offset - elapsed * backup.duration);
+                let oldest: Vec<String> = backups.iter().map(|backup| pin(backup, CLOSE)).collect();
+                for (index, backup) in backups.iter().enumerate() {
+                    let mut one_is_new = oldest.clone();
+                    one_is_new[index] = pin(backup, -CLOSE);
+                    choices.push(one_is_new);
+                }
+                choices.push(oldest);
+            }
         }
     }
+    choices.sort();
     choices.dedup();
     choices
 }

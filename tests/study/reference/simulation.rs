@@ -1,6 +1,6 @@
 //! Simulates one case, and measures every objective in it.
 
-use super::failures::{Case, Cause, Step};
+use super::failures::{Case, Cause, Step, is_corruption};
 use super::fault::{Fault, Problem, Stop};
 use super::objective::{Figure, Objective};
 use super::observer::Recorder;
@@ -69,8 +69,13 @@ impl Simulation {
     /// Every repair takes its mean time, even in a random trial.
     pub fn with_fixed_repairs(mut self) -> Self {
         for system in [&mut self.system].into_iter().chain(&mut self.offered) {
-            for mode in &mut system.modes {
-                mode.repair = Law::Fixed(mode.repair.mean());
+            for index in 0..system.parts.len() {
+                let part = &system.parts[index];
+                // The time until a corruption is noticed is no repair.
+                if !matches!(part.what, Component::Release(release) if is_corruption(release, system)) {
+                    let mode = &mut system.modes[part.mode as usize];
+                    mode.repair = Law::Fixed(mode.repair.mean());
+                }
             }
         }
         if let Some(mttr) = &mut self.scenario.assume.server.mttr {
