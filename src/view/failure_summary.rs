@@ -5,6 +5,7 @@ use super::terms;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::{count, lasting, time};
 use crate::results::findings::until_repaired;
+use crate::results::label::split_phase;
 use crate::results::overload::FULL;
 use crate::results::stages::stages;
 use crate::results::{Bottleneck, Curve, Loss, Metric, Report, Row, Scope};
@@ -192,12 +193,15 @@ impl<'a> FailureSummary<'a> {
     }
 
     /// Greater for a worse failure, by the first figure that differs.
-    fn severity(&self) -> [f64; 7] {
+    fn severity(&self) -> [f64; 8] {
+        let (_, phase) = split_phase(&self.failure.name);
         [
             f64::from(self.failure.is_standard()),
             f64::from(self.data_loss.is_infinite()),
             self.total_wait,
             self.time_degraded,
+            // A failure comes before its variation with older copies.
+            f64::from(phase.is_empty()),
             self.data_loss,
             self.delay,
             self.utilization,

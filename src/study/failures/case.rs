@@ -173,6 +173,10 @@ impl Case {
     pub fn name_with_time(&self) -> Option<String> {
         let [first, rest] = &self.name;
         let suffix = &format!("{}{}", self.phase_words, if self.has_mean_repairs { MEAN_REPAIRS } else { "" });
+        // The phase of a schedule already says when a single failure is worst.
+        if self.phase != SchedulePhase::Any && !self.disruption.is_sequence() {
+            return None;
+        }
         let is_usual = self.is_movable() && self.disruption.name == format!("{first}{rest}{suffix}");
         is_usual.then(|| at_time(first, self.at) + rest + suffix)
     }

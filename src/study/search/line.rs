@@ -2,6 +2,7 @@
 
 use super::refine::{Effort, Probe, exceeds, refine};
 use super::signature::Signature;
+use crate::ordering::SharedSort;
 use crate::record::TrialRecord;
 use crate::seconds::DAY;
 use crate::sim::Trial;
@@ -41,7 +42,11 @@ struct Tried {
 impl Line<'_> {
     /// `starts` for a case that moves as a whole.
     pub fn shifts(&self, case: &Case, trial: &mut Trial) -> Vec<Point> {
-        self.starts(case, &|at, _| Some(case.shifted(at)), trial)
+        let mut points = self.starts(case, &|at, _| Some(case.shifted(at)), trial);
+        // Of equally bad starts the first is reported: a change of the calendar, or else one on the earliest day.
+        let changes = self.calendar.first_starts(case, self.study.context.system).len().min(points.len());
+        points[changes..].shared_sort_by_key(|point| (point.at / DAY) as u32);
+        points
     }
 
     /// Searches the starts that a case can have: any time, or the openings of its window. The `usual` one comes first.

@@ -284,8 +284,12 @@ fn a_missed_limit_sets_the_exit_code_and_binds_the_variants() {
 fn a_corruption_is_tried_alone_and_covered_by_after_data() {
     let report = study_mean_times(&model(&format!("{RANSOMWARE}objectives: {{rpo: {{at_most: 1 day, after: data}}}}")));
     let verdict = &report.objectives[0];
-    assert_eq!((verdict.verdict, verdict.when.as_deref()), (Held::Missed, Some("ransomware of db")));
-    assert!((verdict.value - 10.5 * 86_400.0).abs() < 1.0, "{verdict:?}");
+    assert_eq!(
+        (verdict.verdict, verdict.when.as_deref()),
+        (Held::Missed, Some("ransomware of db just before a backup"))
+    );
+    // Ten days until it is noticed, and a backup that is a whole day old.
+    assert!((verdict.value - 11.0 * 86_400.0).abs() < 1.0, "{verdict:?}");
 }
 
 /// The nightly backups last 30 days, and the weekly ones 90: P = e^(−keep / 10) · (10 / every) · (e^(every / 10) − 1).

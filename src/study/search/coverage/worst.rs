@@ -1,8 +1,9 @@
 //! Chooses the variations that the report must show.
 
-use crate::ordering::CollectTree;
+use crate::ordering::{CollectTree, SharedSort};
 use crate::record::{Goal, Key, Outcome, TrialRecord};
 use crate::results::{FailureVerdict, Held};
+use crate::sim::system::Component;
 use crate::study::search::refine::exceeds;
 use crate::study::trial::failure_study::FailureStudy;
 use std::collections::{BTreeMap, BTreeSet};
@@ -54,13 +55,39 @@ pub(in crate::study) fn worst(
     normal: &TrialRecord,
 ) -> BTreeSet<usize> {
     assert_eq!(outcomes.len(), study.cases.len());
-    let mut choice =
-        Choice { study, outcomes, origins, listed: outcomes.len() - origins.len(), chosen: BTreeSet::new() };
+    let mut choice = Choice {
+        study,
+        outcomes,
+        origins,
+        listed: outcomes.len() - origins.len(),
+        file_positions: file_positions(study),
+        chosen: BTreeSet::new(),
+    };
     for (number, goal) in (0..).zip(study.context.goals) {
         choice.add_for_objective(goal, Key::objective(number));
     }
     choice.add_highest_loads(normal);
     choice.chosen
+}
+
+/// By case: where the file has the service or site of a single failure. This breaks ties, so that names do not.
+fn file_positions(study: &FailureStudy) -> Vec<usize> {
+    let system = study.context.system;
+    let mut sites = BTreeMap::new();
+    for (name, _) in study.scenario.order.sorted(&["places"], &study.scenario.places) {
+        sites.insert(name, system.services.len() + sites.len());
+    }
+    let mut positions = Vec::new();
+    for case in study.cases {
+        let position = match case.failures(system).next() {
+            _ if case.disruption.is_sequence() => None,
+            Some((_, Component::Instance(instance))) => Some(system.rank(system.service_of(instance)) as usize),
+            Some((_, Component::Place(place))) => sites.get(&system.places[place as usize].name).copied(),
+            _ => None,
+        };
+        positions.push(position.unwrap_or(usize::MAX));
+    }
+    positions
 }
 
 struct Choice<'a> {
@@ -69,6 +96,7 @@ struct Choice<'a> {
     origins: &'a [usize],
     /// How many cases are listed anyway.
     listed: usize,
+    file_positions: Vec<usize>,
     chosen: BTreeSet<usize>,
 }
 
@@ -126,7 +154,8 @@ impl Choice<'_> {
 
     /// Shows the first failure with the highest (rank, value), unless one that is shown already is as high.
     fn show_if_higher(&mut self, judged: &[Judged], score: impl Fn(&FailureVerdict) -> (usize, f64)) {
-        let (shown, hidden): (Vec<_>, Vec<_>) = judged.iter().partition(|failure| self.is_shown(failure.index));
+        let (shown, mut hidden): (Vec<_>, Vec<_>) = judged.iter().partition(|failure| self.is_shown(failure.index));
+        hidden.shared_sort_by_key(|failure| self.file_positions[failure.index]);
         let highest = shown.into_iter().chain(hidden).reduce(|highest, next| {
             let [(rank, value), (known_rank, known_value)] = [next, highest].map(|failure| score(&failure.verdict));
             if rank > known_rank || rank == known_rank && exceeds(value, known_value) { next } else { highest }
