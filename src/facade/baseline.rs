@@ -33,8 +33,8 @@ impl Baseline {
     }
 
     /// The kinds of failure that harm data only in other designs, and by which this one could miss an objective.
-    pub fn spared(&self, scenario: &Scenario) -> BTreeSet<Kind> {
-        Hazard::spared(&self.hazards, scenario)
+    pub fn missing_hazards(&self, scenario: &Scenario) -> BTreeSet<Kind> {
+        Hazard::missing(&self.hazards, scenario)
     }
 
     /// A design with those of the baseline's objectives whose subject it has. None if its own objectives ask the same.

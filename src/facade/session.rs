@@ -145,8 +145,8 @@ impl<'a> Session<'a> {
         if let Some(baseline) = self.baseline {
             let overload = self.runner.unjudged_overload(&entry.design, asked, &report);
             let leaves_out = baseline.left_out_of(&entry.design.scenario);
-            let spared = baseline.spared(&entry.design.scenario);
-            report.extension_mut().standing = Standing { overload, leaves_out, spared, ..Standing::default() };
+            let missing_hazards = baseline.missing_hazards(&entry.design.scenario);
+            report.extension_mut().standing = Standing { overload, leaves_out, missing_hazards, ..Standing::default() };
             report.interrupted |= self.is_stopped();
         }
         report
@@ -161,7 +161,7 @@ impl<'a> Session<'a> {
 
         let standing = &mut report.extension_mut().standing;
         standing.baseline_objectives = baseline.verdicts(&judged.objectives);
-        standing.spared.extend(baseline.spared(&imposed.scenario));
+        standing.missing_hazards.extend(baseline.missing_hazards(&imposed.scenario));
         standing.overload = standing.overload.take().or(overload);
         report.interrupted |= self.is_stopped();
         judged.unsettled.retain(|trial| !report.unsettled.contains(trial));

@@ -117,7 +117,7 @@ impl Scorecard {
         self.verdict() == Some(Held::Met)
             && !self.has_unjudged_overload()
             && self.unmet_of_baseline().next().is_none()
-            && self.standing.spared.is_empty()
+            && self.standing.missing_hazards.is_empty()
     }
 
     /// Whether it has another design's objective, with the same measure and a limit that is at least as strict.

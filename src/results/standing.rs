@@ -19,7 +19,7 @@ pub(crate) struct Standing {
     pub leaves_out: Vec<LeftOut>,
     /// The kinds of failure that harm data only in other designs, and by which this one could miss an objective.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub spared: BTreeSet<Kind>,
+    pub missing_hazards: BTreeSet<Kind>,
     /// Whether it is one of several passing designs whose costs are within sampling error of the lowest.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub tied: bool,

@@ -59,7 +59,7 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
         lines.push(format!("{}.", none_passes(&scorecards)));
     }
     lines.extend(only_by_own_objectives(comparison));
-    lines.extend(spared(
+    lines.extend(missing_hazards(
         comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))),
     ));
     lines.extend(unpriced(scorecards.into_iter()));
@@ -81,11 +81,11 @@ fn only_by_own_objectives(comparison: &Comparison) -> Option<String> {
 }
 
 /// Why the designs that pass without a failure which others must withstand are not recommended.
-fn spared<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
+fn missing_hazards<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
     let mut titles = Vec::new();
     let mut failures = BTreeSet::new();
     for (title, scorecard) in designs.filter(|(_, scorecard)| scorecard.verdict() == Some(Held::Met)) {
-        let Some(&kind) = scorecard.standing.spared.first() else { continue };
+        let Some(&kind) = scorecard.standing.missing_hazards.first() else { continue };
         titles.push(terms::design(title));
         failures.insert(if kind == Kind::Data { "corruption".into() } else { format!("{kind} destruction") });
     }
@@ -127,7 +127,7 @@ pub(super) fn none_passes(all: &[&Scorecard]) -> &'static str {
             None | Some(Held::Missed) => {}
             Some(_) if design.has_unjudged_overload() => is_overload = true,
             // It passes only by relaxing an objective of the baseline.
-            Some(Held::Met) if design.standing.spared.is_empty() => {}
+            Some(Held::Met) if design.standing.missing_hazards.is_empty() => {}
             Some(_) => return "No design is shown to meet all objectives",
         }
     }
@@ -275,7 +275,8 @@ pub(super) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement
             .push(format!("Inconclusive, which is not a pass: {designs}, starting with {title}. {advice}").into());
     }
     statements.extend(
-        spared(search.cheaper().map(|candidate| (&candidate.title, &candidate.scorecard))).map(Statement::from),
+        missing_hazards(search.cheaper().map(|candidate| (&candidate.title, &candidate.scorecard)))
+            .map(Statement::from),
     );
     statements.extend(unpriced(search.candidates.iter().map(|candidate| &candidate.scorecard)).map(Statement::from));
     statements

@@ -75,7 +75,7 @@ impl<'a> Fixer<'a> {
             let design = model.design();
             let is_easier = !baseline.left_out_of(&design.scenario).is_empty()
                 || baseline.imposed_on(design).is_some()
-                || !baseline.spared(&design.scenario).is_empty();
+                || !baseline.missing_hazards(&design.scenario).is_empty();
             if !is_easier && !changes_premises(self.model.design(), design) {
                 all.push((inventory(design).rank(), model));
             }

@@ -40,7 +40,7 @@ impl Hazard {
     }
 
     /// The kinds of its rivals' hazards that a design lacks, and by which it could miss an objective.
-    pub fn spared(of_rivals: &BTreeSet<Self>, scenario: &Scenario) -> BTreeSet<Kind> {
+    pub fn missing(of_rivals: &BTreeSet<Self>, scenario: &Scenario) -> BTreeSet<Kind> {
         let mut kinds = BTreeSet::new();
         if of_rivals.is_empty() {
             return kinds;
