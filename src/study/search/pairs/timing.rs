@@ -60,6 +60,9 @@ impl TimingSearch<'_> {
         let system = self.study.context.system;
         let pair = self.case(known);
         let may_move = may_move && known.first.is_movable() && self.calendar.matters_to(&pair, system);
+        // With constant demand, a listed overload has been tried in every state of every shift.
+        let is_overload = matches!(self.figure, Figure::Effect(effect) if effect.metric == Metric::Utilization);
+        let may_move = may_move && (!is_overload || self.calendar.has_varying_demand());
         let mut first = known.first.clone();
         if schedules::has_phases(&pair, system) && self.is_of_data() {
             first = schedules::at_phase(&first, SchedulePhase::Oldest, system);
@@ -182,14 +185,25 @@ impl TimingSearch<'_> {
         let measure = |case: &Case, record: &TrialRecord, _: &Trial| vec![self.measure(case, record)];
         let line = Line { study, calendar: self.calendar, measure: &measure, effort: Effort::DELAY };
         let pair_at = |delay: f64, _: &mut Trial| Some(self.candidates.extend(first, self.second, delay));
-        let mut points = Vec::new();
+        let mut searched = Vec::new();
         for window in &windows.all {
             let is_excluded = matches!(delays, Delays::In(phases) if !phases.contains(&window.phase));
             if !is_excluded
                 && self.candidates.can_follow(first, self.second, window.span.start.midpoint(window.span.end))
             {
-                points.extend(line.between(&window.delays, &pair_at, trial));
+                searched.push(&window.delays);
             }
+        }
+        // The many effects of a list decide no verdict, so each is refined only in the window with its highest figure.
+        if matches!(self.figure, Figure::Effect(_)) && searched.len() > 1 {
+            let coarse = Line { effort: Effort { patience: 0, ..line.effort }, ..line };
+            let tried = searched.iter().map(|&delays| (delays, coarse.between(delays, &pair_at, trial)));
+            let best = highest(tried, |(_, points)| points.iter().filter_map(|point| point.values[0]).reduce(f64::max));
+            searched = Vec::from_iter(best.map(|((delays, _), _)| delays));
+        }
+        let mut points = Vec::new();
+        for delays in searched {
+            points.extend(line.between(delays, &pair_at, trial));
         }
         // The role of a component can change at the very end of a window.
         points
