@@ -94,6 +94,10 @@ pub(crate) enum Note {
     Exposed(Destruction),
     /// A limit on the frequency of data loss is met, but no random failure destroys this site.
     NeverDestroyed(Destruction),
+    /// An RPO on pairs is met, but no failure destroys this site.
+    DestructionNotCombined {
+        site: String,
+    },
 }
 
 /// Destroying a component loses up to `loss` seconds of the writes to the service `subject`.
@@ -194,6 +198,9 @@ impl Note {
             Self::FeaturesBelow { features, has_conditions } => {
                 let scope = if *has_conditions { " (counting all downtime)" } else { "" };
                 format!("below this target, but not covered: {}{scope}", worst_features(features, *limit))
+            }
+            Self::DestructionNotCombined { site } => {
+                format!("not covered: pairs that destroy {site}, which has no failure mode with `destroys`")
             }
             Self::DisksComeBack(destruction) => format!("only because the disks come back: {}", destruction.text()),
             Self::NeverDestroyed(destruction) => {

@@ -69,7 +69,7 @@ fn screen_table(report: &Report, objectives: &[&Verdict]) -> (Table, Option<usiz
             text += &" ".repeat(result_width.saturating_sub(length(&text)) + GAP);
             text += &worst;
         } else if let Some(worst) = &outcome.worst_case {
-            below.push(cut(&format!("{WORST_CASE}: {worst}"), WIDTH - 8));
+            below.push(cut(&format!("{WORST_CASE}: {worst}"), 180));
         }
         let reason = reason_of_miss(report, objective);
         let has_reason = !reason.is_empty();

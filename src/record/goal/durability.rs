@@ -33,6 +33,24 @@ impl Goal<'_> {
         None
     }
 
+    /// For an RPO on pairs: a site with its primary data that no failure destroys. After another failure, such a destruction
+    /// can lose more than it does alone.
+    pub(crate) fn destruction_outside_pairs(&self, exposure: &Exposure) -> Option<Note> {
+        if !self.limits_data_loss() || !self.covers_pairs() || !self.covers_kind(Kind::Site) {
+            return None;
+        }
+        let system = exposure.system;
+        let covered = self.data_services(system);
+        for service in exposure.data_sets().filter(|service| covered.contains(service)) {
+            for site in destructible(Some(Kind::Site), service, system) {
+                if !system.can_harm_data(site) && !exposure.survivor(service, site).is_primary() {
+                    return Some(Note::DestructionNotCombined { site: system.name_of(site) });
+                }
+            }
+        }
+        None
+    }
+
     /// The worst destruction by which the objective would be missed, were it one of its failures.
     pub(crate) fn worst_destruction(&self, exposure: &Exposure) -> Option<Destruction> {
         let Aim::Rpo(rpo) = self.objective else { return None };

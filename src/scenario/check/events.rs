@@ -234,8 +234,11 @@ fn check_combination(checker: &mut Checker<'_>, path: &str, objective: &Objectiv
     }
     for (key, kind) in [("after", objective.after()), ("then", then)] {
         if let Some(Kind::Data | Kind::Release | Kind::Failback | Kind::Incident | Kind::Disaster) = kind {
-            let help =
-                "write `instance`, `primary`, `service`, `zone`, `site` or `link`, or script it under `incidents`";
+            let help = if kind == Some(Kind::Disaster) {
+                "write `site`, and give the site a failure mode with `destroys: true`"
+            } else {
+                "write `instance`, `primary`, `service`, `zone`, `site` or `link`, or script it under `incidents`"
+            };
             error(key, "only outages of components are combined", help);
         }
     }

@@ -88,6 +88,7 @@ pub(in crate::study) fn at_phase(case: &Case, phase: SchedulePhase, system: &Sys
 pub(in crate::study) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase> {
     match words.strip_prefix(AFTER_BACKUP) {
         Some(name) => untimed_backups(system).find(|source| source.name == name).map(SchedulePhase::newest),
+        None if !has_batches(system) && !has_untimed_backups(system) => None,
         None => [BEFORE_BACKUP, BEFORE_BATCH].contains(&words).then_some(SchedulePhase::Oldest),
     }
 }

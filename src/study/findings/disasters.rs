@@ -14,8 +14,16 @@ pub(in crate::study) fn assess(scenario: &Scenario, system: &System, goals: &[Go
     disasters.retain(|disaster| !report.repeated().is_follower(&disaster.site));
     report.disasters = disasters;
     for (number, goal) in goals.iter().enumerate() {
-        let Some(destruction) = goal.worst_destruction(&exposure) else { continue };
         let verdict = &report.objectives[number];
+        let Some(destruction) = goal.worst_destruction(&exposure) else {
+            if verdict.verdict == Held::Met
+                && let Some(note) = goal.destruction_outside_pairs(&exposure)
+            {
+                let notes = [report.notes(verdict), &[note]].concat();
+                report.set_notes(number, notes);
+            }
+            continue;
+        };
         let worst = report.losses.iter().find(|loss| Some(&loss.name) == verdict.when.as_ref());
         let covers_destruction = worst.is_some_and(|loss| loss.classes.contains(&Kind::Disaster));
         let notes = match (verdict.verdict, report.notes(verdict)) {

@@ -198,7 +198,7 @@ impl EndedTrial<'_> {
             let late = undetected.map(|delay| format!(", and the corruption is noticed after {}", time(delay)));
             factor(
                 FactorKind::Backup,
-                format!("{name} is kept for {}{}", time(keep), late.unwrap_or_default()),
+                format!("{name} runs every {} and is kept for {}{}", time(every), time(keep), late.unwrap_or_default()),
                 ".keep",
             )
         } else {

@@ -240,3 +240,21 @@ fn the_second_of_a_start_does_not_choose_the_phase_of_heartbeats() {
         assert!((recovery - (7.0 + 60.0 + 4.0)).abs() < 1e-3, "{name}: {recovery}");
     }
 }
+
+/// A link failure aborts a backup, so the fire loses two intervals and the 2 h of the next backup.
+#[test]
+fn an_rpo_on_pairs_says_that_no_pair_destroys_a_site() {
+    let scenario = "
+        hadr: 1
+        places: {main: {}, dr: {}}
+        services:
+          erp: {in: main, backups: {tape: {every: 3 days, at: '22:00', duration: 2 h, in: dr}}, restore: {to: dr}}
+        users: {staff: {count: 80, enter: erp}}
+        objectives: {two: {rpo: 75 h, failures: 2}}";
+    let verdict = with_mean_times(scenario);
+    assert_eq!(verdict.verdict, Held::Met);
+    assert!(verdict.note.as_ref().is_some_and(|note| note.contains("pairs that destroy main")), "{verdict:?}");
+
+    let fire = "main: {failures: {fire: {mtbf: 200 years, mttr: 1 day, destroys: true}}}";
+    assert_missed(&with_mean_times(&scenario.must_replace("main: {}", fire)), near(146.0 * HOUR));
+}
