@@ -95,6 +95,13 @@ impl Baseline {
                 all.push(LeftOut::DataLossCost { name: name.clone() });
             }
         }
+        for name in baseline.objectives.keys() {
+            let [before, now] =
+                [baseline, other].map(|scenario| scenario.contract_of(name).map(|terms| &terms.credits));
+            if before.is_some_and(|credits| !credits.is_empty()) && before != now {
+                all.push(LeftOut::Credits { name: name.clone() });
+            }
+        }
         all.extend(missing(&baseline.features, &other.features).map(|name| LeftOut::Feature { name }));
         for (name, events) in &baseline.incidents {
             let name = name.clone();

@@ -7,6 +7,7 @@ use crate::checkpoint::{Checkpoint, Defect, Role, Shard, Store};
 use crate::results::standing::Standing;
 use crate::results::{Report, ReportBuilder};
 use crate::scenario::Problems;
+use crate::study::standing::unjudged_overload;
 use crate::study::{Asked, Progress, Runner};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -143,10 +144,11 @@ impl<'a> Session<'a> {
         let mut report = self.runner.build(&entry.design, asked);
         self.runner.on_preview = None;
         if let Some(baseline) = self.baseline {
-            let overload = self.runner.unjudged_overload(&entry.design, asked, &report);
+            let overload = unjudged_overload(&entry.design.scenario, &report);
             let leaves_out = baseline.left_out_of(&entry.design.scenario);
             let missing_hazards = baseline.missing_hazards(&entry.design.scenario);
-            report.extension_mut().standing = Standing { overload, leaves_out, missing_hazards, ..Standing::default() };
+            let standing = &mut report.extension_mut().standing;
+            *standing = Standing { overload, leaves_out, missing_hazards, ..std::mem::take(standing) };
             report.interrupted |= self.is_stopped();
         }
         report
@@ -157,7 +159,7 @@ impl<'a> Session<'a> {
         let Some(baseline) = self.baseline else { return };
         let Some(imposed) = baseline.imposed_on(&self.entries[design].design) else { return };
         let mut judged = self.runner.judge_again(&imposed, asked);
-        let overload = self.runner.unjudged_overload(&imposed, asked, &judged);
+        let overload = unjudged_overload(&imposed.scenario, &judged);
 
         let standing = &mut report.extension_mut().standing;
         standing.baseline_objectives = baseline.verdicts(&judged.objectives);

@@ -236,7 +236,10 @@ fn major_causes(report: &Report, verdict: &Verdict) -> Vec<String> {
         let rows = rows.filter(|row| figure.measure.feature.is_none() || row.feature == figure.measure.feature);
         causes.extend(rows.filter_map(|row| Some((row.value, report.cut_set(row)?.into_owned()))));
     }
-    causes.retain(|(value, _)| *value >= MAJOR_CAUSE * verdict.value);
+    // The causes of missed windows are taken from the downtime, which has another scale.
+    let total =
+        if figure.measure.counts_misses() { causes.iter().map(|(value, _)| value).sum() } else { verdict.value };
+    causes.retain(|(value, _)| *value >= MAJOR_CAUSE * total);
     causes.shared_sort_by(|a, b| b.0.total_cmp(&a.0));
     causes.into_iter().flat_map(|(_, cut_set)| cut_set.0).map(|cause| cause.subject).collect()
 }

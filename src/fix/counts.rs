@@ -39,7 +39,7 @@ pub(super) fn people(clues: &Clues) -> Vec<Remedy> {
 pub(super) fn hosts(clues: &Clues) -> Vec<Remedy> {
     let scenario = clues.scenario;
     let mut guests = full_pools(clues);
-    if clues.verdict.metric == Metric::Unavailability
+    if matches!(clues.verdict.metric, Metric::Unavailability | Metric::Breach)
         || clues.obstacles.iter().any(|obstacle| obstacle.kind == ObstacleKind::Host)
     {
         guests.extend(clues.services());

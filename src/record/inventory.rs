@@ -43,7 +43,10 @@ impl Inventory {
         // The checker allows one currency, and prices without any.
         let data_loss = scenario.services.values().flat_map(|service| &service.data_loss_cost);
         let of_data_loss = data_loss.flat_map(DataLossCost::currencies);
-        let currency = items.iter().map(|item| &item.price.currency).chain(of_data_loss).max().cloned();
+        let contracts = scenario.objectives.keys().filter_map(|name| scenario.contract_of(name));
+        let of_credits = contracts.flat_map(|terms| &terms.credits).map(|credit| &credit.cost.currency);
+        let currency =
+            items.iter().map(|item| &item.price.currency).chain(of_data_loss).chain(of_credits).max().cloned();
         inventory.cost = currency.map(|currency| Cost { currency, infrastructure, unpriced, ..Cost::default() });
         inventory
     }

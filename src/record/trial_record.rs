@@ -164,6 +164,11 @@ pub struct TrialRecord {
 }
 
 impl TrialRecord {
+    /// The peak load per instance of a pool, with the users whom it or an earlier pool has refused.
+    pub(crate) fn offered_peak(&self, pool: usize) -> f64 {
+        self.judged_loads.of(pool, self.peaks[pool], None)
+    }
+
     pub fn new(system: &System, watched: &[Service]) -> Self {
         let group = |(spec, demand): (&KindIs, &UserGroupSpec)| UserGroupRecord {
             at_peak: demand.varies.then(|| (demand.peak, Curve::default())),

@@ -140,7 +140,7 @@ fn of_metric(metric: Metric, unit: &str, value: f64, digits: i32) -> String {
         (Metric::TimeToRecover | Metric::DoneAfter, _) if value.is_infinite() => "never".into(),
         _ if value.is_infinite() => "unbounded".into(),
         (Metric::Unavailability, _) => availability_in(value, digits),
-        (Metric::Utilization, _) => format!("{}%", number(100.0 * value, digits)),
+        (Metric::Utilization | Metric::Breach, _) => format!("{}%", number(100.0 * value, digits)),
         (Metric::Waiting, _) => format!("{} user-hours", number(value / 3_600.0, digits)),
         (_, "%") => format!("{}%", number(value, digits)),
         (_, "s") => time_in(value, digits),

@@ -10,6 +10,7 @@
 use super::Finding;
 use super::backlog::Backlog;
 use super::bottleneck::Bottleneck;
+use super::contract::Contract;
 use super::cut_set::CutSet;
 use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
@@ -44,6 +45,9 @@ pub(crate) struct Extension {
     pub(super) cost_batches: Vec<f64>,
     pub data_risks: Vec<DataRisk>,
     pub(super) backlogs: Vec<Backlog>,
+    pub contracts: Vec<Contract>,
+    /// By failure, then by pool: its utilization if no pool refused users or crashed, where that differs.
+    pub offered: BTreeMap<String, BTreeMap<String, f64>>,
     pub repeated: Repeated,
     /// None in results of earlier releases, and in studies that show no failure.
     pub replay: Option<Replay>,

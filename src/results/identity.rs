@@ -68,6 +68,15 @@ pub enum Condition {
     WriteLoss(Option<f64>),
     /// The figure is the longest time for which work waits in a backlog.
     BacklogDelay,
+    /// The figure is the share of the periods of an agreement that miss its availability.
+    Window {
+        /// In seconds.
+        length: f64,
+        /// The agreed availability.
+        at_least: f64,
+    },
+    /// The figure is the share of the years in which any such period does.
+    AnyInYear,
 }
 
 /// Identifies one figure of a study.
@@ -145,7 +154,7 @@ impl Measure {
 
     /// Whether the annual estimate gives it, with an interval.
     pub(crate) fn is_estimated(&self) -> bool {
-        self.is_annual() || self.is_frequency()
+        self.is_annual() || self.is_frequency() || self.metric == Metric::Breach
     }
 
     /// Equal for measures of the same quantity.

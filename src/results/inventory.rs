@@ -42,6 +42,12 @@ pub struct Cost {
     /// The 95 % confidence interval of `data_loss`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data_loss_interval: Option<(f64, f64)>,
+    /// The expected service credits. None if no objective has any, or no year was estimated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credits: Option<f64>,
+    /// The 95 % confidence interval of `credits`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credits_interval: Option<(f64, f64)>,
     /// Services whose servers have no price, and count as free.
     pub unpriced: Vec<String>,
 }
@@ -52,7 +58,7 @@ impl Inventory {
         let is_total =
             |row: &&Row| row.metric == Metric::Unavailability && row.because.is_none() && row.feature.is_none();
         let groups = |row: &Row| f64::from(self.extension.0.repeated.user_groups(&row.of));
-        let with_price = |row| Some((row, groups(row) * price(row, scenario)?));
+        let with_price = |row| Some((row, groups(row) * downtime_price(&row.of, scenario)?));
         let priced: Vec<(&Row, f64)> = rows.iter().filter(is_total).filter_map(with_price).collect();
         if priced.is_empty() {
             return;
@@ -72,16 +78,28 @@ impl Inventory {
 
     /// Adds an expected cost of data loss per year, after `add_downtime`. `batches` are its batch means.
     pub(crate) fn add_data_loss(&mut self, amount: f64, (low, high): (f64, f64), batches: &[f64]) {
+        let cost = self.add_batches(batches);
+        let (lows, highs) = cost.data_loss_interval.unwrap_or_default();
+        cost.data_loss = Some(cost.data_loss.unwrap_or(0.0) + amount);
+        cost.data_loss_interval = Some((lows + low, highs + high));
+    }
+
+    /// `add_data_loss` for service credits.
+    pub(crate) fn add_credits(&mut self, amount: f64, (low, high): (f64, f64), batches: &[f64]) {
+        let cost = self.add_batches(batches);
+        let (lows, highs) = cost.credits_interval.unwrap_or_default();
+        cost.credits = Some(cost.credits.unwrap_or(0.0) + amount);
+        cost.credits_interval = Some((lows + low, highs + high));
+    }
+
+    fn add_batches(&mut self, batches: &[f64]) -> &mut Cost {
         let cost = self.cost.as_mut().expect("a design with a price has a cost");
         let all = &mut self.extension.0.cost_batches;
         if cost.expected().is_none() {
             *all = vec![0.0; batches.len()];
         }
         *all = all.iter().zip(batches).map(|(known, added)| known + added).collect();
-
-        let (lows, highs) = cost.data_loss_interval.unwrap_or_default();
-        cost.data_loss = Some(cost.data_loss.unwrap_or(0.0) + amount);
-        cost.data_loss_interval = Some((lows + low, highs + high));
+        cost
     }
 
     /// A copy without the companion of its report.
@@ -89,17 +107,21 @@ impl Inventory {
         Self { servers: self.servers, guests: self.guests, cost: self.cost.clone(), extension: Carried::default() }
     }
 
-    /// `rank` without the cost of downtime and data loss.
+    /// `rank` without the expected costs.
     pub(crate) fn infrastructure_rank(&self) -> (u128, u32, u32) {
-        Self { cost: self.cost.clone().map(|cost| Cost { downtime: None, data_loss: None, ..cost }), ..self.detached() }
-            .rank()
+        Self {
+            cost: self.cost.clone().map(|cost| Cost { downtime: None, data_loss: None, credits: None, ..cost }),
+            ..self.detached()
+        }
+        .rank()
     }
 
-    /// `rank` with the costs of downtime and data loss at the upper ends of their intervals.
+    /// `rank` with the expected costs at the upper ends of their intervals.
     pub(crate) fn highest_rank(&self) -> (u128, u32, u32) {
         let highest = |cost: Cost| Cost {
             downtime: cost.downtime_interval.map(|(_, high)| high).or(cost.downtime),
             data_loss: cost.data_loss_interval.map(|(_, high)| high),
+            credits: cost.credits_interval.map(|(_, high)| high),
             ..cost
         };
         Self { cost: self.cost.clone().map(highest), ..self.detached() }.rank()
@@ -112,19 +134,19 @@ impl Inventory {
 }
 
 impl Cost {
-    /// Infrastructure, expected downtime and expected data loss together. What has no price counts as free.
+    /// Infrastructure, and the expected downtime, data loss and credits. What has no price counts as free.
     pub fn total(&self) -> f64 {
         self.infrastructure + self.expected().unwrap_or(0.0)
     }
 
     /// The part of `total` that the annual estimate gives; none if there is no such part.
     pub(crate) fn expected(&self) -> Option<f64> {
-        self.downtime.into_iter().chain(self.data_loss).reduce(|all, next| all + next)
+        self.downtime.into_iter().chain(self.data_loss).chain(self.credits).reduce(|all, next| all + next)
     }
 
     /// The interval of `expected`. The sum of two intervals holds for any correlation.
     pub(crate) fn expected_interval(&self) -> Option<(f64, f64)> {
-        let intervals = self.downtime_interval.into_iter().chain(self.data_loss_interval);
+        let intervals = self.downtime_interval.into_iter().chain(self.data_loss_interval).chain(self.credits_interval);
         intervals.reduce(|(lows, highs), (low, high)| (lows + low, highs + high))
     }
 
@@ -133,24 +155,33 @@ impl Cost {
         half_width(self.expected_interval())
     }
 
-    /// `total` as text: the infrastructure plus the amounts of `downtime_text` and `data_loss_text`.
+    /// `total` as text: the infrastructure plus the amounts of `expected_texts`.
     pub(crate) fn total_text(&self) -> String {
         self.format(self.rounded_total())
     }
 
-    /// `downtime` as text, with no more digits than are known.
-    pub(crate) fn downtime_text(&self) -> Option<String> {
-        self.rounded_downtime().map(|downtime| self.format(downtime))
+    /// The name and amount of each expected cost, with no more digits than are known. One that no trial has incurred is
+    /// given by its upper bound.
+    pub(crate) fn expected_texts(&self) -> Vec<(&'static str, String)> {
+        let mut texts = Vec::new();
+        for (name, amount, interval) in self.expected_parts() {
+            texts.push(match interval {
+                Some((_, high)) if amount == 0.0 && high > 0.0 => {
+                    (name, format!("under {}", self.format(rounded(high, high).max(1.0))))
+                }
+                _ => (name, self.format(rounded(amount, half_width(interval)))),
+            });
+        }
+        texts
     }
 
-    /// `data_loss` as text, with no more digits than are known. If no loss was observed, it is the upper bound.
-    pub(crate) fn data_loss_text(&self) -> Option<String> {
-        match (self.data_loss?, self.data_loss_interval) {
-            (0.0, Some((_, high))) if high > 0.0 => {
-                Some(format!("under {}", self.format(rounded(high, high).max(1.0))))
-            }
-            _ => self.rounded_data_loss().map(|amount| self.format(amount)),
-        }
+    fn expected_parts(&self) -> impl Iterator<Item = (&'static str, f64, Option<(f64, f64)>)> {
+        let parts = [
+            ("downtime", self.downtime, self.downtime_interval),
+            ("data loss", self.data_loss, self.data_loss_interval),
+            ("credits", self.credits, self.credits_interval),
+        ];
+        parts.into_iter().filter_map(|(name, amount, interval)| Some((name, amount?, interval)))
     }
 
     /// The size of the difference between two totals as they are shown, unless rounding hides or reverses it.
@@ -163,15 +194,8 @@ impl Cost {
 
     /// `total` as it is shown.
     pub(crate) fn rounded_total(&self) -> f64 {
-        self.infrastructure.round() + self.rounded_downtime().unwrap_or(0.0) + self.rounded_data_loss().unwrap_or(0.0)
-    }
-
-    fn rounded_downtime(&self) -> Option<f64> {
-        self.downtime.map(|downtime| rounded(downtime, half_width(self.downtime_interval)))
-    }
-
-    fn rounded_data_loss(&self) -> Option<f64> {
-        self.data_loss.map(|amount| rounded(amount, half_width(self.data_loss_interval)))
+        let expected = self.expected_parts().map(|(_, amount, interval)| rounded(amount, half_width(interval)));
+        self.infrastructure.round() + expected.sum::<f64>()
     }
 
     /// An amount in this currency: `$148,000`, `9,600 EUR`.
@@ -192,9 +216,9 @@ fn rounded(amount: f64, margin: f64) -> f64 {
     (amount / step).round() * step
 }
 
-/// What a whole year of downtime would cost the user group of a row. The stated price is that of its peak, and an
+/// What a whole year of downtime would cost a user group. The stated price is that of its peak, and an
 /// unavailability is a share of the demand of a year.
-fn price(row: &Row, scenario: &Scenario) -> Option<f64> {
-    let users = scenario.users.get(&row.of)?;
+pub(crate) fn downtime_price(users: &str, scenario: &Scenario) -> Option<f64> {
+    let users = scenario.users.get(users)?;
     Some(users.downtime_cost.as_ref()?.per_year * users.demand.as_ref().map_or(1.0, Demand::mean_level))
 }

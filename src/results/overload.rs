@@ -3,17 +3,30 @@
 use super::note::Note;
 use super::{Metric, Report, Row};
 use crate::ordering::{CollectTree, SharedSort};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A utilization above this is an overload, and not rounding error.
 pub(crate) const FULL: f64 = 1.000_001;
 
 impl Report {
     /// The peak load of each pool that has a capacity, as a share of it: in normal operation and in each failure.
-    pub(crate) fn utilizations(&self) -> impl Iterator<Item = (f64, &Row)> {
+    /// That of a pool which refuses users stops at 1.
+    pub(crate) fn carried_loads(&self) -> impl Iterator<Item = (f64, &Row)> {
         let of = |metric| self.rows.iter().filter(move |row| row.metric == metric);
         let capacity: BTreeMap<&str, f64> = of(Metric::Capacity).map(|row| (&*row.of, row.value)).collect_tree();
         of(Metric::PeakLoad).filter_map(move |row| Some((row.value / capacity.get(&*row.of)?, row)))
+    }
+
+    /// `carried_loads`, or the load that is offered if that is higher. Utilization objectives judge the same.
+    pub(crate) fn utilizations(&self) -> impl Iterator<Item = (f64, &Row)> {
+        self.carried_loads().map(|(carried, row)| {
+            (self.offered(&row.when, &row.of).map_or(carried, |offered| offered.max(carried)), row)
+        })
+    }
+
+    /// The utilization of a pool in a failure if no pool refused users or crashed; none if it carries just that.
+    pub(crate) fn offered(&self, when: &str, pool: &str) -> Option<f64> {
+        self.extension().offered.get(when)?.get(pool).copied()
     }
 }
 
@@ -26,6 +39,12 @@ pub(crate) fn overloads(report: &Report) -> Vec<(f64, &Row)> {
         }
     }
     all
+}
+
+/// The `overloads` that pools really carry, with that load. A pool that refuses users has none.
+pub(crate) fn carried_overloads(report: &Report) -> Vec<(f64, &Row)> {
+    let subjects: BTreeSet<_> = overloads(report).into_iter().map(|(_, row)| (&row.when, &row.of)).collect_tree();
+    report.carried_loads().filter(|(load, row)| *load > FULL && subjects.contains(&(&row.when, &row.of))).collect()
 }
 
 /// Each peak load above capacity with its utilization, the highest first. Of equal ones, normal operation comes first.

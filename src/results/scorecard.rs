@@ -1,5 +1,6 @@
 //! The headline figures of a design: one line of a design table.
 
+use super::contract::Contract;
 use super::overload::FULL;
 use super::standing::Standing;
 use super::{DataRisk, Figure, Held, Inventory, Metric, Report, Row, Verdict};
@@ -33,6 +34,11 @@ pub struct Scorecard {
     /// How often each service loses data. Empty in results saved before 0.5.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data_risks: Vec<DataRisk>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) contracts: Vec<Contract>,
+    /// The peak utilization with the users whom pools refuse, if that is above `utilization`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) offered_utilization: Option<Row>,
     #[serde(flatten)]
     pub(crate) standing: Standing,
 }
@@ -52,6 +58,8 @@ impl Scorecard {
         for row in rows(Metric::Count) {
             *demand.entry(row.unit.clone()).or_default() += row.value;
         }
+        let carried = worst(report.carried_loads().filter(|(_, row)| counts(row)).map(utilization_row));
+        let is_higher = |offered: &Row| carried.as_ref().is_some_and(|carried| offered.value > carried.value);
         Self {
             inventory: report.inventory.as_ref().map(Inventory::detached),
             unavailability: worst(rows(Metric::Unavailability).filter(is_judged).cloned())
@@ -59,7 +67,9 @@ impl Scorecard {
             recovery: worst(outages(Metric::TimeToRecover)),
             data_loss: worst(rows(Metric::DataLost).cloned()),
             disaster_data_loss: report.disaster_rows().next(),
-            utilization: Self::peak_utilization(report, |_| true),
+            offered_utilization: Self::peak_utilization(report, |_| true).filter(is_higher),
+            utilization: carried,
+            contracts: report.extension().contracts.clone(),
             objectives: report.objectives.iter().map(Verdict::brief).collect(),
             downtime,
             demand,
@@ -69,10 +79,11 @@ impl Scorecard {
     }
 
     /// The highest utilization of the pools with these names, in normal operation or in any failure or incident.
+    /// It is that of the offered load, which says how large a pool must be even if its servers crash one by one.
     pub(crate) fn peak_utilization(report: &Report, is_included: impl Fn(&str) -> bool) -> Option<Row> {
         let counts = counted_rows(report);
-        let peaks = report.utilizations().filter(|(_, row)| counts(row) && is_included(&row.of));
-        worst(peaks.map(|(value, row)| Row::new(&row.when, &row.of, Metric::Utilization, value, "1")))
+        let peaks = report.carried_loads().filter(|(_, row)| counts(row) && is_included(&row.of));
+        worst(peaks.map(|(carried, row)| utilization_row((report.offered(&row.when, &row.of).unwrap_or(carried), row))))
     }
 
     /// Names the design in each of its figures.
@@ -145,6 +156,10 @@ impl Scorecard {
 fn counted_rows(report: &Report) -> impl Fn(&Row) -> bool {
     let is_kept = report.standard_rows();
     move |row| row.because.is_none() && is_kept(row) && !report.is_unjudged_disaster(row)
+}
+
+fn utilization_row((value, peak): (f64, &Row)) -> Row {
+    Row::new(&peak.when, &peak.of, Metric::Utilization, value, "1")
 }
 
 /// The first of the highest.

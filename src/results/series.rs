@@ -2,6 +2,7 @@
 //! like, and a verdict appears only beside the figure that it judged.
 
 use super::comparison::Difference;
+use super::contract::Contract;
 use super::overload::FULL;
 use super::{Figure, Held, Judged, LostData, Measure, Metric, Row, Scorecard, Statistic, Verdict};
 use crate::ordering::CollectTree;
@@ -61,6 +62,7 @@ impl Series {
     /// The figures that objectives judge, then the other annual downtimes and risks of data loss, then the other headline figures.
     pub fn all(designs: &[&Scorecard]) -> Vec<Self> {
         let mut all = Self::judged(designs);
+        all.extend(Self::unjudged_misses(designs, &all));
         all.extend(Self::unjudged_downtime(designs, None, &all));
         for risk in LostData::ALL.into_iter().filter_map(|lost| Self::data_risk(designs, lost)) {
             let repeats =
@@ -140,6 +142,26 @@ impl Series {
                 *point = point.take().or(plain);
             }
         }
+        all
+    }
+
+    /// The shares of windows and of years that miss an agreement. The years are only those of the one that is missed most.
+    fn unjudged_misses(designs: &[&Scorecard], judged: &[Self]) -> Vec<Self> {
+        let mut all: Vec<Self> = Vec::new();
+        for (number, design) in designs.iter().enumerate() {
+            for figure in design.contracts.iter().flat_map(Contract::figures) {
+                let measure = &figure.id.measure;
+                let at = all.iter().position(|series| series.measure == *measure).unwrap_or(all.len());
+                if at == all.len() {
+                    all.push(Self { measure: measure.clone(), points: vec![None; designs.len()] });
+                }
+                all[at].points[number] = Some(Point { figure: figure.clone(), objective: None });
+            }
+        }
+        let years = designs.iter().flat_map(|design| &design.contracts).flat_map(|contract| &contract.years_with_miss);
+        let most = years.max_by(|a, b| a.value.total_cmp(&b.value)).map(|figure| &figure.id.measure);
+        all.retain(|series| !series.measure.counts_years() || most == Some(&series.measure));
+        all.retain(|series| judged.iter().all(|other| other.measure != series.measure));
         all
     }
 
@@ -239,7 +261,7 @@ impl Series {
         let after = point.figure.value;
         let difference = match self.measure.metric {
             Metric::Utilization => Difference::Utilization { before, after },
-            _ if self.measure.is_frequency() => Difference::Frequency(after - before),
+            _ if self.measure.is_frequency() || self.measure.counts_misses() => Difference::Frequency(after - before),
             _ => Difference::Seconds(self.measure.seconds(after - before)),
         };
         difference.judge(matters)
@@ -281,6 +303,6 @@ fn row(design: &Scorecard, metric: Metric) -> Option<&Row> {
         Metric::TimeToRecover => design.recovery.as_ref(),
         Metric::DataLost => design.data_loss.as_ref(),
         Metric::DisasterDataLoss => design.disaster_data_loss.as_ref(),
-        _ => design.utilization.as_ref(),
+        _ => design.offered_utilization.as_ref().or(design.utilization.as_ref()),
     }
 }

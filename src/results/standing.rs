@@ -2,7 +2,7 @@
 
 use super::{Kind, Row, Verdict};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// How a design stands in a study of several designs. These fields are saved beside those of its scorecard.
@@ -26,6 +26,21 @@ pub(crate) struct Standing {
     /// Whether its cost differs significantly from the baseline's; none if neither has a cost of downtime or data loss.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cost_differs: Option<bool>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub endless_outage: Option<EndlessOutage>,
+}
+
+/// The downtime after losses of all data that lasts until the end of the annual trials.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct EndlessOutage {
+    /// The service that causes most of it, without its place.
+    pub service: String,
+    /// The length of those trials, in seconds.
+    pub horizon: f64,
+    /// By availability objective: how much of its value this is.
+    pub parts: BTreeMap<String, f64>,
+    /// How much of the cost per year this is.
+    pub cost: f64,
 }
 
 /// Something that objectives cover in the baseline, but not in another design.
@@ -45,6 +60,10 @@ pub(crate) enum LeftOut {
     },
     /// A loss of the service's data has a lower price, or none.
     DataLossCost {
+        name: String,
+    },
+    /// The objective has other credits, or none.
+    Credits {
         name: String,
     },
     Feature {
@@ -77,6 +96,7 @@ impl fmt::Display for LeftOut {
             Self::Demand { name } => write!(to, "part of the users {name}"),
             Self::DowntimeCost { name } => write!(to, "the baseline's price for downtime of {name}"),
             Self::DataLossCost { name } => write!(to, "the baseline's price for data loss of {name}"),
+            Self::Credits { name } => write!(to, "the baseline's credits for {name}"),
             Self::Feature { name } => write!(to, "the feature {name}"),
             Self::Incident { name } => write!(to, "the incident {name}"),
             Self::IncidentEvents { name } => write!(to, "the baseline's version of the incident {name}"),

@@ -1,5 +1,6 @@
 //! What an objective asks for.
 
+use super::contract::periods;
 use super::frequency::how_often;
 use super::lost_data::LostData;
 use crate::scenario::model::DEFAULT_CONFIDENCE;
@@ -33,6 +34,12 @@ pub(crate) enum Target {
         in_service_hours: bool,
         excludes_maintenance: bool,
     },
+    /// The share of the periods of `window` seconds whose availability is below `at_least`.
+    Windows {
+        at_most: f64,
+        window: f64,
+        at_least: f64,
+    },
     /// Losses of data per year. `beyond` is in seconds of writes, if the objective states it.
     Frequency {
         at_most: f64,
@@ -48,6 +55,9 @@ impl Target {
         match self {
             Self::Time { .. } | Self::Utilization { .. } => format!("at most {self}"),
             Self::Availability { .. } => format!("at least {self}"),
+            Self::Windows { window, at_least, .. } => {
+                format!("at most {self} of {} below {}", periods(*window), Share(*at_least))
+            }
             Self::Frequency { lost, .. } => format!("{} at most {self}", lost.name()),
         }
     }
@@ -75,7 +85,7 @@ impl fmt::Display for Target {
             Self::Time { in_service_hours, .. }
             | Self::Utilization { in_service_hours, .. }
             | Self::Availability { in_service_hours, .. } => in_service_hours,
-            Self::Frequency { .. } => false,
+            Self::Windows { .. } | Self::Frequency { .. } => false,
         };
         let hours = if in_service_hours { " in service hours" } else { "" };
         match *self {
@@ -89,6 +99,7 @@ impl fmt::Display for Target {
                 let maintenance = if excludes_maintenance { " excluding maintenance" } else { "" };
                 write!(to, "{}{hours}{maintenance}", Share(at_least))
             }
+            Self::Windows { at_most, .. } => write!(to, "{}", Share(at_most)),
             Self::Frequency { at_most, beyond, .. } => {
                 let size = beyond.map(|seconds| format!(" beyond {}", Span(seconds))).unwrap_or_default();
                 write!(to, "{}{size}", how_often(at_most, STATED_DIGITS))

@@ -91,7 +91,8 @@ pub enum Held {
 impl Verdict {
     /// An objective that nothing has tested yet.
     pub(crate) fn untested(name: &str, metric: Metric, asks: String, limit: f64) -> Self {
-        let unit = if matches!(metric, Metric::Unavailability | Metric::Utilization) { "1" } else { "s" };
+        let unit =
+            if matches!(metric, Metric::Unavailability | Metric::Utilization | Metric::Breach) { "1" } else { "s" };
         Self {
             name: name.into(),
             verdict: Held::Untested,
@@ -110,7 +111,7 @@ impl Verdict {
 
     /// Whether the annual estimate judges it, rather than the trials of each failure.
     pub fn is_annual(&self) -> bool {
-        self.metric == Metric::Unavailability || self.is_frequency()
+        matches!(self.metric, Metric::Unavailability | Metric::Breach) || self.is_frequency()
     }
 
     /// Whether it limits how often data is lost.

@@ -1,7 +1,7 @@
 //! All prices of a file are added and compared, so they must be in one currency.
 
 use super::problem::{Place, Problems};
-use super::tree::{Entry, Node};
+use super::tree::{Entry, Kind, Node};
 use super::value::{Money, Price};
 use crate::phrase::quote;
 
@@ -41,7 +41,16 @@ pub fn check<'n, 't: 'n>(designs: impl Iterator<Item = &'n Node<'t>>, problems: 
 pub fn is_price(entry: &Entry<'_>) -> bool {
     let is_periodic =
         entry.name.contains("cost") && entry.value.text().is_some_and(|text| text.parse::<Price>().is_ok());
-    is_periodic || entry.name == "data_loss_cost"
+    is_periodic || entry.name == "data_loss_cost" || credits(entry).next().is_some()
+}
+
+/// The amounts of an entry that lists tiers of credits.
+fn credits<'n, 't>(entry: &'n Entry<'t>) -> impl Iterator<Item = &'n Node<'t>> {
+    let tiers = match &entry.value.kind {
+        Kind::List(tiers) if entry.name == "credits" => &tiers[..],
+        _ => &[],
+    };
+    tiers.iter().filter_map(|tier| tier.get("cost"))
 }
 
 /// The currency of a price, with or without a period. It may be empty.
@@ -51,9 +60,14 @@ pub fn of(text: &str) -> Option<String> {
 }
 
 fn currencies(node: &Node<'_>, found: &mut Vec<(Place, String)>) {
+    if let Kind::Choice(only) = &node.kind {
+        currencies(&only.value, found);
+    }
     for entry in node.entries() {
         if is_price(entry) {
-            for value in entry.value.entries().iter().map(|part| &part.value).chain([&entry.value]) {
+            for value in
+                entry.value.entries().iter().map(|part| &part.value).chain([&entry.value]).chain(credits(entry))
+            {
                 let currency = value.text().and_then(of).filter(|currency| !currency.is_empty());
                 found.extend(currency.map(|currency| (value.place, currency)));
             }

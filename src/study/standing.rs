@@ -1,11 +1,10 @@
-//! Further simulations of a design that competes with others: by other objectives, and for its uncovered pools.
+//! A design that competes with others is also judged by their objectives, and on its uncovered pools.
 
 use crate::ordering::CollectTree;
 use crate::record::Goal;
 use crate::results::overload::FULL;
 use crate::results::{Report, Row, Scorecard};
-use crate::scenario::Design;
-use crate::scenario::model::Overload;
+use crate::scenario::{Design, Scenario};
 use crate::sim::system::System;
 use crate::study::Runner;
 use crate::study::execution::options::Asked;
@@ -24,38 +23,21 @@ impl Runner<'_> {
         runner.run(design, &Asked { trials, verdicts_only: true, ..asked.clone() })
     }
 
-    /// The highest utilization above capacity of any pool that no objective covers. `report` is that of the design.
-    pub(crate) fn unjudged_overload(&self, design: &Design, asked: &Asked, report: &Report) -> Option<Row> {
-        let scenario = &design.scenario;
-        // A pool that refuses users stops at its capacity.
-        let is_full = |peak: &Row| peak.value * FULL >= 1.0;
-        Scorecard::peak_utilization(report, |_| true).filter(is_full)?;
-
-        let system = System::new(scenario);
-        let goals = Goal::all(scenario, &system);
-        let limited = goals.iter().flat_map(|goal| goal.limited_pools(&system));
-        let limited: BTreeSet<&str> = limited.map(|pool| &*system.services[pool as usize].name).collect_tree();
-        let is_uncovered = |pool: &str| !limited.contains(pool);
-        let sheds_load =
-            |pool: &str| scenario.services.get(pool).is_some_and(|service| service.overload != Overload::Serve);
-        let shedding = Scorecard::peak_utilization(report, |pool| is_uncovered(pool) && sheds_load(pool));
-        let offered = shedding.filter(is_full).map(|_| self.offered_load(design, asked));
-        Scorecard::peak_utilization(offered.as_ref().unwrap_or(report), is_uncovered).filter(|peak| peak.value > FULL)
-    }
-
-    /// The failures with mean times if no pool refuses users or crashes, as a capacity study measures them.
-    fn offered_load(&self, design: &Design, asked: &Asked) -> Report {
-        let mut design = design.clone();
-        design.guesses.clear();
-        design.scenario.retain_objectives(|_, _| false);
-        design.scenario.serve_all_users();
-        let mut runner = Runner { checkpoint: None, skips_year: true, ..self.quiet() };
-        runner.run(&design, &Asked { trials: Some(0), verdicts_only: true, ..asked.clone() })
-    }
-
     /// A runner that shares nothing with other designs, and announces no results.
     fn quiet(&self) -> Runner<'_> {
         let request = Request::default();
         Runner { on_failures: &|_| {}, shares_plan: false, baseline: None, memo: None, request, ..*self }
     }
+}
+
+/// The highest utilization above capacity of any pool that no objective covers. `report` is that of the scenario.
+pub(crate) fn unjudged_overload(scenario: &Scenario, report: &Report) -> Option<Row> {
+    let is_overload = |peak: &Row| peak.value > FULL;
+    Scorecard::peak_utilization(report, |_| true).filter(is_overload)?;
+
+    let system = System::new(scenario);
+    let goals = Goal::all(scenario, &system);
+    let limited = goals.iter().flat_map(|goal| goal.limited_pools(&system));
+    let limited: BTreeSet<&str> = limited.map(|pool| &*system.services[pool as usize].name).collect_tree();
+    Scorecard::peak_utilization(report, |pool| !limited.contains(pool)).filter(is_overload)
 }

@@ -268,14 +268,12 @@ struct Peak<'a> {
 /// By failure. Only load above that of normal operation is due to a failure.
 fn raised_peaks(report: &Report) -> BTreeMap<&str, Peak<'_>> {
     let mut normal_load = BTreeMap::new();
-    for row in &report.rows {
-        if row.metric == Metric::PeakLoad && row.scope() == Scope::Normal {
-            normal_load.insert(&*row.of, row.value);
-        }
+    for (utilization, row) in report.utilizations().filter(|(_, row)| row.scope() == Scope::Normal) {
+        normal_load.insert(&*row.of, utilization);
     }
     let mut peaks: BTreeMap<&str, Peak> = BTreeMap::new();
     for (utilization, row) in report.utilizations() {
-        let is_raised = normal_load.get(&*row.of).is_none_or(|normal| row.value > FULL * normal);
+        let is_raised = normal_load.get(&*row.of).is_none_or(|normal| utilization > FULL * normal);
         let peak = peaks.entry(&row.when).or_default();
         if is_raised && utilization > peak.utilization {
             *peak = Peak { utilization, pool: &row.of };

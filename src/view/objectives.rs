@@ -5,6 +5,7 @@ use super::{outages, reason_lines, terms};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::{cut, length, one_line, plural, shell_option};
 use crate::results::amount::{availability, beside, count, figure, percent};
+use crate::results::contract::{how_many, share_text};
 use crate::results::data_risk::estimate_text;
 use crate::results::note::Note;
 use crate::results::overload::{FULL, overloads};
@@ -162,12 +163,16 @@ pub(super) fn banner(report: &Report) -> (Ink, String) {
 fn overload(report: &Report) -> Option<String> {
     let mut overloads = overloads(report);
     let highest = overloads.first().map_or(0.0, |(utilization, _)| *utilization);
-    // The rows of a pool that refuses users stop at its capacity.
+    // Results saved before 0.6 have the offered load only in their standing.
     if let Some(offered) = report.extension().standing.overload.as_ref().filter(|row| row.value > highest * FULL) {
         overloads.insert(0, (offered.value, offered));
     }
     let &(utilization, peak) = overloads.first()?;
-    let verb = if utilization > highest { "is offered" } else { "at" };
+    let verb = if utilization > highest || report.offered(&peak.when, &peak.of) == Some(utilization) {
+        "is offered"
+    } else {
+        "at"
+    };
     let others = overloads.iter().map(|(_, row)| &row.of).collect_tree::<BTreeSet<_>>().len() - 1;
     let others = if others > 0 { format!(" (+{})", plural(others, "pool")) } else { String::new() };
     let pool = cut(&peak.of, 40);
@@ -180,6 +185,9 @@ fn overload(report: &Report) -> Option<String> {
 pub(super) fn result(report: &Report, objective: &Verdict) -> String {
     if let Some(lost) = report.limited_losses(objective) {
         return loss_frequency(report, objective, lost);
+    }
+    if objective.metric == Metric::Breach {
+        return missed_windows(objective);
     }
     let target = report.target_of(objective);
     let metric = match objective.metric {
@@ -203,7 +211,25 @@ pub(super) fn result(report: &Report, objective: &Verdict) -> String {
         _ if objective.metric == Metric::DoneAfter => "the backlog never drains".into(),
         _ => "no recovery".into(),
     };
-    format!("{figure}, target {target}")
+    match report.contract(objective) {
+        Some(contract) if bound.is_none() => {
+            format!("missed in {}; mean {value}, target {target}", how_many(&contract.missed))
+        }
+        _ => format!("{figure}, target {target}"),
+    }
+}
+
+/// `17% of months below 99.9%, 5% allowed`.
+fn missed_windows(objective: &Verdict) -> String {
+    let measure = objective.figure.as_ref().map(|id| &id.measure);
+    let Some((measure, (_, target))) = measure.and_then(|measure| Some((measure, measure.window()?))) else {
+        return objective.asks.clone();
+    };
+    let share = match objective.value {
+        0.0 => share_text(0.0, objective.interval),
+        value => beside(objective.metric, &objective.unit, value, objective.limit),
+    };
+    format!("{share} of {} below {target}, {} allowed", measure.periods(), Share(objective.limit))
 }
 
 /// `total loss once in 80 years, target once in 1,000 years`.
@@ -247,7 +273,17 @@ pub(super) fn violations(report: &Report, objective: &Verdict) -> Option<[String
 
 /// The note to show with an objective's result, if any.
 pub(super) fn note(report: &Report, objective: &Verdict) -> Option<String> {
-    report.explanation(objective).or_else(|| standard_note(objective))
+    let Some(contract) = report.contract(objective) else {
+        return report.explanation(objective).or_else(|| standard_note(objective));
+    };
+    let mut notes = Vec::new();
+    notes.extend(contract.years_with_miss.iter().map(|years| format!("at least one miss in {}", how_many(years))));
+    if objective.metric == Metric::Unavailability {
+        notes.push("the verdict is on the mean".into());
+    }
+    notes.extend(report.explanation_without(objective, |note| matches!(note, Note::WindowsMissed { .. })));
+    notes.extend(standard_note(objective));
+    (!notes.is_empty()).then(|| notes.join("; "))
 }
 
 fn standard_note(objective: &Verdict) -> Option<String> {
@@ -283,10 +319,16 @@ pub(super) fn table(report: &Report) -> Option<Table> {
     let mut table = Table::text(&["OBJECTIVES", "verdict", "result", "worst case", "missed in", "note"]);
     for objective in &report.objectives {
         let (word, ink) = terms::verdict(objective.verdict);
-        let missed_in = breaches(report, &objective.name);
+        // The result and the note of an agreement say how often it is missed.
+        let has_contract = report.contract(objective).is_some();
+        let missed_in = if has_contract { String::new() } else { breaches(report, &objective.name) };
         // That column has the months and the years.
         let is_shown = |note: &Note| matches!(note, Note::WindowsMissed { window, .. } if [YEAR / 12.0, YEAR].contains(window) && !missed_in.is_empty());
-        let note = report.explanation_without(objective, is_shown).or_else(|| standard_note(objective));
+        let note = if has_contract {
+            note(report, objective)
+        } else {
+            report.explanation_without(objective, is_shown).or_else(|| standard_note(objective))
+        };
         let notes = note.into_iter().chain(outages::in_hours(report, objective));
         let notes = notes.chain(violations(report, objective).map(|[how_often, _]| how_often));
         table.row(vec![

@@ -9,7 +9,7 @@ use crate::ordering::SharedSort;
 use crate::phrase::{length, plural, some_of};
 use crate::results::amount::{beside, count, moment, percent};
 use crate::results::reason::{Arithmetic, Breakdown, CriticalPath, Factor, LoadRatio, Reason, ScenarioKey, Wait};
-use crate::results::{ALWAYS, Held, Report, Verdict};
+use crate::results::{ALWAYS, Held, Metric, Report, Verdict};
 
 /// A verdict rounds the figure of its trial up by less than this factor.
 const ROUNDED_UP: f64 = 1.006;
@@ -188,7 +188,11 @@ fn time_table(sum: &Breakdown, figure: &str) -> Table {
 }
 
 fn annual_table(sum: &Breakdown, verdict: &Verdict) -> Table {
-    let figure = if verdict.is_frequency() { "losses" } else { "downtime" };
+    let figure = match verdict.metric {
+        Metric::Unavailability => "downtime",
+        Metric::Breach => "missed",
+        _ => "losses",
+    };
     let mut table = Table::text(&["  share", figure, &format!("cause, for {}", sum.subject), "key", "line"]);
     for term in &sum.terms {
         let texts = [&*percent(term.value / verdict.value), &annual_amount(term.value, verdict), &term.text];

@@ -155,13 +155,18 @@ fn shares(causes: &Breakdown, verdict: &Verdict) -> String {
 
 /// `38 min a year, 26 min allowed`.
 pub(super) fn budget(verdict: &Verdict) -> String {
-    let period = if verdict.is_frequency() { "" } else { " a year" };
+    let period = match &verdict.figure {
+        Some(id) if id.measure.counts_misses() => format!(" of {}", id.measure.periods()),
+        _ if verdict.is_frequency() => String::new(),
+        _ => " a year".into(),
+    };
     format!("{}{period}, {} allowed", annual_amount(verdict.value, verdict), annual_amount(verdict.limit, verdict))
 }
 
-/// A frequency, or the downtime in the hours that the objective counts.
+/// A frequency, a share of windows, or the downtime in the hours that the objective counts.
 pub(super) fn annual_amount(value: f64, verdict: &Verdict) -> String {
     match &verdict.figure {
+        Some(id) if id.measure.counts_misses() => percent(value),
         Some(id) if !verdict.is_frequency() => time(id.measure.seconds(value)),
         _ => how_often(value, 2),
     }

@@ -7,6 +7,7 @@ use super::terms;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::{one_line, plural, some_of};
 use crate::results::amount::{count, percent};
+use crate::results::horizon::deciding_outage;
 use crate::results::series::Series;
 use crate::results::{
     Compared, Comparison, Evaluation, Held, Inventory, Judged, Kind, Optimization, Report, Scope, Scorecard, Verdict,
@@ -58,12 +59,22 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
     } else if scorecards.iter().any(|scorecard| scorecard.verdict().is_some()) {
         lines.push(format!("{}.", none_passes(&scorecards)));
     }
+    let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
+    lines.extend(horizon_warning(best, &scorecards, &[]));
     lines.extend(only_by_own_objectives(comparison));
     lines.extend(missing_hazards(
         comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))),
     ));
     lines.extend(unpriced(scorecards.into_iter()));
     lines
+}
+
+fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[&Scorecard]) -> Option<String> {
+    let service = &deciding_outage(best, judged, unjudged)?.service;
+    Some(format!(
+        "This choice depends on study.year.horizon, since the outage after a loss of all data never ends. \
+         State services.{service}.restore.start_empty."
+    ))
 }
 
 /// Why the cheapest design that the table shows as passing is not recommended, if it is not.
@@ -266,6 +277,10 @@ pub(super) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement
     } else {
         statements.push(Statement { text: format!("{}.", none_passes(&simulated)), reasons: tally(report, search) });
     }
+    let skipped = search.candidates.iter().filter(|candidate| candidate.evaluation == Evaluation::Skipped);
+    let skipped: Vec<&Scorecard> = skipped.map(|candidate| &candidate.scorecard).collect();
+    let best = search.chosen().map(|best| &best.scorecard);
+    statements.extend(horizon_warning(best, &simulated, &skipped).map(Statement::from));
     let mut open = search.cheaper().filter(|candidate| candidate.is_inconclusive());
     if let Some(first) = open.next() {
         let title = terms::design(&first.title);

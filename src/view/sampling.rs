@@ -67,7 +67,7 @@ fn sentence(caveats: &[(&SamplingSummary, &Caveat)]) -> String {
         ),
         CaveatKind::DependsOnHorizon => match &caveat.lost_data {
             Some(service) => format!(
-                "All data of {} can be lost, and that outage never ends, so downtime grows with study.year.horizon ({subject}).",
+                "All data of {} can be lost, and that outage never ends, so downtime grows with study.year.horizon ({subject}). restore.start_empty would end it.",
                 cut(&one_line(service), NAME)
             ),
             None => format!(

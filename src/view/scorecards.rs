@@ -9,8 +9,14 @@ use crate::results::series::{Point, Series};
 use crate::results::{Comparison, Cost, Held, Inventory, Judged, Metric, Scorecard};
 
 /// The columns of figures, from left to right.
-const METRICS: [Metric; 5] =
-    [Metric::Unavailability, Metric::TimeToRecover, Metric::DataLost, Metric::DisasterDataLoss, Metric::Utilization];
+const METRICS: [Metric; 6] = [
+    Metric::Breach,
+    Metric::Unavailability,
+    Metric::TimeToRecover,
+    Metric::DataLost,
+    Metric::DisasterDataLoss,
+    Metric::Utilization,
+];
 /// The most columns of figures in a table without a limit on its width.
 const COLUMNS: usize = 14;
 /// The most characters of a name in the legend or in a verdict.
@@ -38,6 +44,15 @@ pub(super) struct Column {
 impl Column {
     pub fn all(designs: &[&Scorecard]) -> Vec<Self> {
         let mut all = Series::all(designs);
+        // Objectives with several limits on the same downtime share the column of the strictest.
+        let is_stricter = |one: &Series, other: &Series| {
+            let limits = one.objective().zip(other.objective());
+            one.measure.is_annual()
+                && one.measure == other.measure
+                && limits.is_some_and(|(a, b)| (a.limit, &a.name) < (b.limit, &b.name))
+        };
+        let others = all.clone();
+        all.retain(|series| !others.iter().any(|other| is_stricter(other, series)));
         all.shared_sort_by_key(|series| {
             let (metric, losses) = series.measure.quantity();
             (METRICS.iter().position(|known| *known == metric), losses)
@@ -283,9 +298,8 @@ pub(super) fn obstacles(scorecard: &Scorecard) -> Vec<String> {
 pub(super) fn describe(title: &str, scorecard: &Scorecard) -> String {
     let Some(Inventory { servers, cost, .. }) = &scorecard.inventory else { return terms::design(title).into() };
     let cost = cost.iter().map(|cost| {
-        let downtime = cost.downtime_text().map(|amount| format!("{amount} of downtime"));
-        let data_loss = cost.data_loss_text().map(|amount| format!("{amount} of data loss"));
-        let parts = downtime.into_iter().chain(data_loss).reduce(|first, second| format!("{first} and {second}"));
+        let parts = cost.expected_texts().into_iter().map(|(name, amount)| format!("{amount} of {name}"));
+        let parts = parts.reduce(|first, second| format!("{first} and {second}"));
         format!(
             ", {} per year{}",
             cost.total_text(),

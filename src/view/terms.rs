@@ -4,6 +4,7 @@
 
 use super::table::Ink;
 use crate::results::amount::{data, percent, time, yearly};
+use crate::results::contract::share_text;
 use crate::results::data_risk::estimate_text;
 use crate::results::label::BASELINE;
 
@@ -57,7 +58,7 @@ pub(crate) fn metric(metric: Metric) -> String {
         Metric::TwoLeaders => "split brain",
         Metric::Unavailability => "downtime",
         Metric::Exceedance => "annual downtime",
-        Metric::Breach => "objective missed",
+        Metric::Breach => "availability below the target",
         other => return other.to_string().replace('_', " "),
     };
     name.into()
@@ -82,6 +83,14 @@ pub(crate) fn subject_of(id: &crate::results::FigureId) -> String {
 /// What a series shows: `presence`, `any service`, the name of an objective, or `recovery time`.
 pub(crate) fn series(series: &Series) -> String {
     let measure = &series.measure;
+    if let Some((_, target)) = measure.window() {
+        let subject = measure.only.as_deref().or(measure.row_feature().map(feature));
+        let subject = subject.map(|name| format!("{name}: ")).unwrap_or_default();
+        if measure.counts_years() {
+            return format!("{subject}years with a miss");
+        }
+        return format!("{subject}{} < {target}", measure.periods());
+    }
     match (series.objective(), measure.metric) {
         (_, Metric::Unavailability) if measure.conditions.is_empty() => {
             let parts: Vec<&str> =
@@ -102,6 +111,7 @@ pub(crate) fn amount(figure: &Figure) -> String {
             yearly(share * figure.value, figure.interval.map(|(low, high)| (share * low, share * high))).time
         }
         Metric::Utilization => percent(figure.value),
+        Metric::Breach => share_text(figure.value, figure.interval),
         _ if figure.id.measure.is_frequency() => estimate_text(figure.value, figure.interval),
         Metric::DataLost | Metric::DisasterDataLoss => data(figure.value),
         _ if figure.value.is_infinite() => "never".into(),

@@ -52,9 +52,9 @@ pub fn inventory(report: &Report) -> Option<String> {
         sizes.iter().filter(|(count, _)| *count > 0).map(|(count, noun)| plural(*count as usize, noun)).collect();
     if let Some(cost) = &inventory.cost {
         parts.push(format!("{} per year", cost.total_text()));
-        parts.extend(cost.downtime_text().map(|downtime| format!("of which downtime {downtime}")));
-        let lead = if cost.downtime.is_some() { "and" } else { "of which" };
-        parts.extend(cost.data_loss_text().map(|amount| format!("{lead} data loss {amount}")));
+        for (position, (name, amount)) in cost.expected_texts().into_iter().enumerate() {
+            parts.push(format!("{} {name} {amount}", if position == 0 { "of which" } else { "and" }));
+        }
         if !cost.unpriced.is_empty() {
             parts.push(format!("no price for {}", some_of(fold_places(&cost.unpriced), UNPRICED)));
         }

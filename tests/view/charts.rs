@@ -169,7 +169,9 @@ fn the_chance_of_missing_the_target_is_on_its_line() {
     }
     report.rows.push(row("sla", Metric::Breach, 0.01, "1"));
     let svg = Svg::new(chart::exceedance(&report, Format::Svg));
-    let [_, _, (x, y), _, _] = svg.dots(6.0)[..] else { panic!("four thresholds and the target") };
+    let [_, _, (x, y), _] = svg.dots(6.0)[..] else {
+        panic!("the target, and three thresholds that some year exceeds")
+    };
     assert_near(x, svg.limit().0);
     assert_near(y, svg.text("1%").y);
     svg.text("Chance of missing 99.99% in a year: 1%");

@@ -3,7 +3,7 @@
 //! The simulator names the failed components on the users' path. That is too many once further components fail during
 //! an outage, and too few while it outlasts a repair or during a failback.
 
-use super::cut_set::{Components, generalize};
+use super::cut_set::{Components, CutSets, generalize};
 use super::data_loss::Tracker;
 use crate::seconds::DAY;
 use crate::sim::system::{Component, Kind, Service, System};
@@ -31,6 +31,13 @@ impl Cause {
 
     pub fn data_loss(service: Service) -> Self {
         Self { lost_data: Some(service), ..Self::default() }
+    }
+
+    pub fn charge(&self, causes: &mut CutSets, amount: f64) {
+        match self.lost_data {
+            Some(service) => causes.add_data_loss(service, amount),
+            None => causes.add(&self.cut_set, amount),
+        }
     }
 
     /// The cause of the part of an outage that is not planned.

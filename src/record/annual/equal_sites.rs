@@ -60,16 +60,18 @@ fn average(tallies: &mut [Tally], first: usize, followers: &[MeasureId], system:
     let mut mean = Tally::default();
     for tally in followers.iter().map(|follower| follower.0).chain([first]).map(|position| &tallies[position]) {
         mean.add_scaled(tally, factor);
-        for (set, downtime) in tally.causes.iter() {
-            let mut set = set.clone();
-            for component in &mut set {
-                *component = repeats.first_component(*component, system);
+        for (sum, causes) in [(&mut mean.causes, &tally.causes), (&mut mean.miss_causes, &tally.miss_causes)] {
+            for (set, amount) in causes.iter() {
+                let mut set = set.clone();
+                for component in &mut set {
+                    *component = repeats.first_component(*component, system);
+                }
+                set.sort_unstable();
+                sum.add(&set, factor * amount);
             }
-            set.sort_unstable();
-            mean.causes.add(&set, factor * downtime);
-        }
-        for (service, downtime) in tally.causes.data_losses() {
-            mean.causes.add_data_loss(repeats.first_service(service), factor * downtime);
+            for (service, amount) in causes.data_losses() {
+                sum.add_data_loss(repeats.first_service(service), factor * amount);
+            }
         }
     }
     tallies[first] = mean;

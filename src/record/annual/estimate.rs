@@ -11,7 +11,7 @@ use crate::results::spread::Mean;
 use crate::seconds::YEAR;
 use crate::sim::system::graph::Profile;
 use crate::sim::system::repeats::Standing;
-use crate::sim::system::{Component, Kind, System};
+use crate::sim::system::{Component, Kind, Service, System};
 
 /// The estimates of one measure. A saved one is only merged into another, so it omits what is measured.
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
@@ -40,12 +40,16 @@ pub(crate) struct Estimate {
     pub breach: [Mean; PERIODS.len()],
     /// The share of the objective's windows that breach it, if it has a `window`.
     pub window_breach: Mean,
+    /// The share of years with such a window: with importance sampling, and without.
+    years_with_miss: [Mean; 2],
+    pub(super) miss_causes: CutSets,
+    window_batches: Batches,
     /// The unavailability in the second half of a trial, less that in the first.
     pub trend: Mean,
     pub causes: CutSets,
     pub(super) survival: Survival,
-    /// The number of trials and the sum of their unavailability.
-    batches: Vec<(f64, f64)>,
+    /// Of the unavailability.
+    batches: Batches,
     /// The unavailability that untried failure combinations could add.
     pub untried: f64,
     /// The uncertainty pooled over equal user groups, which replaces that of this estimate alone.
@@ -75,7 +79,7 @@ impl Estimate {
         self.unavailability.add(unavailability, counted);
         self.frequency.add(frequency, counted);
         self.product.add(unavailability * frequency, counted);
-        self.add_to_batch(trial as usize % BATCHES, (1.0, unavailability));
+        self.batches.add(trial as usize % BATCHES, (1.0, unavailability));
         self.downtime += tally.downtime;
         self.largest = self.largest.max(tally.largest);
         self.causes.merge(&tally.causes);
@@ -88,6 +92,13 @@ impl Estimate {
         let windows = self.measure.window.map_or(0.0, |length| window.periods_before(window.to, length).into());
         if windows > 0.0 {
             self.window_breach.add(tally.windows_breached / windows, windows);
+            self.window_batches.add(trial as usize % BATCHES, (1.0, tally.windows_breached / windows));
+            self.miss_causes.merge(&tally.miss_causes);
+        }
+        if years > 0.0 && self.measure.window.is_some_and(|length| length <= YEAR / 2.0) {
+            for (mean, count) in self.years_with_miss.iter_mut().zip(tally.years_with_miss) {
+                mean.add(count / years, years);
+            }
         }
         if self.measure.is_total()
             && let Some(middle) = window.middle()
@@ -126,15 +137,25 @@ impl Estimate {
         self.trend.merge(other.trend);
         self.causes.merge(&other.causes);
         self.survival.merge(other.survival);
-        for (batch, sums) in other.batches.into_iter().enumerate() {
-            self.add_to_batch(batch, sums);
+        self.batches.merge(other.batches);
+        self.window_batches.merge(other.window_batches);
+        self.miss_causes.merge(&other.miss_causes);
+        for (mean, other) in self.years_with_miss.iter_mut().zip(other.years_with_miss) {
+            mean.merge(other);
         }
     }
 
-    fn add_to_batch(&mut self, batch: usize, (trials, sum): (f64, f64)) {
-        self.batches.resize(self.batches.len().max(batch + 1), (0.0, 0.0));
-        self.batches[batch].0 += trials;
-        self.batches[batch].1 += sum;
+    /// The share of years in which any window misses the objective. If most do, weights only add noise.
+    pub fn years_with_miss(&self) -> Mean {
+        let [weighted, unweighted] = self.years_with_miss;
+        if unweighted.mean > 0.5 { unweighted } else { weighted }
+    }
+
+    /// The unavailability after losses of all data that nothing ends, and the service with the largest part of it.
+    pub fn endless_part(&self, system: &System) -> Option<(Service, f64)> {
+        let endless = || self.causes.data_losses().filter(|&(service, _)| system.start_empty(service).is_none());
+        let (service, _) = endless().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        Some((service, endless().map(|(_, downtime)| downtime).sum::<f64>() / self.downtime * self.value()))
     }
 
     /// The share of years above each of `LIMITS`. For one that most years exceed, weights only add noise.
@@ -145,11 +166,12 @@ impl Estimate {
         })
     }
 
-    /// Batch means, with their deviations scaled by batch size so that they average to the estimate.
     pub fn batch_means(&self) -> Vec<f64> {
-        let mean = self.unavailability.mean;
-        let size = self.batches.iter().map(|(trials, _)| trials).sum::<f64>() / self.batches.len() as f64;
-        self.batches.iter().map(|(trials, sum)| mean + (sum - trials * mean) / size).collect()
+        self.batches.means(self.unavailability.mean)
+    }
+
+    pub fn window_batch_means(&self) -> Vec<f64> {
+        self.window_batches.means(self.window_breach.mean)
     }
 
     /// The unavailability. Weights can carry the mean slightly above 1.
@@ -209,6 +231,30 @@ impl Estimate {
     /// The share of the estimate that comes from a single outage.
     pub fn largest_share(&self) -> f64 {
         self.uncertainty().largest_share
+    }
+}
+
+/// By batch: the number of its trials, and the sum of their values.
+#[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
+struct Batches(Vec<(f64, f64)>);
+
+impl Batches {
+    fn add(&mut self, batch: usize, (trials, sum): (f64, f64)) {
+        self.0.resize(self.0.len().max(batch + 1), (0.0, 0.0));
+        self.0[batch].0 += trials;
+        self.0[batch].1 += sum;
+    }
+
+    fn merge(&mut self, other: Self) {
+        for (batch, sums) in other.0.into_iter().enumerate() {
+            self.add(batch, sums);
+        }
+    }
+
+    /// Their deviations are scaled by batch size, so that they average to the overall `mean`.
+    fn means(&self, mean: f64) -> Vec<f64> {
+        let size = self.0.iter().map(|(trials, _)| trials).sum::<f64>() / self.0.len() as f64;
+        self.0.iter().map(|(trials, sum)| mean + (sum - trials * mean) / size).collect()
     }
 }
 

@@ -5,7 +5,7 @@ use super::cut_set::Components;
 use super::data_loss::{DataLosses, LossMeasures, Tracker};
 use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
 use super::planned::{Change, Planned, PlannedMoves};
-use super::tally::{Period, Tally};
+use super::tally::{ContractPeriod, Period, Tally};
 use super::together::{RANKS, Together};
 use crate::seconds::YEAR;
 use crate::sim::system::graph::UserGroupId;
@@ -69,7 +69,7 @@ struct Books<'c> {
     weight: f64,
     is_copy: bool,
     /// By measure: the current one of each of `PERIODS`, and the current `window`.
-    periods: Vec<([Period; PERIODS.len()], Period)>,
+    periods: Vec<([Period; PERIODS.len()], ContractPeriod)>,
     tallies: Vec<Tally>,
 }
 
@@ -563,14 +563,22 @@ impl Books<'_> {
         let (periods, own_window) = &mut self.periods[position];
         if let Some((length, allowed)) = measure.window.zip(measure.allowed) {
             let number = self.window.periods_before(start, length);
-            let before = own_window.add(number, downtime);
+            let before = own_window.current.add(number, downtime);
             let from = self.window.from + f64::from(number) * length;
             let limit = allowed * measure.lasts(from, from + length, self.measures.demand(group));
             if before <= limit
-                && limit < own_window.downtime
+                && limit < own_window.current.downtime
                 && number < self.window.periods_before(self.window.to, length)
             {
                 tally.windows_breached += weight;
+                if weight > 0.0 {
+                    account.cause.charge(&mut tally.miss_causes, weight);
+                }
+                let year = month / 12;
+                if own_window.last_year_with_miss.replace(year) != Some(year) && year < self.window.periods(12) {
+                    tally.years_with_miss[0] += weight;
+                    tally.years_with_miss[1] += f64::from(!self.is_copy);
+                }
             }
         }
         for (period_index, period) in periods.iter_mut().enumerate() {
@@ -592,10 +600,7 @@ impl Books<'_> {
             account.weighted += weight * downtime;
             account.unweighted += downtime;
             if measure.has_causes() {
-                match account.cause.lost_data {
-                    Some(service) => tally.causes.add_data_loss(service, weight * downtime),
-                    None => tally.causes.add(&account.cause.cut_set, weight * downtime),
-                }
+                account.cause.charge(&mut tally.causes, weight * downtime);
             }
         }
     }

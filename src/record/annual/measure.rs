@@ -58,7 +58,7 @@ impl Counted {
 
     /// Whether its downtime is charged to causes.
     pub(super) fn has_causes(&self) -> bool {
-        self.is_total() || self.hours.is_some() || self.planned == Some(false)
+        self.is_total() || self.hours.is_some() || self.window.is_some() || self.planned == Some(false)
     }
 
     /// The factor from the seconds of `lasts` to those of a year's downtime. Service hours weigh as much as they last,

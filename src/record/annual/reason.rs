@@ -14,6 +14,13 @@ impl Estimate {
         let charged = if self.measure.has_causes() { self } else { &all.of(self.group)[self.measure.column] };
         reason(label(self, system).0, self.value(), &charged.causes.ranked(system), charged.downtime)
     }
+
+    /// Each missed window is due to the outage that has used up its budget.
+    pub(crate) fn reason_of_misses(&self, system: &System) -> Option<Reason> {
+        let (share, _) = self.window_breach.proportion()?;
+        let causes = self.miss_causes.ranked(system);
+        reason(label(self, system).0, share, &causes, causes.iter().map(|(_, windows)| windows).sum())
+    }
 }
 
 impl LossEstimate {

@@ -35,6 +35,10 @@ pub(crate) struct Tally {
     pub breached: [f64; PERIODS.len()],
     /// The objective's windows with more downtime than it allows, if it has a `window`.
     pub windows_breached: f64,
+    /// The years with such a window: weighted, and only in the original trial.
+    pub years_with_miss: [f64; 2],
+    /// `windows_breached`, by the cause of the outage that exceeded the limit.
+    pub miss_causes: CutSets,
     /// The part of `downtime` in the second half of the trial.
     pub late: f64,
     pub causes: CutSets,
@@ -46,6 +50,13 @@ pub(crate) struct Tally {
 pub(super) struct Period {
     pub number: u32,
     pub downtime: f64,
+}
+
+/// The state of an objective's own windows.
+#[derive(Clone, Copy, Default)]
+pub(super) struct ContractPeriod {
+    pub current: Period,
+    pub last_year_with_miss: Option<u32>,
 }
 
 impl Period {
@@ -72,9 +83,11 @@ impl Tally {
             own_exceeded,
             breached,
             windows_breached,
+            years_with_miss,
             late,
             crossings,
             causes: _,
+            miss_causes: _,
         } = other;
         self.downtime += factor * downtime;
         self.outages += factor * outages;
@@ -93,6 +106,7 @@ impl Tally {
         add(&mut self.exceeded, exceeded);
         add(&mut self.own_exceeded, own_exceeded);
         add(&mut self.breached, breached);
+        add(&mut self.years_with_miss, years_with_miss);
         self.crossings.add_scaled(crossings, factor);
     }
 

@@ -13,7 +13,7 @@ use crate::sim::system::System;
 
 impl Goal<'_> {
     /// The measure that an availability objective judges for a user group; none if it does not cover the group.
-    fn measure_for(&self, user_group: usize, system: &System) -> Option<Counted> {
+    pub(super) fn measure_for(&self, user_group: usize, system: &System) -> Option<Counted> {
         let Aim::Availability(objective) = self.objective else { return None };
         let column = match self.of {
             Subject::Feature(feature) => {
@@ -44,6 +44,11 @@ impl Goal<'_> {
             }
             for goal in goals {
                 measures.extend(goal.measure_for(user_group, system));
+                for (tier, _) in goal.tiers(user_group, system) {
+                    if !measures.contains(&tier) {
+                        measures.push(tier);
+                    }
+                }
             }
             if !system.maintenance.is_empty() {
                 measures.push(Counted { planned: Some(true), ..Counted::default() });
@@ -65,8 +70,24 @@ impl Goal<'_> {
     }
 
     /// Frequent short outages can miss more windows than the rare long ones of the group with the most downtime.
-    fn worst_in_windows<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+    pub(super) fn worst_in_windows<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
         self.covered(estimates, system).max_by(|a, b| a.window_breach.mean.total_cmp(&b.window_breach.mean))
+    }
+
+    /// The estimate of the user group that decides an availability objective.
+    pub(crate) fn judged_estimate<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        match self.allowed_misses() {
+            Some(_) => self.worst_in_windows(estimates, system),
+            None => self.worst(estimates, system),
+        }
+    }
+
+    /// The figure that it limits, with its interval. An interrupted study may have no complete window.
+    fn judged_figure(&self, estimate: &Estimate) -> (f64, (f64, f64)) {
+        match self.allowed_misses() {
+            Some(_) => estimate.window_breach.proportion().unwrap_or((0.0, (0.0, 1.0))),
+            None => (estimate.value(), estimate.interval()),
+        }
     }
 
     /// An availability is met if the intervals of all its user groups are within the limit. Returns the notes that the
@@ -77,21 +98,21 @@ impl Goal<'_> {
         estimates: &Estimates,
         system: &System,
     ) -> Vec<Note> {
-        let Some(worst) = self.worst(estimates, system) else { return Vec::new() };
+        let Some(worst) = self.judged_estimate(estimates, system) else { return Vec::new() };
         if worst.unavailability.weight() == 0.0 {
             return vec![Note::HoursOutsideHorizon];
         }
-        let intervals = self.covered(estimates, system).map(Estimate::interval);
+        let intervals = self.covered(estimates, system).map(|estimate| self.judged_figure(estimate).1);
         let (low, high) = intervals.fold((0.0, 0.0), |(low, high), bounds| (bounds.0.max(low), bounds.1.max(high)));
         let when = Scope::Year.as_str().to_owned();
         let of = Some(label(worst, system).0);
-        verdict.value = worst.value();
+        verdict.value = self.judged_figure(worst).0;
         verdict.interval = Some((low, high));
         verdict.when = Some(when.clone());
         verdict.verdict = Held::of_interval((low, high), verdict.limit);
         verdict.figure = Some(FigureId { design: None, when, of, measure: self.limited_measure() });
         let mut notes: Vec<Note> = self.windows_missed(estimates, system).into_iter().collect();
-        if verdict.verdict == Held::Met {
+        if verdict.verdict == Held::Met && self.allowed_misses().is_none() {
             notes.extend(self.features_below(verdict.limit, estimates, system));
         }
         if notes.is_empty() && verdict.value == 0.0 && high > 0.0 {
@@ -101,10 +122,14 @@ impl Goal<'_> {
     }
 
     pub(crate) fn downtime_reason(&self, estimates: &Estimates, system: &System) -> Option<Reason> {
-        self.worst(estimates, system)?.reason(estimates, system)
+        let worst = self.judged_estimate(estimates, system)?;
+        match self.allowed_misses() {
+            Some(_) => worst.reason_of_misses(system),
+            None => worst.reason(estimates, system),
+        }
     }
 
-    /// The verdict is on the annual mean, so this says how often a single window misses the target.
+    /// How often a single window misses the target.
     fn windows_missed(&self, estimates: &Estimates, system: &System) -> Option<Note> {
         let Span(window) = self.window()?;
         Some(match self.worst_in_windows(estimates, system)?.window_breach.proportion() {
@@ -139,6 +164,7 @@ impl Goal<'_> {
     /// Adds how often an availability objective is breached and, if it has `hours`, what the downtime in them consists of.
     pub(crate) fn add_annual_rows(&self, estimates: &Estimates, system: &System, report: &mut ReportBuilder) {
         report.rows.extend(self.breach_rows(estimates, system));
+        report.extension_mut().contracts.extend(self.contract_figures(estimates, system));
         let has_hours = |worst: &&Estimate| worst.measure.hours.is_some() && worst.unavailability.weight() > 0.0;
         if let Some(worst) = self.worst(estimates, system).filter(has_hours) {
             add_rows_in_hours(self.name, worst, system, report);

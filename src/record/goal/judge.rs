@@ -75,7 +75,7 @@ impl Goal<'_> {
             Aim::Rpo(rpo) => rpo.at_most.0,
             Aim::Delay(delay) => delay.at_most.0,
             Aim::Utilization(utilization) => utilization.at_most.0,
-            Aim::Availability(availability) => 1.0 - availability.at_least.0,
+            Aim::Availability(availability) => self.allowed_misses().unwrap_or(1.0 - availability.at_least.0),
             Aim::LossFrequency(limit) => YEAR / limit.mean_time.0,
         }
     }
@@ -93,6 +93,11 @@ impl Goal<'_> {
                 confidence: utilization.confidence.0,
                 in_service_hours,
             },
+            Aim::Availability(Availability { at_least, window: Some(window), .. })
+                if self.allowed_misses().is_some() =>
+            {
+                Target::Windows { at_most: self.limit(), window: window.0, at_least: at_least.0 }
+            }
             Aim::Availability(Availability { at_least, planned, .. }) => Target::Availability {
                 at_least: at_least.0,
                 in_service_hours,

@@ -2,6 +2,7 @@
 
 mod aim;
 mod availability;
+mod contract;
 mod durability;
 mod frequency;
 mod hazard;
@@ -12,6 +13,7 @@ use super::binomial::BinomialTest;
 use super::{Key, Outcome, TrialRecord};
 use crate::results::stress::Step;
 use crate::results::{Condition, Disruption, Kind, Measure, Metric, Statistic};
+use crate::scenario::model::contract::AvailabilityExtension;
 use crate::scenario::model::{
     BacklogDelay, Coverage, Lost, Objective, Planned, Rpo, Rto, Scenario, ServedAt, Since, Utilization,
 };
@@ -36,6 +38,7 @@ pub struct Goal<'s> {
     pub(crate) covers_all: bool,
     of: Subject,
     hours: Option<Hours>,
+    contract: Option<&'s AvailabilityExtension>,
 }
 
 enum Subject {
@@ -63,6 +66,7 @@ impl<'s> Goal<'s> {
             is_confined: has_windows && coverage(name) == Coverage::DuringMaintenance,
             covers_all: false,
             hours: scenario.hours_of(name),
+            contract: scenario.contract_of(name),
             of: match (objective, objective.of()) {
                 // An objective on loss frequency finds its data sets by name.
                 (Aim::LossFrequency(_), _) | (_, None) => Subject::All,
@@ -223,6 +227,20 @@ impl<'s> Goal<'s> {
 
     /// What the objective limits.
     fn limited_measure(&self) -> Measure {
+        self.allowed_misses().and_then(|_| self.window_measure()).unwrap_or_else(|| self.measure_without_windows())
+    }
+
+    /// The share of its windows that miss an availability; none without a `window`.
+    fn window_measure(&self) -> Option<Measure> {
+        let Aim::Availability(availability) = self.objective else { return None };
+        let mut measure = Measure { metric: Metric::Breach, ..self.measure_without_windows() };
+        measure
+            .conditions
+            .push(Condition::Window { length: availability.window?.0, at_least: availability.at_least.0 });
+        Some(measure)
+    }
+
+    fn measure_without_windows(&self) -> Measure {
         let (metric, level, confidence) = match self.objective {
             Aim::Rto(rto) => (Metric::TimeToRecover, rto.level, Some(rto.confidence)),
             Aim::Rpo(rpo) => (Metric::DataLost, ServedAt::Limited, Some(rpo.confidence)),

@@ -51,6 +51,11 @@ impl JudgedLoads {
         self.offered = peaks;
     }
 
+    /// By service; empty unless it `has_offered`.
+    pub fn offered(&self) -> &[f64] {
+        &self.offered
+    }
+
     /// Whether some pool has refused users or crashed.
     pub fn has_offered(&self) -> bool {
         !self.offered.is_empty()

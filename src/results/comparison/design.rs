@@ -4,6 +4,7 @@ use super::change::{Change, Compared, Threshold, scale};
 use super::rule::{Judged, least_difference};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::{percent, time};
+use crate::results::contract::{Contract, how_many, share_text};
 use crate::results::data_risk::estimate_text;
 use crate::results::findings::until_repaired;
 use crate::results::label::occasion;
@@ -289,9 +290,9 @@ impl<'a> DesignRows<'a> {
         Some(Compared { design: self.title.into(), change: Some(Change::new(&before, &row, threshold)), row })
     }
 
-    /// Describes a change in the risk of data loss, or else the largest of `changes` and its cause.
+    /// Describes a change in the risk of data loss or of a missed agreement, or else the largest of `changes` and its cause.
     pub fn sentence(&self, first: &Self, changes: &[Compared], matters: f64) -> String {
-        if let Some(statement) = self.risk_change(first) {
+        if let Some(statement) = self.risk_change(first).or_else(|| self.contract_change(first)) {
             return statement;
         }
         let Some(largest) = changes.first() else { return "no significant difference".into() };
@@ -323,6 +324,23 @@ impl<'a> DesignRows<'a> {
         })
     }
 
+    /// `sla is missed in 17% → 8.6% of months`, for the first agreement whose intervals do not overlap.
+    fn contract_change(&self, first: &Self) -> Option<String> {
+        for Contract { objective, missed, .. } in &self.report.extension().contracts {
+            let mut others = first.report.extension().contracts.iter().map(|other| &other.missed);
+            let Some(before) = others.find(|other| other.id.measure == missed.id.measure) else { continue };
+            let [[_, floor, ceiling], [_, low, high]] = [before.extent(), missed.extent()];
+            if low > ceiling || high < floor {
+                return Some(format!(
+                    "{objective} is missed in {} → {}",
+                    share_text(before.value, before.interval),
+                    how_many(missed)
+                ));
+            }
+        }
+        None
+    }
+
     /// Explains a difference in annual downtime: by the cut set that changes most, or else by a failure whose impact
     /// changes in the same direction.
     fn explain_downtime(&self, first: &Self, largest: &Compared, changes: &[Compared]) -> String {
@@ -337,7 +355,10 @@ impl<'a> DesignRows<'a> {
         let now = causes(self.report);
         let sign = if has_risen(largest) { 1.0 } else { -1.0 };
         let contribution = |cause: &str| sign * (now.get(cause).unwrap_or(&0.0) - before.get(cause).unwrap_or(&0.0));
-        let cause = before.keys().chain(now.keys()).max_by(|a, b| contribution(a).total_cmp(&contribution(b)));
+        // The sampling error of a cause grows with its size, so its change also counts relative to that.
+        let size = |cause: &str| now.get(cause).unwrap_or(&0.0) + before.get(cause).unwrap_or(&0.0);
+        let evidence = |cause: &str| contribution(cause) / size(cause).sqrt();
+        let cause = before.keys().chain(now.keys()).max_by(|a, b| evidence(a).total_cmp(&evidence(b)));
         // A site for which another stands has no causes to compare.
         let has_causes =
             [first, self].iter().all(|design| !design.report.repeated().counterparts().is_follower(&largest.row.of));

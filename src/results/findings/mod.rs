@@ -152,7 +152,7 @@ fn lasts_until_repair(report: &Report, failure: &Loss, recovery: &Row) -> bool {
 fn overloads(report: &Report, design: &Design) -> Vec<Candidate> {
     let rank = |(utilization, peak): (f64, &Row)| (peak.scope() == Scope::Normal, utilization);
     let mut worst: BTreeMap<&str, (f64, &Row)> = BTreeMap::new();
-    for overload in overload::overloads(report) {
+    for overload in overload::carried_overloads(report) {
         let known = worst.entry(without_place(&overload.1.of)).or_insert(overload);
         if rank(overload) > rank(*known) {
             *known = overload;

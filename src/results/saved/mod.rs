@@ -5,6 +5,7 @@ mod entries;
 
 use super::backlog::Backlog;
 use super::calibration::Calibration;
+use super::contract::Contract;
 use super::extension::Extension;
 use super::repeated::Repeated;
 use super::replay::Replay;
@@ -17,6 +18,7 @@ use super::{
 use entries::{SavedFinding, SavedLimit, SavedRow, SavedTimeline, SavedVerdict};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::borrow::Cow::{self, Borrowed};
+use std::collections::BTreeMap;
 
 /// Borrows from a report that is written, and owns what is read. A new member of the companion gets its key here or in
 /// `entries.rs`, with `#[serde(default)]`, so that earlier results still open.
@@ -58,6 +60,10 @@ struct Saved<'a> {
     data_risks: Cow<'a, [DataRisk]>,
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     backlogs: Cow<'a, [Backlog]>,
+    #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
+    contracts: Cow<'a, [Contract]>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    offered_utilization: Cow<'a, BTreeMap<String, BTreeMap<String, f64>>>,
     #[serde(default, skip_serializing_if = "Repeated::is_empty")]
     repeated: Cow<'a, Repeated>,
     assumed: Cow<'a, [Assumption]>,
@@ -105,6 +111,8 @@ impl<'a> Saved<'a> {
             disasters: Borrowed(&report.disasters),
             data_risks: Borrowed(report.data_risks()),
             backlogs: Borrowed(report.backlogs()),
+            contracts: Borrowed(&report.extension().contracts),
+            offered_utilization: Borrowed(&report.extension().offered),
             repeated: Borrowed(report.repeated()),
             assumed: Borrowed(&report.assumed),
             comparison: report.comparison.as_ref().map(Borrowed),
@@ -123,6 +131,8 @@ impl<'a> Saved<'a> {
             replay: self.replay.map(Cow::into_owned),
             data_risks: self.data_risks.into_owned(),
             backlogs: self.backlogs.into_owned(),
+            contracts: self.contracts.into_owned(),
+            offered: self.offered_utilization.into_owned(),
             repeated: self.repeated.into_owned(),
             ..Extension::default()
         };

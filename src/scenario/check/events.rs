@@ -196,6 +196,9 @@ fn check_objective(checker: &mut Checker<'_>, name: &str, objective: &Objective)
     let path = format!("objectives.{name}.{word}");
     check_subject(checker, &path, of.as_deref(), known);
     check_combination(checker, &path, objective);
+    if let Objective::Availability(availability) = objective {
+        super::contract::check(checker, name, availability);
+    }
 }
 
 fn check_subject(checker: &mut Checker<'_>, path: &str, of: Option<&str>, known: BTreeSet<&str>) {

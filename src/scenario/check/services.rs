@@ -82,6 +82,7 @@ fn check_service(checker: &mut Checker<'_>, name: &str, service: &Service) {
     let has_restore_source = service.copies.values().any(|copy| copy.delay.0 > 0.0) || !service.backups.is_empty();
     if service.restore.is_some()
         && !has_restore_source
+        && checker.scenario.start_empty(name).is_none()
         && service.members.is_empty()
         && !stored_on::explains_restore(checker.scenario, name)
     {

@@ -6,11 +6,12 @@
 //! forms, defaults, messages, variants and JSON Schema like any others. `scenario/deserialize.rs` has an example.
 
 use super::backlog::{Backlog, BacklogDelay};
+use super::contract::AvailabilityExtension;
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
 use super::names::AnyName;
 use super::operations::Response;
 use crate::scenario::order::NameOrder;
-use crate::scenario::value::{Factor, Hours, LoadRatio, Share, WorkWindow};
+use crate::scenario::value::{Factor, Hours, Law, LoadRatio, Share, WorkWindow};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -52,6 +53,7 @@ impl ScenarioExtension {
         for service in self.services.values_mut() {
             service.backups.retain(|_, backup| *backup != BackupExtension::default());
             service.needs.retain(|_, need| !need.is_default());
+            service.restore.take_if(|restore| *restore == RestoreExtension::default());
             service.failover.take_if(|failover| *failover == FailoverExtension::default());
         }
         self.people.retain(|_, person| *person != PersonExtension::default());
@@ -77,6 +79,15 @@ pub(crate) struct ServiceExtension {
     pub failover: Option<FailoverExtension>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub needs: super::Map<NeedExtension>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restore: Option<RestoreExtension>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-positive" = ["start_empty"]))]
+pub(crate) struct RestoreExtension {
+    /// The time to start again with empty data if no copy is left; by default, never. It ends only annual downtime.
+    pub start_empty: Option<Law>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -143,6 +154,8 @@ pub(crate) struct BackupExtension {
 pub(crate) struct ObjectiveExtension {
     pub rto: Option<RtoExtension>,
     pub rpo: Option<RpoExtension>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub availability: Option<AvailabilityExtension>,
     /// How often all data of a service may be lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub total_loss: Option<TotalLoss>,
@@ -169,6 +182,7 @@ impl ObjectiveExtension {
         }
         self.loss_limit().is_none()
             && self.delay.is_none()
+            && self.availability.iter().all(|terms| *terms == AvailabilityExtension::default())
             && self.rto.iter().all(|rto| *rto == RtoExtension::default())
             && self.rpo.iter().all(|rpo| *rpo == RpoExtension::default())
     }

@@ -1,7 +1,8 @@
 //! The values of the keys that have no field in a released type.
 
+use super::contract::AvailabilityExtension;
 use super::{AnyName, Backlog, BacklogDelay, Objective, Response, Scenario, TotalLoss, WriteLoss};
-use crate::scenario::value::{Factor, Hours, LoadRatio, WorkWindow};
+use crate::scenario::value::{Factor, Hours, Law, LoadRatio, WorkWindow};
 
 impl Scenario {
     /// The `hours` of the objective with this name.
@@ -13,6 +14,16 @@ impl Scenario {
             Objective::Availability(availability) => availability.hours,
             Objective::Utilization(utilization) => utilization.hours,
         }
+    }
+
+    /// None unless the objective with this name has `missed_at_most` or `credits`.
+    pub(crate) fn contract_of(&self, objective: &str) -> Option<&AvailabilityExtension> {
+        self.extension().objectives.get(objective)?.availability.as_ref()
+    }
+
+    /// The `restore.start_empty` of a service.
+    pub(crate) fn start_empty(&self, service: &str) -> Option<&Law> {
+        self.extension().services.get(service)?.restore.as_ref()?.start_empty.as_ref()
     }
 
     /// The `total_loss` objectives, by name.

@@ -5,6 +5,7 @@
 //! field with a default always has a value. Times are in seconds, and shares are fractions from 0 to 1.
 
 mod backlog;
+pub(crate) mod contract;
 mod data_loss;
 mod detection;
 pub(super) mod extension;

@@ -181,7 +181,7 @@ pub struct Availability {
     pub hours: Option<Hours>,
     /// Whether downtime for planned maintenance counts.
     pub planned: Planned,
-    /// The period that the target is agreed for. The verdict uses the annual average, and says how many periods miss.
+    /// The period that the target is agreed for. The result says how many periods miss it.
     pub window: Option<Span>,
 }
 

@@ -105,7 +105,7 @@ fn states_every_detection(name: &str, service: &Service, scenario: &Scenario) ->
 fn restores(unused: &mut Unused, owner: &str, service: &Service) {
     let reason = "nothing corrupts or destroys data, so there is no restore";
     let help = "add an incident with `corrupt` or `destroy`, or an objective with `after: disaster`";
-    unused.add(&format!("{owner}.restore"), &["noticed_after", "decided_by", "duration"], reason, help);
+    unused.add(&format!("{owner}.restore"), &["noticed_after", "decided_by", "duration", "start_empty"], reason, help);
     for copy in service.copies.keys() {
         unused.add(&format!("{owner}.copies.{copy}"), &["delay", "restore"], reason, help);
     }

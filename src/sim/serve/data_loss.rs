@@ -36,6 +36,11 @@ impl DataState {
         }
     }
 
+    /// Whether a service whose data was gone has new data by `restore.start_empty`.
+    pub fn has_restarted(service: Service, trial: &Trial) -> bool {
+        Self::without_gone(service, trial) == Self::Safe && unrecoverable(service, trial).is_finite()
+    }
+
     fn without_gone(service: Service, trial: &Trial) -> Self {
         let of_service = match trial.serve.data_stage(service) {
             DataStage::Good if partitions(service, trial).all(is_settled) => Self::Safe,
@@ -138,6 +143,7 @@ fn holds_data_of(owner: Service, member: Service, trial: &Trial) -> bool {
 /// Whether the service, a member or its storage has a restore within reach, or corruption that nobody has noticed yet.
 fn may_be_restored(service: Service, trial: &Trial) -> bool {
     !matches!(trial.serve.data_stage(service), DataStage::Good | DataStage::Found { able: false, .. })
+        && !trial.serve.has_lost_all_data(service, &trial.at, trial.system, &trial.health)
         || members(service, trial).chain(trial.system.storage_of(service)).any(|part| may_be_restored(part, trial))
 }
 

@@ -57,6 +57,8 @@ impl Storage {
                 return self.changes.push((group, Change::CopyData { from, to }));
             }
             Origin::Node(group, peer) => self.load_from_peer(store, store.system.node(group, peer), at),
+            // The annual estimate has counted this loss, and goes on to count those of the new data.
+            Origin::Empty if store.start_empty(at).is_some() => {}
             Origin::Empty => self.data_mut(store).lost = f64::INFINITY,
             Origin::Source(_) | Origin::Spared(_) | Origin::Pieces(_) | Origin::Volume => {
                 let data = self.data_mut(store);

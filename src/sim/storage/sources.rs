@@ -4,6 +4,7 @@ use super::backups::Damage;
 use super::corruption::Spared;
 use super::{Shard, Storage, Store};
 use crate::ordering::SharedSort;
+use crate::sim::engine::Law;
 use crate::sim::order::Moment;
 use crate::sim::system::graph::Id;
 use crate::sim::system::{Group, Instance, NodeId, Service, Site, Who};
@@ -23,7 +24,7 @@ pub(super) enum Origin {
     Pieces(f64),
     /// What a restore of the service's storage has brought back.
     Volume,
-    /// No data at all: a storage starts afresh, for the services on it that have backups.
+    /// No data at all: a service with `start_empty` starts afresh, or a storage for the sake of the backups above it.
     Empty,
 }
 
@@ -37,6 +38,19 @@ pub(super) struct Candidate {
     pub loss: f64,
     /// When a restore that starts now would end.
     pub done: f64,
+}
+
+impl Candidate {
+    pub fn empty(done: f64) -> Self {
+        Self { origin: Origin::Empty, point: f64::NEG_INFINITY, loss: f64::INFINITY, done }
+    }
+}
+
+impl<'a> Store<'a> {
+    /// An empty start is no recovery for an RTO, so it applies only in the annual estimate.
+    pub(super) fn start_empty(self, at: &Moment) -> Option<&'a Law> {
+        if at.has_random_failures { self.system.start_empty(self.service) } else { None }
+    }
 }
 
 impl Origin {
@@ -66,6 +80,13 @@ impl Storage {
         } else {
             let least = copies.iter().map(|copy| copy.loss).fold(f64::INFINITY, f64::min);
             copies.retain(|copy| copy.loss <= least + ROUNDING);
+        }
+        if copies.is_empty()
+            && let Some(duration) = store.start_empty(at)
+            && self.lost_after_destruction(store.service, at, store.world()).is_infinite()
+        {
+            let key = store.system.services[store.service as usize].key;
+            copies.push(Candidate::empty(at.now + at.sample(duration, key)));
         }
         copies
     }

@@ -88,13 +88,11 @@ impl Storage {
             copies.push(Candidate { origin: Origin::Volume, point, loss, done: at.now });
         }
         let has_backups = |service| store.world().store(service).is_some_and(|above| !above.spec.sources.is_empty());
-        if copies.is_empty() && store.system.stored_above(store.service).any(has_backups) {
-            copies.push(Candidate {
-                origin: Origin::Empty,
-                point: f64::NEG_INFINITY,
-                loss: f64::INFINITY,
-                done: at.now,
-            });
+        if copies.is_empty()
+            && store.start_empty(at).is_none()
+            && store.system.stored_above(store.service).any(has_backups)
+        {
+            copies.push(Candidate::empty(at.now));
         }
         copies
     }

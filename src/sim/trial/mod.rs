@@ -342,6 +342,7 @@ impl<'s> Trial<'s> {
         self.crash_loops = CrashLoops::default();
         at.now = past.map_or(options.start, |past| past.first_instant(options.start));
         at.chance = options.chance;
+        at.has_random_failures = options.failures;
         at.script_start = options.script.first().map_or(0.0, |&(time, _)| time);
         at.story = options.story.then(Vec::new);
         self.health.start(at, system, options.failures);

@@ -57,6 +57,15 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
             growth = growth.max(finite(doubt.growth).unwrap_or(UNKNOWN_GROWTH));
         }
     }
+    for goal in sampler.context.goals {
+        let Some((estimate, reached)) = goal.contract_precision(estimates, sampler.context.system) else { continue };
+        precision = precision.max(reached);
+        if let Some(Doubt { kind, value, growth: needed_growth }) = assessor.missed_precision(reached) {
+            let (of, feature) = label(estimate, sampler.context.system);
+            caveats.push(Caveat { kind, of, feature, value: finite(value), lost_data: None, risk: None });
+            growth = growth.max(finite(needed_growth).unwrap_or(UNKNOWN_GROWTH));
+        }
+    }
     for (position, measure, estimate) in loss_assessment::demanded(estimates, sampler) {
         precision = precision.max(estimate.precision());
         let is_expected = strategy.survey.totals[sampler.measures.of_loss(position).0] > 0.0;
@@ -124,15 +133,14 @@ impl Assessor<'_> {
 
     fn doubts(&self, estimate: &Estimate) -> Vec<Doubt> {
         let mut doubts = Vec::new();
-        doubts.extend(self.missed_precision(estimate));
+        doubts.extend(self.missed_precision(estimate.precision()));
         doubts.extend(few_outages(estimate));
         doubts.extend(self.trend(estimate));
         doubts.extend(self.untried(estimate));
         doubts
     }
 
-    fn missed_precision(&self, estimate: &Estimate) -> Option<Doubt> {
-        let precision = estimate.precision();
+    fn missed_precision(&self, precision: f64) -> Option<Doubt> {
         (precision > self.target).then(|| {
             // With very few trials, the Student t quantile shrinks too as more are added.
             let narrowing = (student(11.0) / student(f64::from(self.estimates.trials.max(2) - 1))).min(1.0);
@@ -166,10 +174,9 @@ impl Assessor<'_> {
     /// outage lasts half the horizon on average, so twice the horizon adds this share.
     fn data_loss(&self, estimate: &Estimate) -> Option<(Service, f64)> {
         let total = &self.estimates.all[total_of(estimate, self.sampler)];
-        let (service, _) = total.causes.data_losses().max_by(|a, b| a.1.total_cmp(&b.1))?;
-        let downtime: f64 = total.causes.data_losses().map(|(_, downtime)| downtime).sum();
+        let (service, part) = total.endless_part(self.sampler.context.system)?;
         let is_counted = estimate.measure.planned != Some(true) && estimate.downtime > 0.0;
-        is_counted.then(|| (service, (downtime / total.downtime * total.value() / estimate.value()).min(1.0)))
+        is_counted.then(|| (service, (part / estimate.value()).min(1.0)))
     }
 
     /// The service whose loss of all data explains most of a dependence on the horizon.

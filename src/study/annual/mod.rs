@@ -15,6 +15,7 @@ mod delayed;
 mod detection;
 mod doubt;
 mod during;
+pub(super) mod endless;
 mod equality;
 mod lasting;
 mod loss_assessment;

@@ -65,7 +65,7 @@ fn is_long(scenario: &Scenario, asked: &Asked) -> bool {
 fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder {
     let Task { asked, request, count, on_preview } = task;
     let system = context.system;
-    let unlimited = offered::unlimited_system(scenario, context.goals);
+    let unlimited = offered::unlimited_system(scenario);
     let baseline = control::baseline(context);
     let study =
         FailureStudy { context, cases: &[], scenario, unlimited: unlimited.as_ref(), baseline: baseline.as_ref() };
@@ -110,6 +110,7 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
 
     let mut report = empty(scenario, system);
     report.rows = given(system, &normal.peaks);
+    offered::report(ALWAYS, &normal, system, &mut report);
     let link_use = LinkUse::new(system);
     judge(&FailureStudy { cases: &results.cases, ..study }, &results, (&normal, &link_use), &pairs, &mut report);
     if has_replay {
@@ -129,6 +130,7 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
 
     for (outcome, case) in outcomes.iter().zip(&cases) {
         outcome.tell(case, system, &mut report);
+        offered::report(&case.disruption.name, &outcome.history, system, &mut report);
     }
     count_equal_failures(&cases, system, &mut report);
     backlogs::report(&normal, &outcomes, system, &mut report);
@@ -165,6 +167,7 @@ fn preview(study: &FailureStudy, results: &mut Results, normal: &TrialRecord, sh
     report.rows = given(system, &normal.peaks);
     for (outcome, case) in results.outcomes.iter().zip(&results.cases) {
         outcome.tell(case, system, &mut report);
+        offered::report(&case.disruption.name, &outcome.history, system, &mut report);
     }
     report.redistribution = std::mem::take(&mut results.loads);
     show(&report);

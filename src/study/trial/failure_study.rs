@@ -243,7 +243,12 @@ impl FailureStudy<'_> {
             trial.at.follows_demand_until = demand_until.min(until);
             self.loads(trial, &TrialSetup { story: false, ..*options }, until)
         };
+        // Without an objective for it, the offered load is needed only of trials that a report can show.
+        let is_single =
+            case.is_none_or(|case| !case.disruption.is_sequence() && case.deviation == Deviation::default());
+        let may_be_shown = options.story || is_single && options.chance == Chance::Expected;
         if let Some(unlimited) = self.unlimited
+            && (may_be_shown || self.context.goals.iter().any(Goal::limits_load))
             && offered::has_reached_limit(record, system)
         {
             record.judged_loads.set_offered(repeat(unlimited, record.demand_until).peaks);

@@ -1,15 +1,16 @@
 //! The demand that is offered to pools which refuse users, or crash, above their capacity.
 
-use crate::record::{Goal, TrialRecord};
+use crate::record::TrialRecord;
+use crate::results::ReportBuilder;
 use crate::results::overload::FULL;
 use crate::scenario::Scenario;
 use crate::scenario::model::Overload;
 use crate::sim::system::{ServiceSpec, System};
 
 /// The system with pools that serve all users, so that each gets the load that it would if the others were large enough.
-/// None if it would be the same, or if no objective limits a utilization.
-pub(in crate::study) fn unlimited_system(scenario: &Scenario, goals: &[Goal]) -> Option<System> {
-    if !goals.iter().any(Goal::limits_load) || !scenario.has_overload_limits() {
+/// None if it would be the same.
+pub(in crate::study) fn unlimited_system(scenario: &Scenario) -> Option<System> {
+    if !scenario.has_overload_limits() {
         return None;
     }
     let mut unlimited = scenario.clone();
@@ -29,4 +30,14 @@ pub(in crate::study) fn has_reached_limit(record: &TrialRecord, system: &System)
     pools.any(|(pool, (spec, &peak))| {
         spec.overload != Overload::Serve && peak.max(record.transients.peak(pool as u32)) * FULL >= spec.capacity
     })
+}
+
+/// Adds the utilization of each pool that is offered another load in a trial than its servers carry.
+pub(in crate::study) fn report(when: &str, record: &TrialRecord, system: &System, report: &mut ReportBuilder) {
+    for ((spec, &carried), &offered) in system.services.iter().zip(&record.peaks).zip(record.judged_loads.offered()) {
+        if spec.capacity.is_finite() && offered.max(carried) > offered.min(carried) * FULL {
+            let pools = report.extension_mut().offered.entry(when.into()).or_default();
+            pools.insert(spec.name.clone(), offered / spec.capacity);
+        }
+    }
 }

@@ -37,6 +37,7 @@ impl Chart<'_> {
         let slide = |title, about: &str| {
             let mut slide = Slide { notes: Vec::from_iter(recommendation.clone()), ..self.slide(title, about) };
             slide.omit(count - designs.len());
+            slide.notes.extend(self.contract_title().map(|title| format!("In the baseline, {title}")));
             slide
         };
         match &series[..] {
@@ -89,7 +90,8 @@ impl Chart<'_> {
         let share = id.measure.counted_share();
         let Yearly { time, .. } = yearly(share * value, interval.map(|(low, high)| (share * low, share * high)));
         let objectives = entries.iter().filter_map(|entry| entry.objective);
-        let title = match objectives.min_by(|a, b| a.by_margin(b)) {
+        let on_windows = report.objectives.iter().filter(|objective| objective.metric == Metric::Breach);
+        let title = match objectives.chain(on_windows).min_by(|a, b| a.by_margin(b)) {
             Some(objective) if self.of.is_none() || self.is_of(&objective.name) => {
                 format!(
                     "{} {}: {}",
@@ -105,6 +107,7 @@ impl Chart<'_> {
         };
         let mut slide = self.slide(title, ABOUT);
         slide.omit(hidden.len());
+        slide.notes.extend(self.contract_title());
         slide.notes.extend(terms::omitted_causes(report));
         let values = entries.iter().flat_map(|entry| {
             entry.figure.extent().into_iter().chain(entry.objective.map(|objective| objective.limit))

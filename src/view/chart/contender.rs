@@ -102,7 +102,7 @@ pub(super) fn axis(series: &Series) -> Scale {
     let values: Vec<f64> =
         series.known().flat_map(|point| point.figure.extent().into_iter().chain(point.limit())).collect();
     match series.measure.metric {
-        Metric::Utilization => {
+        Metric::Utilization | Metric::Breach => {
             let most = values.iter().copied().filter(|value| value.is_finite()).fold(0.01, f64::max);
             Scale::linear(title, 0.0..1.2 * most, percent)
         }
@@ -128,6 +128,8 @@ pub(super) fn quantity(series: &Series) -> &'static str {
         (_, Some(LostData::AllData)) => "Total losses per year",
         (_, Some(LostData::Writes)) => "Write losses per year",
         (Metric::Utilization, _) => "Peak utilization",
+        (Metric::Breach, _) if series.measure.counts_years() => "Share of years",
+        (Metric::Breach, _) => "Share of periods",
         (Metric::Unavailability, _) => "Downtime per year",
         (Metric::DataLost, _) => "Data loss",
         (Metric::DisasterDataLoss, _) => "Disaster data loss",
@@ -138,7 +140,8 @@ pub(super) fn quantity(series: &Series) -> &'static str {
 /// The quantity, with its feature or objective if it has one: `Downtime per year: presence`.
 pub(super) fn caption(series: &Series) -> String {
     let measure = &series.measure;
-    let is_named = measure.row_feature().or(measure.only.as_deref()).is_some()
+    let is_named = measure.counts_misses()
+        || measure.row_feature().or(measure.only.as_deref()).is_some()
         || series.objective().is_some() && !(measure.is_annual() && measure.conditions.is_empty());
     one_line(&if is_named {
         format!("{}: {}", quantity(series), terms::series(series))

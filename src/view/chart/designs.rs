@@ -27,7 +27,9 @@ impl Chart<'_> {
         let cards = cards(&designs);
         let is_few = designs.len() <= FEW;
         let mut series = self.select(Series::all(&cards), &cards)?;
-        series.shared_sort_by_key(|panel| (!panel.measure.is_frequency(), !panel.measure.is_annual()));
+        series.shared_sort_by_key(|panel| {
+            (!panel.measure.is_frequency(), !panel.measure.counts_misses(), !panel.measure.is_annual())
+        });
         let series = Series::most_relevant(series, if is_few { panels::MOST } else { 1 });
         if self.is_in_report && is_few && !series.is_empty() {
             let mut slide = self.slide("What decides between the designs".into(), ABOUT);

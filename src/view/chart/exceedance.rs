@@ -9,7 +9,8 @@ use super::scale::Scale;
 use super::slide::{Area, BODY, Drawn, Frame, TEXT};
 use super::subject::{Downtime, label};
 use crate::ordering::SharedSort;
-use crate::results::amount::{availability, percent, time};
+use crate::results::amount::{availability, time};
+use crate::results::contract::share_text;
 use crate::results::{Figure, LIMITS, Metric, Report, Row, Scope, Verdict};
 use crate::view::objectives::breaches;
 
@@ -27,12 +28,17 @@ impl Chart<'_> {
         let breach = objective.and_then(|objective| Some((objective, yearly_breach(report, objective)?)));
         let name = label(&subject, 36);
         let about = format!("Distribution of annual downtime ({name}), with 95% confidence intervals");
-        let mut slide = self.slide(title(decisive.rows, &subject, breach), &about);
+        let title = self.contract_title().unwrap_or_else(|| title(decisive.rows, &subject, breach));
+        let mut slide = self.slide(title, &about);
         if let Some((objective, row)) = breach {
             points.push((subject.id.measure.seconds(objective.limit), row.clone()));
-            slide.notes.push(format!("The target is missed in {}", breaches(report, &objective.name)));
+            slide.notes.push(match report.contract(objective) {
+                Some(_) => format!("The mean of a whole year is below the target in {} of years", chance(row)),
+                None => format!("The target is missed in {}", breaches(report, &objective.name)),
+            });
         }
         points.shared_sort_by(|a, b| a.0.total_cmp(&b.0));
+        keep_falling(&mut points);
         tighten_bounds(&mut points);
         let limit = objective.map(|objective| Limit::of(report, objective).per_year(&subject.id.measure));
         slide.render(self.format, |area| draw(area, points, limit))
@@ -59,6 +65,12 @@ fn title(rows: &[Row], subject: &Figure, breach: Option<(&Verdict, &Row)>) -> St
     }
 }
 
+/// The chance of missing the target is estimated on its own. A neighbor that contradicts it by sampling error is left out.
+fn keep_falling(points: &mut Vec<(f64, Row)>) {
+    let Some((limit, target)) = points.iter().find(|(_, row)| row.metric == Metric::Breach).cloned() else { return };
+    points.retain(|(duration, row)| (duration - limit) * (row.value - target.value) <= 0.0);
+}
+
 /// Earlier results bound each chance on its own, but none exceeds that of a shorter duration.
 fn tighten_bounds(points: &mut [(f64, Row)]) {
     debug_assert!(points.is_sorted_by(|a, b| a.0.total_cmp(&b.0).is_le()));
@@ -77,7 +89,9 @@ fn draw(area: &Area, mut points: Vec<(f64, Row)>, limit: Option<Limit>) -> Drawn
     for (duration, row) in &points {
         durations.push(*duration);
         chances.extend(extent(row));
-        curve.push((*duration, row.value));
+        if row.value > 0.0 {
+            curve.push((*duration, row.value));
+        }
     }
     durations.extend(limit.as_ref().map(|limit| limit.value));
     let x = Scale::durations("Downtime per user in one year", &durations, "");
@@ -90,7 +104,9 @@ fn draw(area: &Area, mut points: Vec<(f64, Row)>, limit: Option<Limit>) -> Drawn
     for (duration, row) in &points {
         let [value, low, high] = extent(row);
         plot.whisker((*duration, low), (*duration, high), color(row))?;
-        plot.dot((*duration, value), color(row))?;
+        if value > 0.0 {
+            plot.dot((*duration, value), color(row))?;
+        }
     }
     // Labels that find no room are left out, so that of the target goes first.
     points.shared_sort_by_key(|(_, row)| row.metric != Metric::Breach);
@@ -125,8 +141,5 @@ fn thresholds<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<(f64, Row)> {
 }
 
 fn chance(row: &Row) -> String {
-    match extent(row) {
-        [0.0, _, high] if high > 0.0 => format!("under {}", percent(high)),
-        [value, ..] => percent(value),
-    }
+    share_text(row.value, row.interval)
 }

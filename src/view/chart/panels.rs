@@ -84,7 +84,7 @@ impl Panel<'_> {
             series.known().map(|point| widest(&self.label(point), self.letters)).fold(0.0, f64::max) + 14.0;
         let end = axis_end(longest, limits()) / 1.08 / (1.0 - label_width / frame.width()).max(0.3);
         let scale = match series.measure.metric {
-            Metric::Utilization => Scale::linear(quantity(series), 0.0..end.max(0.01), percent),
+            Metric::Utilization | Metric::Breach => Scale::linear(quantity(series), 0.0..end.max(0.01), percent),
             _ if series.measure.is_frequency() => Scale::linear(quantity(series), 0.0..end.max(1e-18), frequency),
             _ => Scale::seconds(quantity(series), end),
         };

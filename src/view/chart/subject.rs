@@ -28,6 +28,18 @@ impl Chart<'_> {
         if all.is_empty() { Err(error) } else { Ok(all) }
     }
 
+    /// How often the agreement with the most misses is missed, of those that `of` admits. None if there is no such one.
+    pub(super) fn contract_title(&self) -> Option<String> {
+        let admitted = self.report.extension().contracts.iter().filter(|contract| {
+            let id = &contract.missed.id;
+            let mut names = id.of.iter().chain(&id.measure.feature).chain([&contract.objective]);
+            self.of.is_none() || names.any(|name| self.is_of(name))
+        });
+        let worst = admitted.max_by(|a, b| a.missed.value.total_cmp(&b.missed.value))?;
+        let (_, target) = worst.missed.id.measure.window()?;
+        Some(format!("{target} is {}", worst.text()))
+    }
+
     /// The annual downtime of one user group and feature: that of the availability objective with the least margin, or
     /// else the highest without any service.
     pub(super) fn decisive_downtime(&self) -> Result<Downtime<'_>, String> {

@@ -69,7 +69,7 @@ fn scale(series: &Series, baseline: &Point, swings: &[Swing], limit: Option<&Lim
     let most = values.filter(|value| value.is_finite()).fold(0.0, f64::max);
     let end = axis_end(most, limit.map(|limit| limit.value));
     match series.measure.metric {
-        Metric::Utilization => Scale::linear(&caption(series), 0.0..end.max(0.01), percent),
+        Metric::Utilization | Metric::Breach => Scale::linear(&caption(series), 0.0..end.max(0.01), percent),
         _ if series.measure.is_frequency() => Scale::linear(&caption(series), 0.0..end.max(1e-18), frequency),
         _ => Scale::seconds(&caption(series), end),
     }

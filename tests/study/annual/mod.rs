@@ -1,7 +1,9 @@
 //! The annual estimate and the statistical verdicts, against closed forms.
 
+mod contracts;
 mod data_loss;
 mod delayed;
+mod empty_start;
 mod generated;
 mod large;
 mod placement;

@@ -98,10 +98,16 @@ impl<'c> Tracker<'c> {
     }
 
     fn review(&mut self, position: usize, trial: &Trial) -> Option<DataLoss> {
-        if self.records[position].lost_at.is_some() {
+        let set = &self.measures.sets[position];
+        let record = &mut self.records[position];
+        if record.lost_at.is_some() {
+            if DataState::has_restarted(set.service, trial) {
+                // What is missing now is a part of the loss that has been counted.
+                record.account.rise(set.service, true, trial);
+                record.lost_at = None;
+            }
             return None;
         }
-        let set = &self.measures.sets[position];
         let now = trial.at.now;
         let known = self.incidents.iter().position(|incident| incident.set == position);
         let mut incident = known.map(|known| self.incidents.remove(known));

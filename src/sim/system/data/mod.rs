@@ -31,6 +31,7 @@ pub(crate) struct RestoreSpec {
     pub duration: Law,
     /// By source: the probability that one restore from it succeeds.
     pub success: Vec<f64>,
+    pub start_empty: Option<Law>,
 }
 
 /// A backup schedule or one of the `copies`, as the source of a restore.
@@ -110,7 +111,18 @@ impl RestoreSpec {
         let backups = scenario.order.sorted(&["services", name, "backups"], &service.backups);
         let mut success = vec![1.0; data.sources.len() - backups.len()];
         success.extend(backups.into_iter().map(|(backup, _)| scenario.backup_success(name, backup)));
-        Some(Self { duration: Law::new(&service.restore.as_ref()?.duration), success })
+        Some(Self {
+            duration: Law::new(&service.restore.as_ref()?.duration),
+            success,
+            start_empty: scenario.start_empty(name).map(Law::new),
+        })
+    }
+}
+
+impl System {
+    /// The time in which a service starts again without its data; none if it never does.
+    pub(crate) fn start_empty(&self, service: Service) -> Option<&Law> {
+        self.restores.get(&service)?.start_empty.as_ref()
     }
 }
 

@@ -94,8 +94,8 @@ impl<'a, 's> Starts<'a, 's> {
             let objectives = 0..study.context.goals.len();
             let mut values: Vec<_> = objectives.map(|number| study.objective_value(number, case, record)).collect();
             if is_main {
-                let pools = system.services.iter().zip(&record.peaks);
-                values.extend(pools.filter(|(pool, _)| pool.capacity.is_finite()).map(|(_, load)| Some(*load)));
+                let pools = system.services.iter().enumerate().filter(|(_, pool)| pool.capacity.is_finite());
+                values.extend(pools.map(|(pool, _)| Some(record.offered_peak(pool))));
             }
             values
         };

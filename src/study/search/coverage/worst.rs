@@ -171,9 +171,9 @@ impl Choice<'_> {
         let singles: BTreeSet<usize> =
             (0..self.outcomes.len()).filter(|&index| self.outcomes[index].disruption.is_standard()).collect_tree();
         for pool in (0..services.len()).filter(|&pool| services[pool].capacity.is_finite()) {
-            let load = |index: usize| self.outcomes[index].history.peaks[pool];
+            let load = |index: usize| self.outcomes[index].history.offered_peak(pool);
             let shown = singles.iter().filter(|&&index| self.is_shown(index)).map(|&index| load(index));
-            let mut highest = (None, shown.fold(normal.peaks[pool], f64::max));
+            let mut highest = (None, shown.fold(normal.offered_peak(pool), f64::max));
             for &index in singles.range(self.listed..) {
                 if exceeds(load(index), highest.1) {
                     highest = (Some(index), load(index));

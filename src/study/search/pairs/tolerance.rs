@@ -4,11 +4,10 @@ use crate::record::{TrialRecord, UserGroupRecord};
 use crate::results::overload::FULL;
 use crate::results::stress::{Shortfall, Tolerance};
 use crate::scenario::Scenario;
-use crate::scenario::model::Overload;
 use crate::seconds::WEEK;
 use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Component, Instance, Level, Service, System};
-use crate::sim::{Injection, Observer, Trial, TrialSetup};
+use crate::sim::{Injection, Trial, TrialSetup};
 use crate::study::execution::context::Context;
 use crate::study::failures::peaks::Peaks;
 use crate::study::failures::script::follow_demand;
@@ -37,6 +36,8 @@ pub(super) fn all(scenario: &Scenario, context: &Context) -> Vec<Tolerance> {
         service.restart = None;
         service.replaced_after = None;
     }
+    // A pool that refuses users or crashes is judged by the load that it is offered.
+    scenario.serve_all_users();
     let system = &System::new(&scenario);
     let symmetry = Symmetry::new(system);
     let peaks = Peaks::new(system);
@@ -131,13 +132,10 @@ impl Tester<'_> {
         }
 
         let record = self.run(failures, OBSERVED.end, trial);
-        let overloaded_pool = overloaded(&record, normal, system);
-        let is_down = trial.serve.level(service, system.anywhere(), system, &trial.health) == Level::Nothing;
-        // A crash under load is the cause of the outage that follows it.
-        if is_down && (overloaded_pool.is_none() || spec.instances.len() <= failures.len()) {
+        if trial.serve.level(service, system.anywhere(), system, &trial.health) == Level::Nothing {
             return Some(Shortfall::Down);
         }
-        if let Some(pool) = overloaded_pool {
+        if let Some(pool) = overloaded(&record, normal, system) {
             let spec = &system.services[pool];
             return Some(Shortfall::Overload {
                 pool: spec.name.clone(),
@@ -185,12 +183,11 @@ impl Tester<'_> {
         script.push(end);
 
         let options = TrialSetup::mean_times(&script, self.context.stop);
-        let mut observer =
-            UntilOverload { record: TrialRecord::new(trial.system, &[]), normal: self.normal, has_ended: false };
+        let mut record = TrialRecord::new(trial.system, &[]);
         trial.at.ramps.is_enabled = true;
         // The failure study reports a system that does not stabilize.
-        _ = trial.run_from_start(&options, self.at + duration, &mut observer);
-        observer.record.finish(trial)
+        _ = trial.run_from_start(&options, self.at + duration, &mut record);
+        record.finish(trial)
     }
 }
 
@@ -199,28 +196,4 @@ fn overloaded(record: &TrialRecord, normal: &TrialRecord, system: &System) -> Op
     let utilization = |pool: &usize| record.peaks[*pool] / system.services[*pool].capacity;
     let is_raised = |pool: &usize| utilization(pool) > FULL && record.peaks[*pool] > normal.peaks[*pool] * FULL;
     (0..system.services.len()).filter(is_raised).max_by(|a, b| utilization(a).total_cmp(&utilization(b)))
-}
-
-/// Ends a trial before its servers crash in a loop.
-struct UntilOverload<'a> {
-    record: TrialRecord,
-    normal: Option<&'a TrialRecord>,
-    has_ended: bool,
-}
-
-impl Observer for UntilOverload<'_> {
-    fn before(&mut self, trial: &Trial) {
-        self.record.before(trial);
-    }
-
-    fn after(&mut self, trial: &Trial) {
-        self.record.after(trial);
-        let crashes = |pool: usize| trial.system.services[pool].overload == Overload::Crash;
-        self.has_ended |= !trial.health.changed().is_empty()
-            && self.normal.and_then(|normal| overloaded(&self.record, normal, trial.system)).is_some_and(crashes);
-    }
-
-    fn deadline(&self) -> f64 {
-        if self.has_ended { f64::NEG_INFINITY } else { f64::INFINITY }
-    }
 }

@@ -1,0 +1,88 @@
+//! How often an availability is missed in the periods for which it is agreed.
+
+use super::amount::percent;
+use super::{Condition, Figure, Measure, Metric, Report, Verdict};
+use crate::scenario::value::{Share, Span};
+use crate::seconds::{DAY, MONTH, WEEK, YEAR};
+use serde::{Deserialize, Serialize};
+
+/// The figures of an availability objective with a `window`, for the user group that misses it most often.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Contract {
+    pub objective: String,
+    /// The share of the windows that miss the target.
+    pub missed: Figure,
+    /// The share of the years with at least one such window. None unless a year has several, and a trial a whole year.
+    pub years_with_miss: Option<Figure>,
+}
+
+impl Contract {
+    pub fn figures(&self) -> impl Iterator<Item = &Figure> {
+        std::iter::once(&self.missed).chain(&self.years_with_miss)
+    }
+
+    /// `missed in 17% of months, at least once in 89% of years`.
+    #[cfg(feature = "charts")]
+    pub fn text(&self) -> String {
+        let years = self.years_with_miss.iter().map(|years| format!(", at least once in {}", how_many(years)));
+        format!("missed in {}{}", how_many(&self.missed), years.collect::<String>())
+    }
+}
+
+impl Report {
+    /// None for an objective without a `window`, for that of another design, and in results saved before 0.6.
+    pub(crate) fn contract(&self, verdict: &Verdict) -> Option<&Contract> {
+        let contract = self.extension().contracts.iter().find(|contract| contract.objective == verdict.name)?;
+        self.objectives.iter().any(|own| own.name == verdict.name && own.value == verdict.value).then_some(contract)
+    }
+}
+
+impl Measure {
+    /// Whether it is a share of the periods that miss an availability.
+    pub(crate) fn counts_misses(&self) -> bool {
+        self.metric == Metric::Breach
+    }
+
+    /// The length in seconds and the target of the windows that it counts.
+    pub(crate) fn window(&self) -> Option<(f64, Share)> {
+        self.conditions.iter().find_map(|condition| match *condition {
+            Condition::Window { length, at_least } => Some((length, Share(at_least))),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn counts_years(&self) -> bool {
+        self.conditions.contains(&Condition::AnyInYear)
+    }
+
+    /// The periods of which it is a share: `months`.
+    pub(crate) fn periods(&self) -> String {
+        match self.window() {
+            Some((length, _)) if !self.counts_years() => periods(length),
+            _ => periods(YEAR),
+        }
+    }
+}
+
+/// `months`, or `periods of 30 days`.
+pub(crate) fn periods(seconds: f64) -> String {
+    const NAMES: [(f64, &str); 5] =
+        [(DAY, "days"), (WEEK, "weeks"), (MONTH, "months"), (3.0 * MONTH, "quarters"), (YEAR, "years")];
+    match NAMES.iter().find(|(length, _)| (length - seconds).abs() < 1.0) {
+        Some((_, name)) => (*name).into(),
+        None => format!("periods of {}", Span(seconds)),
+    }
+}
+
+/// An estimated share, or its upper bound if no case was seen.
+pub(crate) fn share_text(value: f64, interval: Option<(f64, f64)>) -> String {
+    match interval {
+        Some((_, high)) if value == 0.0 && high > 0.0 => format!("under {}", percent(high)),
+        _ => percent(value),
+    }
+}
+
+/// `17% of months`.
+pub(crate) fn how_many(figure: &Figure) -> String {
+    format!("{} of {}", share_text(figure.value, figure.interval), figure.id.measure.periods())
+}
