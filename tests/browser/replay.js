@@ -16,6 +16,14 @@ function address(name) {
   return pathToFileURL(`${PAGES}/${name}.html`).href;
 }
 
+/**
+ * @param {Page} page
+ * @param {string} name
+ */
+function choose(page, name) {
+  return page.locator("button.failure", { has: page.getByText(name, { exact: true }) }).click();
+}
+
 /** @param {Page} page */
 function boxes(page) {
   return page.locator("#replay .stage").evaluate((stage) => {
@@ -100,12 +108,12 @@ test("a click on a server fails that server, and plays", async () => {
 
 test("a drag moves the time and no box, and long pauses are folded", async () => {
   await withPage(address(FLAGSHIP), async (page) => {
-    await page.locator("button.failure", { hasText: "site lisbon" }).first().click();
+    await choose(page, "site lisbon");
     await drag(page, 0.5, 0.05);
     await shows(page.locator(".clock"), "before");
     const before = await boxes(page);
-    // The first 37 minutes of 17 hours take more than half of the axis.
-    const time = await drag(page, 0.2, 0.55);
+    // The first 37 minutes of 17 hours take more than a third of the axis.
+    const time = await drag(page, 0.2, 0.46);
     assert.ok(time > 900 && time < 2230, String(time));
     await shows(page.locator(".status"), "25,000 served · 25,000 degraded");
     assert.deepEqual(await boxes(page), before);
@@ -116,8 +124,8 @@ test("a drag moves the time and no box, and long pauses are folded", async () =>
 
 test("another design is shown at the same failure and time, and a lost feature is visible", async () => {
   await withPage(address(FLAGSHIP), async (page) => {
-    await page.locator("button.failure", { hasText: "site lisbon" }).first().click();
-    await drag(page, 0.2, 0.55);
+    await choose(page, "site lisbon");
+    await drag(page, 0.2, 0.46);
     await page.getByRole("button", { name: "no pairing" }).click();
     await shows(page.locator(".headline"), "site lisbon fails");
     await shows(page.locator(".status"), "25,000 down");
@@ -184,5 +192,24 @@ test("it is absent in print and without scripts", async () => {
   await withPage(address("two-sites"), async (page) => {
     await page.emulateMedia({ media: "print" });
     await isAbsent(page);
+  });
+});
+
+test("the axis folds neither harm nor the time up to an RTO", async () => {
+  await withPage(address(FLAGSHIP), async (page) => {
+    await choose(page, "Lisbon is lost");
+    // Users are degraded until 97 min, and the RTO of the pool failover ends at 105 min.
+    const folds = await page.locator(".fold").evaluateAll((all) => all.map((node) => Number(node.getAttribute("x"))));
+    assert.ok(
+      Number(await page.locator(".deadline", { hasText: "pool failover" }).getAttribute("x1")) < Math.min(...folds),
+    );
+    await page.getByRole("button", { name: "no witness" }).click();
+    await page.locator("button.objective.missed").first().click();
+    assert.ok((await drag(page, 0.2, 0.7)) - (await drag(page, 0.2, 0.3)) > 1800);
+    // No event ends the 3.3 min without patient records.
+    await page.goto(address("hospital"));
+    await choose(page, "ups@room-1/1");
+    await drag(page, 0.2, 0.7);
+    await shows(page.locator(".status"), /degraded$/);
   });
 });

@@ -59,6 +59,9 @@ pub(crate) struct FailureCaption {
     pub events: Vec<EventCaption>,
     /// (start, end, name) of what unserved users wait for. It has no end if they never recover.
     pub phases: Vec<(f64, Option<f64>, String)>,
+    /// (start, end) of the recovery that each RTO measures, which users need not notice.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub recoveries: Vec<(f64, f64)>,
     /// (time, objective, verdict) of each RTO.
     pub deadlines: Vec<(f64, String, Held)>,
 }

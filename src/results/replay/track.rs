@@ -56,6 +56,13 @@ impl Track {
         self.0.iter().skip(1).step_by(2).copied()
     }
 
+    /// The times of the points before it rises above a limit, and of those at which it is back.
+    #[cfg(feature = "charts")]
+    pub fn crossings(&self, limit: f64) -> impl Iterator<Item = f64> {
+        let lines = self.0.windows(4).step_by(2).filter(move |line| (line[1] > limit) != (line[3] > limit));
+        lines.map(move |line| if line[1] > limit { line[2] } else { line[0] })
+    }
+
     /// The time of its last change.
     pub fn end(&self) -> f64 {
         self.0.iter().rev().nth(1).copied().unwrap_or(0.0)

@@ -103,6 +103,7 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
         figures: figures.into_iter().filter_map(|(name, value)| Some((name.into(), value?))).collect(),
         events: Vec::new(),
         phases: Vec::new(),
+        recoveries: Vec::new(),
         deadlines: Vec::new(),
     }
 }
@@ -159,6 +160,8 @@ fn add_phases(caption: &mut FailureCaption, report: &Report, load: &Redistributi
         caption.phases.push((rounded_time(phase.from), end, phase.name.into()));
     }
     for mark in load.rto.iter().filter(|mark| mark.limit.is_finite()) {
+        let took = load.recovery_times.get(&mark.objective).copied().flatten();
+        caption.recoveries.extend(took.map(|took| (rounded_time(mark.from), rounded_time(mark.from + took))));
         caption.deadlines.push((rounded_time(mark.from + mark.limit), mark.objective.clone(), mark.verdict));
     }
 }

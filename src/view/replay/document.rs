@@ -16,6 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Failures are left out of compared designs once the document has roughly so many bytes.
 const BYTES: usize = 4_000_000;
+/// The most marks that one track adds.
+const CROSSINGS: usize = 20;
 
 /// None if the report has no replay of any failure.
 pub(crate) fn document(report: &Report) -> Option<Value> {
@@ -98,7 +100,7 @@ impl Writer {
             "opening": opening,
             "last_failure": recorded.last_failure,
             "is_cut_short": recorded.is_cut_short,
-            "marks": marks(caption, recorded),
+            "marks": marks(caption, recorded, recording),
             "start": recorded.start,
             "changes": self.scene(&recorded.changes, recording),
         })
@@ -131,11 +133,21 @@ impl Writer {
     }
 }
 
-/// (time, its text, the time until the next one) of the start, each event, each phase and the end.
-fn marks(caption: &FailureCaption, recorded: &RecordedFailure) -> Vec<(f64, String, String)> {
+/// (time, its text, the time until the next one) of the start, each event, each phase, each RTO and the end.
+fn marks(caption: &FailureCaption, recorded: &RecordedFailure, recording: &Recording) -> Vec<(f64, String, String)> {
     let mut times = vec![0.0, recorded.end];
     times.extend(caption.events.iter().map(|event| event.at));
     times.extend(caption.phases.iter().flat_map(|&(from, to, _)| [from, to.unwrap_or(from)]));
+    // The loss of a feature and an overload can begin and end without an event.
+    let degraded = recorded.changes.totals.values().map(|total| (total.users.degraded, 0.0));
+    let pools = recorded.changes.services.values().filter_map(|service| Some((service.utilization?, 1.0)));
+    for (TrackId(position), limit) in degraded.chain(pools) {
+        times.extend(
+            recording.tracks.get(position).into_iter().flat_map(|track| track.crossings(limit)).take(CROSSINGS),
+        );
+    }
+    let end = times.iter().copied().fold(0.0, f64::max);
+    times.extend(caption.deadlines.iter().map(|&(at, ..)| at).filter(|&at| at < end));
     times.retain(|&at| !recorded.is_cut_short || at <= recorded.end);
     times.shared_sort_by(f64::total_cmp);
     times.dedup();

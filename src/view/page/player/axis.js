@@ -1,8 +1,8 @@
-// The time axis of a failure. It is linear between events, and folds the long pauses among them.
+// The time axis of a failure. It is linear between events, and folds the long pauses in which no harm is done.
 
 import { firstInterruption } from "./playback.js";
 
-/** @import {Failure} from "./types.js" */
+/** @import {Playback} from "./playback.js" */
 
 /** @typedef {{from: number, to: number, left: number, right: number, fold: string}} Stretch */
 
@@ -10,36 +10,35 @@ import { firstInterruption } from "./playback.js";
 const MARGIN = 0.035;
 const FOLD = 0.055;
 const ALL_FOLDS = 0.4;
-const LEAST = 0.012;
-/** A pause is folded if it is this much longer than all shorter ones together. */
-const DOMINANCE = 1.5;
+const LEAST = 0.008;
+/** The least share of the first outage, and the share of harm that never ends. */
+const OUTAGE = 0.25;
+/** An RTO up to this many times the first outage is drawn to the same scale. */
+const NEAR_RTO = 4;
+/** In seconds. */
 const SHORTEST_FOLD = 120;
 
 export class Axis {
-  /** @param {Failure} failure */
-  constructor(failure) {
-    const { marks } = failure;
-    const pauses = marks.slice(1).map(([to], index) => {
-      const [from = 0, , text = ""] = marks[index] ?? [];
-      return { from, to, text, length: to - from };
-    });
-    // The first interruption is what a replay is about, however long it lasts.
-    const firstPhases = firstInterruption(failure);
-    const isInterrupted = (/** @type {{from: number, to: number}} */ pause) =>
-      firstPhases.some(([from, to]) => from <= pause.from && pause.to <= (to ?? from));
-    const limit = foldLimit(pauses.map(({ length }) => length));
-    const kept = pauses.filter(isInterrupted).map(({ length }) => length);
-    const longestKept = kept.reduce((longest, length) => Math.max(longest, length), limit);
-    const isFolded = (/** @type {{length: number}} */ pause) => pause.length > longestKept;
-
-    const folds = pauses.filter(isFolded).length;
-    const foldWidth = Math.min(FOLD, ALL_FOLDS / folds);
-    const linear = pauses.reduce((sum, pause) => sum + (isFolded(pause) ? 0 : pause.length), 0);
+  /** @param {Playback} playback */
+  constructor(playback) {
+    const { marks } = playback.failure;
+    const pauses = pausesOf(playback);
+    const total = (/** @type {{length: number}[]} */ some) => some.reduce((sum, { length }) => sum + length, 0);
+    const kept = total(pauses.filter(({ isKept }) => isKept));
+    const longest = kept > 0 ? Math.max(Math.min(SHORTEST_FOLD, kept / 4), FOLD * kept) : SHORTEST_FOLD;
+    const folded = pauses.filter(({ isKept, length }) => !isKept && length > longest);
+    const foldWidth = Math.min(FOLD, ALL_FOLDS / folded.length);
+    const outage = total(pauses.filter(({ isFirstOutage }) => isFirstOutage));
+    const rest = total(pauses) - total(folded) - outage;
+    const room = 1 - folded.length * foldWidth;
+    const outageWidth = outage > 0 ? Math.max(OUTAGE, (room * outage) / (outage + rest)) : 0;
     const least = Math.min(LEAST, 0.3 / pauses.length);
-    const widths = pauses.map((pause) =>
-      isFolded(pause) ? foldWidth : Math.max(least, (pause.length / linear) * (1 - folds * foldWidth)),
-    );
-    const scale = (1 - 2 * MARGIN) / widths.reduce((sum, width) => sum + width, 0);
+    const widths = pauses.map((pause) => {
+      const perSecond = pause.isFirstOutage ? outageWidth / outage : (room - outageWidth) / rest;
+      return folded.includes(pause) ? foldWidth : Math.max(least, pause.length * perSecond);
+    });
+    const tail = playback.hasHarm(Infinity) ? OUTAGE : MARGIN;
+    const scale = (1 - MARGIN - tail) / widths.reduce((sum, width) => sum + width, 0);
 
     this.times = marks.map(([at]) => at);
     this.end = this.times.at(-1) ?? 0;
@@ -49,7 +48,13 @@ export class Axis {
     let left = MARGIN;
     for (const [index, pause] of pauses.entries()) {
       const right = left + scale * (widths[index] ?? 0);
-      this.stretches.push({ from: pause.from, to: pause.to, left, right, fold: isFolded(pause) ? pause.text : "" });
+      this.stretches.push({
+        from: pause.from,
+        to: pause.to,
+        left,
+        right,
+        fold: folded.includes(pause) ? pause.text : "",
+      });
       left = right;
     }
   }
@@ -92,16 +97,26 @@ export class Axis {
 }
 
 /**
- * The longest pause that is not folded.
- * @param {number[]} lengths
+ * The pauses between the marks. Those with harm are kept, and so is the margin between harm and an RTO.
+ * @param {Playback} playback
  */
-function foldLimit(lengths) {
-  let shorter = 0;
-  let limit = Infinity;
-  for (const length of lengths.toSorted((a, b) => a - b)) {
-    if (shorter > 0 && length > SHORTEST_FOLD && length > DOMINANCE * shorter) return limit;
-    shorter += length;
-    limit = length;
+function pausesOf(playback) {
+  const { marks, caption } = playback.failure;
+  const deadlines = caption.deadlines.map(([at]) => at).filter((due) => marks.some(([at]) => at === due));
+  const phases = firstInterruption(playback.failure);
+  const start = phases[0]?.[0] ?? 0;
+  const recovered = phases.at(-1)?.[1] ?? start;
+  const end = Math.max(recovered, ...deadlines.filter((at) => at - start <= NEAR_RTO * (recovered - start)));
+  const pauses = marks.slice(1).map(([to], index) => {
+    const [from = 0, , text = ""] = marks[index] ?? [];
+    const isFirstOutage = start <= from && to <= end;
+    const isTimed = caption.recoveries?.some(([since, until]) => since <= from && (from + to) / 2 < until);
+    const isKept = isFirstOutage || isTimed || playback.hasHarm((from + to) / 2);
+    return { from, to, text, length: to - from, isFirstOutage, isKept };
+  });
+  for (const due of deadlines) {
+    const earlier = pauses.filter(({ to }) => to <= due);
+    for (const pause of earlier.slice(1 + earlier.findLastIndex(({ isKept }) => isKept))) pause.isKept = true;
   }
-  return limit;
+  return pauses;
 }

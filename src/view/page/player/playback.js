@@ -60,9 +60,17 @@ export class Playback {
     return (this.source.tracks[id] ?? []).reduce((peak, value, index) => (index % 2 ? Math.max(peak, value) : peak), 0);
   }
 
-  /** @param {TrackId} id */
-  changes(id) {
-    return (this.source.tracks[id]?.length ?? 0) > 2;
+  /**
+   * Whether users or pools are worse off than before the failure.
+   * @param {number} time
+   */
+  hasHarm(time) {
+    const exceeds = (/** @type {TrackId | null} */ id, limit = 0) =>
+      id !== null && this.value(id, time) > Math.max(limit, this.value(id, BEFORE));
+    return (
+      [...this.totals.values()].some(({ users }) => exceeds(users.down) || exceeds(users.degraded)) ||
+      [...this.services.values()].some(({ utilization }) => exceeds(utilization, 1))
+    );
   }
 
   /**

@@ -54,7 +54,7 @@ export class Timeline {
   /** @param {Playback} playback */
   show(playback) {
     this.playback = playback;
-    this.axis = new Axis(playback.failure);
+    this.axis = new Axis(playback);
     this.node.ariaValueMax = String(this.axis.end);
     this.plot();
     return this.axis;

@@ -83,6 +83,7 @@
  * @property {[name: string, value: string][]} figures
  * @property {TimelineEvent[]} events
  * @property {[from: number, to: number | null, name: string][]} phases
+ * @property {[from: number, to: number][]} [recoveries] What each RTO measures.
  * @property {[at: number, objective: string, verdict: Verdict][]} deadlines
  */
 
