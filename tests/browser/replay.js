@@ -213,3 +213,19 @@ test("the axis folds neither harm nor the time up to an RTO", async () => {
     await shows(page.locator(".status"), /degraded$/);
   });
 });
+
+test("it opens on the worst case of the missed or tightest objective", async () => {
+  await withPage(address("hospital"), async (page) => {
+    await shows(page.locator(".headline"), "zone basement");
+    await shows(page.locator(".failure[aria-current=true] .decides.missed"), "the six are back");
+    const others = {
+      "ransomware-drill": /^ransomware/,
+      "dr-strategies": /^disaster east/,
+      "shared-database": /^cache/,
+    };
+    for (const [name, failure] of Object.entries(others)) {
+      await page.goto(address(name));
+      await shows(page.locator(".failure[aria-current=true]"), failure);
+    }
+  });
+});

@@ -102,6 +102,10 @@ serverTest("a save updates the picture, and an invalid one keeps it", SHOP, asyn
   await shows(page.getByRole("alert"), "The server does not answer");
 });
 
+serverTest("the page turns to the deciding failure once it has verdicts", SHOP, async (page) => {
+  await shows(page.locator(".failure[aria-current=true]"), /^web\/1.*worst case: headroom/);
+});
+
 serverTest("a second failure is added at the playhead", SHOP, async (page) => {
   await part(page, "web/1").click();
   await shows(page.locator(".headline"), "web/1 fails");

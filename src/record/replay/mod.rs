@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 pub(crate) use tracer::{Trace, TracedFailure, Tracer};
 
-/// Bounds the size of a recording, in numbers. The worst failure is stored whatever its size.
+/// Bounds the size of a recording, in numbers. The worst failure and the worst case of each objective are exempt.
 const NUMBERS: usize = 200_000;
 /// What the names around a reference to a track take, in numbers.
 const REFERENCE: usize = 6;
@@ -37,8 +37,9 @@ pub(crate) fn assemble(
     let mut failures = Vec::new();
     let mut last_start = None;
     for Trace { mut failure, tracks, start, .. } in traces {
-        if table.size + REFERENCE * references > NUMBERS {
-            break;
+        let decides = report.objectives.iter().any(|verdict| verdict.when.as_ref() == Some(&failure.when));
+        if table.size + REFERENCE * references > NUMBERS && !decides {
+            continue;
         }
         failure.start = match &last_start {
             Some((last, position)) if Arc::ptr_eq(last, &start) => *position,

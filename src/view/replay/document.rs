@@ -58,7 +58,7 @@ struct Writer {
 }
 
 impl Writer {
-    /// The JSON of a design, with its worst failure, and others up to about `room` bytes.
+    /// The JSON of a design, with its worst and its deciding failures, and others up to about `room` bytes.
     fn design(&mut self, title: &str, captions: &Captions, recording: &Recording, room: usize) -> Value {
         /// The approximate size of a number together with its formatted text.
         const NUMBER_BYTES: usize = 10;
@@ -66,14 +66,15 @@ impl Writer {
         let mut bytes = 0;
         let mut failures = Vec::new();
         for caption in &captions.failures {
+            let decides = captions.objectives.iter().any(|objective| objective.when.as_ref() == Some(&caption.when));
+            if bytes + NUMBER_BYTES * (self.table.size - earlier) > room && !decides {
+                continue;
+            }
             let recorded = recording.failures.iter().find(|failure| failure.when == caption.when);
             let Some(recorded) = recorded.filter(|failure| failure.start < recording.starts.len()) else { continue };
             let failure = self.failure(caption, recorded, recording);
             bytes += failure.to_string().len();
             failures.push(failure);
-            if bytes + NUMBER_BYTES * (self.table.size - earlier) > room {
-                break;
-            }
         }
         let starts: Vec<Value> = recording.starts.iter().map(|scene| self.scene(scene, recording)).collect();
         let trial = recording.trial.map_or("the trial with mean times".into(), |number| format!("trial {number}"));

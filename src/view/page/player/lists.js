@@ -67,6 +67,10 @@ export class FailureList {
       const time = element("b", is_severe ? "severe" : "", is_severe ? `! ${recovery}` : recovery);
       const name = target?.instance && label === `instance ${target.instance}` ? target.instance : label;
       const parts = [element("span", "", name), time, element("small", "", impact)];
+      for (const objective of this.design?.objectives ?? []) {
+        if (objective.when !== when || objective.used === 0) continue;
+        parts.push(element("small", `decides ${objective.verdict}`, `worst case: ${objective.name}`));
+      }
       const node = button("failure", () => this.choose(when), ...parts);
       this.items.set(when, node);
     }

@@ -2,7 +2,7 @@
 
 import { button, element, setText } from "./dom.js";
 import { heading } from "./lists.js";
-import { BEFORE, failureOf, Playback } from "./playback.js";
+import { BEFORE, decidingFailure, failureOf, Playback } from "./playback.js";
 import { Player } from "./player.js";
 import { TrialPanel } from "./trying.js";
 
@@ -51,7 +51,7 @@ class LiveHost {
     this.variant = "";
     /** @type {Map<string, Map<string, string>>} By variant: the values that are being tried. */
     this.tried = new Map([["", this.trying.values]]);
-    /** The failure to show; empty for the worst. */
+    /** The failure to show; empty for the deciding one. */
     this.when = "";
     /** @type {ReplayDocument | null} All failures of the current design, once they are known. */
     this.listed = null;
@@ -59,6 +59,13 @@ class LiveHost {
     this.refusal = "";
     /** Whether the current design could not replay `when`. */
     this.lacksFailure = false;
+    /** Until the first verdicts or the first input, the page chooses the failure. */
+    this.isOpening = true;
+    for (const type of ["pointerdown", "keydown"]) {
+      root.addEventListener(type, () => {
+        this.isOpening = false;
+      });
+    }
     this.isArmed = false;
     this.isConnected = true;
     /** @type {Map<string, number>} By route: how often it was asked. Only the last answer counts. */
@@ -220,14 +227,17 @@ class LiveHost {
       player.objectives.show(design, about.doubts);
       this.trying.suggest(design?.objectives ?? []);
     }
-    const worst = design?.failures[0];
+    const worst = design && decidingFailure(design);
     if (!worst) {
       this.refusal = about.doubts.join("\n") || "Nothing in this design can fail.";
       this.showProblem();
+    } else if (this.isOpening) {
+      this.isOpening = !about.is_judged;
+      await this.loadReplay(worst.caption.when);
     } else if (!this.when) {
       const earlier = player.playback?.failure.caption.label;
       await this.loadReplay(worst.caption.when);
-      if (earlier) player.say(`This design has no failure ${earlier}, so its worst one is shown.`);
+      if (earlier) player.say(`This design has no failure ${earlier}, so its deciding one is shown.`);
     }
   }
 

@@ -178,6 +178,17 @@ export function firstInterruption({ caption: { phases } }) {
 }
 
 /**
+ * The worst case of a missed objective, or else of the tightest. Without one, the worst failure.
+ * @param {Design} design Its objectives are in that order.
+ */
+export function decidingFailure({ objectives, failures }) {
+  const missed = objectives.filter(({ verdict }) => verdict === "missed");
+  const deciding = missed.length > 0 ? missed : objectives.filter(({ used }) => used > 0);
+  const cases = deciding.flatMap(({ when }) => failures.filter(({ caption }) => caption.when === when));
+  return cases[0] ?? failures[0];
+}
+
+/**
  * The recorded failure of exactly this component.
  * @param {Design} design
  * @param {Target} target

@@ -1,7 +1,7 @@
 // The replay in a saved report, which holds all that it shows.
 
 import { element } from "./dom.js";
-import { BEFORE, failureOf, Playback, representativeOf, targetName } from "./playback.js";
+import { BEFORE, decidingFailure, failureOf, Playback, representativeOf, targetName } from "./playback.js";
 import { Player } from "./player.js";
 
 /** @import {Design, Failure, ReplayDocument, Target} from "./types.js" */
@@ -38,9 +38,9 @@ class ReportHost {
 
     const earlier = player.playback?.failure;
     const same = earlier && (this.named(earlier.caption.when) ?? (earlier.target && failureOf(design, earlier.target)));
-    this.show(same || design.failures[0], same ? player.time : undefined);
+    this.show(same || decidingFailure(design), same ? player.time : undefined);
     if (earlier && !same)
-      player.say(`This design has no replay of ${earlier.caption.label}, so its worst failure is shown.`);
+      player.say(`This design has no replay of ${earlier.caption.label}, so its deciding failure is shown.`);
   }
 
   /** @param {string} when */
