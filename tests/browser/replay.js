@@ -229,3 +229,32 @@ test("it opens on the worst case of the missed or tightest objective", async () 
     }
   });
 });
+
+test("every missing feature is named, and no label lies on a curve", async () => {
+  await withPage(address("hospital"), async (page) => {
+    for (const feature of ["telephones", "pharmacy"]) await shows(page.locator("text.label"), feature);
+    await page.goto(address(FLAGSHIP));
+    assert.deepEqual(await overlapping(page, "text.label", ".area, .pool:not(.label)"), []);
+  });
+});
+
+/**
+ * The texts that lie on any of the other elements.
+ * @param {Page} page
+ * @param {string} texts
+ * @param {string} others
+ */
+function overlapping(page, texts, others) {
+  return page.locator(texts).evaluateAll((nodes, selector) => {
+    const boxes = [...document.querySelectorAll(selector)].map((node) => node.getBoundingClientRect());
+    return nodes.flatMap((node) => {
+      const range = new Range();
+      range.selectNodeContents(node);
+      const { left, right, top, bottom } = range.getBoundingClientRect();
+      const meets = boxes.some(
+        (box) => left < box.right && box.left < right && top + 2 < box.bottom && box.top < bottom - 2,
+      );
+      return meets ? [node.textContent] : [];
+    });
+  }, others);
+}

@@ -1,7 +1,7 @@
 // The chart below the topology: events, phases, users, features and utilization over time. It is also the slider.
 
 import { Axis } from "./axis.js";
-import { element, labeled, setAttribute, setText, shape } from "./dom.js";
+import { element, labeled, setAttribute, shape } from "./dom.js";
 
 /** @import {EventClass, Total, TrackId} from "./types.js" */
 /** @import {Playback} from "./playback.js" */
@@ -9,8 +9,8 @@ import { element, labeled, setAttribute, setText, shape } from "./dom.js";
 /** In pixels. */
 const GUTTER = 96;
 const RIGHT_MARGIN = 12;
-const FLAG_HEIGHT = 19;
 const LETTER = 6;
+const LABEL_HEIGHT = 12;
 /** The most lanes or lines of each kind. */
 const UNITS = 2;
 const FEATURES = 3;
@@ -26,8 +26,7 @@ export class Timeline {
     this.node.role = "slider";
     this.node.tabIndex = 0;
     this.node.ariaValueMin = "0";
-    this.flag = shape("text", { y: 13, class: "middle" });
-    this.playhead = shape("g", { class: "playhead" });
+    this.playhead = shape("line", { class: "playhead" });
     /** @type {Playback | undefined} */
     this.playback = undefined;
     /** @type {Axis | undefined} */
@@ -65,7 +64,6 @@ export class Timeline {
     this.time = time;
     const clock = this.axis?.clock(time) ?? "";
     setAttribute(this.playhead, "transform", `translate(${this.x(time).toFixed(1)})`);
-    setText(this.flag, clock);
     setAttribute(this.node, "aria-valuenow", String(Math.max(time, 0)));
     setAttribute(this.node, "aria-valuetext", clock);
   }
@@ -84,27 +82,21 @@ export class Timeline {
     this.width = this.node.clientWidth;
     if (!playback || !axis) return;
     this.chart.replaceChildren(patterns());
-    const top = this.events(playback, FLAG_HEIGHT);
+    const top = this.events(playback, 0);
     let y = this.phases(playback, top);
     const harm = (/** @type {Total} */ { users }) => playback.peak(users.down) + playback.peak(users.degraded);
     const totals = [...playback.totals].sort((a, b) => harm(b[1]) - harm(a[1])).slice(0, UNITS);
     const usersTop = y;
-    for (const [unit, total] of totals) y = this.users(playback, unit, total, y, totals.length > 1 ? 36 : 56);
+    for (const [unit, total] of totals) y = this.users(playback, unit, total, y, totals.length > 1 ? 30 : 44);
     const usersBottom = y - 3;
     y = this.features(playback, y);
-    const poolsTop = y;
     y = this.utilization(playback, y);
-    this.folds(axis, usersTop, y, (usersTop + usersBottom) / 2);
-    this.poolNames(playback, poolsTop, y);
+    this.folds(axis, usersTop, y);
+    this.chart.append(...this.chart.querySelectorAll(".label"));
     this.deadlines(playback, axis, usersTop, usersBottom);
     this.ticks(playback, y);
 
-    const flagWidth = 14 + 6.5 * axis.clock(axis.end).length;
-    this.playhead.replaceChildren(
-      shape("line", { y1: FLAG_HEIGHT - 2, y2: y + 2 }),
-      shape("rect", { x: -flagWidth / 2, width: flagWidth, height: FLAG_HEIGHT - 1, rx: 9 }),
-      this.flag,
-    );
+    this.playhead.setAttribute("y2", String(y + 2));
     this.chart.append(this.playhead);
     this.chart.setAttribute("height", String(y + 20));
     this.draw(this.time);
@@ -174,7 +166,7 @@ export class Timeline {
   }
 
   /**
-   * Only the features that users can lack while they are served.
+   * Features that the same users lack share a lane.
    * @param {Playback} playback
    * @param {number} top
    */
@@ -183,25 +175,41 @@ export class Timeline {
     const lanes = new Map();
     for (const { users, lacking } of playback.totals.values()) {
       for (const [name, id] of Object.entries(lacking)) {
-        if (id === users.down || playback.peak(id) === 0) continue;
+        if (playback.peak(id) === 0) continue;
         const active = Math.max(playback.shares(users, -1).active, playback.peak(id));
         lanes.set(id, { names: [...(lanes.get(id)?.names ?? []), name], active });
       }
     }
-    const ranked = [...lanes].sort(([a], [b]) => playback.peak(b) - playback.peak(a)).slice(0, FEATURES);
+    const ranked = [...lanes].sort(([a], [b]) => playback.peak(b) - playback.peak(a));
+    const hidden = ranked.splice(FEATURES).flatMap(([, { names }]) => names);
     let y = top;
-    for (const [id, { names, active }] of ranked) {
-      if (y === top) this.title("Features", y + 6);
-      const lane = shape("rect", { x: GUTTER, y, width: this.span(), height: 13, class: "lane" });
+    for (const [rank, [id, { names, active }]] of ranked.entries()) {
       const line = this.line(playback, [id]).map(([x, users]) =>
-        point(x, users > 0 ? Math.max(users / active, 0.2) : 0),
+        point(x, users > 0 ? Math.max(users / active, 0.4) : 0),
       );
-      this.chart.append(lane, shape("path", { d: areaPath(line, y + 13, 13), class: "area lacking" }));
-      const first = line.find(([, share]) => share > 0)?.[0] ?? GUTTER;
-      this.text(`no ${names.join(", ")}`, Math.min(first, this.width / 2) + 4, y + 10, "strong haloed");
-      y += 16;
+      const more = rank === FEATURES - 1 && hidden.length > 0 ? ` · not drawn: no ${hidden.join(", ")}` : "";
+      if (y === top) this.title("Features", y + 8);
+      y = this.lane("lacking", `no ${names.join(", ")}${more}`, line, y, 5);
     }
     return y;
+  }
+
+  /**
+   * An area below its label.
+   * @param {string} kind
+   * @param {string} label
+   * @param {[number, number][]} line With values from 0 to 1.
+   * @param {number} top
+   * @param {number} height
+   */
+  lane(kind, label, line, top, height) {
+    const y = top + LABEL_HEIGHT;
+    this.text(shortened(label, this.span() / LETTER), GUTTER, y - 3, "label strong").append(shape("title", {}, label));
+    this.chart.append(
+      shape("rect", { x: GUTTER, y, width: this.span(), height, class: "lane" }),
+      shape("path", { d: areaPath(line, y + height, height), class: `area ${kind}` }),
+    );
+    return y + height + 2;
   }
 
   /**
@@ -211,44 +219,34 @@ export class Timeline {
   utilization(playback, top) {
     const pools = busiestPools(playback);
     if (pools.length === 0) return top - 3;
-    const height = 44;
-    const bottom = top + 4 + height;
+    const height = 34;
+    const bottom = top + LABEL_HEIGHT + 3 + height;
     const scale = height / Math.max(1, ...pools.map(({ id }) => playback.peak(id)));
     const full = bottom - scale;
-    this.title("Utilization", bottom - full > height / 2 ? bottom - 8 : top + 10);
-    this.text("100%", GUTTER - 5, full + 4, "end");
+    this.title("Utilization", top + 5);
+    this.text("100%", GUTTER - 5, Math.max(full + 4, top + 21), "end");
     for (const [rank, { id }] of [...pools.entries()].reverse()) {
       const line = this.line(playback, [id]);
-      if (rank === 0) this.chart.append(shape("path", { d: areaPath(line, bottom, scale), class: "area load" }));
       this.chart.append(shape("path", { d: linePath(line, bottom, scale), class: `pool rank-${rank}` }));
     }
     this.chart.append(shape("line", { x1: GUTTER, x2: GUTTER + this.span(), y1: full, y2: full, class: "limit" }));
-    return bottom;
-  }
-
-  /**
-   * @param {Playback} playback
-   * @param {number} top
-   * @param {number} bottom
-   */
-  poolNames(playback, top, bottom) {
-    let x = GUTTER + 6;
-    for (const [rank, { name, id }] of bottom > top ? busiestPools(playback).entries() : []) {
+    let x = GUTTER;
+    for (const [rank, { name, id }] of pools.entries()) {
       const text = `${name}, up to ${playback.percent(playback.peak(id))}`;
       if (x + 22 + LETTER * text.length > this.width && rank > 0) break;
-      this.chart.append(shape("path", { d: `M${x} ${bottom - 7}h16`, class: `pool rank-${rank}` }));
-      this.text(text, x + 20, bottom - 3, "haloed");
+      this.chart.append(shape("path", { d: `M${x} ${top + 6}h16`, class: `label pool rank-${rank}` }));
+      this.text(text, x + 20, top + 9, "label");
       x += 30 + LETTER * text.length;
     }
+    return bottom;
   }
 
   /**
    * @param {Axis} axis
    * @param {number} top
    * @param {number} bottom
-   * @param {number} middle
    */
-  folds(axis, top, bottom, middle) {
+  folds(axis, top, bottom) {
     for (const { from, to, fold } of axis.stretches.filter((stretch) => stretch.fold)) {
       const width = this.x(to) - this.x(from);
       const inset = Math.min(3, width / 4);
@@ -260,7 +258,7 @@ export class Timeline {
         class: "fold",
       };
       this.chart.append(shape("rect", box, shape("title", {}, `${fold} without an event`)));
-      if (width > 4.4 * fold.length) this.text(fold, this.x(from) + width / 2, middle + 4, "middle pause");
+      if (width > 4.4 * fold.length) this.text(fold, this.x(from) + width / 2, top + 11, "middle pause");
     }
   }
 
@@ -272,7 +270,7 @@ export class Timeline {
    */
   deadlines({ failure }, axis, top, bottom) {
     const within = failure.caption.deadlines.filter(([at]) => at <= axis.end).sort((a, b) => a[0] - b[0]);
-    const rows = [bottom - 4, bottom - 17, bottom - 30].map((y) => ({ y, free: GUTTER }));
+    const rows = [bottom - 4, bottom - 17].map((y) => ({ y, free: GUTTER }));
     for (const [at, objective, verdict] of within) {
       const x = this.x(at);
       const text = `RTO: ${objective}${verdict === "missed" ? " ✕" : ""}`;
@@ -328,9 +326,7 @@ export class Timeline {
    * @param {number} middle
    */
   title(text, middle) {
-    const letters = [...text];
-    const short = letters.length > 15 ? `${letters.slice(0, 14).join("")}…` : text;
-    this.text(short, 0, middle + 4, "lane-title").append(shape("title", {}, text));
+    this.text(shortened(text, 15), 0, middle + 4, "lane-title").append(shape("title", {}, text));
   }
 
   /**
@@ -410,4 +406,13 @@ function patterns() {
     shape("pattern", { ...tile, id: "replay-down", patternTransform: "rotate(45)" }, ground(), stripe),
     shape("pattern", { ...tile, id: "replay-degraded" }, ground(), dot),
   );
+}
+
+/**
+ * @param {string} text
+ * @param {number} most Letters.
+ */
+function shortened(text, most) {
+  const letters = [...text];
+  return letters.length > most ? `${letters.slice(0, most - 1).join("")}…` : text;
 }
