@@ -1,6 +1,6 @@
 //! A line of a timeline, with the event that it tells.
 
-use crate::event::{EventKind, TimelineEvent};
+use crate::event::{BacklogState, EventKind, TimelineEvent};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -42,6 +42,12 @@ impl TimelineEntry {
             Repetition { .. } => event.to_string(),
         };
         Self { at, text, event, repetition }
+    }
+
+    /// Of an event of a backlog: the work that waits, and whether it grows from now on.
+    pub fn backlog(&self) -> Option<(f64, bool)> {
+        let EventKind::Backlog { state, amount, .. } = self.event.kind else { return None };
+        Some((amount, state == BacklogState::Growing))
     }
 
     pub fn ends_maintenance(&self) -> bool {

@@ -5,6 +5,8 @@ use super::terms;
 use crate::ordering::SharedSort;
 use crate::results::amount::{count, time};
 use crate::results::repeated::with_others;
+use crate::results::replay::caption::BacklogCurve;
+use crate::results::replay::rounded_time;
 use crate::results::{ALWAYS, Backlog, Metric, Report, Row};
 
 /// Backlogs on the first screen.
@@ -28,6 +30,29 @@ pub(super) fn table(report: &Report) -> Option<Table> {
 /// The table of the backlogs that one failure causes.
 pub(super) fn of_failure(report: &Report, when: &str) -> Option<Table> {
     table_of(report, &report.backlogs().iter().filter(|backlog| backlog.when == when).collect::<Vec<_>>())
+}
+
+/// The backlogs of one failure over time, from the events of its timeline. The longest delay comes first.
+pub(super) fn curves(report: &Report, when: &str) -> Vec<BacklogCurve> {
+    let mut curves = Vec::new();
+    for Backlog { of, unit, peak_backlog, .. } in worst_first(report).into_iter().filter(|backlog| backlog.when == when)
+    {
+        let timelines = report.timelines.iter().filter(|timeline| timeline.when == when);
+        let mut points = Vec::new();
+        let mut keeps_growing = false;
+        for entry in timelines.flat_map(|timeline| report.events(timeline)).filter(|entry| entry.subject() == of) {
+            if let Some((amount, grows)) = entry.backlog() {
+                points.push((rounded_time(entry.at), amount));
+                keeps_growing = grows;
+            }
+        }
+        let label = match *peak_backlog {
+            f64::INFINITY => format!("{of}: the backlog grows without bound"),
+            peak => format!("{of}: up to {} {unit} wait", count(peak)),
+        };
+        curves.push(BacklogCurve { of: of.clone(), unit: unit.clone(), label, points, keeps_growing });
+    }
+    curves
 }
 
 /// For CSV: each figure, with the name that replaces the row's metric.

@@ -258,3 +258,14 @@ function overlapping(page, texts, others) {
     });
   }, others);
 }
+
+test("a backlog is drawn and counted", async () => {
+  await withPage(address("shared-database"), async (page) => {
+    await choose(page, "worker stops");
+    // 50 messages a second arrive for 200 s, and the replay opens halfway.
+    await shows(page.locator("[data-users=orders]"), "about 5,000 messages wait");
+    await shows(page.locator(".status"), "50 messages/s accepted");
+    await shows(page.locator("text.label"), "orders: up to 10,000 messages wait");
+    await shows(page.locator("text.label"), "worker, up to 100% as the backlog drains");
+  });
+});

@@ -146,3 +146,15 @@ fn a_pass_for_one_failure_does_not_hide_that_the_objective_fails() {
     assert_says(&caption("2 min"), &["PASS, 1 min; FAIL in a worse case"]);
     assert!(caption("9 days").ends_with("PASS, 1 min"));
 }
+
+#[test]
+fn the_timeline_draws_a_backlog() {
+    let scenario = "
+        hadr: 1
+        services: {worker: {capacity_each: 200 messages/s}}
+        users: {orders: {rate: 50 messages/s, enter: worker, backlog: unlimited}}
+        incidents: {pause: {crash: worker, for: 200 s}}";
+    let report = run_mean_times(read(scenario, &[]).designs.remove(0));
+    let texts = Svg::new(chart::timeline(&report, Some("pause"), Format::Svg)).texts();
+    assert!(texts.iter().any(|text| text.content == "orders: up to 10,000 messages wait"));
+}

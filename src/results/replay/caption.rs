@@ -38,7 +38,7 @@ pub(crate) struct ObjectiveCaption {
     pub keys: Vec<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct FailureCaption {
     pub when: String,
     /// `primary db/1`.
@@ -64,6 +64,21 @@ pub(crate) struct FailureCaption {
     pub recoveries: Vec<(f64, f64)>,
     /// (time, objective, verdict) of each RTO.
     pub deadlines: Vec<(f64, String, Held)>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backlogs: Vec<BacklogCurve>,
+}
+
+/// The work of one user group that waits during a failure.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct BacklogCurve {
+    pub of: String,
+    pub unit: String,
+    /// `orders: up to 10,000 messages wait`.
+    pub label: String,
+    /// (time, amount) whenever it begins or ceases to grow or to drain.
+    pub points: Vec<(f64, f64)>,
+    /// Whether it still grows after the last point.
+    pub keeps_growing: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

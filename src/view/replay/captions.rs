@@ -32,6 +32,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
     for summary in summarize_failures(report).iter().filter(|summary| recorded.contains(&*summary.failure.name)) {
         let when = &*summary.failure.name;
         let mut caption = failure(summary);
+        caption.backlogs = backlog::curves(report, when);
         if let Some(timeline) = timelines.get(when) {
             caption.events = events(&report.events(timeline));
             for event in &mut caption.events {
@@ -69,7 +70,7 @@ fn objective(verdict: &Verdict, report: &Report) -> ObjectiveCaption {
     }
 }
 
-/// The caption of a failure, as yet without events, phases and deadlines.
+/// The part of a failure's caption that follows from its summary.
 fn failure(summary: &FailureSummary) -> FailureCaption {
     let failure = summary.failure;
     let recovery = match summary.recovery_time {
@@ -101,10 +102,7 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
         is_severe: summary.is_severe,
         any_of: failure.any_of,
         figures: figures.into_iter().filter_map(|(name, value)| Some((name.into(), value?))).collect(),
-        events: Vec::new(),
-        phases: Vec::new(),
-        recoveries: Vec::new(),
-        deadlines: Vec::new(),
+        ..FailureCaption::default()
     }
 }
 

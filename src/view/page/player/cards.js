@@ -120,6 +120,7 @@ export function usersCard(title, groups, playback) {
   const node = element("div", "card users", element("div", "head", element("b", "", title), size), bar.node, note);
   const only = groups.length === 1 ? groups[0] : undefined;
   const users = only && playback.users.get(only.name);
+  const backlog = playback.backlogs.find(({ of }) => of === only?.name);
   if (only) node.dataset.users = only.name;
   const draw = (/** @type {number} */ time) => {
     bar.draw(time);
@@ -128,6 +129,9 @@ export function usersCard(title, groups, playback) {
     const parts = [];
     if (degraded > 0) parts.push(`${playback.count(degraded)} degraded`);
     if (down > 0) parts.push(`${playback.count(down)} down`);
+    const waiting = backlog && playback.waiting(backlog, time);
+    if (waiting) parts.push(waiting);
+    node.classList.toggle("waiting", Boolean(waiting));
     setText(size, `${playback.count(active)} ${only.unit}`);
     setText(note, parts.join(" · ") || (active > 0 ? "all served" : "no demand"));
     node.dataset.detail = `${only.name} · ${size.textContent} · ${note.textContent}`;

@@ -1,6 +1,6 @@
 // Reads the state of a design at any time of one failure. It interpolates tracks, and computes no figure.
 
-/** @import {Design, Failure, Instances, ReplayDocument, Target, TrackId, Users} from "./types.js" */
+/** @import {Backlog, Design, Failure, Instances, ReplayDocument, Target, TrackId, Users} from "./types.js" */
 
 /** Any negative time is before the failure. */
 export const BEFORE = -1;
@@ -21,6 +21,7 @@ export class Playback {
     this.target = failure.target;
     this.title = failure.caption.title;
     this.events = failure.caption.events;
+    this.backlogs = failure.caption.backlogs ?? [];
     this.services = overlay(start.services, failure.changes.services);
     this.users = overlay(start.users, failure.changes.users);
     this.totals = overlay(start.totals, failure.changes.totals);
@@ -61,16 +62,29 @@ export class Playback {
   }
 
   /**
-   * Whether users or pools are worse off than before the failure.
+   * Whether work waits, or users or pools are worse off than before the failure.
    * @param {number} time
    */
   hasHarm(time) {
     const exceeds = (/** @type {TrackId | null} */ id, limit = 0) =>
       id !== null && this.value(id, time) > Math.max(limit, this.value(id, BEFORE));
     return (
+      this.backlogs.some((backlog) => this.waiting(backlog, time) !== "") ||
       [...this.totals.values()].some(({ users }) => exceeds(users.down) || exceeds(users.degraded)) ||
       [...this.services.values()].some(({ utilization }) => exceeds(utilization, 1))
     );
+  }
+
+  /**
+   * `10,000 messages wait`, or an empty text.
+   * @param {Backlog} backlog
+   * @param {number} time
+   */
+  waiting({ points, unit, keeps_growing }, time) {
+    if (keeps_growing && points.every(([at]) => at <= time)) return "the backlog keeps growing";
+    const amount = interpolate(points.flat(), time, (at) => at <= time);
+    const isExact = points.some(([at]) => at === time);
+    return amount > 0 ? `${isExact ? "" : "about "}${rounded(amount)} ${unit} wait` : "";
   }
 
   /**
@@ -148,15 +162,16 @@ export class Playback {
     return this.source.roles[JSON.stringify(role)] ?? "";
   }
 
-  /** A time that shows what the failure does: in the last phase of its first interruption that is not brief. */
+  /** A time that shows what the failure does: late in its first interruption, or else in its longest harm. */
   tellingTime() {
     const phases = firstInterruption(this.failure);
     const end = phases.at(-1)?.[1] ?? 0;
     const last = phases.findLast(([from, to]) => to === null || to - from >= end / 5) ?? phases.at(-1);
     if (last) return last[1] === null ? last[0] : (last[0] + 2 * last[1]) / 3;
     const times = this.failure.marks.map(([at]) => at);
-    const pauses = times.map((at, index) => (times[index + 1] ?? at) - at);
-    return times[pauses.indexOf(Math.max(...pauses))] ?? 0;
+    const pauses = times.slice(1).map((to, index) => ({ middle: ((times[index] ?? 0) + to) / 2, to }));
+    const longestFirst = pauses.sort((a, b) => b.to - b.middle - (a.to - a.middle)).map(({ middle }) => middle);
+    return longestFirst.find((at) => this.hasHarm(at)) ?? longestFirst[0] ?? 0;
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { Axis } from "./axis.js";
 import { element, labeled, setAttribute, shape } from "./dom.js";
+import { stepAt } from "./playback.js";
 
 /** @import {EventClass, Total, TrackId} from "./types.js" */
 /** @import {Playback} from "./playback.js" */
@@ -14,6 +15,7 @@ const LABEL_HEIGHT = 12;
 /** The most lanes or lines of each kind. */
 const UNITS = 2;
 const FEATURES = 3;
+const BACKLOGS = 2;
 const POOLS = 3;
 /** @type {EventClass[]} */
 const MOST_NOTABLE_FIRST = ["failure", "operator", "recovery", "change"];
@@ -90,6 +92,7 @@ export class Timeline {
     for (const [unit, total] of totals) y = this.users(playback, unit, total, y, totals.length > 1 ? 30 : 44);
     const usersBottom = y - 3;
     y = this.features(playback, y);
+    y = this.backlogs(playback, y);
     y = this.utilization(playback, y);
     this.folds(axis, usersTop, y);
     this.chart.append(...this.chart.querySelectorAll(".label"));
@@ -195,6 +198,23 @@ export class Timeline {
   }
 
   /**
+   * @param {Playback} playback
+   * @param {number} top
+   */
+  backlogs({ backlogs }, top) {
+    let y = top;
+    for (const { label, points, keeps_growing } of backlogs.slice(0, BACKLOGS)) {
+      const peak = Math.max(1, ...points.map(([, amount]) => amount));
+      const line = points.map(([at, amount]) => point(this.x(at), amount / peak));
+      line.unshift(point(GUTTER, line[0]?.[1] ?? 0));
+      line.push(point(this.x(Infinity), keeps_growing ? 1 : (line.at(-1)?.[1] ?? 0)));
+      if (y === top) this.title("Backlog", y + 8);
+      y = this.lane("backlog", label, line, y, 22);
+    }
+    return y;
+  }
+
+  /**
    * An area below its label.
    * @param {string} kind
    * @param {string} label
@@ -232,7 +252,12 @@ export class Timeline {
     this.chart.append(shape("line", { x1: GUTTER, x2: GUTTER + this.span(), y1: full, y2: full, class: "limit" }));
     let x = GUTTER;
     for (const [rank, { name, id }] of pools.entries()) {
-      const text = `${name}, up to ${playback.percent(playback.peak(id))}`;
+      const peak = playback.peak(id);
+      const peakAt = playback.times(id).find((at) => playback.value(id, at) === peak) ?? -1;
+      const isDraining = playback.backlogs.some(
+        ({ points }) => (points.find(([at]) => at > peakAt)?.[1] ?? Infinity) < (stepAt(points, peakAt) ?? 0),
+      );
+      const text = `${name}, up to ${playback.percent(peak)}${isDraining ? " as the backlog drains" : ""}`;
       if (x + 22 + LETTER * text.length > this.width && rank > 0) break;
       this.chart.append(shape("path", { d: `M${x} ${top + 6}h16`, class: `label pool rank-${rank}` }));
       this.text(text, x + 20, top + 9, "label");

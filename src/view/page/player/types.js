@@ -85,8 +85,10 @@
  * @property {[from: number, to: number | null, name: string][]} phases
  * @property {[from: number, to: number][]} [recoveries] What each RTO measures.
  * @property {[at: number, objective: string, verdict: Verdict][]} deadlines
+ * @property {Backlog[]} [backlogs]
  */
 
+/** @typedef {{of: string, unit: string, label: string, points: [number, number][], keeps_growing: boolean}} Backlog */
 /** @typedef {"failure" | "operator" | "recovery" | "change"} EventClass */
 /** @typedef {{at: number, class: EventClass, subject: string, text: string}} TimelineEvent */
 
