@@ -160,7 +160,7 @@ pub(super) fn banner(report: &Report) -> (Ink, String) {
     (ink, overload.unwrap_or_default())
 }
 
-fn overload(report: &Report) -> Option<String> {
+pub(super) fn overload(report: &Report) -> Option<String> {
     let mut overloads = overloads(report);
     let highest = overloads.first().map_or(0.0, |(utilization, _)| *utilization);
     // Results saved before 0.6 have the offered load only in their standing.

@@ -269,3 +269,23 @@ test("a backlog is drawn and counted", async () => {
     await shows(page.locator("text.label"), "worker, up to 100% as the backlog drains");
   });
 });
+
+test("servers that are up but cannot serve, or have no capacity, do not look full", async () => {
+  await withPage(address("hospital"), async (page) => {
+    const state = (/** @type {string} */ name) => part(page, name).getAttribute("data-state");
+    assert.equal(await state("switch/1"), "blocked");
+    // Only one room has lost its power, so the service as a whole works.
+    await choose(page, "ups@room-1/1");
+    assert.deepEqual([await state("switch/1"), await state("switch/2")], ["blocked", "unrated"]);
+  });
+});
+
+test("a pool that refuses users is overloaded, and so is its design", async () => {
+  await withPage(address("kubernetes-three-zones"), async (page) => {
+    await shows(part(page, "shop/2"), "▲");
+    await shows(page.locator(".failure[aria-current=true]"), "shop refuses users");
+    await page.goto(address("dr-strategies"));
+    await page.getByRole("button", { name: /warm standby ?OVERLOAD/ }).click();
+    await shows(page.locator(".objectives .overload"), "300%");
+  });
+});

@@ -163,6 +163,16 @@ serverTest("hidden tabs leave connections for the others, and catch up when show
   await context.close();
 });
 
+serverTest(
+  "an overload is flagged although all objectives are met",
+  editedShop("utilization: 80%", "rto: 1 day"),
+  async (page, { file }) => {
+    writeFileSync(file, readFileSync(file, "utf8").replace("1800", "3120"));
+    await shows(page.locator(".tabs [aria-pressed=true]"), "OVERLOAD");
+    for (const list of [".objectives", ".failures"]) await shows(page.locator(`${list} .overload`), "web at 104%");
+  },
+);
+
 const SMALL_DATABASE = SHOP.replace("failover: patroni", "failover: patroni, capacity_each: 2000 users");
 
 serverTest("the first slider is the key that decides a missed objective", SMALL_DATABASE, async (page) => {

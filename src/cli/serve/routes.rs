@@ -97,8 +97,9 @@ impl Routes {
                     studies.push_back((design.clone(), Extent::Verdicts));
                 }
             }
-            let tally = self.workspace.result(&design, &Extent::Verdicts).map(|outcome| outcome.tally);
-            tabs.push(json!({"variant": variant, "tally": tally}));
+            let outcome = self.workspace.result(&design, &Extent::Verdicts);
+            let (tally, is_overloaded) = outcome.map(|outcome| (outcome.tally, outcome.is_overloaded)).unzip();
+            tabs.push(json!({"variant": variant, "tally": tally, "is_overloaded": is_overloaded}));
         }
         self.workspace.plan(studies);
 

@@ -51,6 +51,7 @@ pub struct Outcome {
     pub failures: Vec<String>,
     /// The objectives that are met, and all.
     pub tally: [usize; 2],
+    pub is_overloaded: bool,
     /// Why its figures are missing or doubtful.
     pub doubts: Vec<String>,
 }
@@ -340,6 +341,7 @@ impl Outcome {
             failures: failures.filter_map(|failure| failure["caption"]["when"].as_str()).map(Into::into).collect(),
             document: document.to_string(),
             tally: [met, report.objectives.len()],
+            is_overloaded: document["designs"][0]["overload"].is_string(),
             doubts: report.exceeded_limits.iter().cloned().chain(unstable).chain(view::caveats(report)).collect(),
         }
     }

@@ -4,10 +4,12 @@ use super::history::History;
 use crate::ordering::CollectTree;
 use crate::record::instances::{self, HOSTS_NAMED, owner};
 use crate::record::names::{caller, site_name};
+use crate::results::overload::FULL;
 use crate::results::replay::{Condition, Flow, Instances, ServiceScene, TrackTable};
 use crate::results::topology::{Role, Status};
+use crate::scenario::model::Overload;
 use crate::sim::Trial;
-use crate::sim::system::{Component, Instance, Place, Service, ServiceSpec, Site, System};
+use crate::sim::system::{Component, Instance, Level, Place, Service, ServiceSpec, Site, System};
 use crate::sim::traffic::{ClassLoad, InstanceState, Origin};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -34,6 +36,7 @@ struct Class {
     state: Option<State>,
     load: f64,
     utilization: Option<f64>,
+    is_refusing: bool,
 }
 
 #[derive(Clone, PartialEq)]
@@ -42,6 +45,7 @@ struct State {
     place: Place,
     role: Option<Role>,
     host: Option<Instance>,
+    is_blocked: bool,
 }
 
 /// The instances of a service, including its copies.
@@ -74,12 +78,15 @@ impl ServiceSample {
             inbound.clear();
         }
 
+        let is_filling = pool.load < pool.demand * (1.0 - ROUNDING);
+        let may_refuse = is_filling && !is_idle && system.services[id as usize].overload == Overload::Refuse;
         let mut classes = Vec::new();
         let mut class_of = vec![0; all.len()];
         for equal_load in &pool.classes {
             let first = classes.len();
             for instance in equal_load.instances.iter() {
                 let mut class = Class::new(instance, equal_load, all.len() <= HOSTS_NAMED, trial);
+                class.is_refusing = may_refuse && equal_load.load * FULL >= equal_load.capacity;
                 if is_idle {
                     class.load = 0.0;
                     class.utilization = class.utilization.map(|_| 0.0);
@@ -92,7 +99,6 @@ impl ServiceSample {
             }
         }
         assert!(all.is_empty() || !classes.is_empty(), "every instance has a class");
-        let is_filling = pool.load < pool.demand * (1.0 - ROUNDING);
         Self { status: instances::service_status(id, trial), classes, class_of, inbound, is_filling }
     }
 
@@ -139,14 +145,16 @@ impl Class {
         let state = (equal_load.state != InstanceState::NotProvisioned).then(|| {
             let status = instances::status(instance, equal_load, trial);
             let host = if names_host { trial.health.host_of(instance) } else { None };
+            let spot = trial.health.spot_of(instance, system);
             State {
                 status,
-                place: system.spots[trial.health.spot_of(instance, system) as usize].place,
+                place: system.spots[spot as usize].place,
                 role: if status == Status::Down { None } else { instances::role(instance, trial) },
                 host,
+                is_blocked: status != Status::Down && trial.serve.fine(spot) == Level::Nothing,
             }
         });
-        Self { state, load, utilization: capacity.is_normal().then(|| load / capacity) }
+        Self { state, load, utilization: capacity.is_normal().then(|| load / capacity), is_refusing: false }
     }
 }
 
@@ -204,13 +212,15 @@ impl History<ServiceSample> {
 
     fn instances(&self, positions: Vec<u32>, table: &mut TrackTable, system: &System) -> Instances {
         let first = positions[0] as usize;
-        let condition = |state: State| Condition {
+        let condition = |(state, is_refusing): (State, bool)| Condition {
             status: state.status,
             place: system.places[state.place as usize].name.clone(),
             role: state.role,
             host: state.host.map(|host| system.name_of(Component::Instance(host))),
+            is_blocked: state.is_blocked,
+            is_refusing,
         };
-        let states = self.steps(|sample| sample.class(first).state.clone());
+        let states = self.steps(|sample| sample.class(first).state.clone().zip(Some(sample.class(first).is_refusing)));
         let has_capacity = self.last().class(first).utilization.is_some();
         Instances {
             positions,

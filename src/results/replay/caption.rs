@@ -14,6 +14,9 @@ pub(crate) struct Captions {
     pub failures: Vec<FailureCaption>,
     /// The failures that were simulated, recorded or not.
     pub simulated: usize,
+    /// The highest overload, as a sentence.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -66,6 +69,9 @@ pub(crate) struct FailureCaption {
     pub deadlines: Vec<(f64, String, Held)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backlogs: Vec<BacklogCurve>,
+    /// `web at 104%`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<String>,
 }
 
 /// The work of one user group that waits during a failure.

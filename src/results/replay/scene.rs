@@ -49,6 +49,12 @@ pub(crate) struct Condition {
     /// Not stated for a large service.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<String>,
+    /// Whether it is up, but lacks a dependency or its data.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_blocked: bool,
+    /// Whether it is full, and turns users away.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_refusing: bool,
 }
 
 /// Like `topology::Traffic`.
@@ -77,6 +83,13 @@ pub(crate) struct Total {
 }
 
 impl Scene {
+    /// A service that turns users away at some time.
+    pub fn refusing_service(&self) -> Option<&str> {
+        let refuses =
+            |alike: &Instances| alike.conditions.iter().flat_map(|(_, step)| step).any(|step| step.is_refusing);
+        self.services.iter().find(|(_, service)| service.instances.iter().any(refuses)).map(|(name, _)| &**name)
+    }
+
     pub fn tracks_mut(&mut self) -> Vec<&mut TrackId> {
         let mut all = Vec::new();
         for service in self.services.values_mut() {

@@ -3,9 +3,10 @@
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::plural;
 use crate::results::amount::{beside, data, lasting, time};
+use crate::results::overload::overloads;
 use crate::results::reason::Reason;
 use crate::results::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
-use crate::results::replay::{Recording, rounded_time};
+use crate::results::replay::{RecordedFailure, Recording, rounded_time};
 use crate::results::timeline::TimelineEntry;
 use crate::results::{Held, Redistribution, Report, Timeline, Verdict};
 use crate::view::backlog;
@@ -14,24 +15,31 @@ use crate::view::markup::Backticks;
 use crate::view::phases::phases;
 use crate::view::topology::cards::utilization;
 use crate::view::{objectives, reason_lines, terms};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The most events of one instant, and roughly of one failure.
 const SIMULTANEOUS_EVENTS: usize = 8;
 const EVENTS: usize = 300;
 
 pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
-    let recorded: BTreeSet<&str> = recording.failures.iter().map(|failure| &*failure.when).collect_tree();
+    let recorded: BTreeMap<&str, &RecordedFailure> =
+        recording.failures.iter().map(|failure| (&*failure.when, failure)).collect_tree();
     let timelines: BTreeMap<&str, &Timeline> =
         report.timelines.iter().map(|timeline| (&*timeline.when, timeline)).collect_tree();
     let loads: BTreeMap<&str, &Redistribution> =
         report.redistribution.iter().map(|load| (&*load.when, load)).collect_tree();
 
     let backticks = Backticks::of(report);
+    let overloads = overloads(report);
     let mut failures = Vec::new();
-    for summary in summarize_failures(report).iter().filter(|summary| recorded.contains(&*summary.failure.name)) {
+    for summary in &summarize_failures(report) {
         let when = &*summary.failure.name;
+        let Some(recorded) = recorded.get(when) else { continue };
         let mut caption = failure(summary);
+        caption.overload = match overloads.iter().find(|(_, row)| row.when == when) {
+            Some((share, row)) => Some(format!("{} at {}", row.of, utilization(*share))),
+            None => recorded.changes.refusing_service().map(|pool| format!("{pool} refuses users")),
+        };
         caption.backlogs = backlog::curves(report, when);
         if let Some(timeline) = timelines.get(when) {
             caption.events = events(&report.events(timeline));
@@ -48,7 +56,18 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
     let mut verdicts: Vec<ObjectiveCaption> =
         report.objectives.iter().map(|verdict| objective(verdict, report)).collect();
     verdicts.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(b.used.total_cmp(&a.used)));
-    Captions { tally: objectives::tally(report), objectives: verdicts, failures, simulated: report.losses.len() }
+    // Only a study of several designs knows the load that is offered to a pool which refuses users.
+    let refusal = |failure: &FailureCaption| {
+        Some(format!("Overload: {} {}.", failure.overload.as_ref()?, terms::occasion(report, &failure.when)))
+    };
+    let overload = objectives::overload(report).or_else(|| failures.iter().find_map(refusal));
+    Captions {
+        overload,
+        tally: objectives::tally(report),
+        objectives: verdicts,
+        failures,
+        simulated: report.losses.len(),
+    }
 }
 
 fn objective(verdict: &Verdict, report: &Report) -> ObjectiveCaption {

@@ -81,6 +81,7 @@ impl Writer {
         json!({
             "title": terms::design(title),
             "tally": captions.tally,
+            "overload": captions.overload,
             "objectives": captions.objectives,
             "simulated": captions.simulated,
             "trial": trial,

@@ -10,7 +10,7 @@ import { BEFORE, stepAt, targetKey } from "./playback.js";
 
 /** @typedef {{node: HTMLElement, draw: (time: number) => void}} Part */
 /** @typedef {{playback: Playback, layout: Layout, pick: (target: Target) => void}} Context */
-/** @typedef {"down" | "faulty" | "overloaded" | "busy" | "idle" | "absent"} TileState */
+/** @typedef {"down" | "blocked" | "faulty" | "overloaded" | "busy" | "unrated" | "idle" | "absent"} TileState */
 /** @typedef {{state: TileState, level: number, lines: string[], zone: string, detail: string}} Look */
 
 /** A card with more instances has small tiles without text, and with yet more, each tile stands for several. */
@@ -21,7 +21,7 @@ const TILE_WIDTH = 27;
 const ROLE_WIDTH = 54;
 const LETTER_WIDTH = 6.2;
 /** @type {TileState[]} */
-const WORST_FIRST = ["down", "faulty", "overloaded", "busy", "idle", "absent"];
+const WORST_FIRST = ["down", "blocked", "faulty", "overloaded", "busy", "unrated", "idle", "absent"];
 const STATUS_WORDS = { up: "", degraded: "degraded", corrupted: "data corrupted or lost", down: "unavailable" };
 
 /**
@@ -223,17 +223,22 @@ function look(alike, { service, site }, { playback, layout }, time) {
   const amount = load > 0 ? `${playback.count(load)} ${isHost ? "guests" : service.unit}` : "no load";
   const figure = percent || (role ? "" : load > 0 ? playback.count(load) : "idle");
 
+  const isUnavailable = stepAt(playback.services.get(service.name)?.status ?? [], time) === "down";
+  if (condition.is_blocked || (isUnavailable && load > 0)) {
+    return { state: "blocked", level: 0, lines: [`⊘ ${role}`.trim()], zone, detail: `up, but cannot serve · ${where}` };
+  }
+
   /** @type {TileState} */
-  let state = load > 0 || condition.role === "primary" ? "busy" : "idle";
-  if ((utilization ?? 0) > 1) state = "overloaded";
+  let state = percent ? "busy" : load > 0 || condition.role === "primary" ? "unrated" : "idle";
+  if ((utilization ?? 0) > 1 || condition.is_refusing) state = "overloaded";
   if (status !== "up") state = "faulty";
-  const warning = { faulty: "!", overloaded: "▲", busy: "", idle: "" }[state];
-  const level = state === "idle" ? 0 : Math.min(percent ? (utilization ?? 1) : 1, 1);
-  const details = [warning && state, role, percent ? `${amount} (${percent})` : amount, where];
+  const warning = { faulty: "!", overloaded: "▲", busy: "", unrated: "", idle: "" }[state];
+  const refusal = condition.is_refusing && "refuses users";
+  const details = [warning && state, refusal, role, percent ? `${amount} (${percent})` : amount, where];
   return {
     state,
-    level,
-    lines: [warning, role, figure].filter(Boolean),
+    level: Math.min(utilization ?? 0, 1),
+    lines: [`${warning} ${role}`.trim(), figure].filter(Boolean),
     zone,
     detail: details.filter(Boolean).join(" · "),
   };

@@ -30,9 +30,11 @@ const CLEAR_WIRES = 30;
 const USER_CARDS = 6;
 const LEGEND = [
   ["busy", "height: utilization"],
+  ["unrated", "no limit"],
   ["overloaded", "overloaded"],
   ["faulty", "faulty"],
   ["idle", "no load"],
+  ["blocked", "cannot serve"],
   ["down", "down"],
 ];
 
@@ -49,7 +51,7 @@ export class Diagram {
     this.viewport = element("div", "viewport", this.stage);
     this.detail = element("span", "detail");
     const keys = LEGEND.map(([state, text = ""]) => element("span", "key", element("span", `swatch ${state}`), text));
-    const bands = element("span", "key last", "band width: users who have service");
+    const bands = element("span", "key last", "bands: users served");
     this.node = element("div", "panel topology", this.viewport, element("div", "legend", this.detail, ...keys, bands));
 
     /** @type {Context | undefined} */

@@ -67,6 +67,7 @@ export class FailureList {
       const time = element("b", is_severe ? "severe" : "", is_severe ? `! ${recovery}` : recovery);
       const name = target?.instance && label === `instance ${target.instance}` ? target.instance : label;
       const parts = [element("span", "", name), time, element("small", "", impact)];
+      if (caption.overload) parts.push(element("small", "overload", `▲ ${caption.overload}`));
       for (const objective of this.design?.objectives ?? []) {
         if (objective.when !== when || objective.used === 0) continue;
         parts.push(element("small", `decides ${objective.verdict}`, `worst case: ${objective.name}`));
@@ -118,6 +119,7 @@ export class ObjectiveList {
     const notes = doubts.map((text) => element("p", "doubt", text));
     if (items.length > 0) notes.push(element("p", "", "Bars: the share of each limit that is used."));
     this.list.replaceChildren(...items, ...notes);
+    if (design?.overload) this.list.prepend(element("p", "overload", `▲ ${design.overload}`));
     setTabStop(this.list);
   }
 

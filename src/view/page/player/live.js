@@ -213,7 +213,7 @@ class LiveHost {
     setText(this.warnings, about.warnings.trimEnd());
     this.warningBox.hidden = about.warnings === "";
     this.variants = about.tabs.map(({ variant }) => variant);
-    const tabs = about.tabs.map(({ variant, tally }) => ({ title: variant || "baseline", tally }));
+    const tabs = about.tabs.map((tab) => ({ ...tab, title: tab.variant || "baseline" }));
     player.showTabs(tabs, this.variants.indexOf(this.variant));
     if (this.lacksFailure) this.when = "";
     this.lacksFailure = false;

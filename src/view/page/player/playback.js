@@ -193,14 +193,15 @@ export function firstInterruption({ caption: { phases } }) {
 }
 
 /**
- * The worst case of a missed objective, or else of the tightest. Without one, the worst failure.
+ * The worst case of a missed objective, or else an overload, the worst case of the tightest, or the worst failure.
  * @param {Design} design Its objectives are in that order.
  */
 export function decidingFailure({ objectives, failures }) {
   const missed = objectives.filter(({ verdict }) => verdict === "missed");
   const deciding = missed.length > 0 ? missed : objectives.filter(({ used }) => used > 0);
   const cases = deciding.flatMap(({ when }) => failures.filter(({ caption }) => caption.when === when));
-  return cases[0] ?? failures[0];
+  const overload = missed.length > 0 ? undefined : failures.find(({ caption }) => caption.overload);
+  return overload ?? cases[0] ?? failures[0];
 }
 
 /**

@@ -17,7 +17,7 @@ import { Timeline } from "./timeline.js";
  * @property {(index: number) => void} selectDesign
  */
 
-/** @typedef {{title: string, tally: [met: number, all: number] | null}} Tab */
+/** @typedef {{title: string, tally: [met: number, all: number] | null, is_overloaded: boolean | null}} Tab */
 
 /** From end to end of the axis. */
 const PLAYING_MILLISECONDS = 20000;
@@ -90,9 +90,10 @@ export class Player {
    */
   showTabs(tabs, selected) {
     const hadFocus = this.tabs.contains(document.activeElement);
-    const nodes = tabs.map(({ title, tally }, index) => {
+    const nodes = tabs.map(({ title, tally, is_overloaded }, index) => {
       const node = button("", () => this.host.selectDesign(index), title);
       if (!tally) node.append(element("small", "", "…"));
+      else if (is_overloaded && tally[0] === tally[1]) node.append(element("small", "overload", "OVERLOAD"));
       else if (tally[1] > 0) node.append(element("small", tally[0] < tally[1] ? "unmet" : "met", tally.join("/")));
       node.ariaPressed = String(index === selected);
       return node;

@@ -28,9 +28,10 @@ class ReportHost {
     const { player, source } = this;
     const design = source.designs[index] ?? this.design;
     this.design = design;
-    const tabs = source.designs.map(({ title, objectives }) => {
+    const tabs = source.designs.map(({ title, objectives, overload }) => {
       const met = objectives.filter(({ verdict }) => verdict === "met");
-      return { title, tally: /** @type {[number, number]} */ ([met.length, objectives.length]) };
+      const tally = /** @type {[number, number]} */ ([met.length, objectives.length]);
+      return { title, tally, is_overloaded: overload !== null };
     });
     player.showTabs(tabs, index);
     player.failures.show(design);

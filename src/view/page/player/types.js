@@ -15,6 +15,7 @@
  * @typedef {object} Design
  * @property {string} title
  * @property {string} tally
+ * @property {string | null} overload
  * @property {Objective[]} objectives
  * @property {number} simulated
  * @property {string} trial
@@ -86,6 +87,7 @@
  * @property {[from: number, to: number][]} [recoveries] What each RTO measures.
  * @property {[at: number, objective: string, verdict: Verdict][]} deadlines
  * @property {Backlog[]} [backlogs]
+ * @property {string} [overload]
  */
 
 /** @typedef {{of: string, unit: string, label: string, points: [number, number][], keeps_growing: boolean}} Backlog */
@@ -121,7 +123,8 @@
  * @property {TrackId | null} utilization
  */
 
-/** @typedef {{status: Status, place: string, role?: string | object, host?: string}} Condition */
+/** @typedef {{status: Status, place: string, role?: string | object, host?: string} & Hindrances} Condition */
+/** @typedef {{is_blocked?: boolean, is_refusing?: boolean}} Hindrances */
 /** @typedef {{from: Caller, from_site: string | null, to_site: string | null, load: TrackId}} Flow */
 /** @typedef {{served: TrackId, degraded: TrackId, down: TrackId}} Users */
 /** @typedef {{users: Users, lacking: Record<string, TrackId>}} Total */
@@ -135,7 +138,7 @@
  * @typedef {object} About
  * @property {string | null} title
  * @property {string} warnings
- * @property {{variant: string, tally: [met: number, all: number] | null}[]} tabs
+ * @property {{variant: string, tally: [met: number, all: number] | null, is_overloaded: boolean | null}[]} tabs
  * @property {boolean} is_listed
  * @property {boolean} is_judged
  * @property {string[]} doubts
