@@ -50,6 +50,15 @@ impl TimelineEntry {
         Some((amount, state == BacklogState::Growing))
     }
 
+    pub fn detects_corruption(&self) -> bool {
+        self.event.kind == EventKind::CorruptionDetected
+    }
+
+    pub fn may_stop_primary(&self) -> bool {
+        use EventKind::{Crashed, DataDestroyed, Failed, SteppedDown};
+        matches!(self.event.kind, Failed | Crashed { .. } | DataDestroyed | SteppedDown)
+    }
+
     pub fn ends_maintenance(&self) -> bool {
         matches!(self.event.kind, EventKind::MaintenanceEnded)
     }

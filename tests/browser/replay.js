@@ -289,3 +289,16 @@ test("a pool that refuses users is overloaded, and so is its design", async () =
     await shows(page.locator(".objectives .overload"), "300%");
   });
 });
+
+test("backups, a delayed replica and the lost period are drawn", async () => {
+  await withPage(address("ransomware-drill"), async (page) => {
+    await shows(part(page, "orders/datacenter"), "delayed 8 h");
+    await shows(page.locator("text.label"), "the writes of the 4 h before the corruption is detected");
+    await shows(page.locator(".backup[data-state=idle]"), "nightly");
+    await choose(page, "latent ransomware of orders");
+    await shows(page.locator(".site", { has: page.locator(".backup[data-state=restoring]") }), "off-site");
+    await shows(page.locator(".service"), "restoring from backup nightly");
+    await choose(page, "site off-site");
+    await shows(page.locator(".backup[data-state=unavailable]"), "nightly");
+  });
+});

@@ -8,14 +8,17 @@ use crate::results::overload::FULL;
 use crate::results::replay::{Condition, Flow, Instances, ServiceScene, TrackTable};
 use crate::results::topology::{Role, Status};
 use crate::scenario::model::Overload;
-use crate::sim::Trial;
+use crate::sim::system::data::{Holds, SourceSpec};
 use crate::sim::system::{Component, Instance, Level, Place, Service, ServiceSpec, Site, System};
 use crate::sim::traffic::{ClassLoad, InstanceState, Origin};
+use crate::sim::{DataStage, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// A load that is short of its demand by less than this share has reached it.
 const ROUNDING: f64 = 1e-9;
+/// A replica that trails by at least so many seconds counts as delayed.
+const DELAYED: f64 = 600.0;
 
 #[derive(PartialEq)]
 pub(super) struct ServiceSample {
@@ -27,6 +30,8 @@ pub(super) struct ServiceSample {
     inbound: BTreeMap<(Origin, Site, Site), f64>,
     /// Whether users wait for it, so that its load can rise between instants.
     pub is_filling: bool,
+    /// The source of a running restore.
+    restore: Option<String>,
 }
 
 /// Instances that are alike at one time.
@@ -46,6 +51,7 @@ struct State {
     role: Option<Role>,
     host: Option<Instance>,
     is_blocked: bool,
+    delay: Option<u32>,
 }
 
 /// The instances of a service, including its copies.
@@ -99,7 +105,11 @@ impl ServiceSample {
             }
         }
         assert!(all.is_empty() || !classes.is_empty(), "every instance has a class");
-        Self { status: instances::service_status(id, trial), classes, class_of, inbound, is_filling }
+        let restore = match trial.serve.data_stage(id) {
+            DataStage::Replaced { by, .. } => sources(id, system).get(by).map(|source| source.name.clone()),
+            _ => None,
+        };
+        Self { status: instances::service_status(id, trial), classes, class_of, inbound, is_filling, restore }
     }
 
     /// Roughly in numbers.
@@ -146,10 +156,12 @@ impl Class {
             let status = instances::status(instance, equal_load, trial);
             let host = if names_host { trial.health.host_of(instance) } else { None };
             let spot = trial.health.spot_of(instance, system);
+            let role = if status == Status::Down { None } else { instances::role(instance, trial) };
             State {
                 status,
                 place: system.spots[spot as usize].place,
-                role: if status == Status::Down { None } else { instances::role(instance, trial) },
+                delay: delay(instance, system).filter(|_| role == Some(Role::AsyncReplica)),
+                role,
                 host,
                 is_blocked: status != Status::Down && trial.serve.fine(spot) == Level::Nothing,
             }
@@ -180,12 +192,14 @@ impl History<ServiceSample> {
             });
         }
         let has_capacity = self.last().utilization().is_some();
+        let restores = self.steps(|sample| sample.restore.clone());
         ServiceScene {
             status: self.steps(|sample| sample.status),
             utilization: has_capacity.then(|| self.track(table, &|sample| sample.utilization().unwrap_or(0.0))),
             loads,
             instances: self.alike().into_iter().map(|positions| self.instances(positions, table, system)).collect(),
             inbound,
+            restores: if restores.len() > 1 { restores } else { Vec::new() },
         }
     }
 
@@ -218,6 +232,7 @@ impl History<ServiceSample> {
             role: state.role,
             host: state.host.map(|host| system.name_of(Component::Instance(host))),
             is_blocked: state.is_blocked,
+            delay: state.delay,
             is_refusing,
         };
         let states = self.steps(|sample| sample.class(first).state.clone().zip(Some(sample.class(first).is_refusing)));
@@ -229,6 +244,17 @@ impl History<ServiceSample> {
             utilization: has_capacity
                 .then(|| self.track(table, &|sample| sample.class(first).utilization.unwrap_or(0.0))),
         }
+    }
+}
+
+fn sources(id: Service, system: &System) -> &[SourceSpec] {
+    system.services[id as usize].data.as_ref().map_or(&[], |data| &data.sources)
+}
+
+fn delay(instance: Instance, system: &System) -> Option<u32> {
+    match sources(system.service_of(instance), system).iter().find(|source| source.copy == Some(instance))?.holds {
+        Holds::Delayed(seconds @ DELAYED..) => Some(seconds as u32),
+        _ => None,
     }
 }
 

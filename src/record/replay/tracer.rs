@@ -175,7 +175,7 @@ impl Tracer {
         changed.extend(trial.serve.changed());
         changed.extend(trial.serve.updates().iter().map(|&group| system.groups[group as usize].service));
         if trial.at.events.len() > self.logged || !trial.health.changed().is_empty() {
-            changed.extend(system.hosts.keys());
+            changed.extend(system.hosts.keys().chain(system.restores.keys()));
         }
         if trial.health.reach_changed() {
             // A replica can be cut off from its primary.

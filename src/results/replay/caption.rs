@@ -69,6 +69,9 @@ pub(crate) struct FailureCaption {
     pub deadlines: Vec<(f64, String, Held)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backlogs: Vec<BacklogCurve>,
+    /// (start, end, text) of the period whose writes are lost. It has no start if all data is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_writes: Option<(Option<f64>, f64, String)>,
     /// `web at 104%`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overload: Option<String>,

@@ -26,6 +26,9 @@ pub(crate) struct ServiceScene {
     pub loads: BTreeMap<String, TrackId>,
     pub instances: Vec<Instances>,
     pub inbound: Vec<Flow>,
+    /// (time, source from then on) of its restores, such as `backup nightly`. Empty if there is none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub restores: Vec<(f64, Option<String>)>,
 }
 
 /// Instances of one service that are alike throughout.
@@ -55,6 +58,9 @@ pub(crate) struct Condition {
     /// Whether it is full, and turns users away.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_refusing: bool,
+    /// The seconds by which a delayed replica trails its primary.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub delay: Option<u32>,
 }
 
 /// Like `topology::Traffic`.

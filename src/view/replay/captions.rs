@@ -8,7 +8,7 @@ use crate::results::reason::Reason;
 use crate::results::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
 use crate::results::replay::{RecordedFailure, Recording, rounded_time};
 use crate::results::timeline::TimelineEntry;
-use crate::results::{Held, Redistribution, Report, Timeline, Verdict};
+use crate::results::{Held, Metric, Redistribution, Report, Timeline, Verdict};
 use crate::view::backlog;
 use crate::view::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
 use crate::view::markup::Backticks;
@@ -42,6 +42,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
         };
         caption.backlogs = backlog::curves(report, when);
         if let Some(timeline) = timelines.get(when) {
+            caption.lost_writes = lost_writes(summary, &report.events(timeline), report);
             caption.events = events(&report.events(timeline));
             for event in &mut caption.events {
                 event.text = backticks.to_quotes(&event.text);
@@ -137,6 +138,27 @@ fn impact(summary: &FailureSummary) -> String {
         None if summary.has_impact() => "users are affected in some random trials".into(),
         None => "no impact".into(),
     }
+}
+
+/// The lost writes end when a corruption is detected, or else at the failure. None if there is no single such time.
+fn lost_writes(
+    summary: &FailureSummary,
+    entries: &[&TimelineEntry],
+    report: &Report,
+) -> Option<(Option<f64>, f64, String)> {
+    let is_corruption = entries.iter().any(|entry| entry.detects_corruption());
+    let mut stops =
+        entries.iter().filter(|entry| entry.detects_corruption() || !is_corruption && entry.may_stop_primary());
+    let end = stops.next().filter(|_| summary.loses_data())?.at;
+    let mut split_brains = report.rows.iter().filter(|row| row.metric == Metric::TwoLeaders && row.value > 0.0);
+    if stops.any(|entry| entry.at != end) || split_brains.any(|row| row.when == summary.failure.name) {
+        return None;
+    }
+    let start = Some(end - summary.data_loss).filter(|start| start.is_finite());
+    let until = if is_corruption { "the corruption is detected" } else { "the failure" };
+    let text =
+        start.map_or("all data".into(), |_| format!("the writes of the {} before {until}", data(summary.data_loss)));
+    Some((start, rounded_time(end), text))
 }
 
 fn events(entries: &[&TimelineEntry]) -> Vec<EventCaption> {

@@ -53,7 +53,7 @@ struct Writer {
     table: TrackTable,
     /// (whether it is a utilization, position) of each track.
     uses: BTreeSet<(bool, usize)>,
-    /// By the JSON of a role: its name.
+    /// By the JSON of a role, or of the delay of a replica: its name.
     roles: BTreeMap<String, String>,
 }
 
@@ -116,8 +116,12 @@ impl Writer {
             let utilizations = service.instances.iter().map(|group| group.utilization).chain([service.utilization]);
             self.uses.extend(utilizations.flatten().map(|TrackId(position)| (true, position)));
             let conditions = service.instances.iter().flat_map(|group| &group.conditions);
-            for role in conditions.filter_map(|(_, condition)| condition.as_ref()?.role.as_ref()) {
-                self.roles.insert(json!(role).to_string(), cards::role(role));
+            for condition in conditions.flat_map(|(_, condition)| condition) {
+                if let Some(delay) = condition.delay {
+                    self.roles.insert(delay.to_string(), format!("delayed {}", time(delay.into())));
+                } else if let Some(role) = &condition.role {
+                    self.roles.insert(json!(role).to_string(), cards::role(role));
+                }
             }
         }
         json!(scene)

@@ -76,7 +76,8 @@ export function serviceCard(plan, context) {
     for (const tile of tiles) tile.draw(looks);
     const isEvident = looks.size > 0 && [...looks.values()].every(({ state }) => ["down", "absent"].includes(state));
     const { before, amount } = loadText(plan, context.playback, time);
-    const word = isEvident ? "" : STATUS_WORDS[status];
+    const source = stepAt(scene?.restores ?? [], time);
+    const word = isEvident ? "" : source ? `restoring from ${source}` : STATUS_WORDS[status];
     setText(earlier, word ? "" : before);
     setText(load, word || amount || hosting);
     setAttribute(node, "data-status", isEvident ? "up" : status);
@@ -86,6 +87,28 @@ export function serviceCard(plan, context) {
       .join(" · ");
   };
   return { node, draw };
+}
+
+/**
+ * The backups that a site holds.
+ * @param {string} site
+ * @param {Context} context
+ * @returns {Part[]}
+ */
+export function backupTags(site, { playback, layout }) {
+  return [...layout.services.values()].flatMap(({ name: service, backups = {} }) => {
+    const here = Object.entries(backups).filter(([, place]) => layout.siteOf.get(place) === site);
+    return here.map(([name, place]) => {
+      const node = element("div", "card backup", element("b", "", localName(service, site)), ` backup ${name}`);
+      const draw = (/** @type {number} */ time) => {
+        const isRead = stepAt(playback.services.get(service)?.restores ?? [], time) === `backup ${name}`;
+        const state = playback.isDown({ place }, time) ? "unavailable" : isRead ? "restoring" : "idle";
+        setAttribute(node, "data-state", state);
+        setAttribute(node, "data-detail", `backup ${name} of ${service} · ${state} · in ${place}`);
+      };
+      return { node, draw };
+    });
+  });
 }
 
 /**
@@ -216,7 +239,7 @@ function look(alike, { service, site }, { playback, layout }, time) {
   if (status === "down") return { state: "down", level: 0, lines: ["✕"], zone, detail: `down · ${where}` };
 
   const isHost = condition.role === "host";
-  const role = condition.role === undefined || isHost ? "" : playback.role(condition.role);
+  const role = condition.role === undefined || isHost ? "" : playback.role(condition.delay ?? condition.role);
   const load = playback.value(alike.load, time);
   const utilization = alike.utilization === null ? undefined : playback.value(alike.utilization, time);
   const percent = utilization === undefined || load === 0 ? "" : playback.percent(utilization);

@@ -1,6 +1,6 @@
 // The topology of a design at the playhead. Its servers, zones, sites and links are buttons.
 
-import { entryTag, serviceCard, targetButton, usersBar, usersCard } from "./cards.js";
+import { backupTags, entryTag, serviceCard, targetButton, usersBar, usersCard } from "./cards.js";
 import { element, labeled, setAttribute, setTabStop, setText, shape, useArrowKeys } from "./dom.js";
 import { layoutOf } from "./layout.js";
 import { stepAt } from "./playback.js";
@@ -211,6 +211,8 @@ export class Diagram {
       const nodes = cards.map((card) => this.add(serviceCard(card, context), anchor("card", card.service.name, name)));
       node.append(element("div", "tier", ...nodes));
     }
+    const backups = backupTags(name, context).map((part) => this.add(part));
+    if (backups.length > 0) node.append(element("div", "tier", ...backups));
     node.addEventListener("click", ({ target }) => {
       if (!external && target instanceof Element && !target.closest("button, .card")) this.pick({ place: name });
     });

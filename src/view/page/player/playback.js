@@ -157,7 +157,7 @@ export class Playback {
     return this.percents.get(share) ?? `${rounded(100 * share)}%`;
   }
 
-  /** @param {string | object} role */
+  /** @param {string | object | number} role */
   role(role) {
     return this.source.roles[JSON.stringify(role)] ?? "";
   }

@@ -93,6 +93,12 @@ export class Timeline {
     const usersBottom = y - 3;
     y = this.features(playback, y);
     y = this.backlogs(playback, y);
+    if (playback.failure.caption.lost_writes) {
+      const [from, to, label] = playback.failure.caption.lost_writes;
+      const left = this.x(from ?? -1);
+      this.title("Lost data", y + 8);
+      y = this.lane("down", label, [point(left, 0), point(left, 1), point(this.x(to), 1)], y, 5);
+    }
     y = this.utilization(playback, y);
     this.folds(axis, usersTop, y);
     this.chart.append(...this.chart.querySelectorAll(".label"));

@@ -8,7 +8,7 @@
  * @property {number[][]} tracks Times and values in turn.
  * @property {[number, string][]} counts The text of each value in a track.
  * @property {[number, string][]} percents The text of each utilization.
- * @property {Record<string, string>} roles By the JSON of a role.
+ * @property {Record<string, string>} roles By the JSON of a role, or of the delay of a replica.
  */
 
 /**
@@ -52,7 +52,8 @@
 /** @typedef {{name: string, zones: string[], external?: boolean}} Site */
 /** @typedef {{name: string, between: [string, string], implied: boolean}} Link */
 /** @typedef {{name: string, count: number, unit: string, place: string | null}} UserGroup */
-/** @typedef {{name: string, tier: number, site: string, unit: string, managed?: boolean}} Service */
+/** @typedef {{name: string, tier: number, site: string, unit: string, managed?: boolean, backups?: Backups}} Service */
+/** @typedef {Record<string, string>} Backups The place of each, by name. */
 /** @typedef {{users?: string, service?: string}} Caller */
 /** @typedef {{from: Caller, kind: string | {feature: string}, to: string[]}} Dependency */
 /** @typedef {{instance?: string, place?: string, link?: string}} Target */
@@ -87,6 +88,7 @@
  * @property {[from: number, to: number][]} [recoveries] What each RTO measures.
  * @property {[at: number, objective: string, verdict: Verdict][]} deadlines
  * @property {Backlog[]} [backlogs]
+ * @property {[from: number | null, to: number, text: string]} [lost_writes]
  * @property {string} [overload]
  */
 
@@ -113,6 +115,7 @@
  * @property {Record<string, TrackId>} loads
  * @property {Instances[]} instances
  * @property {Flow[]} inbound
+ * @property {[number, string | null][]} [restores]
  */
 
 /**
@@ -124,7 +127,7 @@
  */
 
 /** @typedef {{status: Status, place: string, role?: string | object, host?: string} & Hindrances} Condition */
-/** @typedef {{is_blocked?: boolean, is_refusing?: boolean}} Hindrances */
+/** @typedef {{is_blocked?: boolean, is_refusing?: boolean, delay?: number}} Hindrances */
 /** @typedef {{from: Caller, from_site: string | null, to_site: string | null, load: TrackId}} Flow */
 /** @typedef {{served: TrackId, degraded: TrackId, down: TrackId}} Users */
 /** @typedef {{users: Users, lacking: Record<string, TrackId>}} Total */
