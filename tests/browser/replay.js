@@ -302,3 +302,16 @@ test("backups, a delayed replica and the lost period are drawn", async () => {
     await shows(page.locator(".backup[data-state=unavailable]"), "nightly");
   });
 });
+
+test("an objective states its target and scope, and is dimmed for a failure outside it", async () => {
+  await withPage(address("ransomware-drill"), async (page) => {
+    const dimmed = page.locator(".objective.uncovered");
+    await shows(page.locator(".asks"), "at most 16 h after a scripted incident");
+    assert.equal(await dimmed.count(), 0);
+    await choose(page, "latent ransomware of orders");
+    assert.equal(await dimmed.count(), 2);
+    await page.goto(address("dr-strategies"));
+    await choose(page, "disaster west");
+    assert.equal(await dimmed.count(), 0);
+  });
+});

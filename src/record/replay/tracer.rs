@@ -5,7 +5,7 @@
 use super::history::{Arrival, History};
 use super::service::ServiceSample;
 use super::users::UsersSample;
-use crate::record::figures::Outcome;
+use crate::record::figures::{Key, Of, Outcome};
 use crate::results::replay::{RecordedFailure, Scene, Target, Track, TrackTable, rounded_time};
 use crate::sim::system::{Component, Kind, Service, System};
 use crate::sim::{Observer, Trial};
@@ -82,6 +82,7 @@ impl Tracer {
         let TracedFailure { at, last_failure, component } = self.traced_failure;
         let is_cut_short = self.size > NUMBERS;
         let last_change = table.tracks.iter().map(Track::end).fold(0.0, f64::max);
+        let objective = |key: &Key| if let Of::Objective(number) = key.of { Some(number) } else { None };
         let failure = RecordedFailure {
             when: outcome.disruption.name.clone(),
             target: component.and_then(|component| target(component, system)),
@@ -91,6 +92,7 @@ impl Tracer {
             is_cut_short,
             start: 0,
             changes,
+            judged_by: Some(outcome.expected.keys().filter_map(objective).collect()),
         };
         Trace { failure, tracks: table.tracks, start: Arc::clone(start), severity: outcome.history.severity() }
     }

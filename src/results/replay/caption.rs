@@ -39,6 +39,9 @@ pub(crate) struct ObjectiveCaption {
     /// The paths of the keys in that arithmetic, the most important first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<String>,
+    /// Its target and its scope: `at most 10 min for calls after a site failure`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub asks: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -69,6 +72,9 @@ pub(crate) struct FailureCaption {
     pub deadlines: Vec<(f64, String, Held)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backlogs: Vec<BacklogCurve>,
+    /// The objectives that do not cover it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_covered_by: Vec<String>,
     /// (start, end, text) of the period whose writes are lost. It has no start if all data is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lost_writes: Option<(Option<f64>, f64, String)>,

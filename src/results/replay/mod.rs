@@ -62,6 +62,9 @@ pub(crate) struct RecordedFailure {
     pub start: usize,
     /// Each entry replaces that of the start.
     pub changes: Scene,
+    /// The positions of the objectives that judge it. None in results of earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub judged_by: Option<Vec<u32>>,
 }
 
 /// A component, by name.

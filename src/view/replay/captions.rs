@@ -1,5 +1,6 @@
 //! Words the figures, events and verdicts beside a replay. They are those of the report's tables.
 
+use super::scope;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::plural;
 use crate::results::amount::{beside, data, lasting, time};
@@ -40,6 +41,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
             Some((share, row)) => Some(format!("{} at {}", row.of, utilization(*share))),
             None => recorded.changes.refusing_service().map(|pool| format!("{pool} refuses users")),
         };
+        caption.not_covered_by = scope::not_covering(summary.failure, recorded, report);
         caption.backlogs = backlog::curves(report, when);
         if let Some(timeline) = timelines.get(when) {
             caption.lost_writes = lost_writes(summary, &report.events(timeline), report);
@@ -86,6 +88,7 @@ fn objective(verdict: &Verdict, report: &Report) -> ObjectiveCaption {
         used: (used * 1e3).round() / 1e3,
         when: verdict.when.clone(),
         reason: reason_lines::lines(report, verdict),
+        asks: Some(scope::asks(verdict)),
         keys: report.reason(&verdict.name).map(Reason::key_paths).unwrap_or_default(),
     }
 }

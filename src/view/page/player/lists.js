@@ -88,6 +88,8 @@ export class ObjectiveList {
     this.tally = element("span");
     this.list = element("div", "scrolling");
     this.node = element("div", "objectives", heading("Objectives", this.tally), this.list);
+    /** @type {string[]} */
+    this.dimmed = [];
     useArrowKeys(this.list);
   }
 
@@ -98,7 +100,8 @@ export class ObjectiveList {
   show(design, doubts) {
     this.node.ariaBusy = "false";
     setText(this.tally, design?.tally ?? "");
-    const items = (design?.objectives ?? []).map(({ name, verdict, word, value, result, used, when, reason = [] }) => {
+    const items = (design?.objectives ?? []).map((objective) => {
+      const { name, verdict, word, value, result, used, when, asks = "", reason = [] } = objective;
       const level = element("span");
       level.style.width = `${100 * used}%`;
       const parts = [
@@ -106,6 +109,7 @@ export class ObjectiveList {
         element("span", "", name),
         element("b", "", value),
         element("span", "used", level),
+        element("small", "asks", asks && `target: ${asks}`),
       ];
       if (verdict === "missed") parts.push(...reason.map((line) => element("small", "", line)));
       const hasReplay = design?.failures.some(({ caption }) => caption.when === when);
@@ -113,6 +117,7 @@ export class ObjectiveList {
       const node = hasReplay
         ? button(classes, () => this.choose(when ?? ""), ...parts)
         : element("div", classes, ...parts);
+      node.dataset.name = name;
       node.title = [hasReplay ? `${result}. Click to replay the worst case.` : result, ...reason].join("\n");
       return node;
     });
@@ -121,6 +126,15 @@ export class ObjectiveList {
     this.list.replaceChildren(...items, ...notes);
     if (design?.overload) this.list.prepend(element("p", "overload", `▲ ${design.overload}`));
     setTabStop(this.list);
+    this.dim(this.dimmed);
+  }
+
+  /** @param {string[]} names The objectives that do not cover the failure that is shown. */
+  dim(names) {
+    this.dimmed = names;
+    for (const node of this.list.querySelectorAll(".objective")) {
+      node.classList.toggle("uncovered", names.includes(node.getAttribute("data-name") ?? ""));
+    }
   }
 
   /** Grays out the verdicts, which are those of an earlier design. */

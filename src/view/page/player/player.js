@@ -118,6 +118,7 @@ export class Player {
       element("div", "", element("dt", "", name), element("dd", "", value));
     this.figures.replaceChildren(...caption.figures.map(figure));
     this.failures.select(caption.when);
+    this.objectives.dim(caption.not_covered_by ?? []);
     this.axis = this.timeline.show(playback);
     this.events.show(playback.events, this.axis);
     this.diagram.show(playback);

@@ -36,6 +36,7 @@
  * @property {string} result
  * @property {number} used
  * @property {string | null} when
+ * @property {string} [asks] Its target and its scope.
  * @property {string[]} [reason] Its arithmetic, in one or two lines.
  * @property {string[]} [keys] The paths in that arithmetic, the most important first.
  */
@@ -88,6 +89,7 @@
  * @property {[from: number, to: number][]} [recoveries] What each RTO measures.
  * @property {[at: number, objective: string, verdict: Verdict][]} deadlines
  * @property {Backlog[]} [backlogs]
+ * @property {string[]} [not_covered_by]
  * @property {[from: number | null, to: number, text: string]} [lost_writes]
  * @property {string} [overload]
  */

@@ -1,0 +1,58 @@
+//! What an objective asks for, and of which failures.
+
+use crate::results::replay::RecordedFailure;
+use crate::results::{Condition, Disruption, Kind, Loss, Metric, Report, Verdict};
+
+/// `at most 10 min for calls after a site failure`.
+pub(super) fn asks(verdict: &Verdict) -> String {
+    let mut text = verdict.asks.clone();
+    let Some(measure) = verdict.figure.as_ref().map(|figure| &figure.measure) else { return text };
+    text.extend(measure.feature.iter().chain(&measure.only).map(|subject| format!(" for {subject}")));
+    if !verdict.is_annual() {
+        text += &format!(" after {}", occasion(after(verdict)));
+    }
+    for condition in &measure.conditions {
+        match condition {
+            Condition::SecondFailure(kind) => text += &format!(", then {}", occasion(*kind)),
+            Condition::DuringMaintenance => text += ", during maintenance",
+            Condition::SinceDecision => text += ", from the decision",
+            _ => {}
+        }
+    }
+    text
+}
+
+/// The names of the objectives that are judged for each failure, but not for this one.
+pub(super) fn not_covering(failure: &Loss, recorded: &RecordedFailure, report: &Report) -> Vec<String> {
+    let Some(judged_by) = &recorded.judged_by else { return Vec::new() };
+    let is_of_kind = |kind: Option<Kind>| match kind {
+        Some(kind) => failure.classes.contains(&kind),
+        None => !Disruption::from_released(failure).is_hypothetical(),
+    };
+    // An RPO judges a destruction at the worst time between two backups, which is a case of its own.
+    let destroys = failure.is_standard() && is_of_kind(Some(Kind::Disaster));
+    let covers = |number: u32, verdict: &Verdict| {
+        judged_by.contains(&number) || destroys && verdict.metric == Metric::DataLost && is_of_kind(after(verdict))
+    };
+    let others =
+        (0..).zip(&report.objectives).filter(|&(number, verdict)| !verdict.is_annual() && !covers(number, verdict));
+    others.map(|(_, verdict)| verdict.name.clone()).collect()
+}
+
+fn after(verdict: &Verdict) -> Option<Kind> {
+    let mut conditions = verdict.figure.as_ref()?.measure.conditions.iter();
+    conditions.find_map(|condition| if let Condition::After(kind) = condition { Some(*kind) } else { None })
+}
+
+fn occasion(kind: Option<Kind>) -> String {
+    match kind {
+        None => "any failure".into(),
+        Some(Kind::Instance) => "an instance failure".into(),
+        Some(Kind::Leader) => "a primary failure".into(),
+        Some(Kind::Data) => "a corruption".into(),
+        Some(Kind::Release) => "a bad release".into(),
+        Some(Kind::Incident) => "a scripted incident".into(),
+        Some(kind @ (Kind::Disaster | Kind::Failback)) => format!("a {kind}"),
+        Some(kind) => format!("a {kind} failure"),
+    }
+}
