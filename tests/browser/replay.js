@@ -315,3 +315,10 @@ test("an objective states its target and scope, and is dimmed for a failure outs
     assert.equal(await dimmed.count(), 0);
   });
 });
+
+test("each failure says how often it occurs", async () => {
+  await withPage(address("ransomware-drill"), async (page) => {
+    await shows(page.locator(".titles"), "no stated frequency");
+    await shows(page.locator("button.failure", { hasText: "latent" }), "once in 20 years");
+  });
+});

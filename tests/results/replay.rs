@@ -94,6 +94,26 @@ fn users_who_lack_a_feature_are_degraded() {
 }
 
 #[test]
+fn each_failure_mode_has_its_own_frequency() {
+    let scenario = "
+        hadr: 1
+        services:
+          web:
+            instances: 4
+            failures:
+              board: {mtbf: 2 years}
+              fan: {mtbf: 4 years}
+              slow: {mtbf: 5 years, fails: 10%}
+              fire: {mtbf: 10 years, destroys: true}
+        users: {staff: {count: 100, enter: web}}
+        incidents: {drill: {crash: web/1, for: 1 h}}";
+    let replay = saved_replay(&study_mean_times(&model(scenario)));
+    let names = ["instance web/1", "instance web/1 (fan)", "slow of web/1", "disaster web/1", "drill"];
+    let rates = names.map(|when| Frame::new(&replay["recording"], when, 0.0).failure["per_year"].as_f64());
+    assert_eq!(rates, [Some(0.5), Some(0.25), Some(0.2), Some(0.1), None]);
+}
+
+#[test]
 fn a_compared_design_has_the_replay_of_its_own_study() {
     let all = model(&read_text("tests/fixtures/topology/two-sites.yaml"));
     let report = Study::new(&all).trials(0).without_annual_estimate().run().expect("a report");

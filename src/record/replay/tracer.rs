@@ -92,6 +92,7 @@ impl Tracer {
             is_cut_short,
             start: 0,
             changes,
+            per_year: None,
             judged_by: Some(outcome.expected.keys().filter_map(objective).collect()),
         };
         Trace { failure, tracks: table.tracks, start: Arc::clone(start), severity: outcome.history.severity() }

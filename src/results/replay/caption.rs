@@ -72,6 +72,9 @@ pub(crate) struct FailureCaption {
     pub deadlines: Vec<(f64, String, Held)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backlogs: Vec<BacklogCurve>,
+    /// `once in 2 years (any of 8)`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub frequency: Option<String>,
     /// The objectives that do not cover it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_covered_by: Vec<String>,

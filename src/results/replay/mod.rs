@@ -65,6 +65,9 @@ pub(crate) struct RecordedFailure {
     /// The positions of the objectives that judge it. None in results of earlier releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub judged_by: Option<Vec<u32>>,
+    /// How often one component fails in this way, if the scenario gives it a rate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_year: Option<f64>,
 }
 
 /// A component, by name.

@@ -4,6 +4,8 @@ use super::scope;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::plural;
 use crate::results::amount::{beside, data, lasting, time};
+use crate::results::frequency::how_often;
+use crate::results::label::split_variation;
 use crate::results::overload::overloads;
 use crate::results::reason::Reason;
 use crate::results::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
@@ -42,6 +44,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
             None => recorded.changes.refusing_service().map(|pool| format!("{pool} refuses users")),
         };
         caption.not_covered_by = scope::not_covering(summary.failure, recorded, report);
+        caption.frequency = frequency(summary, recorded);
         caption.backlogs = backlog::curves(report, when);
         if let Some(timeline) = timelines.get(when) {
             caption.lost_writes = lost_writes(summary, &report.events(timeline), report);
@@ -141,6 +144,17 @@ fn impact(summary: &FailureSummary) -> String {
         None if summary.has_impact() => "users are affected in some random trials".into(),
         None => "no impact".into(),
     }
+}
+
+/// Of all the components that a failure stands for. None in results of earlier releases.
+fn frequency(summary: &FailureSummary, recorded: &RecordedFailure) -> Option<String> {
+    let Some(per_year) = recorded.per_year else {
+        return recorded.judged_by.is_some().then(|| "no stated frequency".into());
+    };
+    let components = summary.failure.any_of.max(1).saturating_mul(summary.count);
+    let any_of = if components > 1 { format!(" (any of {components})") } else { String::new() };
+    let any_time = if split_variation(&recorded.when).0 == recorded.when { "" } else { ", at any time" };
+    Some(format!("{}{any_of}{any_time}", how_often(per_year * f64::from(components), 2)))
 }
 
 /// The lost writes end when a corruption is detected, or else at the failure. None if there is no single such time.

@@ -67,6 +67,7 @@ export class FailureList {
       const time = element("b", is_severe ? "severe" : "", is_severe ? `! ${recovery}` : recovery);
       const name = target?.instance && label === `instance ${target.instance}` ? target.instance : label;
       const parts = [element("span", "", name), time, element("small", "", impact)];
+      if (caption.frequency) parts.push(element("small", "", caption.frequency));
       if (caption.overload) parts.push(element("small", "overload", `▲ ${caption.overload}`));
       for (const objective of this.design?.objectives ?? []) {
         if (objective.when !== when || objective.used === 0) continue;

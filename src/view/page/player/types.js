@@ -89,6 +89,7 @@
  * @property {[from: number, to: number][]} [recoveries] What each RTO measures.
  * @property {[at: number, objective: string, verdict: Verdict][]} deadlines
  * @property {Backlog[]} [backlogs]
+ * @property {string} [frequency]
  * @property {string[]} [not_covered_by]
  * @property {[from: number | null, to: number, text: string]} [lost_writes]
  * @property {string} [overload]
