@@ -322,3 +322,11 @@ test("each failure says how often it occurs", async () => {
     await shows(page.locator("button.failure", { hasText: "latent" }), "once in 20 years");
   });
 });
+
+test("a click on a part without a replay shows an equivalent one, and says so", async () => {
+  await withPage(address("kubernetes-three-zones"), async (page) => {
+    // `node/2` is in the same zone, but hosts a database.
+    await part(page, "node/5").click();
+    await shows(page.locator(".notice"), "no replay of node/5, so it shows the equivalent node/4");
+  });
+});

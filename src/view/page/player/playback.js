@@ -228,15 +228,31 @@ export function representativeOf(design, name) {
   for (const failure of design.failures.filter(({ caption }) => caption.any_of > 1)) {
     const recorded = locate(design, failure.target?.instance);
     if (recorded?.service !== wanted.service || failure !== failureOf(design, { instance: recorded.name })) continue;
-    const [condition, other] = [recorded, wanted].map((one) => initially(design, failure, one)?.conditions[0]?.[1]);
-    const hasRole = JSON.stringify(condition?.role) === JSON.stringify(other?.role);
-    const likeness = 1 + 2 * Number(hasRole) + Number(condition?.place === other?.place);
+    const [own, other] = [recorded, wanted].map((instance) => traits(design, failure, instance));
+    const likeness = own?.reduce((sum, trait, rank) => 2 * sum + Number(trait === other?.[rank]), 1) ?? 0;
     if (other && likeness > highest) {
       best = failure;
       highest = likeness;
     }
   }
   return best;
+}
+
+/**
+ * What tells an instance from the others of its service, the most important first. None if it does not run.
+ * @param {Design} design
+ * @param {Failure} failure
+ * @param {InstanceAddress} instance
+ */
+function traits(design, failure, instance) {
+  const alike = initially(design, failure, instance);
+  const condition = alike?.conditions[0]?.[1];
+  if (!condition) return undefined;
+  const guests = Object.values(design.starts[failure.start]?.services ?? {}).map(({ instances }) => {
+    const hosted = instances.filter(({ conditions }) => conditions[0]?.[1]?.host === instance.name);
+    return hosted.map(({ conditions, positions }) => [conditions[0]?.[1]?.role, positions.length]);
+  });
+  return [condition.role, guests, alike.load, alike.utilization, condition.place].map((trait) => JSON.stringify(trait));
 }
 
 /** @param {Target | null} target */

@@ -56,17 +56,16 @@ class ReportHost {
     const exact = failureOf(design, target);
     const failure = exact ?? (instance === undefined ? undefined : representativeOf(design, instance));
     if (!failure) {
-      const isPartial = design.failures.length < design.simulated;
-      const reason = isPartial
-        ? "this report has no room for its failure, but hadr serve replays any"
-        : "it was not failed in this study";
+      const reason = "this report does not hold its failure, but hadr serve replays it";
       player.say(`No replay of ${targetName(target)}: ${reason}.`);
       return;
     }
     const playback = new Playback(this.source, design, failure);
     const isExact = exact !== undefined || playback.moveTo(instance ?? "");
     player.show(playback);
-    if (!isExact) player.say(`This failure stands for ${failure.caption.any_of} instances with equal figures.`);
+    const shown = targetName(failure.target ?? {});
+    if (!isExact)
+      player.say(`This report has no replay of ${targetName(target)}, so it shows the equivalent ${shown}.`);
     player.autoplay(BEFORE);
   }
 
