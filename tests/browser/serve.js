@@ -173,6 +173,16 @@ serverTest(
   },
 );
 
+const CLUSTER = readFileSync("scenarios/kubernetes-three-zones.yaml", "utf8");
+
+serverTest("a click fails a pod, or the only site", CLUSTER, async (page) => {
+  await part(page, "shop/3").click();
+  await shows(page.locator(".headline"), "shop/3");
+  await shows(part(page, "shop/3"), "✕");
+  await part(page, "frankfurt").click();
+  await shows(page.locator(".headline"), "site frankfurt fails");
+});
+
 const SMALL_DATABASE = SHOP.replace("failover: patroni", "failover: patroni, capacity_each: 2000 users");
 
 serverTest("the first slider is the key that decides a missed objective", SMALL_DATABASE, async (page) => {

@@ -100,6 +100,7 @@ impl Writer {
             "caption": caption,
             "target": recorded.target,
             "opening": opening,
+            "time_suffix": at_time("", recorded.starts_at),
             "last_failure": recorded.last_failure,
             "is_cut_short": recorded.is_cut_short,
             "marks": marks(caption, recorded, recording),

@@ -133,7 +133,9 @@ class LiveHost {
       from = last_failure + seconds;
       this.arm(false);
     }
-    const refusal = await this.loadReplay(when, from < 0 ? undefined : from);
+    let refusal = await this.loadReplay(when, from < 0 ? undefined : from);
+    // A part without a failure mode, such as a pod, fails only at a stated time.
+    if (refusal && when === name) refusal = await this.loadReplay(name + playback.failure.time_suffix);
     if (refusal) this.player.say(refusal);
     else if (this.player.playback !== playback) this.player.autoplay(from);
   }

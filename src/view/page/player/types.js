@@ -64,6 +64,7 @@
  * @property {Caption} caption
  * @property {Target | null} target
  * @property {string} opening Its name as the first part of a sequence.
+ * @property {string} time_suffix Gives a name its time of the week.
  * @property {number} last_failure
  * @property {boolean} is_cut_short
  * @property {Mark[]} marks
