@@ -1,9 +1,11 @@
 //! What a report says about places with a `count`: which figures stand for several equal sites, and the totals.
 
+use super::timeline::TimelineEntry;
 use super::{Metric, Report, Row, Scope, Timeline};
 use crate::ordering::CollectTree;
 use crate::scenario::model::name_parts;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -114,6 +116,16 @@ impl Counterparts<'_> {
         parts.collect::<String>().into()
     }
 
+    /// Applies `first` to each name in a value.
+    fn in_first(&self, value: Value) -> Value {
+        match value {
+            Value::String(name) => self.first(&name).into(),
+            Value::Array(items) => items.into_iter().map(|item| self.in_first(item)).collect(),
+            Value::Object(fields) => fields.into_iter().map(|(key, field)| (key, self.in_first(field))).collect(),
+            other => other,
+        }
+    }
+
     /// Whether another site stands for the one that a name belongs to.
     pub fn is_follower(&self, name: &str) -> bool {
         !self.0.is_empty() && name_parts(name).any(|(part, _)| self.0.get(part).is_some_and(|first| *first != part))
@@ -165,11 +177,21 @@ impl Report {
         if events.len() < timeline.moments.len() {
             return timeline.moments.clone();
         }
-        let folded = self.repeated().counterparts().fold(
-            events,
+        self.folded_events(timeline).into_iter().map(|entry| (entry.at, entry.text)).collect()
+    }
+
+    /// The events behind `folded_moments`.
+    pub(crate) fn folded_events(&self, timeline: &Timeline) -> Vec<TimelineEntry> {
+        let counterparts = self.repeated().counterparts();
+        let kind = |entry: &TimelineEntry| counterparts.in_first(json!(entry.event.kind));
+        let folded = counterparts.fold(
+            self.events(timeline),
             |entry| &entry.event.subject.name,
-            |one, other| one.at == other.at && one.event.kind == other.event.kind && one.repetition == other.repetition,
+            |one, other| one.at == other.at && one.repetition == other.repetition && kind(one) == kind(other),
         );
-        folded.into_iter().map(|(entry, count)| (entry.at, with_others(&entry.text, count))).collect()
+        folded
+            .into_iter()
+            .map(|(entry, count)| TimelineEntry { text: with_others(&entry.text, count), ..entry.clone() })
+            .collect()
     }
 }

@@ -330,3 +330,10 @@ test("a click on a part without a replay shows an equivalent one, and says so", 
     await shows(page.locator(".notice"), "no replay of node/5, so it shows the equivalent node/4");
   });
 });
+
+test("the events of equal sites are merged", async () => {
+  await withPage(address("retail-chain"), async (page) => {
+    await choose(page, "site hq");
+    await shows(page.locator(".event .line"), "store@branch-1 stops after 4 h without router@branch-1 (+39)");
+  });
+});

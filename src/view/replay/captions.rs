@@ -48,7 +48,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
         caption.backlogs = backlog::curves(report, when);
         if let Some(timeline) = timelines.get(when) {
             caption.lost_writes = lost_writes(summary, &report.events(timeline), report);
-            caption.events = events(&report.events(timeline));
+            caption.events = events(&report.folded_events(timeline));
             for event in &mut caption.events {
                 event.text = backticks.to_quotes(&event.text);
             }
@@ -178,7 +178,7 @@ fn lost_writes(
     Some((start, rounded_time(end), text))
 }
 
-fn events(entries: &[&TimelineEntry]) -> Vec<EventCaption> {
+fn events(entries: &[TimelineEntry]) -> Vec<EventCaption> {
     let rest = |at: f64, count: usize, noun: &str| EventCaption {
         at,
         class: EventClass::Change,
@@ -199,7 +199,7 @@ fn events(entries: &[&TimelineEntry]) -> Vec<EventCaption> {
         notable.shared_sort_by_key(|&position| instant[position].class());
         notable.truncate(shown);
         notable.shared_sort();
-        for entry in notable.into_iter().map(|position| instant[position]) {
+        for entry in notable.into_iter().map(|position| &instant[position]) {
             let subject = entry.subject().into();
             captions.push(EventCaption { at, class: entry.class(), subject, text: entry.text.clone() });
         }
