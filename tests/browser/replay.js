@@ -337,3 +337,22 @@ test("the events of equal sites are merged", async () => {
     await shows(page.locator(".event .line"), "store@branch-1 stops after 4 h without router@branch-1 (+39)");
   });
 });
+
+test("boxes hide no arrow, zone tags no load, and names and loads fit", async () => {
+  await withPage(address("kubernetes-three-zones"), async (page) => {
+    await page.setViewportSize({ width: 1280, height: 720 });
+    const layer = (/** @type {string} */ selector) =>
+      page
+        .locator(selector)
+        .first()
+        .evaluate((node) => Number(getComputedStyle(node).zIndex));
+    assert.ok((await layer(".wires")) > (await layer(".service")));
+    assert.deepEqual(await overlapping(page, ".tile .empty", ".tile .zone"), []);
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await page.goto(address(FLAGSHIP));
+    const clipped = await page
+      .locator(".service b, .tile .empty")
+      .evaluateAll((all) => all.filter((node) => node.scrollWidth > node.clientWidth).map((node) => node.textContent));
+    assert.deepEqual(clipped, []);
+  });
+});

@@ -19,7 +19,7 @@ const SMALL_TILES = 72;
 /** In pixels. */
 const TILE_WIDTH = 27;
 const ROLE_WIDTH = 54;
-const LETTER_WIDTH = 6.2;
+const LETTER_WIDTH = 7.2;
 /** @type {TileState[]} */
 const WORST_FIRST = ["down", "blocked", "faulty", "overloaded", "busy", "unrated", "idle", "absent"];
 const STATUS_WORDS = { up: "", degraded: "degraded", corrupted: "data corrupted or lost", down: "unavailable" };
@@ -203,7 +203,8 @@ function tile(block, { service, positions }, context) {
     const worst = blockLooks.toSorted((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state))[0];
     if (!worst) return;
     setAttribute(node, "data-state", worst.state);
-    setAttribute(node, "style", `--level: ${(100 * worst.level).toFixed(1)}%`);
+    const letters = Math.min(worst.lines.at(-1)?.length ?? 1, 6);
+    setAttribute(node, "style", `--level: ${(100 * worst.level).toFixed(1)}%; --letters: ${letters}`);
     setAttribute(node, "aria-label", `${name} · ${worst.detail}`);
     if (positions.length > LARGE_TILES) return;
     const isPartlyFilled = worst.state === "busy" && worst.level < 1;
