@@ -356,3 +356,28 @@ test("boxes hide no arrow, zone tags no load, and names and loads fit", async ()
     assert.deepEqual(clipped, []);
   });
 });
+
+test("arrows go around the boxes between their ends", async () => {
+  await withPage(address("one-pool"), async (page) => {
+    for (const name of ["hospital", "retail-chain", FLAGSHIP]) {
+      await page.goto(address(name));
+      const crossed = await page.locator(".service").evaluateAll((cards) => {
+        const paths = /** @type {SVGPathElement[]} */ ([...document.querySelectorAll(".arrow:not(.unused) path")]);
+        const points = paths.flatMap((path) =>
+          Array.from({ length: 50 }, (_, step) =>
+            path
+              .getPointAtLength((path.getTotalLength() * step) / 50)
+              .matrixTransform(path.getScreenCTM() ?? undefined),
+          ),
+        );
+        return cards.flatMap((card) => {
+          const { left, right, top, bottom } = card.getBoundingClientRect();
+          return points.some(({ x, y }) => left < x && x < right && top + 2 < y && y < bottom - 2)
+            ? [card.dataset.service]
+            : [];
+        });
+      });
+      assert.deepEqual(crossed, [], name);
+    }
+  });
+});

@@ -144,17 +144,19 @@ export class Diagram {
     }
 
     const origin = stage.getBoundingClientRect();
-    /** @type {Map<string, Box>} */
-    const boxes = new Map();
-    for (const [key, node] of this.anchors) {
+    /** @type {Map<Element | undefined, Box>} */
+    const measured = new Map();
+    for (const node of stage.querySelectorAll(".site, .site-head, .card")) {
       const { x, y, width, height } = node.getBoundingClientRect();
       const left = (x - origin.x) / scale;
       const top = (y - origin.y) / scale;
       const right = left + width / scale;
-      boxes.set(key, { left, top, right, bottom: top + height / scale, middle: (left + right) / 2 });
+      measured.set(node, { left, top, right, bottom: top + height / scale, middle: (left + right) / 2 });
     }
+    const boxes = new Map([...this.anchors].map(([key, node]) => [key, measured.get(node)]));
     const usualSite = (/** @type {string} */ service) => context.layout.services.get(service)?.site ?? "";
     this.wires = wires(context, {
+      obstacles: [...measured].flatMap(([node, box]) => (node?.matches(".site") ? [] : [box])),
       site: (name) => boxes.get(anchor("site", name)),
       users: (name) => boxes.get(anchor("users", name)),
       card: (service, site) => {

@@ -15,11 +15,15 @@ import { BEFORE } from "./playback.js";
  * @property {(name: string) => Box | undefined} site
  * @property {(name: string) => Box | undefined} users
  * @property {(service: string, site: string | null) => Box | undefined} card
+ * @property {Box[]} obstacles What an arrow must not cross.
  */
 
 /** In pixels. */
 const WIDEST_BAND = 20;
 const ARROW = 5;
+/** How far a detour stays from the rows, and from the sides of a box. */
+const ROW_GAP = 10;
+const SIDE_GAP = 3.5;
 /** Dependencies without traffic that get a line. Those on hosts would hide all others. */
 const SILENT_KINDS = new Set(["vote", "replication_store", "startup"]);
 
@@ -127,7 +131,7 @@ function trafficArrows({ playback }, boxes) {
       const caller = from.service === undefined ? undefined : boxes.card(from.service, from_site);
       const callee = boxes.card(name, to_site);
       if (!caller || !callee || caller === callee) continue;
-      const node = arrow(caller, callee);
+      const node = arrow(caller, callee, boxes.obstacles);
       const wasUsed = playback.value(load, BEFORE) > 0;
       const peak = playback.peak(load);
       const draw = (/** @type {number} */ time) => {
@@ -152,7 +156,7 @@ function silentArrows({ playback }, boxes) {
     const caller = boxes.card(from.service ?? "", null);
     const callee = boxes.card(to[0] ?? "", null);
     if (!caller || !callee || caller === callee) return [];
-    const node = arrow(caller, callee);
+    const node = arrow(caller, callee, boxes.obstacles);
     node.setAttribute("class", "arrow silent");
     return [{ node, draw: () => {} }];
   });
@@ -161,8 +165,9 @@ function silentArrows({ playback }, boxes) {
 /**
  * @param {Box} from
  * @param {Box} to
+ * @param {Box[]} obstacles
  */
-function arrow(from, to) {
+function arrow(from, to, obstacles) {
   const isBelow = to.top >= from.bottom;
   const isAbove = to.bottom <= from.top;
   const overlap = Math.min(from.right, to.right) - Math.max(from.left, to.left);
@@ -178,7 +183,54 @@ function arrow(from, to) {
   const base = isBelow ? tip - ARROW : tip + ARROW;
   // Within a row, an arrow dips below the cards between its ends.
   const bend = isBelow || isAbove ? (startY + base) / 2 : Math.max(from.bottom, to.bottom) + 15;
-  const line = shape("path", { d: `M${startX} ${startY}C${startX} ${bend} ${endX} ${bend} ${endX} ${base}` });
-  const head = shape("polygon", { points: `${endX},${tip} ${endX - 3.5},${base} ${endX + 3.5},${base}` });
-  return shape("g", {}, line, head);
+  const isClear =
+    crossings(
+      [startX, endX],
+      [startY, bend, base],
+      obstacles.filter((box) => box !== from && box !== to),
+    ) === 0;
+  const curve = { d: `M${startX} ${startY}C${startX} ${bend} ${endX} ${bend} ${endX} ${base}`, tip, base };
+  const route = isClear ? curve : (detours(from, to, startX, endX, obstacles)[0] ?? curve);
+  const points = `${endX},${route.tip} ${endX - 3.5},${route.base} ${endX + 3.5},${route.base}`;
+  return shape("g", {}, shape("path", { d: route.d }), shape("polygon", { points }));
+}
+
+/**
+ * The routes along the gaps between the boxes: first those with the fewest crossings, and then the shortest.
+ * @param {Box} from
+ * @param {Box} to
+ * @param {number} startX
+ * @param {number} endX
+ * @param {Box[]} obstacles
+ */
+function detours(from, to, startX, endX, obstacles) {
+  const routes = [];
+  const gaps = new Set(obstacles.flatMap(({ left, right }) => [left - SIDE_GAP, right + SIDE_GAP]));
+  for (const start of [from.bottom, from.top]) {
+    for (const tip of [to.top, to.bottom]) {
+      const first = start + (start === from.top ? -ROW_GAP : ROW_GAP) / 2;
+      const side = tip === to.top ? -1 : 1;
+      const [base, last] = [tip + side * ARROW, tip + side * ROW_GAP];
+      for (const x of gaps) {
+        const crossed =
+          crossings([startX, x], [first], obstacles) +
+          crossings([x], [first, last], obstacles) +
+          crossings([x, endX], [last], obstacles);
+        const length = Math.abs(x - startX) + Math.abs(last - first) + Math.abs(endX - x);
+        routes.push({ d: `M${startX} ${start}V${first}H${x}V${last}H${endX}V${base}`, tip, base, crossed, length });
+      }
+    }
+  }
+  return routes.sort((a, b) => a.crossed - b.crossed || a.length - b.length);
+}
+
+/**
+ * How many boxes meet the rectangle around these coordinates.
+ * @param {number[]} xs
+ * @param {number[]} ys
+ * @param {Box[]} boxes
+ */
+function crossings(xs, ys, boxes) {
+  const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys) + 1, Math.max(...ys) - 1];
+  return boxes.filter((box) => left < box.right && box.left < right && top < box.bottom && box.top < bottom).length;
 }
