@@ -328,6 +328,9 @@ test("a click on a part without a replay shows an equivalent one, and says so", 
     // `node/2` is in the same zone, but hosts a database.
     await part(page, "node/5").click();
     await shows(page.locator(".notice"), "no replay of node/5, so it shows the equivalent node/4");
+    await page.goto(address("retail-chain"));
+    await part(page, "branch-7").click();
+    await shows(page.locator(".notice"), "no replay of branch-7, so it shows the equivalent branch-1.");
   });
 });
 

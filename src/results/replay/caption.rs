@@ -14,6 +14,9 @@ pub(crate) struct Captions {
     pub failures: Vec<FailureCaption>,
     /// The failures that were simulated, recorded or not.
     pub simulated: usize,
+    /// Lists of equal sites, of which only the first has failures.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub equal_sites: Vec<Vec<String>>,
     /// The highest overload, as a sentence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overload: Option<String>,

@@ -73,6 +73,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
         objectives: verdicts,
         failures,
         simulated: report.losses.len(),
+        equal_sites: report.repeated().equal_sites.clone(),
     }
 }
 

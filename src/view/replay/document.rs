@@ -84,6 +84,7 @@ impl Writer {
             "overload": captions.overload,
             "objectives": captions.objectives,
             "simulated": captions.simulated,
+            "equal_sites": captions.equal_sites,
             "trial": trial,
             "structure": recording.structure,
             "instances": recording.instances,

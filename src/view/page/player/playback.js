@@ -216,13 +216,21 @@ export function failureOf(design, target) {
 }
 
 /**
- * The recorded failure that best represents an instance without one of its own.
+ * The recorded failure that best represents a part without one of its own.
  * @param {Design} design
- * @param {string} name
+ * @param {Target} target
  */
-export function representativeOf(design, name) {
-  const wanted = locate(design, name);
-  if (!wanted) return undefined;
+export function representativeOf(design, target) {
+  const first = (/** @type {string} */ part) => design.equal_sites.find((sites) => sites.includes(part))?.[0] ?? part;
+  const renamed = (/** @type {string | undefined} */ name) =>
+    name
+      ?.split(/([@/]| to )/)
+      .map(first)
+      .join("");
+  const inFirstSite = { instance: renamed(target.instance), place: renamed(target.place), link: renamed(target.link) };
+  const counterpart = failureOf(design, inFirstSite);
+  const wanted = locate(design, inFirstSite.instance);
+  if (counterpart || !wanted) return counterpart;
   let best;
   let highest = 0;
   for (const failure of design.failures.filter(({ caption }) => caption.any_of > 1)) {

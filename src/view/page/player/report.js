@@ -54,7 +54,7 @@ class ReportHost {
     const { design, player } = this;
     const { instance } = target;
     const exact = failureOf(design, target);
-    const failure = exact ?? (instance === undefined ? undefined : representativeOf(design, instance));
+    const failure = exact ?? representativeOf(design, target);
     if (!failure) {
       const reason = "this report does not hold its failure, but hadr serve replays it";
       player.say(`No replay of ${targetName(target)}: ${reason}.`);

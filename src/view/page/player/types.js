@@ -18,6 +18,7 @@
  * @property {string | null} overload
  * @property {Objective[]} objectives
  * @property {number} simulated
+ * @property {string[][]} equal_sites
  * @property {string} trial
  * @property {Structure} structure
  * @property {Record<string, string[]>} instances
