@@ -284,3 +284,21 @@ study: {incidents: {trials: 2}, year: {trials: 8, horizon: 1 year, sampling: pla
     let texts = Svg::new(chart::availability(&report, false, Format::Svg)).texts().into_iter().map(|text| text.content);
     assert_eq!(texts.filter(|text| text.starts_with("Target")).collect::<Vec<_>>(), ["Target 99.8%"]);
 }
+
+/// Twenty outages do not fit, so they are merged. The RTO covers only the first, which is the shortest.
+#[test]
+fn a_merged_row_does_not_borrow_the_pass_of_another_failure() {
+    let incidents =
+        (1..=20).map(|hours| format!("  drill{hours}: {{at: Tue {hours:02}:00, crash: web, for: {hours} h}}\n"));
+    let text = format!(
+        "hadr: 1
+services: {{web: {{failures: {{}}}}}}
+users: {{staff: {{count: 90, enter: web}}}}
+objectives: {{early: {{rto: 90 min, hours: Tue 00:30-01:30}}}}
+incidents:\n{}",
+        incidents.collect::<String>()
+    );
+    let report = crate::support::study_mean_times(&crate::support::model(&text));
+    let svg = Svg::new(chart::losses(&report, Format::Svg));
+    assert_near(svg.text("drill1").y, svg.text("PASS").y);
+}
