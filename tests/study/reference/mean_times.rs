@@ -100,6 +100,20 @@ fn run_agrees_on_combined_schedules_sampled() {
         .run(|seed| draw_scheduled(seed, 8), |design, random| compare(design, random, || product::run(design, &[])));
 }
 
+/// In the first design, only the oldest batch makes a delayed round lose more. In the second, a server fails at the end of
+/// a restore, and is repaired just after the shift.
+#[test]
+fn run_agrees_on_pairs_that_are_mild_at_their_usual_time() {
+    for seed in [791, 1983] {
+        let design = draw_scheduled(seed, 8);
+        match compare(&design, &mut Random::new(seed), || product::run(&design, &[])) {
+            Ok(verdicts) => assert_eq!(verdicts, [Held::Missed]),
+            Err(Stop::Fault(fault)) => panic!("{}", fault.text),
+            Err(Stop::Skip(reason)) => panic!("{reason}"),
+        }
+    }
+}
+
 fn design_with_pairs(seed: u64) -> Tree {
     with_near_limits(draw(seed, Options::Any, &["objectives on pairs"; 2], 400), &LIMITS, seed)
 }

@@ -192,7 +192,7 @@ fn at_other_times(firsts: &[First], study: &FailureStudy) -> Vec<First> {
         }
         if judges_data {
             cases.extend(start_times::for_backups(case, &calendar, study));
-            let oldest = cases.iter().chain([case]).filter_map(|case| start_times::with_oldest_backups(case, study));
+            let oldest = cases.iter().chain([case]).filter_map(|case| start_times::with_oldest_copies(case, study));
             cases.extend(oldest.collect::<Vec<_>>());
         }
         let mut copies: Vec<First> = Vec::new();

@@ -13,6 +13,7 @@ use crate::sim::{Deviation, SchedulePhase, Trial};
 use crate::study::execution::context::Context;
 use crate::study::execution::progress::{Phase, Progress};
 use crate::study::failures::modes::{Effect, Failure};
+use crate::study::failures::schedules;
 use crate::study::structure::independence::{Footprint, Influence};
 use crate::study::trial::failure_study::FailureStudy;
 use std::collections::{BTreeMap, BTreeSet};
@@ -261,7 +262,9 @@ impl<'a> Pruner<'a> {
         let is_left_out = |focus: &Focus| !focus.has_pair(first.step(), &self.candidates.step(second));
         let needs_backups =
             [Some(second), first.candidate].iter().flatten().any(|one| one.failure.effect == Effect::Destruction);
-        if first.case.phase != SchedulePhase::Any && !needs_backups {
+        let limits_data_loss = objectives.iter().any(|&objective| self.context.goals[objective].limits_data_loss());
+        let needs_batches = limits_data_loss && schedules::has_batches(self.context.system);
+        if first.case.phase != SchedulePhase::Any && !needs_backups && !needs_batches {
             return Decision::Unwanted;
         }
         if objectives.is_empty() && !is_listed || self.request.focus.as_ref().is_some_and(is_left_out) {

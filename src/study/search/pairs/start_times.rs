@@ -70,14 +70,15 @@ pub(super) fn for_backups(case: &Case, calendar: &Calendar, study: &FailureStudy
     times.into_iter().map(|at| case.shifted(at)).collect()
 }
 
-/// A first failure with the oldest backups, if any has no `at`. Its windows then have their worst delays.
-pub(super) fn with_oldest_backups(case: &Case, study: &FailureStudy) -> Option<Case> {
+/// A first failure with the oldest batches and backups, if any has no `at`. Its windows then have their worst delays.
+pub(super) fn with_oldest_copies(case: &Case, study: &FailureStudy) -> Option<Case> {
     let system = study.context.system;
-    schedules::has_untimed_backups(system).then(|| schedules::at_phase(case, SchedulePhase::Oldest, system))
+    let has_phases = schedules::has_untimed_backups(system) || schedules::has_batches(system);
+    has_phases.then(|| schedules::at_phase(case, SchedulePhase::Oldest, system))
 }
 
 /// The first of the times with each combination of duty and `hours`.
-fn one_for_each_shift(times: impl Iterator<Item = f64>, calendar: &Calendar) -> Vec<f64> {
+pub(super) fn one_for_each_shift(times: impl Iterator<Item = f64>, calendar: &Calendar) -> Vec<f64> {
     let mut seen = BTreeSet::new();
     times.filter(|&at| seen.insert(calendar.hours_at(at))).collect()
 }

@@ -87,11 +87,29 @@ impl TimingSearch<'_> {
             if matches!(delays, Delays::Any) {
                 worst.raise(self.chain(&first, trial));
             }
+            if matches!(delays, Delays::Any) && self.calendar.has_duty() && first.window(system).is_none() {
+                worst.raise(self.with_delay_of_each_shift(&first, trial));
+            }
             if worst.first.at != first.at {
                 worst.raise(self.over_delays(&worst.first, delays, trial));
             }
         }
         exceeds(worst.value, known.value).then_some(worst)
+    }
+
+    /// Moves the worst delay of each shift through the calendar. A long wait for people hides which delay wastes most work.
+    fn with_delay_of_each_shift(&self, first: &Case, trial: &mut Trial) -> Option<Timed> {
+        let mut found = Vec::new();
+        let mut delays = Vec::new();
+        for at in start_times::one_for_each_shift(self.calendar.start_times().into_iter(), self.calendar) {
+            if let Some(Timed { first, delay, .. }) = self.over_delays(&first.shifted(at), Delays::Any, trial)
+                && !delays.contains(&delay)
+            {
+                delays.push(delay);
+                found.extend(self.over_starts(&first, delay, &|_, _| Some(delay), trial));
+            }
+        }
+        highest(found, |timed| Some(timed.value)).map(|(timed, _)| timed)
     }
 
     /// None if the figure does not apply to that timing.
