@@ -283,7 +283,7 @@ test("servers that are up but cannot serve, or have no capacity, do not look ful
 test("a pool that refuses users is overloaded, and so is its design", async () => {
   await withPage(address("kubernetes-three-zones"), async (page) => {
     await shows(part(page, "shop/2"), "▲");
-    await shows(page.locator(".failure[aria-current=true]"), "shop refuses users");
+    await shows(page.locator(".failure[aria-current=true]"), "shop at 113%");
     await page.goto(address("dr-strategies"));
     await page.getByRole("button", { name: /warm standby ?OVERLOAD/ }).click();
     await shows(page.locator(".objectives .overload"), "300%");
