@@ -273,3 +273,18 @@ fn a_heading_replaces_the_labels_of_worst_cases_if_that_saves_a_line() {
     let column = super::line(&text, name).find("primary db/1 at Mon 20:15:01");
     assert!(column.is_some() && column == super::line(&text, "OBJECTIVES").find("worst case"), "{text}");
 }
+
+/// The variant is never degraded. The database causes more downtime than the cache, but the same in both designs.
+#[test]
+fn a_change_in_degraded_service_is_due_to_what_has_changed() {
+    let text = "
+        hadr: 1
+        places: {dc: {failures: {}}}
+        services:
+          db: {mtbf: 1 month, mttr: 4 h, needs: {cache: {then: limited}}}
+          cache: {mtbf: 1 month, mttr: 1 h}
+        users: {staff: {count: 10, enter: db}}
+        what_if: {sturdy: {services: {db: {needs: null}, cache: null}}}";
+    let report = hadr::Study::new(&crate::support::model(text)).trials(1).run().expect("a report");
+    assert_says(&report.comparison.expect("a comparison").designs[1].says, &["full service), due to cache"]);
+}

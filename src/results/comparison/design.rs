@@ -346,19 +346,19 @@ impl<'a> DesignRows<'a> {
     fn explain_downtime(&self, first: &Self, largest: &Compared, changes: &[Compared]) -> String {
         let has_risen = |compared: &Compared| compared.change.is_some_and(|change| compared.row.value > change.before);
         let causes = |report: &'a Report| {
-            let downtime = report.rows.iter().filter(|row| {
-                row.metric == Metric::Unavailability && row.of == largest.row.of && row.feature == largest.row.feature
-            });
+            let of_group =
+                report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.of == largest.row.of);
+            // Without degraded service, the rows for any service stand for those of full service.
+            let has_rows = of_group.clone().any(|row| row.feature == largest.row.feature);
+            let feature = if has_rows { largest.row.feature.as_deref() } else { None };
+            let downtime = of_group.filter(|row| row.feature.as_deref() == feature);
             downtime.filter_map(|row| Some((row.because.as_deref()?, row.value))).collect_tree::<BTreeMap<_, _>>()
         };
         let before = causes(first.report);
         let now = causes(self.report);
         let sign = if has_risen(largest) { 1.0 } else { -1.0 };
         let contribution = |cause: &str| sign * (now.get(cause).unwrap_or(&0.0) - before.get(cause).unwrap_or(&0.0));
-        // The sampling error of a cause grows with its size, so its change also counts relative to that.
-        let size = |cause: &str| now.get(cause).unwrap_or(&0.0) + before.get(cause).unwrap_or(&0.0);
-        let evidence = |cause: &str| contribution(cause) / size(cause).sqrt();
-        let cause = before.keys().chain(now.keys()).max_by(|a, b| evidence(a).total_cmp(&evidence(b)));
+        let cause = before.keys().chain(now.keys()).max_by(|a, b| contribution(a).total_cmp(&contribution(b)));
         // A site for which another stands has no causes to compare.
         let has_causes =
             [first, self].iter().all(|design| !design.report.repeated().counterparts().is_follower(&largest.row.of));
