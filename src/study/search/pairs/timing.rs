@@ -87,7 +87,8 @@ impl TimingSearch<'_> {
             if matches!(delays, Delays::Any) {
                 worst.raise(self.chain(&first, trial));
             }
-            if matches!(delays, Delays::Any) && self.calendar.has_duty() && first.window(system).is_none() {
+            let may_restart_restore = matches!(delays, Delays::Any) && first.damages_data(system);
+            if may_restart_restore && self.calendar.has_duty() && first.window(system).is_none() {
                 worst.raise(self.with_delay_of_each_shift(&first, trial));
             }
             if worst.first.at != first.at {
