@@ -164,7 +164,7 @@ pub struct TrialRecord {
 }
 
 impl TrialRecord {
-    /// The peak load per instance of a pool, with the users whom it or an earlier pool has refused.
+    /// The peak load per instance of a pool, including refused demand.
     pub(crate) fn offered_peak(&self, pool: usize) -> f64 {
         self.judged_loads.of(pool, self.peaks[pool], None)
     }

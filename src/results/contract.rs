@@ -33,7 +33,10 @@ impl Report {
     /// None for an objective without a `window`, for that of another design, and in results saved before 0.6.
     pub(crate) fn contract(&self, verdict: &Verdict) -> Option<&Contract> {
         let contract = self.extension().contracts.iter().find(|contract| contract.objective == verdict.name)?;
-        self.objectives.iter().any(|own| own.name == verdict.name && own.value == verdict.value).then_some(contract)
+        self.objectives
+            .iter()
+            .any(|known| known.name == verdict.name && known.value == verdict.value)
+            .then_some(contract)
     }
 }
 

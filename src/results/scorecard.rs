@@ -36,7 +36,7 @@ pub struct Scorecard {
     pub data_risks: Vec<DataRisk>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) contracts: Vec<Contract>,
-    /// The peak utilization with the users whom pools refuse, if that is above `utilization`.
+    /// The peak utilization of the offered load, if that is above `utilization`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) offered_utilization: Option<Row>,
     #[serde(flatten)]
