@@ -53,3 +53,15 @@ pub(crate) fn endless<'de, D: Deserializer<'de>>(from: D) -> Result<f64, D::Erro
 pub(crate) fn endless_if_present<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D::Error> {
     endless(from).map(Some)
 }
+
+/// `2,600 users`, `1 user`, `1 request/s`.
+pub(crate) fn with_unit(value: f64, unit: &str) -> String {
+    let text = count(value);
+    let unit = match unit {
+        "users" if text == "1" => "user",
+        "instances" if text == "1" => "instance",
+        "requests/s" if text == "1" => "request/s",
+        other => other,
+    };
+    format!("{text} {unit}")
+}

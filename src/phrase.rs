@@ -16,6 +16,16 @@ pub fn cut(text: &str, width: usize) -> String {
     format!("{}…", prefix(text, width.saturating_sub(1)).trim_end_matches([' ', ',']))
 }
 
+/// `cut` in the middle, for names that differ at their ends: `instance app@w…europe/1`.
+pub(crate) fn cut_middle(text: &str, width: usize) -> String {
+    if length(text) <= width {
+        return text.into();
+    }
+    let suffixes = text.char_indices().rev().map(|(start, _)| &text[start..]);
+    let end = suffixes.take_while(|suffix| length(suffix) <= width / 2).last().unwrap_or_default();
+    cut(text, width - length(end)) + end
+}
+
 /// The longest prefix that fits `width` columns.
 pub(crate) fn prefix(text: &str, width: usize) -> &str {
     let mut used = 0;

@@ -5,6 +5,7 @@ use super::blocker::Blocker;
 use super::kind::{Action, BacklogState, EventKind, FailureKey, Fate, Futility, Route, StepFault};
 use super::subject::Subject;
 use crate::numerals::count;
+use crate::numerals::with_unit;
 use crate::phrase::{all, plural, quote};
 use crate::scenario::value::{Moment, Share, Span};
 use std::fmt;
@@ -129,8 +130,8 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         }
         Backlog { state, amount, unit } => format!("backlog of {it} {}", backlog(*state, *amount, unit)),
         Routed { routes } => format!("traffic of {it} is routed to {}", destinations(routes)),
-        UsersDown { users, unit } => format!("{it}: {} {unit} down", count(*users)),
-        UsersDownOrDegraded { users, unit } => format!("{it}: {} {unit} down or degraded", count(*users)),
+        UsersDown { users, unit } => format!("{it}: {} down", with_unit(*users, unit)),
+        UsersDownOrDegraded { users, unit } => format!("{it}: {} down or degraded", with_unit(*users, unit)),
         NormalLevelRestored { users, unit } => {
             format!("{it}: recovered; {} {unit} are affected without any failure too", count(*users))
         }
@@ -159,7 +160,7 @@ impl Action {
 }
 
 fn backlog(state: BacklogState, amount: f64, unit: &str) -> String {
-    let size = format!("{} {unit}", count(amount));
+    let size = with_unit(amount, unit);
     match state {
         BacklogState::Empty => "is drained".into(),
         BacklogState::Growing if amount == 0.0 => "begins to grow".into(),

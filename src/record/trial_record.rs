@@ -237,6 +237,18 @@ impl TrialRecord {
         score
     }
 
+    /// When the first user is down, degraded or without a feature.
+    pub(crate) fn first_impact(&self) -> Option<f64> {
+        let features = self.kinds.iter().flat_map(|group| &group.features).flat_map(|feature| &feature.times);
+        let users = self.kinds.iter().flat_map(|group| group.users.above(0.0, true));
+        users.chain(features.copied()).map(|(start, _)| start).reduce(f64::min)
+    }
+
+    /// By user group: (start, end) of each stretch in which any user is down.
+    pub(crate) fn user_outages(&self) -> impl Iterator<Item = Vec<(f64, f64)>> {
+        self.kinds.iter().map(|group| group.shares().above(0.0, false))
+    }
+
     /// The user-seconds without full service in a period. A slope that crosses one of its ends counts with its mean.
     pub(crate) fn downtime_within(&self, period: Range<f64>) -> f64 {
         let mut downtime = 0.0;

@@ -2,6 +2,7 @@
 
 use super::{Metric, Row};
 use crate::numerals::{self, fixed, magnitude, number, trim_zeros};
+use crate::seconds::DAY;
 
 /// A Julian year, in seconds.
 pub const YEAR: f64 = crate::seconds::YEAR;
@@ -20,8 +21,10 @@ const UNITS: [(f64, f64, &str); 8] = [
 
 /// The unit in which to show a duration: (its length in seconds, its name).
 pub(crate) fn unit(seconds: f64) -> (f64, &'static str) {
-    let (_, size, name) =
-        UNITS.into_iter().rfind(|(from, size, _)| seconds >= *from || seconds == *size).unwrap_or(UNITS[0]);
+    let (_, size, name) = UNITS
+        .into_iter()
+        .rfind(|(from, size, _)| seconds >= *from || seconds == *size && *size != DAY)
+        .unwrap_or(UNITS[0]);
     (size, if seconds == size && size > 3_600.0 { name.trim_end_matches('s') } else { name })
 }
 
@@ -219,7 +222,7 @@ mod tests {
     #[test]
     fn durations_have_two_digits_and_a_readable_unit() {
         let texts = [0.05, 1.25, 26.0, 60.0, 905.0, 3_600.0, 21_300.0, 86_400.0, 4e6, 1e9].map(time);
-        assert_eq!(texts.join(", "), "50 ms, 1.3 s, 26 s, 1 min, 15 min, 1 h, 5.9 h, 1 day, 46 days, 32 years");
+        assert_eq!(texts.join(", "), "50 ms, 1.3 s, 26 s, 1 min, 15 min, 1 h, 5.9 h, 24 h, 46 days, 32 years");
     }
 
     #[test]

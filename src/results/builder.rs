@@ -64,12 +64,6 @@ impl ReportBuilder {
         self.extension_mut().events.clear();
     }
 
-    /// Adds the row of the downtime that a cut set causes.
-    pub fn add_cause(&mut self, row: Row, cut_set: CutSet) {
-        let row = self.with_cause(row, cut_set);
-        self.rows.push(row);
-    }
-
     /// Names a cut set as the cause of a row, and stores the cut set.
     pub fn with_cause(&mut self, row: Row, cut_set: CutSet) -> Row {
         let because = cut_set.to_string();
@@ -81,6 +75,10 @@ impl ReportBuilder {
     pub fn add_step(&mut self, row: Row, operator: &str) {
         self.extension_mut().operators.insert(row.of.clone(), operator.into());
         self.rows.push(row);
+    }
+
+    pub fn set_elapsed_in_hours(&mut self, objective: &str, rows: Vec<Row>) {
+        self.objective_mut(objective).elapsed = rows;
     }
 
     pub fn add_backlog(&mut self, backlog: Backlog) {

@@ -90,7 +90,13 @@ impl LostData {
 impl DataRisk {
     pub(crate) fn figure(&self) -> Figure {
         let when = Scope::Year.as_str().into();
-        let id = FigureId { design: None, when, of: Some(self.service.clone()), measure: self.lost.measure() };
+        let id = FigureId {
+            design: None,
+            is_weighted: false,
+            when,
+            of: Some(self.service.clone()),
+            measure: self.lost.measure(),
+        };
         Figure { id, value: self.per_year, interval: Some(self.interval), differs: None }
     }
 
@@ -126,6 +132,8 @@ impl Report {
 pub(crate) fn estimate_text(per_year: f64, interval: Option<(f64, f64)>) -> String {
     let interval = interval.unwrap_or((per_year, per_year));
     match Evidence::of(per_year, interval) {
+        // Two digits could round it out of so narrow an interval.
+        Evidence::Estimated if interval.0 < interval.1 && interval.1 < 1.1 * interval.0 => how_often(per_year, 3),
         Evidence::Estimated => how_often(per_year, 2),
         Evidence::Rough => format!("about {}", how_often(per_year, 2)),
         Evidence::NotObserved => format!("under {}", how_often(interval.1, 2)),

@@ -18,6 +18,8 @@ pub(crate) struct Disruption {
     pub lasts: f64,
     /// The failures of a double failure or a longer sequence. Otherwise empty.
     pub sequence: Vec<Step>,
+    /// In seconds, for a single failure that the scenario states.
+    pub mtbf: Option<f64>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -49,17 +51,17 @@ impl Origin {
 
 impl Disruption {
     pub fn new(name: String, origin: Origin, classes: Vec<Kind>, of: String, lasts: f64) -> Self {
-        Self { name, origin, classes, of, lasts, sequence: Vec::new() }
+        Self { name, origin, classes, of, lasts, sequence: Vec::new(), mtbf: None }
     }
 
     pub fn from_released(loss: &Loss) -> Self {
         let Loss { name, classes, of, lasts, sequence, .. } = loss.clone();
-        Self { name, origin: loss.origin(), classes, of, lasts, sequence }
+        Self { name, origin: loss.origin(), classes, of, lasts, sequence, mtbf: None }
     }
 
     /// Its entry in a report.
     pub fn released(&self) -> Loss {
-        let Self { name, origin, classes, of, lasts, sequence } = self.clone();
+        let Self { name, origin, classes, of, lasts, sequence, mtbf: _ } = self.clone();
         let any_of = match origin {
             Origin::Failure { count, .. } => count,
             Origin::Script => 1,

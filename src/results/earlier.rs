@@ -37,7 +37,7 @@ impl Verdict {
             measure.statistic = Statistic::Quantile(0.95);
         }
         let when = self.when.clone().unwrap_or(Scope::Year.as_str().into());
-        Some(figure(FigureId { design: None, when, of: None, measure }, None))
+        Some(figure(FigureId { design: None, is_weighted: false, when, of: None, measure }, None))
     }
 }
 

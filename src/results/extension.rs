@@ -15,6 +15,7 @@ use super::cut_set::CutSet;
 use super::data_risk::DataRisk;
 use super::exceeded::Exceeded;
 use super::note::Note;
+use super::occurrence::Occurrence;
 use super::reason::Reason;
 use super::repeated::Repeated;
 use super::replay::Replay;
@@ -48,6 +49,10 @@ pub(crate) struct Extension {
     pub contracts: Vec<Contract>,
     /// By failure, then by pool: its utilization if no pool refused users or crashed, where that differs.
     pub offered: BTreeMap<String, BTreeMap<String, f64>>,
+    /// By failure.
+    pub occurrences: BTreeMap<String, Occurrence>,
+    /// Annual rows without the weights of demand: see `elapsed.rs`.
+    pub elapsed: Vec<Row>,
     pub repeated: Repeated,
     /// None in results of earlier releases, and in studies that show no failure.
     pub replay: Option<Replay>,
@@ -65,6 +70,8 @@ pub(super) struct ObjectiveData {
     pub note: Option<String>,
     /// For an availability objective with `hours`: the annual rows that count only those hours.
     pub rows_in_hours: Vec<Row>,
+    /// The same without the weights of demand, if those matter.
+    pub elapsed: Vec<Row>,
     pub reason: Option<Reason>,
 }
 

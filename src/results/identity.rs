@@ -91,6 +91,9 @@ pub struct FigureId {
     /// The user group, service or pool; none if nothing is affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub of: Option<String>,
+    /// Whether it is an unavailability that demand weighs so unevenly that it is no share of the time.
+    #[serde(default, rename = "weighted", skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_weighted: bool,
     /// The part that comparable figures have in common.
     #[serde(flatten)]
     pub measure: Measure,
@@ -190,13 +193,14 @@ impl Measure {
 impl Figure {
     pub(crate) fn of(row: &Row) -> Self {
         let measure = Measure::of_row(row.metric, row.feature.as_deref());
-        let id = FigureId { design: None, when: row.when.clone(), of: Some(row.of.clone()), measure };
+        let id =
+            FigureId { design: None, is_weighted: false, when: row.when.clone(), of: Some(row.of.clone()), measure };
         Self { id, value: row.value, interval: row.interval, differs: None }
     }
 
     /// The figure of a design that no failure affects.
     pub(crate) fn zero(measure: Measure) -> Self {
-        let id = FigureId { design: None, when: Scope::Normal.as_str().into(), of: None, measure };
+        let id = FigureId { design: None, is_weighted: false, when: Scope::Normal.as_str().into(), of: None, measure };
         Self { id, value: 0.0, interval: None, differs: None }
     }
 

@@ -150,7 +150,7 @@ impl Note {
                 let met = share.map_or(count((*met).into()), |share| format!("{:.2}%", 100.0 * share));
                 format!("met in {met} of {} trials, {} required", count((*trials).into()), Share(*required))
             }
-            Self::RefusedDemand => "this counts refused demand, while tables and charts show the load carried".into(),
+            Self::RefusedDemand => "this counts refused demand too".into(),
             Self::RepairTimesVary => {
                 "missed only because repair times vary; a fixed time looks like `mttr: {uniform: [4 h, 4 h]}`".into()
             }
@@ -197,7 +197,7 @@ impl Note {
             ),
             Self::FeaturesBelow { features, has_conditions } => {
                 let scope = if *has_conditions { " (counting all downtime)" } else { "" };
-                format!("below this target, but not covered: {}{scope}", worst_features(features, *limit))
+                format!("lower, but not covered: {}{scope}", worst_features(features, *limit))
             }
             Self::DestructionNotCombined { site } => {
                 format!("not covered: pairs that destroy {site}, which has no failure mode with `destroys`")

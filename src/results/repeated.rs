@@ -32,6 +32,9 @@ pub(crate) struct SiteTotal {
     pub unavailability: f64,
     pub interval: (f64, f64),
     pub all_down: AllDown,
+    /// The same without the weights of demand, if those matter.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub elapsed: Option<Box<SiteTotal>>,
 }
 
 /// The users of all sites are down at once.

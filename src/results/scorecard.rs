@@ -79,11 +79,9 @@ impl Scorecard {
     }
 
     /// The highest utilization of the pools with these names, in normal operation or in any failure or incident.
-    /// It is that of the offered load, which says how large a pool must be even if its servers crash one by one.
     pub(crate) fn peak_utilization(report: &Report, is_included: impl Fn(&str) -> bool) -> Option<Row> {
         let counts = counted_rows(report);
-        let peaks = report.carried_loads().filter(|(_, row)| counts(row) && is_included(&row.of));
-        worst(peaks.map(|(carried, row)| utilization_row((report.offered(&row.when, &row.of).unwrap_or(carried), row))))
+        worst(report.utilizations().filter(|(_, row)| counts(row) && is_included(&row.of)).map(utilization_row))
     }
 
     /// Names the design in each of its figures.

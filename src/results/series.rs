@@ -77,6 +77,12 @@ impl Series {
         let headlines: Vec<Self> =
             headlines.into_iter().filter(|series| !series.is_empty() && !is_judged(series)).collect();
         all.extend(headlines);
+        // Hours cannot be compared with an availability.
+        for series in all.iter_mut().filter(|series| series.is_weighted()) {
+            for point in series.points.iter_mut().flatten() {
+                point.figure.id.is_weighted = true;
+            }
+        }
         all
     }
 
@@ -217,6 +223,11 @@ impl Series {
 
     pub fn known(&self) -> impl Iterator<Item = &Point> + Clone {
         self.points.iter().flatten()
+    }
+
+    /// Whether it must be shown as an availability, since its values are no shares of the time.
+    pub fn is_weighted(&self) -> bool {
+        self.known().any(|point| point.figure.id.is_weighted)
     }
 
     pub fn is_empty(&self) -> bool {

@@ -220,6 +220,12 @@ pub(crate) fn rank<'a>(effects: impl IntoIterator<Item = &'a Effect>) -> (Revers
 
 /// A delay as a name states it, without rounding.
 pub(crate) fn timing(delay: f64) -> String {
+    if delay > 120.0 && delay.fract() == 0.0 && delay % 60.0 != 0.0 {
+        return format!("{} {} s", timing(delay - delay % 60.0), delay % 60.0);
+    }
+    if delay > 2.0 * HOUR && delay % 60.0 == 0.0 && delay % HOUR != 0.0 {
+        return format!("{} {} min", timing(delay - delay % HOUR), delay % HOUR / 60.0);
+    }
     let units = [(HOUR, "h"), (60.0, "min")];
     let (size, unit) = units.into_iter().find(|(size, _)| delay % size == 0.0).unwrap_or((1.0, "s"));
     if delay == 0.0 { "at once".into() } else { format!("after {} {unit}", delay / size) }

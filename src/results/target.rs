@@ -5,7 +5,7 @@ use super::frequency::how_often;
 use super::lost_data::LostData;
 use crate::scenario::model::DEFAULT_CONFIDENCE;
 use crate::scenario::value::{Share, Span};
-use crate::seconds::HOUR;
+use crate::seconds::{DAY, HOUR};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -65,6 +65,9 @@ impl Target {
 
 /// A limit without rounding: `25 h 54 min` instead of `1554 min`, since the figure beside it is in hours.
 fn exact_time(seconds: f64) -> String {
+    if seconds == DAY {
+        return "24 h".into();
+    }
     let rest = seconds % HOUR;
     if seconds < 2.0 * HOUR || rest == 0.0 {
         return Span(seconds).to_string();

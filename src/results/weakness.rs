@@ -8,6 +8,7 @@ use super::saturation::Saturation;
 use super::{Report, label};
 use crate::event::{Subject, TimelineEvent};
 use crate::numerals::endless;
+use crate::numerals::with_unit;
 use crate::phrase::{plural, shell_option, some_of};
 use serde::{Deserialize, Serialize};
 
@@ -267,11 +268,13 @@ impl Weakness {
                 let row = report.recovery_row(when, &it.name);
                 let until = match recovery {
                     Some(seconds) => format!("for {}", time(*seconds)),
-                    None if row.is_some_and(|row| row.value.is_infinite()) => "for good".into(),
+                    None if row.is_some_and(|row| row.value.is_infinite()) => {
+                        report.occurrence(when).recurring_outage.map_or("for good".into(), |outage| outage.text())
+                    }
                     None => "until the repair".into(),
                 };
                 let cause = cause.as_ref().map_or_else(String::new, |cause| format!("; {cause}"));
-                format!("{failures}: {} {unit} ({it}{groups}) down {until}{cause}", count(*users))
+                format!("{failures}: {} ({it}{groups}) down {until}{cause}", with_unit(*users, unit))
             }
             Overload { when, utilization, load, unit } => format!(
                 "{it} at {} {}: {} {unit} per server, capacity {}",
@@ -292,8 +295,8 @@ impl Weakness {
             }
             OutageWithoutFailure { lacks, at, duration, per_week, other_groups } => {
                 let what = match lacks {
-                    Lack::Service { users, unit } => format!("{} {unit} ({it}) down", count(*users)),
-                    Lack::FullService { users, unit } => format!("{} {unit} ({it}) degraded", count(*users)),
+                    Lack::Service { users, unit } => format!("{} ({it}) down", with_unit(*users, unit)),
+                    Lack::FullService { users, unit } => format!("{} ({it}) degraded", with_unit(*users, unit)),
                     Lack::Feature { feature } => format!("{feature} ({it}) unavailable"),
                 };
                 let when = if duration.is_finite() {

@@ -267,6 +267,9 @@ pub fn object(object: &Object, node: &Node<'_>) -> Option<String> {
         ("need", Some("optional" | "soft" | "limited" | "degraded")) => {
             return Some(format!("{WITHOUT_DEPENDENCY}: write `{{then: limited}}`"));
         }
+        ("demand", _) => {
+            return Some("write it like `{base: 20%, periods: [{hours: 09:00-17:00, level: 100%}]}`".into());
+        }
         ("rates", Some(text)) if value::is_good("Afr", text) => {
             return Some(format!("write {}", code(&format!("{{{}}}", failure_rate::entry(object, text)?))));
         }

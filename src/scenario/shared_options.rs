@@ -2,7 +2,7 @@
 
 use super::hint::{self, long_form};
 use super::problem::Problems;
-use super::shape::{Field, Object, Shape};
+use super::shape::{self, Field, Object, Shape};
 use super::tree::{Entry, Kind, Node};
 use crate::phrase::{all, nearest, quote};
 
@@ -49,6 +49,19 @@ pub fn distribute<'t>(objective: &mut Node<'t>, choice: &'static Object, problem
             problems.warn(option.place, format!("{name} has no effect"), "remove it: each objective has its own");
         }
     }
+}
+
+/// Overrides that set an option in each kind of a normalized objective that can have it; none if no kind can.
+pub fn for_each_kind<'t>(objective: &Node<'t>, option: &'t str, value: &Node<'t>) -> Option<Node<'t>> {
+    let Shape::Names(entry) = &shape::file().field("objectives")?.shape else { return None };
+    let Shape::Choice(choice) = &**entry else { return None };
+    let mut overrides = Node::empty(value.place);
+    for kind in &choice.fields {
+        if objective.child(&kind.name).is_some() && of_kind(kind).any(|field| field.name == option) {
+            overrides.put(Entry::new(kind.name.as_str(), value.place, value.clone().under(option)));
+        }
+    }
+    (!overrides.entries().is_empty()).then_some(overrides)
 }
 
 /// The help for a key that is neither a kind, nor one of the `options` of the kinds beside it.

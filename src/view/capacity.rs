@@ -429,7 +429,8 @@ pub(super) fn rows(report: &Report, result: &Capacity) -> Vec<(&'static str, Row
 /// `8 → 13`, or with autoscaling `2..8 → 2..12`.
 pub(super) fn change(before: PoolSize, after: PoolSize) -> String {
     let [before, after] = [before, after].map(|size| match size.max {
-        Some(max) => format!("{}..{max}", size.instances),
+        Some(max) if max == size.instances => max.to_string(),
+        Some(max) => format!("{} to {max}", size.instances),
         None => size.instances.to_string(),
     });
     if before == after { before } else { format!("{before} → {after}") }

@@ -2,10 +2,12 @@
 
 use super::phases::slowest;
 use super::terms;
+use crate::numerals::with_unit;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::amount::{count, lasting, time};
 use crate::results::findings::until_repaired;
 use crate::results::label::split_phase;
+use crate::results::occurrence::Occurrence;
 use crate::results::overload::FULL;
 use crate::results::stages::stages;
 use crate::results::{Bottleneck, Curve, Loss, Metric, Report, Row, Scope};
@@ -48,6 +50,7 @@ pub struct FailureSummary<'a> {
     pub total_wait: f64,
     /// Whether users are down until the repair or never recover, or all data is lost.
     pub is_severe: bool,
+    pub(super) occurrence: Occurrence,
 }
 
 impl<'a> FailureSummary<'a> {
@@ -96,22 +99,40 @@ impl<'a> FailureSummary<'a> {
     /// `2,600 users affected, recovery time 5 min`.
     pub fn describe(&self) -> String {
         if self.affected.is_empty() {
-            return if self.delays_work() { self.delay_text() } else { "no users affected".into() };
+            return if self.delays_work() {
+                self.delay_text()
+            } else {
+                format!("no users affected{}", self.condition())
+            };
         }
+        let endless = self.occurrence.recurring_outage.map(|outage| outage.text());
         let degraded = (self.time_degraded > 0.0).then(|| format!("degraded {}", lasting(self.time_degraded)));
         if self.stages.is_empty() {
             let recovery = match self.recovery_time {
-                f64::INFINITY => Some("no recovery".into()),
+                f64::INFINITY => Some(endless.map_or("no recovery".into(), |text| format!("down {text}"))),
                 ..=0.0 => None,
                 seconds => Some(format!("recovery time {}", time(seconds))),
             };
             let parts = [Some(format!("{} affected", self.affected_text())), recovery, degraded];
             return parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
         }
-        let stages = self.stages.iter().flat_map(|(unit, stages)| {
-            stages.iter().map(move |&(users, seconds)| format!("{} {unit} down {}", count(users), lasting(seconds)))
-        });
-        stages.chain(degraded).collect::<Vec<_>>().join(", ")
+        let mut parts = Vec::new();
+        for (unit, stages) in &self.stages {
+            for &(users, seconds) in stages {
+                let duration = match &endless {
+                    Some(text) if seconds.is_infinite() => text.clone(),
+                    _ => lasting(seconds),
+                };
+                parts.push(format!("{} down {duration}", with_unit(users, unit)));
+            }
+        }
+        parts.extend(degraded);
+        parts.join(", ")
+    }
+
+    /// What follows "no impact" if a longer failure has some: ` if it ends within 3 h`.
+    pub(super) fn condition(&self) -> String {
+        self.occurrence.harmless_for.map(|seconds| format!(" if it ends within {}", time(seconds))).unwrap_or_default()
     }
 
     /// The affected users, and how many stay down for the whole recovery time if that is fewer: `1,200 → 400 users`.
@@ -147,7 +168,7 @@ impl<'a> FailureSummary<'a> {
 
     /// The affected users as text: `2,600 users`.
     pub fn affected_text(&self) -> String {
-        let each = self.affected.iter().map(|(unit, &number)| format!("{} {unit}", count(number)));
+        let each = self.affected.iter().map(|(unit, &number)| with_unit(number, unit));
         each.collect::<Vec<_>>().join(" + ")
     }
 
@@ -177,6 +198,7 @@ impl<'a> FailureSummary<'a> {
         Self {
             failure,
             count: 1,
+            occurrence: Occurrence::default(),
             stages: partial_recovery(&affected, curves),
             affected,
             recovery_time,
@@ -326,6 +348,7 @@ pub fn summarize_failures(report: &Report) -> Vec<FailureSummary<'_>> {
         let reason = bottleneck.and_then(Bottleneck::label).map(String::from).or(summary.reason);
         summaries.push(FailureSummary {
             count,
+            occurrence: report.occurrence(name),
             reason,
             delay: delays.get(name).copied().unwrap_or_default(),
             ..summary

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 /// One table of rows for each failure, in report order, then those for normal operation and the annual estimate.
 pub(super) fn tables(report: &Report) -> Vec<Table> {
     let mut rows: BTreeMap<&str, Vec<&Row>> = BTreeMap::new();
-    for row in &report.rows {
+    for row in report.rows.iter().filter(|row| row.scope() != Scope::Year).chain(report.elapsed_rows()) {
         rows.entry(&row.when).or_default().push(row);
     }
     let failures = report.losses.iter().filter_map(|failure| rows.remove_entry(&*failure.name)).collect::<Vec<_>>();

@@ -3,10 +3,12 @@
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::{outages, reason_lines, terms};
 use crate::ordering::{CollectTree, SharedSort};
-use crate::phrase::{cut, length, one_line, plural, shell_option};
+use crate::phrase::{cut, length, one_line, plural, shell_option, some_of};
 use crate::results::amount::{availability, beside, count, figure, percent};
 use crate::results::contract::{how_many, share_text};
 use crate::results::data_risk::estimate_text;
+use crate::results::frequency::how_often;
+use crate::results::label::split_variation;
 use crate::results::note::Note;
 use crate::results::overload::{FULL, overloads};
 use crate::results::{Held, LostData, Metric, Report, Scope, Verdict};
@@ -34,6 +36,9 @@ pub(super) fn print(report: &Report, max_rows: usize, color: bool) -> String {
     }
     let (mut table, heading_at) = screen_table(report, &shown);
     table.more(report.objectives.len() - shown.len(), "see --full");
+    for note in frequencies(report).into_iter().chain(statistic(&shown)) {
+        table.note(&note);
+    }
     let mut heading = format!("OBJECTIVES: {}", tally(report));
     if let Some(column) = heading_at {
         heading += &" ".repeat(column.saturating_sub(length(&heading)).max(GAP));
@@ -58,24 +63,41 @@ fn screen_table(report: &Report, objectives: &[&Verdict]) -> (Table, Option<usiz
         let widest = rows.iter().map(|cells| length(&cells[column])).max().unwrap_or(0);
         room = room.saturating_sub(widest + GAP);
     }
-    let outcomes: Vec<Outcome> = objectives.iter().map(|objective| Outcome::new(report, objective)).collect();
-    let label = worst_case_label(&outcomes, room);
-    let result_width = result_width(&outcomes, label, room);
+    let mut outcomes: Vec<Outcome> = objectives.iter().map(|objective| Outcome::new(report, objective)).collect();
+    let mut alignment = Alignment::best(&outcomes, room);
+    if outcomes.iter().any(|outcome| outcome.worst_case.is_some() && !alignment.fits(outcome)) {
+        // The exact time of a case that passes is left to the whole report.
+        for (outcome, objective) in outcomes.iter_mut().zip(objectives) {
+            if objective.verdict == Held::Met
+                && let Some(name) = &mut outcome.worst_case
+            {
+                *name = split_variation(name).0.into();
+            }
+        }
+        alignment = Alignment::best(&outcomes, room);
+    }
+    let Alignment { label, result_width, .. } = alignment;
 
     let mut table = Table::text(&[""; 3]).keeping(2);
     for ((objective, [word, name]), outcome) in objectives.iter().zip(rows).zip(&outcomes) {
         let mut text = outcome.result.clone();
         let mut below = Vec::new();
-        if let Some(worst) = outcome.beside(label, room) {
+        if let Some(worst) = &outcome.worst_case
+            && alignment.fits(outcome)
+        {
             text += &" ".repeat(result_width.saturating_sub(length(&text)) + GAP);
-            text += &worst;
+            text += label;
+            text += worst;
         } else if let Some(worst) = &outcome.worst_case {
             below.push(cut(&format!("{WORST_CASE}: {worst}"), 180));
         }
         let reason = reason_of_miss(report, objective);
         let has_reason = !reason.is_empty();
         below.extend(reason);
-        below.extend(note(report, objective).map(|note| cut(&note, 180)));
+        let notes: Vec<String> = bad_months(report, objective).into_iter().chain(note(report, objective)).collect();
+        if !notes.is_empty() {
+            below.push(cut(&notes.join("; "), 180));
+        }
         if !has_reason {
             below.extend(outages::in_hours(report, objective).map(|downtime| cut(&downtime, 180)));
         }
@@ -117,26 +139,77 @@ impl Outcome {
     fn new(report: &Report, objective: &Verdict) -> Self {
         Self { result: result(report, objective), worst_case: worst_case(report, objective) }
     }
+}
 
-    /// The worst case with its label, if that and the result fit in `room` columns.
-    fn beside(&self, label: &str, room: usize) -> Option<String> {
-        let text = format!("{label}{}", self.worst_case.as_ref()?);
-        (length(&self.result) + GAP + length(&text) <= room).then_some(text)
+/// How the worst cases form a column beside the results.
+#[derive(Clone, Copy)]
+struct Alignment {
+    label: &'static str,
+    result_width: usize,
+    /// The columns for a result and its worst case together.
+    room: usize,
+}
+
+impl Alignment {
+    /// The one that fits the most. A shorter label, or a heading in its place, is used only if that saves a line.
+    fn best(outcomes: &[Outcome], room: usize) -> Self {
+        let mut all = Vec::new();
+        for label in ["", "worst: ", "worst case: "] {
+            let widths = outcomes.iter().map(|outcome| length(&outcome.result)).chain([0]);
+            all.extend(widths.map(|result_width| Self { label, result_width, room }));
+        }
+        let rank = |one: &Self| {
+            (outcomes.iter().filter(|outcome| one.fits(outcome)).count(), one.label.len(), one.result_width)
+        };
+        all.into_iter().max_by_key(rank).expect("there are labels")
+    }
+
+    fn fits(self, outcome: &Outcome) -> bool {
+        let Some(worst) = &outcome.worst_case else { return false };
+        length(&outcome.result) <= self.result_width
+            && self.result_width + GAP + self.label.len() + length(worst) <= self.room
     }
 }
 
-/// A shorter label, or a heading in its place, is used only if that saves a line.
-fn worst_case_label(outcomes: &[Outcome], room: usize) -> &'static str {
-    let fitting = |label: &&str| outcomes.iter().filter_map(|outcome| outcome.beside(label, room)).count();
-    // Of labels that fit equally well, `max_by_key` takes the last, which is the longest.
-    ["", "worst: ", "worst case: "].into_iter().max_by_key(fitting).expect("there are labels")
+/// For an availability that is met on average, and has no `window`: `missed in 16% of months`, from 1% on.
+fn bad_months(report: &Report, objective: &Verdict) -> Option<String> {
+    if objective.verdict != Held::Met || report.contract(objective).is_some() {
+        return None;
+    }
+    let row = report.rows.iter().find(|row| row.scope() == Scope::Month && row.of == objective.name)?;
+    (row.value >= 0.01).then(|| format!("missed in {}", figure(row, row.value)))
 }
 
-/// The width to which results are padded, so that the worst cases align as far as `room` allows.
-fn result_width(outcomes: &[Outcome], label: &str, room: usize) -> usize {
-    let widest = outcomes.iter().map(|outcome| length(&outcome.result)).max().unwrap_or(0);
-    let worst_cases = outcomes.iter().filter_map(|outcome| outcome.beside(label, room));
-    worst_cases.map(|text| room - GAP - length(&text)).fold(widest, usize::min)
+/// Says that figures are percentiles, if some differ from the typical ones without a reason that says so.
+fn statistic(objectives: &[&Verdict]) -> Option<String> {
+    let is_unexplained = |objective: &&Verdict| {
+        objective.verdict != Held::Missed
+            && objective.worst_case().is_some_and(|case| (case.value - case.mean_times).abs() > 0.01 * case.value)
+    };
+    let unexplained = objectives.iter().copied().filter(is_unexplained);
+    let names: BTreeSet<String> = unexplained.filter_map(reason_lines::judged_percentile).collect_tree();
+    let names = names.into_iter().reduce(|all, next| all + " or " + &next)?;
+    Some(format!("a figure after a failure is the {names} of its random trials"))
+}
+
+/// How often the worst cases of the missed objectives occur.
+fn frequencies(report: &Report) -> Option<String> {
+    // A result of an earlier release has no rates.
+    report.extension().occurrences.first_key_value()?;
+    let mut texts = Vec::new();
+    for objective in report.objectives.iter().filter(|objective| objective.verdict == Held::Missed) {
+        let failure = report.losses.iter().find(|failure| objective.when.as_ref() == Some(&failure.name));
+        let Some(failure) = failure.filter(|failure| failure.is_standard()) else { continue };
+        let name = cut(split_variation(&failure.label()).0, NAME);
+        let text = match report.occurrence(&failure.name).per_year {
+            Some(per_year) => format!("{name} occurs {}", how_often(per_year, 2)),
+            None => format!("{name} has no stated rate"),
+        };
+        if !texts.contains(&text) {
+            texts.push(text);
+        }
+    }
+    (!texts.is_empty()).then(|| format!("how often: {}", some_of(texts, 2)))
 }
 
 /// `1 of 3 met, 1 inconclusive`.
@@ -209,6 +282,9 @@ pub(super) fn result(report: &Report, objective: &Verdict) -> String {
         _ if has_saturated_link(report, objective) => "replication lag grows without bound".into(),
         _ if objective.metric == Metric::DataLost => "all data lost".into(),
         _ if objective.metric == Metric::DoneAfter => "the backlog never drains".into(),
+        _ if objective.when.iter().any(|when| report.occurrence(when).recurring_outage.is_some()) => {
+            "the outage recurs at each peak".into()
+        }
         _ => "no recovery".into(),
     };
     match report.contract(objective) {
@@ -267,7 +343,7 @@ pub(super) fn violations(report: &Report, objective: &Verdict) -> Option<[String
     let mean_times = if worst.mean_times > 0.0 { &mean_times } else { "not" };
     Some([
         format!("missed {how_often}; {mean_times} with mean times"),
-        format!("to replay the worst, add {timeline} --trial {trial}{command}"),
+        format!("to replay the worst trial, add {timeline} --trial {trial}{command}"),
     ])
 }
 
@@ -339,6 +415,10 @@ pub(super) fn table(report: &Report) -> Option<Table> {
             missed_in.into(),
             notes.collect::<Vec<_>>().join("; ").into(),
         ]);
+    }
+    let all: Vec<&Verdict> = report.objectives.iter().collect();
+    for note in frequencies(report).into_iter().chain(statistic(&all)) {
+        table.note(&note);
     }
     (!report.objectives.is_empty()).then_some(table)
 }

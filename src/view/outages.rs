@@ -11,9 +11,11 @@ use std::collections::BTreeMap;
 const MIN_SHARE: f64 = 0.005;
 
 /// The annual rows of each user group and feature.
-pub(super) fn by_subject(report: &Report) -> BTreeMap<(&str, Option<&str>), Vec<&Row>> {
+pub(super) fn by_subject<'a>(
+    rows: impl Iterator<Item = &'a Row>,
+) -> BTreeMap<(&'a str, Option<&'a str>), Vec<&'a Row>> {
     let mut subjects: BTreeMap<_, Vec<&Row>> = BTreeMap::new();
-    for row in report.rows.iter().filter(|row| row.scope() == Scope::Year) {
+    for row in rows.filter(|row| row.scope() == Scope::Year) {
         subjects.entry((&*row.of, row.feature.as_deref())).or_default().push(row);
     }
     subjects
@@ -34,14 +36,16 @@ struct Counted<'a> {
 impl<'a> Counted<'a> {
     /// The downtime of each user group and feature that has outages, and then that in the hours of each objective.
     fn all(report: &'a Report) -> Vec<Self> {
-        let totals = by_subject(report).into_values().filter(|rows| value(rows, Metric::OutagesPerYear).is_some());
+        let totals = by_subject(report.elapsed_rows())
+            .into_values()
+            .filter(|rows| value(rows, Metric::OutagesPerYear).is_some());
         let totals = totals.map(|rows| Self { name: terms::subject(rows[0]), rows, year: YEAR });
         totals.chain(report.objectives.iter().filter_map(|objective| Self::in_hours(report, objective))).collect()
     }
 
     /// None unless the objective has `hours`, and downtime in them.
     fn in_hours(report: &'a Report, objective: &Verdict) -> Option<Self> {
-        let rows: Vec<&Row> = report.rows_in_hours(objective).iter().collect();
+        let rows: Vec<&Row> = report.elapsed_in_hours(objective).iter().collect();
         let total = rows.first().filter(|total| total.value > 0.0)?;
         let name = format!("{}, in the hours of {}", terms::subject(total), objective.name);
         Some(Self { name, rows, year: objective.figure.as_ref()?.measure.seconds(1.0) })

@@ -157,6 +157,7 @@ fn shares(causes: &Breakdown, verdict: &Verdict) -> String {
 pub(super) fn budget(verdict: &Verdict) -> String {
     let period = match &verdict.figure {
         Some(id) if id.measure.counts_misses() => format!(" of {}", id.measure.periods()),
+        Some(id) if id.is_weighted => " of demand fails".into(),
         _ if verdict.is_frequency() => String::new(),
         _ => " a year".into(),
     };
@@ -166,7 +167,7 @@ pub(super) fn budget(verdict: &Verdict) -> String {
 /// A frequency, a share of windows, or the downtime in the hours that the objective counts.
 pub(super) fn annual_amount(value: f64, verdict: &Verdict) -> String {
     match &verdict.figure {
-        Some(id) if id.measure.counts_misses() => percent(value),
+        Some(id) if id.measure.counts_misses() || id.is_weighted => percent(value),
         Some(id) if !verdict.is_frequency() => time(id.measure.seconds(value)),
         _ => how_often(value, 2),
     }
@@ -174,8 +175,12 @@ pub(super) fn annual_amount(value: f64, verdict: &Verdict) -> String {
 
 /// `95th percentile`, if random trials decide the verdict.
 pub(super) fn percentile(verdict: &Verdict, reason: &Reason) -> Option<String> {
+    reason.trial.and(judged_percentile(verdict))
+}
+
+/// The percentile of the random trials that an objective limits.
+pub(super) fn judged_percentile(verdict: &Verdict) -> Option<String> {
     let Statistic::Quantile(share) = verdict.figure.as_ref()?.measure.statistic else { return None };
-    reason.trial?;
     let rank = number(100.0 * share, 6);
     let suffix = match rank.as_bytes() {
         [.., b'1', _] => "th",

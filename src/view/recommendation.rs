@@ -167,18 +167,18 @@ fn tradeoff_in(comparison: &Comparison) -> Option<String> {
         // A single failure can get worse and still not be the worst.
         let worse =
             comparison.changes.iter().filter(|change| change.design == best.title && change.judged() == Judged::Worse);
-        given_up.extend(worse.map(with_occasion));
+        given_up.extend(worse.map(|change| with_occasion(change, comparison.is_weighted())));
     }
     let first = &comparison.designs[0].title;
     let name = if terms::is_baseline(first) { "the baseline" } else { first };
     Some(against(name, baseline, design, &given_up))
 }
 
-fn with_occasion(change: &Compared) -> String {
+fn with_occasion(change: &Compared, is_weighted: bool) -> String {
     match change.row.scope() {
-        Scope::Year => change.statement(),
+        Scope::Year => change.statement(is_weighted),
         // The failure may exist in one design only.
-        _ => format!("{} {}", change.statement(), terms::occasion(&Report::default(), &change.row.when)),
+        _ => format!("{} {}", change.statement(is_weighted), terms::occasion(&Report::default(), &change.row.when)),
     }
 }
 
@@ -224,7 +224,7 @@ fn given_up(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Strin
     for series in worse_series(baseline, design, matters) {
         let values: Vec<String> = series.known().map(|point| terms::amount(&point.figure)).collect();
         debug_assert_eq!(values.len(), 2, "only a figure that both designs have can be worse");
-        let period = if series.measure.is_annual() { " of downtime a year" } else { "" };
+        let period = if series.measure.is_annual() && !series.is_weighted() { " of downtime a year" } else { "" };
         all.push(format!("{} {}{period}", terms::series(&series), values.join(" → ")));
     }
     all

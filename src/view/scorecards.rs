@@ -19,8 +19,8 @@ const METRICS: [Metric; 6] = [
 ];
 /// The most columns of figures in a table without a limit on its width.
 const COLUMNS: usize = 14;
-/// The most characters of a name in the legend or in a verdict.
-const LEGEND_NAME: usize = 20;
+/// The most characters of a name in a verdict.
+const NAME: usize = 20;
 
 /// The amount of detail in a table.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,8 +37,6 @@ pub(super) struct Column {
     pub heading: String,
     /// The only annual figure is given as an availability, and several as downtime.
     is_availability: bool,
-    /// Whether it is the worst of all failures with mean times, beside the figures that objectives judge.
-    is_worst: bool,
 }
 
 impl Column {
@@ -57,31 +55,31 @@ impl Column {
             let (metric, losses) = series.measure.quantity();
             (METRICS.iter().position(|known| *known == metric), losses)
         });
+        let is_weighted = all.iter().any(Series::is_weighted);
         let column = |series: &Series| {
             let measure = &series.measure;
             let is_only = all.iter().filter(|other| other.measure.quantity() == measure.quantity()).count() == 1;
             let is_general =
                 series.objective().is_none() || is_only && measure.conditions.is_empty() && measure.only.is_none();
-            let is_availability = measure.is_annual() && is_only && measure.row_feature().is_none();
-            let is_worst = is_general
-                && !is_only
-                && !measure.is_frequency()
-                && matches!(measure.metric, Metric::TimeToRecover | Metric::DataLost);
+            let is_plain = is_only && measure.row_feature().is_none();
+            let is_availability = measure.is_annual() && (is_plain || is_weighted);
+            // The highest of all failures with mean times, beside the figures that objectives judge.
+            let is_typical = series.objective().is_none() && !is_only;
             let heading = match measure.metric {
-                _ if is_availability => "availability".into(),
+                _ if is_availability && is_plain => "availability".into(),
                 _ if measure.is_frequency() => match measure.counted_losses() {
                     Some(lost) if is_only && measure.conditions == lost.measure().conditions => lost.name().into(),
                     _ => terms::series(series),
                 },
-                Metric::TimeToRecover if is_worst => "worst recovery".into(),
-                Metric::DataLost if is_worst => "worst data loss".into(),
+                Metric::TimeToRecover if is_typical => "typical recovery".into(),
+                Metric::DataLost if is_typical => "typical data loss".into(),
                 Metric::TimeToRecover if is_general && measure.row_feature().is_none() => "recovery".into(),
                 Metric::DataLost if is_general => "data loss".into(),
                 Metric::DisasterDataLoss => "disaster".into(),
                 Metric::Utilization if is_general => "peak util.".into(),
                 _ => terms::series(series),
             };
-            Self { series: series.clone(), heading, is_availability, is_worst }
+            Self { series: series.clone(), heading, is_availability }
         };
         let mut columns: Vec<Self> = all.iter().map(column).collect();
         while columns.len() > COLUMNS && Self::drop_one(&mut columns) {}
@@ -104,7 +102,8 @@ impl Column {
                 == 1;
             // A risk of data loss that no objective limits must not displace the reason for a verdict.
             let leads = is_annual && (is_judged || !column.series.measure.is_frequency());
-            (leads && (decides || differs), decides, fails, differs, is_judged || is_alone, is_annual)
+            let is_main = leads && (decides || differs) && (is_judged || is_alone);
+            (is_main, decides, fails && is_judged, leads && differs, fails, differs, is_judged || is_alone, is_annual)
         };
         let least = (0..columns.len()).rev().min_by_key(|at| worth(&columns[*at]));
         least.map(|at| columns.remove(at)).is_some()
@@ -143,9 +142,8 @@ impl Column {
 
     /// Only annual downtime has sampling error to tell from a real difference.
     fn change(&self, design: usize, matters: Option<f64>) -> Judged {
-        let is_marked = self.series.measure.is_annual() && !self.is_availability;
         match matters {
-            Some(matters) if is_marked => self.series.change(design, matters),
+            Some(matters) if self.is_downtime() => self.series.change(design, matters),
             _ => Judged::Same,
         }
     }
@@ -153,36 +151,27 @@ impl Column {
     /// What the marks and the short headings of these columns mean.
     pub fn legend(columns: &[Self], matters: Option<f64>) -> Vec<String> {
         let any = |has: &dyn Fn(&Self) -> bool| columns.iter().any(has);
-        let is_changed =
-            |column: &Self| (0..column.series.points.len()).any(|at| column.change(at, matters) != Judged::Same);
+        let has_change =
+            |judged| any(&|column| (0..column.series.points.len()).any(|at| column.change(at, matters) == judged));
         let parts = [
-            (any(&is_changed), "▲ worse, ▼ better than the first"),
+            (has_change(Judged::Worse), "▲ worse than the first design"),
+            (has_change(Judged::Better), "▼ better than the first design"),
             (
                 any(&|column| column.series.known().any(|point| point.verdict() == Some(Held::Missed))),
-                "× over its limit",
+                "× misses its target",
             ),
-            (any(&|column| column.series.known().any(|point| column.series.is_rough(point))), "~ with mean times"),
-            (any(&|column| column.is_worst), "worst: with mean times"),
+            (any(&|column| column.series.known().any(|point| column.series.is_rough(point))), "~ typical value only"),
             (
                 any(&|column| column.series.measure.metric == Metric::DisasterDataLoss),
                 "disaster: data loss if a site is destroyed",
             ),
         ];
-        let marks = parts.into_iter().filter(|(is_used, _)| *is_used).map(|(_, text)| text.to_owned());
-        Self::downtime_legend(columns).into_iter().chain(marks).collect()
+        parts.into_iter().filter(|(is_used, _)| *is_used).map(|(_, text)| text.to_owned()).collect()
     }
 
-    /// Names the columns that are downtime, which are adjacent. Each is a feature, a user group or an objective.
-    fn downtime_legend(columns: &[Self]) -> Option<String> {
-        let annual = columns.iter().filter(|column| column.series.measure.is_annual() && !column.is_availability);
-        let headings: Vec<String> = annual.map(|column| cut(&column.heading, LEGEND_NAME)).collect();
-        let names = match &headings[..] {
-            [] => return None,
-            [only] => only.clone(),
-            [first, second] => format!("{first} and {second}"),
-            [first, .., last] => format!("{first} to {last}"),
-        };
-        Some(format!("{names}: downtime/year"))
+    /// Each such column is a feature, a user group or an objective. They are adjacent.
+    fn is_downtime(&self) -> bool {
+        self.series.measure.is_annual() && !self.is_availability
     }
 }
 
@@ -236,9 +225,15 @@ fn layout(
     let has_expected_cost =
         designs.iter().any(|(_, scorecard)| cost(scorecard).is_some_and(|cost| cost.expected().is_some()));
     let mut head = vec![heading, "servers", "cost/year"];
+    let offset = head.len();
     head.extend(columns.iter().map(|column| &*column.heading));
     head.push("verdict");
     let mut table = Table::new(&head);
+    if let Some((first, last)) =
+        columns.iter().position(Column::is_downtime).zip(columns.iter().rposition(Column::is_downtime))
+    {
+        table.group_columns(offset + first..=offset + last, "downtime/year");
+    }
     for (number, (title, scorecard)) in designs.iter().enumerate() {
         let servers = scorecard.inventory.as_ref().map(|inventory| count(inventory.servers.into()));
         // Without an annual estimate, the cost lacks that of downtime and data loss.
@@ -277,7 +272,7 @@ fn verdict(scorecard: &Scorecard, layout: Layout, has_details: bool) -> Cell {
         [] => word.into(),
         all if layout == Layout::Wide || (word, ink) == terms::OVERLOAD => format!("{word}: {}", all.join(", ")),
         _ if has_details => word.into(),
-        all => format!("{word}: {}", some_of(all.iter().map(|name| cut(name, LEGEND_NAME)), 2)),
+        all => format!("{word}: {}", some_of(all.iter().map(|name| cut(name, NAME)), 2)),
     };
     Cell::new(text, ink)
 }
@@ -289,7 +284,7 @@ pub(super) fn obstacles(scorecard: &Scorecard) -> Vec<String> {
     if obstacles.is_empty()
         && let Some(peak) = scorecard.unjudged_overload()
     {
-        obstacles.push(format!("{} {}", cut(&peak.of, LEGEND_NAME), beside(Metric::Utilization, "1", peak.value, 1.0)));
+        obstacles.push(format!("{} {}", cut(&peak.of, NAME), beside(Metric::Utilization, "1", peak.value, 1.0)));
     }
     obstacles
 }

@@ -95,12 +95,23 @@ pub(super) fn conclusion(report: &Report) -> Vec<(Ink, String)> {
 }
 
 fn notes(stress: &Stress) -> Vec<String> {
-    let method = "Each figure is the worst of all phases, with mean times. Corruption is not combined.";
+    let method = "Each figure is typical for the worst timing of its pair. Corruption is not combined.";
+    let is_partial = |effect: &Effect| {
+        effect.share < 0.9
+            && effect.feature.is_none()
+            && matches!(effect.metric, Metric::TimeToRecover | Metric::TimeLimited)
+    };
+    let shares = stress
+        .pairs
+        .iter()
+        .flat_map(|pair| &pair.effects)
+        .any(is_partial)
+        .then_some("A share of users is the mean over that time.");
     let merged = stress.merged().iter().any(|group| group.pairs.len() > 1);
     let merged =
         merged.then_some("(+n): further pairs with the same effect, counted in \"once in\"; --full lists them.");
     let levels = (!stress.tolerance.is_empty()).then_some("N+k includes copies, and a manual failover of any length.");
-    merged.into_iter().chain(levels).chain([method]).map(Into::into).collect()
+    merged.into_iter().chain(shares).chain(levels).chain([method]).map(Into::into).collect()
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -292,6 +303,8 @@ pub(super) fn once_in(per_year: f64) -> String {
         1e9.. => format!("{years:.0e} years"),
         1e6.. => format!("{} million years", count(years / 1e6)),
         1.05.. => format!("{} years", count(years)),
+        0.95.. => "1 year".into(),
+        0.16.. => format!("{} months", count(12.0 / per_year)),
         _ => time(YEAR / per_year),
     }
 }

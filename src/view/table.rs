@@ -5,6 +5,7 @@ mod html;
 
 use super::markup::Backticks;
 use crate::phrase::{cut, length, one_line, prefix};
+use std::ops::RangeInclusive;
 
 /// The width of terminal output, in columns.
 pub const WIDTH: usize = 100;
@@ -84,12 +85,14 @@ pub struct Table {
     has_figures: bool,
     /// A text column that is shortened only as a last resort, like figures.
     kept: Option<usize>,
+    /// Adjacent columns, and the heading above them all.
+    group: Option<(RangeInclusive<usize>, &'static str)>,
 }
 
 impl Table {
     pub fn new(head: &[&str]) -> Self {
         let head = head.iter().map(|text| Cell::new(text, Ink::Heading)).collect();
-        Self { head, rows: Vec::new(), has_figures: true, kept: None }
+        Self { head, rows: Vec::new(), has_figures: true, kept: None, group: None }
     }
 
     /// A table whose columns are all left-aligned. Empty headings take no line.
@@ -100,6 +103,10 @@ impl Table {
     /// Shortens the other text columns before this one.
     pub fn keeping(self, column: usize) -> Self {
         Self { kept: Some(column), ..self }
+    }
+
+    pub fn group_columns(&mut self, columns: RangeInclusive<usize>, heading: &'static str) {
+        self.group = Some((columns, heading));
     }
 
     /// Counts the rows that were left out, if any, and says where to find them.
@@ -164,7 +171,18 @@ impl Table {
         };
         let head = Some(&self.head).filter(|head| head.iter().any(|cell| !cell.text.is_empty()));
         let rows = head.into_iter().chain(&self.rows);
-        rows.map(|row| line(row).trim_end().to_owned() + "\n").collect()
+        let lines = self.group_line(&widths, color).into_iter().chain(rows.map(line));
+        lines.map(|line| line.trim_end().to_owned() + "\n").collect()
+    }
+
+    /// The heading of the group between rules, ending where its last column does.
+    fn group_line(&self, widths: &[usize], color: bool) -> Option<String> {
+        let (columns, heading) = self.group.as_ref()?;
+        let span = line_width(&widths[columns.clone()]);
+        let text =
+            if span >= heading.len() + 4 { format!("{:─^span$}", format!(" {heading} ")) } else { (*heading).into() };
+        let indent = line_width(&widths[..=*columns.end()]).saturating_sub(length(&text));
+        Some(" ".repeat(indent) + &Ink::Faint.paint(&text, color))
     }
 
     /// Whether the column with index `at` is left-aligned.
@@ -179,7 +197,12 @@ impl Table {
             let cells: Vec<String> = columns.iter().map(|&at| cell(at)).collect();
             format!("| {} |\n", cells.join(" | "))
         };
-        let mut text = line(&|at| backticks.markdown(&self.head[at].text));
+        let mut text = line(&|at| match &self.group {
+            Some((grouped, heading)) if grouped.contains(&at) => {
+                backticks.markdown(&format!("{} ({heading})", self.head[at].text))
+            }
+            _ => backticks.markdown(&self.head[at].text),
+        });
         text += &line(&|at| if self.is_text(at) { "---".into() } else { "--:".into() });
         let mut notes = String::new();
         for row in &self.rows {

@@ -80,7 +80,7 @@ pub(crate) fn subject_of(id: &crate::results::FigureId) -> String {
     parts.join(", ")
 }
 
-/// What a series shows: `presence`, `any service`, the name of an objective, or `recovery time`.
+/// What a series shows: `presence`, `no service`, the name of an objective, or `recovery time`.
 pub(crate) fn series(series: &Series) -> String {
     let measure = &series.measure;
     if let Some((_, target)) = measure.window() {
@@ -95,7 +95,7 @@ pub(crate) fn series(series: &Series) -> String {
         (_, Metric::Unavailability) if measure.conditions.is_empty() => {
             let parts: Vec<&str> =
                 measure.only.as_deref().into_iter().chain(measure.row_feature().map(feature)).collect();
-            if parts.is_empty() { "any service".into() } else { parts.join(", ") }
+            if parts.is_empty() { "no service".into() } else { parts.join(", ") }
         }
         (Some(objective), _) => objective.name.clone(),
         (None, Metric::Utilization) => "peak utilization".into(),
@@ -103,9 +103,10 @@ pub(crate) fn series(series: &Series) -> String {
     }
 }
 
-/// The value of a figure. An unavailability is given as downtime per year.
+/// The value of a figure. An unavailability is given as downtime per year, if it is a share of the time.
 pub(crate) fn amount(figure: &Figure) -> String {
     match figure.id.measure.metric {
+        Metric::Unavailability if figure.id.is_weighted => yearly(figure.value, figure.interval).availability,
         Metric::Unavailability => {
             let share = figure.id.measure.counted_share();
             yearly(share * figure.value, figure.interval.map(|(low, high)| (share * low, share * high))).time

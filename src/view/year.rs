@@ -54,7 +54,7 @@ fn without_repeats(mut lines: Vec<Downtime>) -> Vec<Downtime> {
 
 fn all(report: &Report) -> Vec<Downtime<'_>> {
     let mut all = Vec::new();
-    for rows in by_subject(report).into_values() {
+    for rows in by_subject(report.rows.iter()).into_values() {
         for &row in rows.iter().filter(|row| row.metric == Metric::Unavailability && !is_cut_set(row)) {
             // Cut sets are ranked, so the first one is the top cause.
             let cause = rows.iter().copied().find(|other| !is_planned(row) && is_cut_set(other));
@@ -134,6 +134,14 @@ fn render(report: &Report, heading: &str, lines: &[Downtime], max_rows: usize) -
     for cells in report.repeated().totals.iter().flat_map(total_rows) {
         table.row(cells);
     }
+    let shown = || lines.iter().take(max_rows).map(|line| line.row);
+    if shown().any(|row| report.is_weighted(&row.of)) {
+        table.note("downtime is elapsed time; availability and its causes are weighted by demand");
+    }
+    let is_exceeded = |row: &Row| shown().any(|other| other.of == row.of && other.value > row.value);
+    if shown().any(|row| row.feature.as_deref() == Some(FULL_SERVICE) && is_exceeded(row)) {
+        table.note("\"down or degraded\" does not count a feature that fails on its own");
+    }
     let is_fitted_by_log = |cause: &_| matches!(cause, OmittedCause::BadChanges | OmittedCause::SoftwareFaults);
     let hint = if report.omitted_causes.iter().any(is_fitted_by_log) { "; see `hadr fit`" } else { "" };
     if let Some(text) = terms::omitted_causes(report) {
@@ -144,6 +152,7 @@ fn render(report: &Report, heading: &str, lines: &[Downtime], max_rows: usize) -
 
 /// The totals of a repeated place, for a reader of the first page.
 pub(super) fn total_sentence(total: &SiteTotal) -> String {
+    let total = total.elapsed.as_deref().unwrap_or(total);
     let SiteTotal { of, sites, all_down, .. } = total;
     let sum = count(total.unavailability * YEAR / HOUR);
     let together = if all_down.is_bound {
@@ -156,6 +165,7 @@ pub(super) fn total_sentence(total: &SiteTotal) -> String {
 
 /// The sum over the sites of a repeated place, and the time in which all of them are down.
 fn total_rows(total: &SiteTotal) -> [Vec<Cell>; 2] {
+    let total = total.elapsed.as_deref().unwrap_or(total);
     let SiteTotal { of, sites, all_down, .. } = total;
     let hours = |unavailability: f64| count(unavailability * YEAR / HOUR);
     let (low, high) = total.interval;
@@ -181,14 +191,16 @@ impl Downtime<'_> {
     }
 
     fn cells(&self, report: &Report, width: usize) -> Vec<Cell> {
-        let text = yearly_in_table(self.row.value, self.row.interval);
+        let elapsed = report.elapsed(self.row);
+        let availability = yearly(self.row.value, self.row.interval).availability;
+        let text = Yearly { availability, ..yearly_in_table(elapsed.value, elapsed.interval) };
         let cause = self.cause.map(|cause| {
             let name = terms::cause(report, cause.because.as_deref().unwrap_or_default());
             format!("{} ({})", cut(&name, width), percent(cause.value / self.row.value))
         });
 
         // An input range is only stored if it is wider than the confidence interval, so prefer it.
-        let between = by_inputs(self.row).unwrap_or(text.between);
+        let between = by_inputs(elapsed).unwrap_or(text.between);
         [self.name.clone(), text.time, between, text.availability, cause.unwrap_or_default()].map(Cell::from).into()
     }
 }

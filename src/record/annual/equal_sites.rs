@@ -55,10 +55,19 @@ fn average(tallies: &mut [Tally], first: usize, followers: &[MeasureId], system:
     if followers.is_empty() {
         return;
     }
-    let repeats = &system.repeats;
     let factor = ((1 + followers.len()) as f64).recip();
+    let all: Vec<&Tally> = followers.iter().map(|follower| &tallies[follower.0]).chain([&tallies[first]]).collect();
+    tallies[first] = scaled_sum(&all, factor, system);
+}
+
+fn scaled_sum(tallies: &[&Tally], factor: f64, system: &System) -> Tally {
+    let repeats = &system.repeats;
     let mut mean = Tally::default();
-    for tally in followers.iter().map(|follower| follower.0).chain([first]).map(|position| &tallies[position]) {
+    let elapsed: Vec<&Tally> = tallies.iter().filter_map(|tally| tally.elapsed.as_deref()).collect();
+    if !elapsed.is_empty() {
+        mean.elapsed = Some(Box::new(scaled_sum(&elapsed, factor, system)));
+    }
+    for tally in tallies {
         mean.add_scaled(tally, factor);
         for (sum, causes) in [(&mut mean.causes, &tally.causes), (&mut mean.miss_causes, &tally.miss_causes)] {
             for (set, amount) in causes.iter() {
@@ -74,21 +83,35 @@ fn average(tallies: &mut [Tally], first: usize, followers: &[MeasureId], system:
             }
         }
     }
-    tallies[first] = mean;
+    mean
 }
 
 pub(super) fn totals(estimates: &Estimates, system: &System) -> Vec<SiteTotal> {
     let all = system.repeats.users.iter().zip(estimates.together.chunks(RANKS));
-    all.map(|(users, together)| total(users, together, estimates, system)).collect()
+    let mut totals = Vec::new();
+    for (users, together) in all {
+        let mut weighted = total(users, together, estimates, |estimate| estimate, system);
+        if users.groups.iter().any(|&group| estimates.is_weighted(group)) {
+            weighted.elapsed = Some(Box::new(total(users, together, estimates, Estimate::elapsed, system)));
+        }
+        totals.push(weighted);
+    }
+    totals
 }
 
-fn total(users: &RepeatedUsers, together: &[Estimate], estimates: &Estimates, system: &System) -> SiteTotal {
+fn total(
+    users: &RepeatedUsers,
+    together: &[Estimate],
+    estimates: &Estimates,
+    select: fn(&Estimate) -> &Estimate,
+    system: &System,
+) -> SiteTotal {
     let mut sites = 0;
     let mut unavailability = 0.0;
     let mut interval = (0.0, 0.0);
     let mut untried = f64::INFINITY;
     for &group in &users.groups {
-        let estimate = &estimates.of(group)[Counted::ANY_SERVICE];
+        let estimate = select(&estimates.of(group)[Counted::ANY_SERVICE]);
         let weight = estimate.standing.weight();
         let (low, high) = estimate.interval();
         sites += weight;
@@ -99,6 +122,7 @@ fn total(users: &RepeatedUsers, together: &[Estimate], estimates: &Estimates, sy
     }
 
     let [all, all_but_one] = together else { unreachable!("each rank has an estimate") };
+    let [all, all_but_one] = [all, all_but_one].map(select);
     let unseen = if all.downtime > 0.0 { untried } else { estimates.unseen_bound(system) };
     let (low, high) = all.interval();
     // Given the shared components, a site is down with some probability q. An omitted one is up while the k simulated
@@ -111,5 +135,13 @@ fn total(users: &RepeatedUsers, together: &[Estimate], estimates: &Estimates, sy
         per_year: all.frequency.mean,
         is_bound: all.downtime == 0.0 || slack > LOOSE * all.value(),
     };
-    SiteTotal { of: users.name.clone(), place: users.place.clone(), sites, unavailability, interval, all_down }
+    SiteTotal {
+        of: users.name.clone(),
+        place: users.place.clone(),
+        sites,
+        unavailability,
+        interval,
+        all_down,
+        elapsed: None,
+    }
 }

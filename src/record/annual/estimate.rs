@@ -52,6 +52,8 @@ pub(crate) struct Estimate {
     batches: Batches,
     /// The unavailability that untried failure combinations could add.
     pub untried: f64,
+    /// The same without the weights of `demand`, if there is a profile.
+    elapsed: Option<Box<Estimate>>,
     /// The uncertainty pooled over equal user groups, which replaces that of this estimate alone.
     #[serde(skip)]
     pub(super) pooled: Option<Uncertainty>,
@@ -69,7 +71,10 @@ pub(super) struct Uncertainty {
 }
 
 impl Estimate {
-    fn add(&mut self, trial: u32, tally: Tally, window: Window) {
+    fn add(&mut self, trial: u32, mut tally: Tally, window: Window) {
+        if let Some(elapsed) = &mut self.elapsed {
+            elapsed.add(trial, *tally.elapsed.take().unwrap_or_default(), window);
+        }
         let counted = self.measure.lasts(window.from, window.to, self.demand.as_ref());
         if counted <= 0.0 {
             return;
@@ -118,6 +123,9 @@ impl Estimate {
     }
 
     fn merge(&mut self, other: Self) {
+        if let Some((elapsed, other)) = self.elapsed.as_mut().zip(other.elapsed) {
+            elapsed.merge(*other);
+        }
         self.pooled = None;
         self.unavailability.merge(other.unavailability);
         self.frequency.merge(other.frequency);
@@ -143,6 +151,18 @@ impl Estimate {
         for (mean, other) in self.years_with_miss.iter_mut().zip(other.years_with_miss) {
             mean.merge(other);
         }
+    }
+
+    /// The estimate of the time that really passes, whatever the demand.
+    pub fn elapsed(&self) -> &Self {
+        self.elapsed.as_deref().unwrap_or(self)
+    }
+
+    /// Whether the weights of demand change it by more than its sampling error, and than rounding to two digits does.
+    pub fn is_weighted(&self) -> bool {
+        // One trial gives no interval.
+        let error = Some(self.uncertainty().unavailability).filter(|error| error.is_finite()).unwrap_or(0.0);
+        (self.elapsed().value() - self.value()).abs() > error.max(0.01 * self.value())
     }
 
     /// The share of years in which any window misses the objective. If most do, weights only add noise.
@@ -278,12 +298,10 @@ pub(crate) struct Estimates {
 
 impl Estimates {
     pub fn new(measures: &Measures) -> Self {
-        let estimate = |group, measure| Estimate {
-            group,
-            measure,
-            demand: measures.demand(group).cloned(),
-            standing: measures.repeats.groups.of(group),
-            ..Estimate::default()
+        let estimate = |group, measure| {
+            let plain = Estimate { group, measure, standing: measures.repeats.groups.of(group), ..Estimate::default() };
+            let demand = measures.demand(group).cloned();
+            Estimate { elapsed: demand.is_some().then(|| Box::new(plain.clone())), demand, ..plain }
         };
         let all = measures.iter().map(|(group, &measure)| estimate(group, measure));
         let together =
@@ -325,6 +343,13 @@ impl Estimates {
     /// The estimates, except those of user groups that an equal group represents.
     pub fn distinct(&self) -> impl Iterator<Item = &Estimate> {
         self.all.iter().filter(|estimate| !estimate.standing.is_follower())
+    }
+
+    /// Whether the weights of demand change any total of a user group that is reported.
+    pub fn is_weighted(&self, group: Kind) -> bool {
+        self.of(group)
+            .iter()
+            .any(|estimate| !estimate.standing.is_follower() && estimate.measure.is_total() && estimate.is_weighted())
     }
 
     pub fn of(&self, group: Kind) -> &[Estimate] {

@@ -13,6 +13,8 @@ use crate::sim::system::{Component, Kind, System};
 use crate::sim::{Observer, Trial, TrialSetup};
 use smallvec::SmallVec;
 
+/// The position of the year in `PERIODS`.
+const YEARLY: usize = 1;
 /// An unserved share below this is rounding error and counts as zero.
 const ROUNDING: f64 = 1e-9;
 /// After the end of a trial, in seconds: the longest waits for corruption to be noticed, and then for a restore.
@@ -30,6 +32,9 @@ struct Account {
     /// Accrued under the current weight, cause and month, and not yet booked.
     downtime: f64,
     outages: f64,
+    /// The same without the weights of a demand profile. They stay 0 without one.
+    elapsed: f64,
+    elapsed_outages: f64,
     /// The downtime booked in this outage, with and without weights.
     weighted: f64,
     unweighted: f64,
@@ -61,6 +66,15 @@ struct Segment {
     end: f64,
 }
 
+/// The periods that a measure is in.
+#[derive(Clone, Default)]
+struct Periods {
+    /// One of each of `PERIODS`.
+    calendar: [Period; PERIODS.len()],
+    contract: ContractPeriod,
+    elapsed_year: Period,
+}
+
 /// Where downtime is booked.
 #[derive(Clone)]
 struct Books<'c> {
@@ -68,8 +82,8 @@ struct Books<'c> {
     window: Window,
     weight: f64,
     is_copy: bool,
-    /// By measure: the current one of each of `PERIODS`, and the current `window`.
-    periods: Vec<([Period; PERIODS.len()], ContractPeriod)>,
+    /// By measure.
+    periods: Vec<Periods>,
     tallies: Vec<Tally>,
 }
 
@@ -248,8 +262,13 @@ impl<'c> Ledger<'c> {
     pub fn truncate(&mut self, to: f64) {
         let Books { measures, window, periods, tallies, .. } = &mut self.books;
         window.to = to;
-        for (((group, measure), (periods, _)), tally) in measures.iter().zip(periods).zip(tallies) {
-            for (period_index, period) in periods.iter_mut().enumerate() {
+        for (((group, measure), periods), tally) in measures.iter().zip(periods).zip(tallies) {
+            if let Some(elapsed) = &mut tally.elapsed
+                && periods.elapsed_year.number >= window.periods(12)
+            {
+                elapsed.cross((measure, None), YEARLY, std::mem::take(&mut periods.elapsed_year), 0.0, -1.0, *window);
+            }
+            for (period_index, period) in periods.calendar.iter_mut().enumerate() {
                 if period.number >= window.periods(PERIODS[period_index].0) {
                     tally.cross(
                         (measure, measures.demand(group)),
@@ -517,10 +536,15 @@ impl Books<'_> {
             let demand = self.measures.demand(outage.group);
             let active = demand.map_or(1.0, |profile| profile.relative_to_mean(from));
             for (account, measure) in outage.accounts.iter_mut().zip(self.measures.of(outage.group)) {
-                account.downtime += (account.share + account.share_after) / 2.0 * measure.lasts(from, to, demand);
+                let share = (account.share + account.share_after) / 2.0;
                 // An outage that began during warm-up is not a new one.
-                if from > self.window.from || outage.began == from {
-                    account.outages += active * (account.share - account.share_held).max(0.0);
+                let is_counted = from > self.window.from || outage.began == from;
+                let interrupted = if is_counted { (account.share - account.share_held).max(0.0) } else { 0.0 };
+                account.downtime += share * measure.lasts(from, to, demand);
+                account.outages += active * interrupted;
+                if demand.is_some() {
+                    account.elapsed += share * measure.lasts(from, to, None);
+                    account.elapsed_outages += interrupted;
                 }
                 account.share_held = account.share;
             }
@@ -551,6 +575,9 @@ impl Books<'_> {
     }
 
     fn book(&mut self, group: Kind, offset: usize, Segment { month, start, .. }: Segment, account: &mut Account) {
+        if account.elapsed > 0.0 {
+            self.book_elapsed(group, offset, month, account);
+        }
         let downtime = std::mem::take(&mut account.downtime);
         let outages = std::mem::take(&mut account.outages);
         if downtime == 0.0 {
@@ -560,7 +587,7 @@ impl Books<'_> {
         let position = self.measures.positions(group).start + offset;
         let tally = &mut self.tallies[position];
         let weight = self.weight;
-        let (periods, own_window) = &mut self.periods[position];
+        let Periods { calendar: periods, contract: own_window, .. } = &mut self.periods[position];
         if let Some((length, allowed)) = measure.window.zip(measure.allowed) {
             let number = self.window.periods_before(start, length);
             let before = own_window.current.add(number, downtime);
@@ -601,6 +628,30 @@ impl Books<'_> {
             account.unweighted += downtime;
             if measure.has_causes() {
                 account.cause.charge(&mut tally.causes, weight * downtime);
+            }
+        }
+    }
+
+    fn book_elapsed(&mut self, group: Kind, offset: usize, month: u32, account: &mut Account) {
+        let downtime = std::mem::take(&mut account.elapsed);
+        let outages = std::mem::take(&mut account.elapsed_outages);
+        let measure = &self.measures.of(group)[offset];
+        let position = self.measures.positions(group).start + offset;
+        let year = &mut self.periods[position].elapsed_year;
+        let before = year.add(month / 12, downtime);
+        if self.weight == 0.0 {
+            return;
+        }
+        let tally = self.tallies[position].elapsed.get_or_insert_default();
+        tally.downtime += self.weight * downtime;
+        tally.outages += self.weight * outages;
+        if measure.has_causes() {
+            account.cause.charge(&mut tally.causes, self.weight * downtime);
+        }
+        if year.number < self.window.periods(12) {
+            tally.cross((measure, None), YEARLY, *year, before, self.weight, self.window);
+            if !self.is_copy {
+                tally.cross_own(before, year.downtime);
             }
         }
     }

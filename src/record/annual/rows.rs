@@ -38,14 +38,28 @@ impl Estimates {
 
 /// Adds the annual figures to a report.
 pub(crate) fn add_rows(estimates: &Estimates, system: &System, report: &mut ReportBuilder) {
-    let totals: Vec<&Estimate> = estimates.reported().filter(|estimate| estimate.measure.is_total()).collect();
+    let rows = rows_of(&estimates.reported().collect::<Vec<_>>(), system, report);
+    report.rows.extend(rows);
+    let weighted = estimates.reported().filter(|estimate| estimates.is_weighted(estimate.group));
+    let mut elapsed = rows_of(&weighted.map(Estimate::elapsed).collect::<Vec<_>>(), system, report);
+    for row in &mut elapsed {
+        row.each.clear();
+    }
+    report.extension_mut().elapsed = elapsed;
+    report.extension_mut().repeated.totals = equal_sites::totals(estimates, system);
+}
+
+/// `report` stores their cut sets.
+fn rows_of(estimates: &[&Estimate], system: &System, report: &mut ReportBuilder) -> Vec<Row> {
+    let totals: Vec<&Estimate> = estimates.iter().copied().filter(|estimate| estimate.measure.is_total()).collect();
+    let mut rows = Vec::new();
 
     for total in &totals {
-        report.rows.push(Row { each: total.batch_means(), ..unavailability(total, system) });
+        rows.push(Row { each: total.batch_means(), ..unavailability(total, system) });
     }
-    for estimate in estimates.distinct() {
+    for estimate in estimates {
         if estimate.measure.planned == Some(true) && estimate.downtime > 0.0 {
-            report.rows.push(Row { because: Some(PLANNED.into()), ..unavailability(estimate, system) });
+            rows.push(Row { because: Some(PLANNED.into()), ..unavailability(estimate, system) });
         }
     }
 
@@ -55,27 +69,36 @@ pub(crate) fn add_rows(estimates: &Estimates, system: &System, report: &mut Repo
         a.feature.is_some().cmp(&b.feature.is_some()).then(b.value.total_cmp(&a.value))
     });
     for (row, cut_set) in causes {
-        report.add_cause(row, cut_set);
+        rows.push(report.with_cause(row, cut_set));
     }
 
     for total in &totals {
-        report.rows.extend(exceedance(total, system));
+        rows.extend(exceedance(total, system));
     }
     for total in &totals {
-        report.rows.extend(outages(total, system));
+        rows.extend(outages(total, system));
     }
-    report.extension_mut().repeated.totals = equal_sites::totals(estimates, system);
+    rows
 }
 
 /// Adds the figures of the estimate that decides an objective with `hours`. Outages are not counted by the hour.
 pub(crate) fn add_rows_in_hours(objective: &str, estimate: &Estimate, system: &System, report: &mut ReportBuilder) {
+    let rows = rows_in_hours(estimate, system, report);
+    report.set_rows_in_hours(objective, rows);
+    if estimate.is_weighted() {
+        let rows = rows_in_hours(estimate.elapsed(), system, report);
+        report.set_elapsed_in_hours(objective, rows);
+    }
+}
+
+fn rows_in_hours(estimate: &Estimate, system: &System, report: &mut ReportBuilder) -> Vec<Row> {
     let mut rows = vec![unavailability(estimate, system)];
     for (row, cut_set) in causes(estimate, system) {
         rows.push(report.with_cause(row, cut_set));
     }
     rows.extend(exceedance(estimate, system));
     rows.extend(quantiles(estimate, system));
-    report.set_rows_in_hours(objective, rows);
+    rows
 }
 
 fn unavailability(estimate: &Estimate, system: &System) -> Row {

@@ -43,6 +43,8 @@ pub(crate) struct Tally {
     pub late: f64,
     pub causes: CutSets,
     pub(super) crossings: Crossings,
+    /// The same without the weights of a demand profile. None without a profile, or without downtime.
+    pub(super) elapsed: Option<Box<Self>>,
 }
 
 /// The unweighted downtime so far in one month or year.
@@ -69,7 +71,7 @@ impl Period {
 }
 
 impl Tally {
-    /// Adds all but the causes of another tally. In a mean, `largest` and the squares are then upper bounds.
+    /// Adds all but the causes and `elapsed` of another tally. In a mean, `largest` and the squares are then upper bounds.
     pub(super) fn add_scaled(&mut self, other: &Self, factor: f64) {
         let Self {
             downtime,
@@ -88,6 +90,7 @@ impl Tally {
             crossings,
             causes: _,
             miss_causes: _,
+            elapsed: _,
         } = other;
         self.downtime += factor * downtime;
         self.outages += factor * outages;

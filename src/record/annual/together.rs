@@ -78,6 +78,11 @@ impl<'c> Together<'c> {
                 tally.downtime += downtime;
                 tally.outages += weight * active * (account.share - account.share_held).max(0.0);
                 tally.largest = tally.largest.max(account.weighted);
+                if demand.is_some() {
+                    let elapsed = tally.elapsed.get_or_insert_default();
+                    elapsed.downtime += weight * (account.share + last) / 2.0 * (now - from);
+                    elapsed.outages += weight * (account.share - account.share_held).max(0.0);
+                }
             }
             account.share_held = account.share.min(last);
         }

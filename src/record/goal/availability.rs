@@ -110,7 +110,9 @@ impl Goal<'_> {
         verdict.interval = Some((low, high));
         verdict.when = Some(when.clone());
         verdict.verdict = Held::of_interval((low, high), verdict.limit);
-        verdict.figure = Some(FigureId { design: None, when, of, measure: self.limited_measure() });
+        let is_weighted = verdict.metric == Metric::Unavailability
+            && (worst.is_weighted() || worst.measure.hours.is_none() && estimates.is_weighted(worst.group));
+        verdict.figure = Some(FigureId { design: None, is_weighted, when, of, measure: self.limited_measure() });
         let mut notes: Vec<Note> = self.windows_missed(estimates, system).into_iter().collect();
         if verdict.verdict == Held::Met && self.allowed_misses().is_none() {
             notes.extend(self.features_below(verdict.limit, estimates, system));

@@ -82,8 +82,13 @@ impl Goal<'_> {
         let worst = self.worst_in_windows(estimates, system)?;
         let figure = |mean: &Mean, measure: Measure| {
             let (value, interval) = mean.proportion()?;
-            let id =
-                FigureId { design: None, when: Scope::Year.as_str().into(), of: Some(label(worst, system).0), measure };
+            let id = FigureId {
+                design: None,
+                is_weighted: false,
+                when: Scope::Year.as_str().into(),
+                of: Some(label(worst, system).0),
+                measure,
+            };
             Some(Figure { id, value, interval: Some(interval), differs: None })
         };
         let mut measure = self.window_measure()?;

@@ -31,7 +31,7 @@ impl Goal<'_> {
         verdict.interval = Some(interval);
         verdict.when = Some(when.clone());
         verdict.verdict = Held::of_interval(interval, verdict.limit);
-        verdict.figure = Some(FigureId { design: None, when, of, measure: self.limited_measure() });
+        verdict.figure = Some(FigureId { design: None, is_weighted: false, when, of, measure: self.limited_measure() });
         None
     }
 

@@ -49,7 +49,8 @@ impl Goal<'_> {
         let is_sampled = outcomes.iter().any(|outcome| has_trials(&outcome.drawn));
         let statistic = if is_sampled { measure.statistic } else { Statistic::MeanTimes };
         let measure = Measure { statistic, ..measure };
-        verdict.figure = Some(FigureId { design: None, when: worst.when.clone(), of: None, measure });
+        verdict.figure =
+            Some(FigureId { design: None, is_weighted: false, when: worst.when.clone(), of: None, measure });
         self.name_subject(&mut verdict, &outcome.history, system);
 
         // An RTO lists every failure that interrupts service; other objectives, only the worst.
@@ -174,6 +175,7 @@ impl Goal<'_> {
         verdict.failures.clear();
         verdict.figure = Some(FigureId {
             design: None,
+            is_weighted: false,
             when: ALWAYS.into(),
             of: Some(subject.into()),
             measure: self.limited_measure(),

@@ -1,18 +1,16 @@
 //! Records the replay of a design: `tracer.rs` observes each trial, and this file joins their traces.
 
 mod history;
-mod rates;
 mod service;
 mod tracer;
 mod users;
 
 use crate::ordering::{CollectTree, SharedSort};
+use crate::results::ReportBuilder;
 use crate::results::replay::{Recording, Replay, TrackTable};
 use crate::results::topology::Topology;
-use crate::results::{Loss, ReportBuilder};
 use crate::sim::system::{Component, System};
-use rates::Rates;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 pub(crate) use tracer::{Trace, TracedFailure, Tracer};
 
@@ -29,11 +27,10 @@ pub(crate) fn assemble(
     system: &System,
     report: &mut ReportBuilder,
 ) {
-    let listed: BTreeMap<&str, &Loss> = report.losses.iter().map(|failure| (&*failure.name, failure)).collect_tree();
-    traces.retain(|trace| listed.contains_key(&*trace.failure.when));
+    let listed: BTreeSet<&str> = report.losses.iter().map(|failure| &*failure.name).collect_tree();
+    traces.retain(|trace| listed.contains(&*trace.failure.when));
     traces.shared_sort_by(|a, b| b.severity.total_cmp(&a.severity));
 
-    let rates = Rates::new(system);
     let mut table = TrackTable::default();
     let mut references = 0;
     let mut starts = Vec::new();
@@ -44,7 +41,7 @@ pub(crate) fn assemble(
         if table.size + REFERENCE * references > NUMBERS && !decides {
             continue;
         }
-        failure.per_year = rates.per_year(listed[&*failure.when], system);
+        failure.per_year = report.occurrence(&failure.when).per_year;
         failure.start = match &last_start {
             Some((last, position)) if Arc::ptr_eq(last, &start) => *position,
             _ => {
@@ -70,5 +67,5 @@ pub(crate) fn assemble(
     });
     let instances = instances.collect_tree();
     let recording = Recording { structure, instances, trial, starts, failures, tracks: table.tracks };
-    report.extension_mut().replay = Some(Replay { recording, compared: Vec::new() });
+    report.extension_mut().replay = Some(Replay { recording, compared: Vec::new(), unlisted: None });
 }

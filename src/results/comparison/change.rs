@@ -33,11 +33,24 @@ impl Compared {
     }
 
     /// `recovery time 26 s → 14 h (staff)`.
-    pub(crate) fn statement(&self) -> String {
+    pub(crate) fn statement(&self, is_weighted: bool) -> String {
         let Row { of, feature, metric, .. } = &self.row;
         let subject = feature.as_ref().map_or(of.clone(), |feature| format!("{of}, {feature}"));
-        let [now, before] = self.describe();
-        format!("{} {before} → {now} ({subject})", quantity(*metric))
+        let [now, before] = self.texts(is_weighted);
+        let quantity =
+            if is_weighted && *metric == Metric::Unavailability { "availability" } else { quantity(*metric) };
+        format!("{quantity} {before} → {now} ({subject})")
+    }
+
+    /// `describe`, with an availability in place of downtime that `is_weighted` by demand.
+    pub(crate) fn texts(&self, is_weighted: bool) -> [String; 2] {
+        let Row { metric, value, .. } = self.row;
+        match self.change {
+            Some(Change { before, .. }) if is_weighted && metric == Metric::Unavailability => {
+                [beside(metric, "1", value, before), beside(metric, "1", before, value)]
+            }
+            _ => self.describe(),
+        }
     }
 
     /// `Same` for the baseline itself.
@@ -88,7 +101,7 @@ pub struct Change {
 pub(super) struct Threshold {
     /// The least difference, in seconds.
     pub matters: f64,
-    /// How many annual figures of the design are tested.
+    /// How many annual figures are tested in all designs together.
     pub tests: usize,
 }
 

@@ -53,6 +53,8 @@ pub(super) struct DesignRows<'a> {
     /// The simulated failures, by failed component.
     failures: BTreeMap<&'a str, &'a Loss>,
     group_sizes: BTreeMap<&'a str, f64>,
+    /// How many designs are compared with the baseline.
+    rivals: usize,
 }
 
 impl<'a> DesignRows<'a> {
@@ -60,7 +62,8 @@ impl<'a> DesignRows<'a> {
         let rows = reports.iter().flat_map(|(_, report)| &report.rows);
         let degraded = rows.filter(|row| row.scope() == Scope::Year && row.feature.as_deref() == Some(FULL_SERVICE));
         let degraded = degraded.map(|row| &*row.of).collect_tree();
-        let mut all: Vec<Self> = reports.iter().map(|(title, report)| Self::new(title, report, &degraded)).collect();
+        let mut all: Vec<Self> =
+            reports.iter().map(|(title, report)| Self::new(title, report, &degraded, reports.len() - 1)).collect();
         if reports.iter().any(|(_, report)| !report.repeated().equal_sites.is_empty()) {
             let distinct: BTreeSet<&str> = all.iter().flat_map(Self::distinct_subjects).collect_tree();
             for design in &mut all {
@@ -104,7 +107,7 @@ impl<'a> DesignRows<'a> {
     }
 
     /// `degraded` are the user groups that have degraded service in some design.
-    fn new(title: &'a str, report: &'a Report, degraded: &BTreeSet<&str>) -> Self {
+    fn new(title: &'a str, report: &'a Report, degraded: &BTreeSet<&str>, rivals: usize) -> Self {
         let of = |metric| report.rows.iter().filter(move |row| row.metric == metric);
         let group_sizes = of(Metric::Count).map(|row| (&*row.of, row.value)).collect_tree();
         let is_reported = report.tells();
@@ -149,11 +152,11 @@ impl<'a> DesignRows<'a> {
         for (utilization, row) in report.utilizations() {
             add(row, None, utilization, "1");
         }
-        Self { title, report, rows, annual, failures, group_sizes }
+        Self { title, report, rows, annual, failures, group_sizes, rivals }
     }
 
     pub fn threshold(&self, matters: f64) -> Threshold {
-        Threshold { matters, tests: self.annual.len() }
+        Threshold { matters, tests: self.rivals * self.annual.len() }
     }
 
     /// Each annual figure is tested against the baseline's, while the batches of both are at hand.
@@ -300,7 +303,8 @@ impl<'a> DesignRows<'a> {
             Metric::Unavailability => self.explain_downtime(first, largest, changes),
             _ => format!(" {}", occasion(self.report, &largest.row.when)),
         };
-        let text = largest.statement() + &cause;
+        let is_weighted = [first, self].iter().any(|design| design.report.is_weighted(&largest.row.of));
+        let text = largest.statement(is_weighted) + &cause;
         match (largest.judged(), largest.row.metric) {
             (Judged::Same, Metric::PeakLoad) => {
                 format!("no change of {}; largest: {text}", least_difference(matters, true))

@@ -3,7 +3,7 @@
 use crate::results::Row;
 use crate::results::spread::{half_width, student, student_quantile};
 
-/// The chance that noise marks any figure of a design. Each test gets an equal part of it (Bonferroni).
+/// The chance that noise marks any figure of a comparison. Each test gets an equal part of it (Bonferroni).
 const SIGNIFICANCE: f64 = 0.01;
 
 #[derive(Clone, Copy)]

@@ -68,6 +68,12 @@ impl Comparison {
         comparison
     }
 
+    /// Whether the unavailability of some design is no share of the time.
+    pub(crate) fn is_weighted(&self) -> bool {
+        let scorecards = self.designs.iter().flat_map(|design| &design.scorecard);
+        scorecards.flat_map(|scorecard| &scorecard.downtime).any(|figure| figure.id.is_weighted)
+    }
+
     /// Marks the designs that differ from the baseline in cost, and those that tie for the lowest.
     pub(crate) fn compare_costs(&mut self, reports: &[(String, Report)]) {
         assert_eq!(self.designs.len(), reports.len(), "each design has its report");

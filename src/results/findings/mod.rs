@@ -112,7 +112,8 @@ fn users_down_longest(report: &Report, affected: &Row) -> f64 {
     let stages = stages(&curves.filter(|curve| curve.of == affected.of).collect::<Vec<_>>());
     // A stage that never ends is a baseline capacity shortfall, which this repair does not fix.
     let is_repaired = report.losses.iter().any(|failure| failure.name == affected.when && failure.lasts.is_finite());
-    let last_stage = stages.iter().rfind(|(_, seconds)| seconds.is_finite() || !is_repaired);
+    let recurs = report.occurrence(&affected.when).recurring_outage.is_some();
+    let last_stage = stages.iter().rfind(|(_, seconds)| seconds.is_finite() || !is_repaired || recurs);
     last_stage.map_or(affected.value, |(users, _)| *users)
 }
 
@@ -195,10 +196,11 @@ fn undrained_round(round: &Loss, report: &Report, design: &Design) -> Option<Can
 /// Failures that have no impact alone, but cause over half of a user group's annual downtime.
 fn latent_failures(report: &Report) -> Vec<Candidate> {
     let mut harmless: BTreeSet<&str> = report.losses.iter().map(|failure| &*failure.name).collect_tree();
+    harmless.retain(|name| report.occurrence(name).harmless_for.is_none());
     for row in report.rows.iter().filter(|row| USER_IMPACT.contains(&row.metric)) {
         harmless.remove(&*row.when);
     }
-    let annual = || report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.feature.is_none());
+    let annual = || report.elapsed_rows().filter(|row| row.metric == Metric::Unavailability && row.feature.is_none());
     let totals: BTreeMap<&str, f64> =
         annual().filter(|row| row.because.is_none()).map(|row| (&*row.of, row.value)).collect_tree();
 

@@ -6,6 +6,7 @@ pub(crate) mod caption;
 mod scene;
 mod track;
 
+use super::Report;
 use super::topology::Topology;
 use caption::Captions;
 pub(crate) use scene::{Condition, Flow, Instances, Scene, ServiceScene, Total, Users};
@@ -19,6 +20,9 @@ pub(crate) struct Replay {
     pub recording: Recording,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub compared: Vec<ComparedDesign>,
+    /// A report with a replay of the only site, and of instances without a failure mode.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unlisted: Option<Box<Report>>,
 }
 
 /// A design of which a report keeps neither rows nor timelines.

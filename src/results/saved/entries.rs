@@ -73,6 +73,8 @@ pub(super) struct VerdictData<'a> {
     notes: Vec<Note>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rows: Vec<SavedRow<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    elapsed: Vec<SavedRow<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Reason>,
 }
@@ -83,6 +85,7 @@ impl Added for VerdictData<'_> {
             "target" => self.target = map.next_value::<Readable<_>>()?.known(),
             "notes" => self.notes = map.next_value::<Readable<_>>()?.known().unwrap_or_default(),
             "reason" => self.reason = map.next_value::<Readable<_>>()?.known(),
+            "elapsed" => self.elapsed = map.next_value()?,
             "rows" => self.rows = map.next_value()?,
             _ => return Ok(false),
         }
@@ -95,13 +98,15 @@ impl<'a> SavedVerdict<'a> {
         let target = report.stored_target(verdict).copied();
         let notes = report.notes(verdict).to_vec();
         let rows = report.rows_in_hours(verdict).iter().map(|row| SavedRow::new(row, report)).collect();
+        let stored = report.extension().objectives.get(&verdict.name).into_iter();
+        let elapsed = stored.flat_map(|objective| &objective.elapsed).map(|row| SavedRow::new(row, report)).collect();
         let reason = report.reason(&verdict.name).cloned();
-        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows, reason } }
+        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows, elapsed, reason } }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Verdict {
         let verdict = self.released.into_owned();
-        let VerdictData { target, notes, rows, reason } = self.added;
+        let VerdictData { target, notes, rows, elapsed, reason } = self.added;
         let rows_in_hours = rows.into_iter().map(|row| row.unpack(extension)).collect();
         let objective = ObjectiveData {
             target,
@@ -109,6 +114,7 @@ impl<'a> SavedVerdict<'a> {
             notes,
             note: verdict.note.clone(),
             rows_in_hours,
+            elapsed: elapsed.into_iter().map(|row| row.unpack(extension)).collect(),
             reason,
         };
         extension.objectives.insert(verdict.name.clone(), objective);

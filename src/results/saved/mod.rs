@@ -7,6 +7,7 @@ use super::backlog::Backlog;
 use super::calibration::Calibration;
 use super::contract::Contract;
 use super::extension::Extension;
+use super::occurrence::Occurrence;
 use super::repeated::Repeated;
 use super::replay::Replay;
 use super::stress::Stress;
@@ -64,6 +65,10 @@ struct Saved<'a> {
     contracts: Cow<'a, [Contract]>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     offered_utilization: Cow<'a, BTreeMap<String, BTreeMap<String, f64>>>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    occurrences: Cow<'a, BTreeMap<String, Occurrence>>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    elapsed: Vec<SavedRow<'a>>,
     #[serde(default, skip_serializing_if = "Repeated::is_empty")]
     repeated: Cow<'a, Repeated>,
     assumed: Cow<'a, [Assumption]>,
@@ -113,6 +118,8 @@ impl<'a> Saved<'a> {
             backlogs: Borrowed(report.backlogs()),
             contracts: Borrowed(&report.extension().contracts),
             offered_utilization: Borrowed(&report.extension().offered),
+            occurrences: Borrowed(&report.extension().occurrences),
+            elapsed: report.extension().elapsed.iter().map(|row| SavedRow::new(row, report)).collect(),
             repeated: Borrowed(report.repeated()),
             assumed: Borrowed(&report.assumed),
             comparison: report.comparison.as_ref().map(Borrowed),
@@ -133,9 +140,11 @@ impl<'a> Saved<'a> {
             backlogs: self.backlogs.into_owned(),
             contracts: self.contracts.into_owned(),
             offered: self.offered_utilization.into_owned(),
+            occurrences: self.occurrences.into_owned(),
             repeated: self.repeated.into_owned(),
             ..Extension::default()
         };
+        extension.elapsed = self.elapsed.into_iter().map(|row| row.unpack(&mut extension)).collect();
         for limit in self.exceeded {
             limit.unpack(&mut extension);
         }

@@ -62,6 +62,13 @@ impl Context<'_> {
         )
     }
 
+    /// Does optional work, without objectives. If a trial goes wrong, it has no result, and the study goes on.
+    pub fn aside<T>(&self, compute: impl FnOnce(&Context) -> Option<T>) -> Option<T> {
+        let (result, (unsettled, exceeded_limit, _)) =
+            self.isolated(None, |context| context.with_part(self.system, &[], compute));
+        if unsettled.is_empty() && exceeded_limit.is_none() { result } else { None }
+    }
+
     /// Does some work on a system that has only a part of the services of this one.
     pub fn with_part<T>(&self, system: &System, goals: &[Goal], compute: impl FnOnce(&Context) -> T) -> T {
         let part = Context {

@@ -5,9 +5,11 @@ use super::case::Case;
 use super::kinds::kind;
 use super::modes::{Effect, Failure};
 use super::peaks::{self, Peaks};
+use super::script::usual_repair;
 use crate::ordering::SharedSort;
 use crate::results::label::split_time;
 use crate::results::{Disruption, Kind, Origin};
+use crate::scenario::Scenario;
 use crate::sim::Trial;
 use crate::sim::system::{Component, Instance, Service, System};
 use crate::spelling::folded;
@@ -63,6 +65,29 @@ impl<'a> Singles<'a> {
         all
     }
 
+    /// The outages that no report lists: of the only site, and of each class of instances that has no failure mode.
+    pub fn unlisted(&self, scenario: &Scenario) -> Vec<Case> {
+        let system = self.system;
+        let of_site = system.exempt_site.into_iter().flat_map(|site| self.of(Component::Place(site), 1, false));
+        let mut cases: Vec<Case> = of_site.filter(|single| !single.is_listed).map(|single| single.case).collect();
+        let symmetry = Symmetry::new(system);
+        for (service, _) in (0..).zip(&system.services).filter(|(_, spec)| spec.parts.is_empty()) {
+            for class in symmetry.provisioned_classes(service, &self.healthy) {
+                let component = Component::Instance(class[0]);
+                let failure = Failure::usual(component, system);
+                let at = self.peaks.time_for(component, system);
+                let mut actions = failure.actions(at, system);
+                actions.extend(usual_repair(component, at, scenario, system));
+                let mut case = Case::new(self.describe(failure, class.len() as u32), actions);
+                if let [_, (repaired_at, _)] = case.script[..] {
+                    case.disruption.lasts = repaired_at - at;
+                }
+                cases.push(case);
+            }
+        }
+        cases
+    }
+
     /// The failure of any one component that has this name, with or without its kind, and with any time of the week.
     pub fn named(&self, name: &str, judges_disasters: bool) -> Option<Case> {
         let system = self.system;
@@ -101,7 +126,10 @@ impl<'a> Singles<'a> {
         let at = self.peaks.time_for(component, system);
         let mut singles = Vec::new();
         for (mode, failure) in failures.into_iter().enumerate() {
-            let case = Case::new(self.describe(failure, count), failure.actions(at, system));
+            let mut case = Case::new(self.describe(failure, count), failure.actions(at, system));
+            if failure.is_stated(system) {
+                case.disruption.mtbf = failure.part.map(|part| system.mode_of(part).fails.mean());
+            }
             let row_key = instance(component).map(|instance| RowKey {
                 service: system.service_of(instance),
                 kind: case.disruption.kind(),

@@ -1,5 +1,6 @@
 //! The part of a report that needs no annual estimate: normal operation, single failures and incidents.
 
+mod occurrences;
 mod outages;
 mod outcomes;
 mod timeline;
@@ -18,6 +19,7 @@ use crate::study::execution::context::Context;
 use crate::study::execution::options::{Asked, TrialCount};
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
+use crate::study::failures::singles::Singles;
 use crate::study::findings::transients::Limits;
 use crate::study::findings::{backlogs, baseline, disasters, links, observed};
 use crate::study::search::coverage::Listing;
@@ -132,6 +134,9 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
         outcome.tell(case, system, &mut report);
         offered::report(&case.disruption.name, &outcome.history, system, &mut report);
     }
+    if has_replay {
+        occurrences::add(&FailureStudy { cases: &cases, ..study }, &outcomes, &mut report);
+    }
     count_equal_failures(&cases, system, &mut report);
     backlogs::report(&normal, &outcomes, system, &mut report);
     backlogs::note_queued_load(context.goals, system, &mut report);
@@ -157,11 +162,43 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
     if has_replay {
         replay::assemble(traces, topology::describe(scenario, system), asked.trial, system, &mut report);
     }
+    if request.needs_replay
+        && !asked.verdicts_only
+        && typed.is_none()
+        && let Some(replay) = &mut report.extension_mut().replay
+    {
+        replay.unlisted =
+            context.aside(|context| unlisted_report(&FailureStudy { context, ..study }, &normal, asked)).map(Box::new);
+    }
     report
+}
+
+/// A report with just the failures that no objective covers, so that a reader of a replay can fail any part.
+fn unlisted_report(study: &FailureStudy, normal: &TrialRecord, asked: &Asked) -> Option<Report> {
+    /// Bounds the size of a saved result.
+    const MAX_FAILURES: usize = 60;
+    let system = study.context.system;
+    let mut cases = Singles::new(system).unlisted(study.scenario);
+    cases.truncate(MAX_FAILURES);
+    cases.first()?;
+    let study = &FailureStudy { cases: &cases, ..*study };
+    let results = Results::with_timelines(study, asked, true);
+    let mut report = without_verdicts(study, &results, normal);
+    occurrences::add(&FailureStudy { cases: &results.cases, ..*study }, &results.outcomes, &mut report);
+    report.redistribution = results.loads;
+    replay::assemble(results.traces, topology::describe(study.scenario, system), asked.trial, system, &mut report);
+    Some(report.finish())
 }
 
 /// Shows a report of the trials with timelines, which has no verdicts.
 fn preview(study: &FailureStudy, results: &mut Results, normal: &TrialRecord, show: &dyn Fn(&Report)) {
+    let mut report = without_verdicts(study, results, normal);
+    report.redistribution = std::mem::take(&mut results.loads);
+    show(&report);
+    results.loads = report.finish().redistribution;
+}
+
+fn without_verdicts(study: &FailureStudy, results: &Results, normal: &TrialRecord) -> ReportBuilder {
     let system = study.context.system;
     let mut report = empty(study.scenario, system);
     report.rows = given(system, &normal.peaks);
@@ -169,9 +206,7 @@ fn preview(study: &FailureStudy, results: &mut Results, normal: &TrialRecord, sh
         outcome.tell(case, system, &mut report);
         offered::report(&case.disruption.name, &outcome.history, system, &mut report);
     }
-    report.redistribution = std::mem::take(&mut results.loads);
-    show(&report);
-    results.loads = report.finish().redistribution;
+    report
 }
 
 /// A report without results.

@@ -220,6 +220,14 @@ impl FailureStudy<'_> {
         Run { record: record.finish(trial), result, until, is_full }
     }
 
+    /// The trial with mean times, in which demand follows its profiles up to the end.
+    pub fn with_demand_until(&self, case: &Case, end: f64) -> TrialRecord {
+        let mut trial = Trial::new(self.context.system);
+        case.prepare(&mut trial);
+        trial.at.follows_demand_until = end;
+        self.loads(trial, &TrialSetup::mean_times(&case.script, self.context.stop), end)
+    }
+
     /// A week without failures. Its peaks include the load on a pool before autoscaling has reacted.
     pub fn normal_operation(&self) -> TrialRecord {
         let system = self.context.system;

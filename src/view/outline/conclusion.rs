@@ -2,7 +2,7 @@
 
 use crate::phrase::{one_line, plural};
 use crate::results::series::Series;
-use crate::results::{Held, Report, Scorecard, Summary};
+use crate::results::{Figure, Held, Metric, Report, Scorecard, Summary};
 use crate::scenario::model::ServedAt;
 use crate::view::objectives::result;
 use crate::view::outages::is_cut_set;
@@ -32,6 +32,7 @@ fn objectives(report: &Report) -> String {
     let total = plural(all.len(), "objective");
     match worst.verdict {
         Held::Met if count == 1 => format!("{name} meets its objective"),
+        Held::Met if count == 2 => format!("{name} meets both objectives"),
         Held::Met => format!("{name} meets all {total}"),
         Held::Missed => {
             format!("{name} misses {count} of {total}, {which} “{}” ({})", worst.name, result(report, worst))
@@ -43,14 +44,16 @@ fn objectives(report: &Report) -> String {
 }
 
 fn downtime(report: &Report) -> Option<String> {
-    let all = Series::downtime(&[&Scorecard { downtime: report.downtime(), ..Scorecard::default() }], None);
+    let totals = report.elapsed_rows().filter(|row| row.metric == Metric::Unavailability && row.because.is_none());
+    let all =
+        Series::downtime(&[&Scorecard { downtime: totals.map(Figure::of).collect(), ..Scorecard::default() }], None);
     // Degraded service includes the features that it takes down.
     let rank = |series: &Series| {
         (series.measure.level != ServedAt::Full, series.known().next().map(|point| point.figure.value))
     };
     let worst = all.iter().reduce(|worst, next| if rank(next) > rank(worst) { next } else { worst })?;
     let figure = &worst.known().next()?.figure;
-    let cause = report.rows.iter().find(|row| is_cut_set(row) && figure.id.has_subject_of(row)).and_then(|row| {
+    let cause = report.elapsed_rows().find(|row| is_cut_set(row) && figure.id.has_subject_of(row)).and_then(|row| {
         let share = if row.value > 0.5 * figure.value { "mostly" } else { "above all" };
         if report.cut_set(row).is_some_and(|causes| causes.0.is_empty()) {
             return Some(format!(", {share} without any failure"));

@@ -21,7 +21,7 @@ pub(super) fn ranked(report: &Report) -> Vec<&Row> {
         Some(_) => row.value,
     };
     let mut worst: BTreeMap<&Option<String>, &Row> = BTreeMap::new();
-    for row in report.rows.iter().filter(|row| is_cut_set(row)) {
+    for row in report.elapsed_rows().filter(|row| is_cut_set(row)) {
         let kept = worst.entry(&row.because).or_insert(row);
         *kept = if weight(row) > weight(kept) { row } else { kept };
     }

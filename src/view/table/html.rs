@@ -40,7 +40,15 @@ impl Table {
         html! {
             div.table {
                 table {
-                    thead { tr { @for &at in &shown { th.figure[!self.is_text(at)] { (self.head[at].text.trim()) } } } }
+                    thead {
+                        @if let Some((columns, heading)) = &self.group {
+                            tr {
+                                th colspan=(shown.iter().filter(|at| *at < columns.start()).count()) {}
+                                th colspan=(shown.iter().filter(|at| columns.contains(at)).count()) style="text-align:center" { (heading) }
+                            }
+                        }
+                        tr { @for &at in &shown { th.figure[!self.is_text(at)] { (self.head[at].text.trim()) } } }
+                    }
                     tbody { @for cells in &self.rows { (row(cells)) "\n" } }
                 }
             }

@@ -2,6 +2,7 @@
 
 use super::cards::{condition, impact, role, utilization};
 use super::scene::{Scene, TopologyError};
+use crate::numerals::with_unit;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::{one_line, plural, some_of};
 use crate::results::Report;
@@ -182,7 +183,7 @@ fn instances(group: &InstanceGroup, service: &Service, sites: u32) -> Vec<Cell> 
 fn load_cell(group: &InstanceGroup, unit: &str) -> Cell {
     let load = match group.role {
         Some(Role::Host) => plural(group.load as usize, "guest"),
-        _ => format!("{} {unit}", count(group.load)),
+        _ => with_unit(group.load, unit),
     };
     match (group.status, group.utilization) {
         (Status::Down, _) => Cell::new("down", Ink::Bad),

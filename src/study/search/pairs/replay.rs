@@ -59,19 +59,19 @@ impl Target<'_> {
     }
 }
 
-/// The case that a name describes; none if it is no sequence, or part of the name of one of `study.cases`. The error
+/// The case that a name describes; none if it names nothing, or is part of the name of one of `study.cases`. The error
 /// says how to correct the name.
 pub(super) fn case(name: &str, study: &FailureStudy, candidates: &Candidates) -> Result<Option<Case>, String> {
     let typed = folded(name);
     let is_known = |case: &Case| case.disruption.name == name || folded(&case.disruption.label()).contains(&typed);
-    let Some(parts) = parts(name, study) else { return Ok(None) };
     if study.cases.iter().any(is_known) {
         return Ok(None);
     }
+    let replay = Replay { study, candidates, system: study.context.system };
+    let Some(parts) = parts(name, study) else { return Ok(replay.single(name)) };
     if parts.len() > MAX_STEPS {
         return Err(format!("a name holds at most {MAX_STEPS} failures: write more under `incidents`"));
     }
-    let replay = Replay { study, candidates, system: study.context.system };
     let mut cases = replay.firsts(&parts[0].text())?;
     let may_move = split_time(&parts[0].text()).1.is_none();
     for part in &parts[1..] {
@@ -114,6 +114,13 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
+    /// The failure of a role, or of a guest without failure modes.
+    fn single(&self, name: &str) -> Option<Case> {
+        let mut case = self.at_own_peak(name, &Peaks::new(self.system)).ok()?.into_iter().next()?;
+        case.disruption.name = name.into();
+        Some(case)
+    }
+
     /// One case for each class and each time of the week that the first part of a name can mean.
     fn firsts(&self, part: &str) -> Result<Vec<Case>, String> {
         let peaks = Peaks::new(self.system);
@@ -146,7 +153,9 @@ impl Replay<'_> {
         let rounds: Vec<Case> = (0..system.maintenance.len() as u32)
             .filter_map(|number| maintenance::round(number, peaks, system))
             .collect();
-        let is_event = |case: &&Case| case.disruption.kind() == Kind::Incident || case.disruption.is_hypothetical();
+        let is_event = |case: &&Case| {
+            matches!(case.disruption.kind(), Kind::Incident | Kind::Data) || case.disruption.is_hypothetical()
+        };
         let others = || rounds.iter().chain(self.study.cases).filter(is_event);
         let is_named = |case: &&Case| {
             let is_round = case.disruption.is_maintenance()

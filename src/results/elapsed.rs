@@ -1,0 +1,34 @@
+//! Downtime in the time that really passes.
+//!
+//! Annual rows weigh each second by its demand, as an availability does. For outages at random times, that makes no
+//! difference. Where it does, as for maintenance in office hours, a user group has a second set of rows without weights.
+
+use super::{Metric, Report, Row, Scope, Verdict};
+
+impl Report {
+    /// Whether the annual rows of a user group would misstate its hours of downtime.
+    pub(crate) fn is_weighted(&self, group: &str) -> bool {
+        self.extension().elapsed.iter().any(|row| row.of == group)
+    }
+
+    /// The annual rows of all user groups, for showing hours and numbers of outages.
+    pub(crate) fn elapsed_rows(&self) -> impl Iterator<Item = &Row> {
+        let is_replaced = |row: &Row| row.metric != Metric::Breach && self.is_weighted(&row.of);
+        let kept = self.rows.iter().filter(move |row| row.scope() == Scope::Year && !is_replaced(row));
+        kept.chain(&self.extension().elapsed)
+    }
+
+    /// The counterpart of an annual row in `elapsed_rows`, or else the row itself.
+    pub(crate) fn elapsed<'a>(&'a self, row: &'a Row) -> &'a Row {
+        let key = |row: &'a Row| (&row.when, &row.of, &row.feature, &row.because, row.metric);
+        self.extension().elapsed.iter().find(|other| key(other) == key(row)).unwrap_or(row)
+    }
+
+    /// `rows_in_hours`, without weights.
+    pub(crate) fn elapsed_in_hours(&self, verdict: &Verdict) -> &[Row] {
+        match self.extension().objectives.get(&verdict.name) {
+            Some(objective) if !objective.elapsed.is_empty() => &objective.elapsed,
+            _ => self.rows_in_hours(verdict),
+        }
+    }
+}

@@ -1,0 +1,40 @@
+//! What the rows of a failure do not say: how often it occurs, and when it does harm.
+
+use super::Report;
+use super::amount::time;
+use crate::phrase::plural;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Occurrence {
+    /// How often one component fails in this way, at any time of the week. None if the scenario gives no rate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_year: Option<f64>,
+    /// For a failure without impact with mean times: the seconds after which a longer one affects users.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub harmless_for: Option<f64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recurring_outage: Option<RecurringOutage>,
+}
+
+/// A failure has left too little capacity for the peaks of demand, and nothing restores it.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct RecurringOutage {
+    /// The longest one, in seconds.
+    pub duration: f64,
+    pub per_week: usize,
+}
+
+impl RecurringOutage {
+    /// `for up to 2 h at 7 peaks a week`.
+    pub fn text(self) -> String {
+        format!("for up to {} at {} a week", time(self.duration), plural(self.per_week, "peak"))
+    }
+}
+
+impl Report {
+    /// `when` names a failure. Results saved before 0.6 have nothing.
+    pub(crate) fn occurrence(&self, when: &str) -> Occurrence {
+        self.extension().occurrences.get(when).copied().unwrap_or_default()
+    }
+}

@@ -1,0 +1,68 @@
+//! How often each listed failure occurs, and the harm that its trial with mean times does not show.
+
+use crate::record::{Outcome, TrialRecord};
+use crate::results::ReportBuilder;
+use crate::results::occurrence::{Occurrence, RecurringOutage};
+use crate::seconds::{WEEK, YEAR};
+use crate::sim::system::System;
+use crate::sim::{Deviation, Trial};
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::FailureStudy;
+
+/// A failure counts as harmless if fewer than this share of its repairs outlast a `tolerate`.
+const NEGLIGIBLE: f64 = 1e-6;
+
+/// `outcomes` are those of `study.cases`.
+pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut ReportBuilder) {
+    let system = study.context.system;
+    let has_tolerance = system.spots.iter().flat_map(|spot| &spot.needs).any(|need| need.tolerate > 0.0);
+    let work = |study: &FailureStudy, trial: &mut Trial, (case, outcome): (&Case, &Outcome)| {
+        let mut occurrence = Occurrence { per_year: per_year(case, system), ..Occurrence::default() };
+        let severity = outcome.history.severity();
+        if severity == 0.0 && has_tolerance && case.single_component(system).is_some() {
+            let long = case.clone().with_deviation(Deviation::at_tail(NEGLIGIBLE, None));
+            let first_impact = study.mean_times(trial, &long, None).first_impact();
+            occurrence.harmless_for = first_impact.map(|at| at - case.at).filter(|delay| *delay > 0.0);
+        } else if severity.is_infinite() && !system.graph.profiled.is_empty() {
+            occurrence.recurring_outage = recurring_outage(study, case, &outcome.history);
+        }
+        (case.disruption.name.clone(), occurrence)
+    };
+    let all = &mut report.extension_mut().occurrences;
+    study.map_trials(study.cases.iter().zip(outcomes), work, |(name, occurrence)| {
+        if occurrence != Occurrence::default() {
+            all.insert(name, occurrence);
+        }
+    });
+}
+
+fn per_year(case: &Case, system: &System) -> Option<f64> {
+    let interval = if case.disruption.is_maintenance() {
+        system.maintenance.iter().find(|spec| spec.name == case.disruption.of)?.every
+    } else {
+        case.disruption.mtbf?
+    };
+    Some(YEAR / interval).filter(|rate| rate.is_normal())
+}
+
+/// Demand keeps its level once a trial has settled, so an outage in that peak looks endless. This follows further weeks.
+fn recurring_outage(study: &FailureStudy, case: &Case, record: &TrialRecord) -> Option<RecurringOutage> {
+    let from = record.demand_until;
+    if !study.scenario.has_overload_limits() || !from.is_finite() {
+        return None;
+    }
+    let longer = study.with_demand_until(case, from + 2.0 * WEEK);
+    let mut worst: Option<RecurringOutage> = None;
+    for mut outages in longer.user_outages() {
+        outages.retain(|&(start, end)| from < end && start <= from + WEEK);
+        if outages.iter().any(|(_, end)| end.is_infinite()) {
+            return None;
+        }
+        outages.retain(|&(start, _)| from < start);
+        let duration = outages.iter().map(|(start, end)| end - start).fold(0.0, f64::max);
+        if duration > worst.map_or(0.0, |worst| worst.duration) {
+            worst = Some(RecurringOutage { duration, per_week: outages.len() });
+        }
+    }
+    worst
+}
