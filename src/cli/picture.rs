@@ -14,6 +14,8 @@ pub enum Kind {
     Timeline,
     /// Users served and each pool's utilization during a failure
     Load,
+    /// When each service with an RTO is back after a failure, and what it waited for
+    Recovery,
     /// Downtime per year against the target
     Availability,
     /// The probability that a year's downtime exceeds each limit
@@ -55,6 +57,7 @@ impl Kind {
         let picture = match self {
             Self::Timeline => chart.timeline(when),
             Self::Load => chart.load(when),
+            Self::Recovery => chart.recovery(when),
             Self::Designs => chart.designs(),
             Self::Availability => chart.availability(full),
             Self::Exceedance => chart.exceedance(),

@@ -19,6 +19,12 @@ pub struct Plan {
     /// The plan as .md, or its steps as .csv with a column to fill in at a drill. May be repeated
     #[arg(short, long, value_name = "FILE", default_value = "-", hide_default_value = true)]
     output: Vec<PathBuf>,
+    /// Also write the tasks of each person as .csv
+    #[arg(long, value_name = "FILE")]
+    schedule: Option<PathBuf>,
+    /// Also write the required and achieved RTO and RPO of each service as .csv
+    #[arg(long, value_name = "FILE")]
+    targets: Option<PathBuf>,
     #[command(flatten)]
     overwrite: Overwrite,
     /// Compare drill times with the plan: the .csv, filled in
@@ -35,6 +41,8 @@ pub struct Plan {
 enum Format {
     Plan,
     DrillSheet,
+    Schedule,
+    Targets,
 }
 
 impl Plan {
@@ -42,8 +50,15 @@ impl Plan {
         let inputs: Vec<&String> = self.measured.iter().chain([&self.file]).collect();
         let outputs =
             self.output.iter().map(|path| Ok((self.format(path)?, Output::new(Some(path), &inputs, self.overwrite)?)));
-        let outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
-        self.csv.check(outputs.iter().any(|(format, _)| matches!(format, Format::DrillSheet)))?;
+        let mut outputs: Vec<(Format, Output)> = outputs.collect::<Result<_, Failure>>()?;
+        for (format, path) in [(Format::Schedule, &self.schedule), (Format::Targets, &self.targets)] {
+            let Some(path) = path else { continue };
+            match &*suffix(path).unwrap_or_default() {
+                "csv" => outputs.push((format, Output::new(Some(path), &inputs, self.overwrite)?)),
+                other => return Err(refused(other, ".csv")),
+            }
+        }
+        self.csv.check(outputs.iter().any(|(format, _)| !matches!(format, Format::Plan)))?;
         let mut drill = Vec::new();
         if let Some(file) = &self.measured {
             let wrong = |reason| Failure::input_output(format!("`{file}`, {reason}"));
@@ -63,6 +78,8 @@ impl Plan {
         for (format, output) in outputs {
             let text = match format {
                 Format::Plan => view::plan(&report, Some(&when), &drill),
+                Format::Schedule => view::schedule_csv(&report, Some(&when)).map(|sheet| self.csv.encode(sheet)),
+                Format::Targets => Ok(self.csv.encode(view::targets_csv(&report))),
                 Format::DrillSheet => view::drill(&report, Some(&when)).map(|sheet| self.csv.encode(sheet)),
             };
             let text = text.map_err(|error| Failure::usage(error).or_limit(&report, None))?;

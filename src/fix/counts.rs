@@ -155,11 +155,15 @@ fn with_hosts(clues: &Clues, guest: &str, count: usize, mut edit: Edit) -> Edit 
     let pools = Vec::from_iter(find::host_pools(scenario, &scenario.services[guest]));
     let [pool] = pools[..] else { return edit };
     let host = &scenario.services[pool];
-    let mut guests = count;
+    let mut guests = count.saturating_mul(scenario.services[guest].slots_on(host));
     let mut slots = room(host);
     for (name, other) in &scenario.services {
         if name != guest && find::host_pools(scenario, other).contains(pool) {
-            if other.is_on_each_host() { slots = slots.saturating_sub(1) } else { guests += other.initial_count() }
+            if other.is_on_each_host() {
+                slots = slots.saturating_sub(other.slots_on(host))
+            } else {
+                guests = guests.saturating_add(other.initial_count().saturating_mul(other.slots_on(host)))
+            }
         }
     }
     let needed = guests.div_ceil(slots.max(1));

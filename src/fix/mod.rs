@@ -28,7 +28,8 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest.
-const RULES: [Rule; 19] = [
+const RULES: [Rule; 20] = [
+    operations::tiers,
     counts::people,
     counts::hosts,
     counts::scaling_limits,

@@ -3,8 +3,11 @@
 use super::clues::Clues;
 use super::remedy::{Edit, Remedy, key};
 use crate::draft::scalar;
+use crate::results::Metric;
 use crate::results::reason::WaitKind;
+use crate::scenario::model::Objective;
 use crate::scenario::{find, without_place};
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn duty(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
@@ -50,4 +53,31 @@ pub(super) fn fallbacks(clues: &Clues) -> Vec<Remedy> {
         }
     }
     all
+}
+
+/// For a design that has lists of services with an RTO, but recovers them in file order.
+pub(super) fn tiers(clues: &Clues) -> Vec<Remedy> {
+    let scenario = clues.scenario;
+    let has_lists = scenario.objectives.keys().any(|name| scenario.subjects_of(name).len() > 1);
+    if !has_lists
+        || clues.verdict.metric != Metric::TimeToRecover
+        || scenario.services.values().any(|service| service.tier.is_some())
+    {
+        return Vec::new();
+    }
+    // The bits of a positive time are in its order.
+    let mut by_rto: BTreeMap<u64, Vec<&str>> = BTreeMap::new();
+    for (name, objective) in &scenario.objectives {
+        if let Objective::Rto(rto) = objective {
+            by_rto.entry(rto.at_most.0.to_bits()).or_default().extend(scenario.subjects_of(name));
+        }
+    }
+    let mut edit = Edit::new("recover the services in the order of their RTO".into());
+    let mut unranked: BTreeSet<&str> = scenario.services.keys().map(|name| without_place(name)).collect();
+    for (tier, names) in (1..).zip(by_rto.values()) {
+        for name in names.iter().filter(|name| unranked.remove(*name)) {
+            edit = edit.set(format!("services.{}.tier", key(name)), tier);
+        }
+    }
+    vec![Remedy::design([edit])]
 }

@@ -12,7 +12,7 @@ pub(crate) fn changes_premises(baseline: &Design, variant: &Design) -> bool {
             | ["assume", "server" | "zone" | "site" | "link" | "sla", ..]
             | ["users", _, "count" | "rate" | "demand" | "writes" | "features", ..]
             | ["bad_releases", _, "of" | "mtbf" | "fails", ..] => true,
-            ["services", name, "failures" | "outages" | "corruptions" | "sla" | "fails_to_start", ..]
+            ["services", name, "failures" | "outages" | "corruptions" | "sla" | "fails_to_start" | "size_each", ..]
             | ["services", name, "data", "size"] => both.iter().all(|scenario| scenario.services.contains_key(name)),
             ["places", name, "failures", ..] => both.iter().all(|scenario| scenario.places.contains_key(name)),
             ["links", name, "failures", ..] => both.iter().all(|scenario| scenario.links.contains_key(name)),

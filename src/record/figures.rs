@@ -34,8 +34,13 @@ pub enum Act {
 
 impl Act {
     /// The stage as a sentence: `admin fails over sql`. `is_destroyed` tells why the data needs a restore, if it does.
-    fn describe(self, runbook: &RunbookSpec, is_destroyed: bool, system: &System) -> String {
-        let action = match self {
+    pub(crate) fn describe(self, runbook: &RunbookSpec, is_destroyed: bool, system: &System) -> String {
+        format!("{} {}", system.people[runbook.by as usize].name, self.action(runbook, is_destroyed, system))
+    }
+
+    /// `describe` without the operator.
+    pub(crate) fn action(self, runbook: &RunbookSpec, is_destroyed: bool, system: &System) -> String {
+        match self {
             Self::Notices => match runbook.when {
                 // The operator may notice days after the loss, once the site is back.
                 When::Bad(service) if is_destroyed => {
@@ -56,8 +61,7 @@ impl Act {
                 });
                 orders.collect::<Vec<_>>().join(" and ")
             }
-        };
-        format!("{} {action}", system.people[runbook.by as usize].name)
+        }
     }
 }
 

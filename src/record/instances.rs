@@ -98,16 +98,16 @@ pub(super) fn status(instance: Instance, class: &ClassLoad, trial: &Trial) -> St
     }
 }
 
-/// The load of a host is its number of guests.
+/// The load of a host is the number or the size of its guests.
 pub(super) fn load_and_capacity(instance: Instance, class: &ClassLoad, trial: &Trial) -> (f64, f64) {
     let system = trial.system;
     let health = &trial.health;
     if !system.hosts.contains_key(&system.service_of(instance)) {
         return (class.load, class.capacity);
     }
-    let guests = health.guests_of(instance).iter().filter(|&&guest| health.up(guest)).count();
-    let slots = system.slots_of(instance);
-    (guests as f64, if slots < usize::MAX { slots as f64 } else { f64::INFINITY })
+    [health.slots_in_use(instance, system), system.slots_of(instance)]
+        .map(|slots| system.room_in_units(slots, system.service_of(instance)))
+        .into()
 }
 
 pub(super) fn role(instance: Instance, trial: &Trial) -> Option<Role> {

@@ -20,6 +20,7 @@ pub(crate) mod replay;
 mod trial_record;
 
 pub use annual::Counted;
+pub(crate) use figures::Act;
 pub(crate) use figures::Outcome;
 pub(crate) use figures::changed_figures;
 pub use figures::{Figures, Key, Of, acts, figures, given};

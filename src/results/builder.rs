@@ -5,6 +5,7 @@ use super::exceeded::Exceeded;
 use super::extension::{Extension, ObjectiveData};
 use super::note::{self, Note};
 use super::reason::Reason;
+use super::schedule::ServiceFigure;
 use super::target::Target;
 use super::timeline::TimelineEntry;
 use super::weakness::{Rank, Weakness};
@@ -81,6 +82,11 @@ impl ReportBuilder {
         self.objective_mut(objective).elapsed = rows;
     }
 
+    pub fn set_service_figures(&mut self, objective: usize, figures: Vec<ServiceFigure>) {
+        let name = self.objectives[objective].name.clone();
+        self.objective_mut(&name).services = figures;
+    }
+
     pub fn add_backlog(&mut self, backlog: Backlog) {
         self.extension_mut().backlogs.push(backlog);
     }
@@ -143,7 +149,7 @@ impl ReportBuilder {
             let second = ranked.len().min(1);
             for (index, finding) in group.iter().enumerate() {
                 let position = match rank(finding) {
-                    Rank::GuessedEntry => index,
+                    Rank::Estate | Rank::GuessedEntry => index,
                     Rank::GuessedCause | Rank::ImpliedLinks | Rank::Unreached => second + index,
                     Rank::Observed if index < PROMINENT => second + index,
                     Rank::Observed | Rank::BySeverity => ranked.len(),

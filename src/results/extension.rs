@@ -20,6 +20,7 @@ use super::reason::Reason;
 use super::repeated::Repeated;
 use super::replay::Replay;
 use super::row::Row;
+use super::schedule::{Schedule, ServiceFigure};
 use super::standing::Standing;
 use super::target::Target;
 use super::timeline::TimelineEntry;
@@ -53,6 +54,8 @@ pub(crate) struct Extension {
     pub occurrences: BTreeMap<String, Occurrence>,
     /// Annual rows without the weights of demand: see `elapsed.rs`.
     pub elapsed: Vec<Row>,
+    /// That of the failure which decides the most services comes first.
+    pub schedules: Vec<Schedule>,
     pub repeated: Repeated,
     /// None in results of earlier releases, and in studies that show no failure.
     pub replay: Option<Replay>,
@@ -73,6 +76,7 @@ pub(super) struct ObjectiveData {
     /// The same without the weights of demand, if those matter.
     pub elapsed: Vec<Row>,
     pub reason: Option<Reason>,
+    pub services: Vec<ServiceFigure>,
 }
 
 /// The companion as a field of `Inventory`. Two designs of the same size and cost have equal inventories, so it is

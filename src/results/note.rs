@@ -11,6 +11,8 @@ use serde::{Deserialize, Serialize};
 
 /// The features or incidents that a note names.
 const NAMED: usize = 3;
+/// The services that a note or a finding names.
+pub(super) const NAMED_SERVICES: usize = 12;
 
 /// What the values of a verdict do not say. Times are in seconds.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -60,6 +62,11 @@ pub(crate) enum Note {
     },
     /// Why the lag of a replica grows without bound.
     SaturatedLink(Saturation),
+    /// The services of a list that miss the objective, `of` so many.
+    MissedBy {
+        services: Vec<String>,
+        of: usize,
+    },
     UncertainInputs,
     PairSearchCutShort,
     PairsPartlySampled {
@@ -172,6 +179,9 @@ impl Note {
                 )
             }
             Self::SaturatedLink(saturation) => saturation.to_string(),
+            Self::MissedBy { services, of } => {
+                format!("missed by {} of {of}: {}", services.len(), some_of(services, NAMED_SERVICES))
+            }
             Self::UncertainInputs => "the verdict depends on uncertain inputs".into(),
             Self::PairSearchCutShort => PAIR_SEARCH_CUT_SHORT.into(),
             Self::PairsPartlySampled { sampled } => {

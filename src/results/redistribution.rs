@@ -44,6 +44,9 @@ pub struct PoolRedistribution {
     pub pool: String,
     /// Of all loads in this pool.
     pub unit: String,
+    /// Whether the load is the size of the guests on these hosts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_sized_guests: bool,
     /// Of the pool as a whole.
     #[serde(flatten)]
     pub stages: LoadStages,

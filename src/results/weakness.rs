@@ -2,6 +2,7 @@
 
 use super::amount::{count, percent, time};
 use super::cut_set::CutSet;
+use super::note::NAMED_SERVICES;
 use super::reason::WaitKind;
 use super::repeated::with_others;
 use super::saturation::Saturation;
@@ -42,6 +43,17 @@ pub(crate) enum WeaknessKind {
         /// The text of the first obstacle.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cause: Option<String>,
+    },
+    /// The subject needs a service with a looser RTO than its own.
+    LooserDependency {
+        rto: f64,
+        needs: String,
+        needed_rto: f64,
+    },
+    /// No host of the subject has room for these instances.
+    UnplacedGuests {
+        when: String,
+        guests: Vec<String>,
     },
     /// `load` is that of one server.
     Overload {
@@ -190,6 +202,8 @@ pub(super) enum Rank {
     BySeverity,
     /// Seen in a trial. It can mean that a verdict is too optimistic, so a few come second, and the others last.
     Observed,
+    /// First, since they explain why services miss their RTO.
+    Estate,
     /// Second, since the top cause of downtime may not exist.
     GuessedCause,
     /// First, since every figure may describe another service.
@@ -219,6 +233,7 @@ impl WeaknessKind {
             | AssumedRepair { .. }
             | StretchedCluster { .. }
             | TransientPeak { .. } => Rank::Observed,
+            LooserDependency { .. } | UnplacedGuests { .. } => Rank::Estate,
             GuessedCause { .. } => Rank::GuessedCause,
             GuessedEntry { .. } => Rank::GuessedEntry,
             ImpliedLinks { .. } => Rank::ImpliedLinks,
@@ -276,6 +291,15 @@ impl Weakness {
                 let cause = cause.as_ref().map_or_else(String::new, |cause| format!("; {cause}"));
                 format!("{failures}: {} ({it}{groups}) down {until}{cause}", with_unit(*users, unit))
             }
+            LooserDependency { rto, needs, needed_rto } => {
+                format!("{it} has an RTO of {}, but needs {needs}, whose RTO is {}", time(*rto), time(*needed_rto))
+            }
+            UnplacedGuests { when, guests } => format!(
+                "{}: no room on {it} for {}: {}",
+                failure(when),
+                plural(guests.len(), "guest"),
+                crate::phrase::some_of(guests, NAMED_SERVICES)
+            ),
             Overload { when, utilization, load, unit } => format!(
                 "{it} at {} {}: {} {unit} per server, capacity {}",
                 percent(*utilization),

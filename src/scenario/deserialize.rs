@@ -11,15 +11,28 @@ use serde_json::Value;
 /// Both types read the same values, and each ignores the keys of the other.
 pub(super) fn scenario(tree: &Node<'_>, names: NameOrder) -> serde_json::Result<Scenario> {
     let mut values = tree.json();
-    let mut extension = ScenarioExtension::deserialize(&values)?.without_defaults();
+    let mut extension = ScenarioExtension::deserialize(&values)?;
     extension.repeated = names.counts().clone();
     // An enum cannot ignore a variant, so objectives of a new kind are in the extension alone.
     if let Some(Value::Object(objectives)) = values.get_mut("objectives") {
         objectives.retain(|_, objective| !has_new_kind(objective));
+        for (name, objective) in objectives {
+            if let Some((services, extended)) = take_list(objective).zip(extension.objectives.get_mut(name)) {
+                extended.services = services;
+            }
+        }
     }
     // Reading an owned value would compile the shared types a second time.
     let scenario = Scenario::deserialize(&values)?;
-    Ok(Scenario { order: FileOrder::new(names, extension), ..scenario })
+    Ok(Scenario { order: FileOrder::new(names, extension.without_defaults()), ..scenario })
+}
+
+/// Replaces the list under `of` by its first name. Returns the names if there are several.
+fn take_list(objective: &mut Value) -> Option<Vec<String>> {
+    let of = objective.as_object_mut()?.values_mut().next()?.get_mut("of")?;
+    let names: Vec<String> = of.as_array()?.iter().filter_map(Value::as_str).map(String::from).collect();
+    *of = names.first().cloned().into();
+    (names.len() > 1).then_some(names)
 }
 
 fn has_new_kind(objective: &Value) -> bool {

@@ -1,6 +1,6 @@
 //! The initial assignment of guests to hosts. `docs/placement.md` states the rules.
 
-use super::find::{callers, carriers, ground, grounds, is_within, nesting, place_of, said, site, stand};
+use super::find::{callers, carriers, ground, grounds, host_pools, is_within, nesting, place_of, said, site, stand};
 use super::model::without_place;
 use super::model::{FailureDomain, Scenario, Service};
 use crate::ordering::{CollectTree, SharedSort};
@@ -34,6 +34,8 @@ pub struct Hosting<'s> {
     pub too_many: BTreeSet<&'s str>,
     /// By service and name of a copy, an index into `hosts`. A copy that is not listed has its own server.
     copies: BTreeMap<(&'s str, &'s str), usize>,
+    /// The slots that are taken on each of `hosts`.
+    used: Vec<usize>,
     /// The part of `hosts` that each service has.
     pools: BTreeMap<&'s str, Range<usize>>,
     /// `apart_from` in both directions.
@@ -56,10 +58,13 @@ pub(crate) struct PlacedCopy<'s> {
 /// The hosts that a guest may use in one entry of its `in`, by zone.
 type Candidates = Rc<[Vec<usize>]>;
 
+/// The slots that are taken on a host, and its guests.
+type Occupancy = (usize, usize);
+
 /// The hosts of one zone while a service is placed, ordered by its instances on each, then by all guests.
 struct Zone {
     placed: usize,
-    hosts: BinaryHeap<Reverse<(usize, usize, usize)>>,
+    hosts: BinaryHeap<Reverse<(usize, Occupancy, usize)>>,
 }
 
 /// The hosts and places that anti-affinity closes to a service.
@@ -69,8 +74,8 @@ struct Closed {
 }
 
 impl<'s> Hosting<'s> {
-    /// Places hosts before their guests, the most constrained services first, and otherwise in file order. Copies come
-    /// last, so that adding one moves no member.
+    /// Places hosts before their guests, the most constrained and then the largest first, and otherwise in file order.
+    /// Copies come last, so that adding one moves no member.
     pub fn new(scenario: &'s Scenario) -> Self {
         let mut hosting = Self::default();
         let mut guests = scenario.order.sorted(&["services"], &scenario.services);
@@ -83,7 +88,15 @@ impl<'s> Hosting<'s> {
         }
         guests.shared_sort_by_key(|(name, guest)| {
             let is_free = guest.placement.anti_affinity.is_none() && !hosting.apart.contains_key(name.as_str());
-            (nesting(scenario, guest), !guest.is_on_each_host(), guest.placement.hosts.is_empty(), is_free)
+            let pool = if guest.size_each.is_some() { host_pools(scenario, guest).into_iter().next() } else { None };
+            let size = pool.map(|pool| guest.slots_on(&scenario.services[pool]));
+            (
+                nesting(scenario, guest),
+                !guest.is_on_each_host(),
+                guest.placement.hosts.is_empty(),
+                is_free,
+                Reverse(size),
+            )
         });
         let mut known = BTreeMap::new();
         for &(name, guest) in &guests {
@@ -139,19 +152,42 @@ impl<'s> Hosting<'s> {
         if guest.placement.anti_affinity.is_some() {
             closed.extend(&siblings);
         }
-        let is_open = |index: &usize| {
-            let host = &self.hosts[*index];
-            host.carries < scenario.services[host.service].slots_of(host.number) && !closed.contains(index)
-        };
+        let is_open = |index: &usize| self.has_room(scenario, guest, *index) && !closed.contains(index);
         let cost = |&index: &usize| {
             let host = &self.hosts[index];
             let in_zone = siblings.iter().filter(|&&other| self.hosts[other].place == host.place).count();
-            (siblings.iter().filter(|&&other| other == index).count(), in_zone, host.carries, index)
+            (siblings.iter().filter(|&&other| other == index).count(), in_zone, self.occupancy(index), index)
         };
         let Some(index) = zones.iter().flatten().copied().filter(is_open).min_by_key(cost) else { return };
-        self.hosts[index].carries += 1;
-        self.hosts[index].movable += usize::from(!guest.is_on_each_host());
+        self.occupy(scenario, guest, index);
         self.copies.insert((name, copy), index);
+    }
+
+    pub(crate) fn used_slots(&self, host: usize) -> usize {
+        self.used[host]
+    }
+
+    pub(crate) fn free_slots(&self, scenario: &Scenario, host: usize) -> usize {
+        let Host { service, number, .. } = self.hosts[host];
+        scenario.services[service].slots_of(number) - self.used[host]
+    }
+
+    pub(crate) fn slots_on(&self, scenario: &Scenario, guest: &Service, host: usize) -> usize {
+        guest.slots_on(&scenario.services[self.hosts[host].service])
+    }
+
+    fn has_room(&self, scenario: &Scenario, guest: &Service, host: usize) -> bool {
+        self.slots_on(scenario, guest, host) <= self.free_slots(scenario, host)
+    }
+
+    fn occupancy(&self, host: usize) -> Occupancy {
+        (self.used[host], self.hosts[host].carries)
+    }
+
+    fn occupy(&mut self, scenario: &Scenario, guest: &Service, host: usize) {
+        self.used[host] += self.slots_on(scenario, guest, host);
+        self.hosts[host].carries += 1;
+        self.hosts[host].movable += usize::from(!guest.is_on_each_host());
     }
 
     /// The host of each member and copy of a service that has one so far.
@@ -220,6 +256,7 @@ impl<'s> Hosting<'s> {
         };
         let host = |(number, place)| Host { service, number, place, carries: 0, movable: 0 };
         self.hosts.extend(places.into_iter().enumerate().map(host));
+        self.used.resize(self.hosts.len(), 0);
         self.pools.insert(service, first..self.hosts.len());
         first..self.hosts.len()
     }
@@ -250,7 +287,7 @@ impl<'s> Hosting<'s> {
         candidates: &[Candidates],
         closed: &mut Closed,
     ) -> Option<()> {
-        let entry = |&host: &usize| Reverse((0, self.hosts[host].carries, host));
+        let entry = |&host: &usize| Reverse((0, self.occupancy(host), host));
         let zone = |hosts: &Vec<usize>| Zone { placed: 0, hosts: hosts.iter().map(entry).collect() };
         // A place may repeat in `in`.
         let mut places: BTreeMap<_, Vec<Zone>> = BTreeMap::new();
@@ -266,9 +303,9 @@ impl<'s> Hosting<'s> {
             let zone = zones.min_by_key(|zone| {
                 zone.hosts.peek().map(|&Reverse((siblings, all, host))| (siblings, zone.placed, all, host))
             })?;
-            let Reverse((siblings, all, host)) = zone.hosts.pop()?;
+            let Reverse((siblings, _, host)) = zone.hosts.pop()?;
             if self.assign(scenario, name, host, closed).is_some() {
-                zone.hosts.push(Reverse((siblings + 1, all + 1, host)));
+                zone.hosts.push(Reverse((siblings + 1, self.occupancy(host), host)));
                 zone.placed += 1;
                 placed += 1;
             }
@@ -279,8 +316,8 @@ impl<'s> Hosting<'s> {
     /// Puts the next instance of a service on a host, if its capacity and anti-affinity allow that.
     fn assign(&mut self, scenario: &Scenario, name: &str, index: usize, closed: &mut Closed) -> Option<()> {
         let guest = &scenario.services[name];
-        let host = &mut self.hosts[index];
-        if host.carries >= scenario.services[host.service].slots_of(host.number) || closed.hosts.contains(&index) {
+        let host = &self.hosts[index];
+        if !self.has_room(scenario, guest, index) || closed.hosts.contains(&index) {
             return None;
         }
         let is_alone = match guest.placement.anti_affinity {
@@ -292,8 +329,7 @@ impl<'s> Hosting<'s> {
             return None;
         }
         self.guests.get_mut(name)?.push(index);
-        host.carries += 1;
-        host.movable += usize::from(!guest.is_on_each_host());
+        self.occupy(scenario, guest, index);
         Some(())
     }
 }
@@ -303,7 +339,8 @@ pub(super) fn domain_of<'a>(scenario: &'a Scenario, place: &'a str, domain: Fail
     if domain == FailureDomain::Site { site(scenario, place).unwrap_or(place) } else { place }
 }
 
-/// The capacity, in guest instances, of the largest host of a pool; `usize::MAX` if it is unlimited.
+/// The capacity, in guest instances, of the largest host of a pool; `usize::MAX` if it is unlimited. If its guests
+/// have sizes, it is in millionths of their unit.
 #[doc(alias = "capacity")]
 pub fn room(host: &Service) -> usize {
     (1..host.capacities.len()).map(|number| host.slots_of(number)).fold(host.slots_of(0), usize::max)

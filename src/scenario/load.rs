@@ -63,11 +63,6 @@ impl Service {
         self.capacities.iter().chain(&self.capacity_each).map(|capacity| capacity.value).reduce(f64::min)
     }
 
-    /// How many instances fit on one of these hosts, counted from 0.
-    pub(crate) fn slots_of(&self, number: usize) -> usize {
-        self.capacity_of(number).map_or(usize::MAX, |capacity| capacity as usize)
-    }
-
     /// The key that states the capacity.
     pub(crate) fn capacity_key(&self) -> &'static str {
         if self.capacities.is_empty() { "capacity_each" } else { "capacities" }

@@ -12,8 +12,9 @@ impl Scenario {
     pub(crate) fn holds_data(&self, name: &str) -> bool {
         let Some(service) = self.services.get(name) else { return false };
         let is_meant = |other: &str| other == name || without_place(name) == other;
-        let is_subject =
-            |objective: &Objective| matches!(objective, Objective::Rpo(rpo) if rpo.of.as_deref().is_some_and(is_meant));
+        let is_subject = |(name, objective): (&String, &Objective)| {
+            matches!(objective, Objective::Rpo(_)) && self.subjects_of(name).into_iter().any(is_meant)
+        };
         service.stateful.unwrap_or_else(|| {
             service.restore.is_some()
                 || self.unprotected.contains(name)
@@ -24,7 +25,7 @@ impl Scenario {
                 || service.is_storage
                 || service.failover.as_ref().is_some_and(|failover| failover.replication.is_some())
                 || service.data_loss_cost.is_some()
-                || self.objectives.values().any(is_subject)
+                || self.objectives.iter().any(is_subject)
                 || self.loss_limits().any(|(_, limit)| limit.of.is_some_and(is_meant))
         })
     }

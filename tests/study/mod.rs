@@ -18,4 +18,5 @@ mod reference;
 mod repeated;
 mod sampling;
 mod stress;
+mod tiers;
 mod winner;

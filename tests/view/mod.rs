@@ -13,6 +13,7 @@ mod figures;
 mod flagship;
 #[cfg(feature = "charts")]
 mod load_chart;
+mod meanings;
 mod offered;
 #[cfg(feature = "charts")]
 mod outline;

@@ -67,6 +67,7 @@ impl Pool {
             series.extend([stages.during, stages.before].map(|point| LoadPoint { at, ..point }));
         }
         Some(PoolRedistribution {
+            has_sized_guests: false,
             pool: self.name.clone(),
             unit: self.unit.clone(),
             stages,

@@ -3,7 +3,7 @@
 use crate::record::baseline::Affected;
 use crate::sim::journal::{Label, Task};
 use crate::sim::system::graph::UserGroupId;
-use crate::sim::system::{Command, Component, Group, Kind, NeedSpec, Place, Runbook, Service, System, When, Who};
+use crate::sim::system::{Command, Component, Group, Kind, NeedSpec, Place, Runbook, Service, System, When};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -123,29 +123,7 @@ fn needs_of_users(group: Kind, affected: Affected, system: &System) -> Vec<Servi
 fn needs_of_service(service: Service, affected: Affected, system: &System) -> Vec<Service> {
     let counts_optional =
         !matches!(affected, Affected::Users { full: false, .. } | Affected::Service { full: false, .. });
-    let spec = &system.services[service as usize];
-    let mut needed = spec.members.clone();
-    for spot in spec.spots.clone() {
-        let placement = &system.spots[spot as usize];
-        let needs = placement.needs.iter().filter(|need| counts_optional || !need.limits);
-        needed.extend(needs.chain(&placement.to_start).flat_map(NeedSpec::all));
-        needed.extend(placement.hosts.map(|hosts| system.spots[hosts as usize].service));
-    }
-    for node in spec.group().iter().flat_map(|&group| &system.groups[group as usize].nodes) {
-        match node.who {
-            Who::Instance(instance) => needed.push(system.service_of(instance)),
-            Who::Service(voter) => needed.push(voter),
-            Who::Managed => {}
-        }
-    }
-    // Users sign in to a member once the group around it has failed over.
-    needed.extend(spec.owners.iter().filter(|&&owner| !system.partitions_of(owner).is_empty()));
-    if let Some(scheduler) = system.hosts.get(&service).and_then(|pool| pool.reschedule.as_ref()) {
-        needed.extend(&scheduler.needs);
-    }
-    needed.sort_unstable();
-    needed.dedup();
-    needed
+    system.dependencies(service, counts_optional)
 }
 
 /// Whether some of the nodes are in a place, or at both ends of a link.

@@ -71,11 +71,20 @@ pub(crate) struct Trace {
 impl Setting<'_> {
     /// `record` is that of a logged trial.
     pub fn trace(&self, interruptions: &[Interruption], record: &TrialRecord) -> Vec<Trace> {
+        self.walk(interruptions, record, true)
+    }
+
+    /// `trace` without ties, and without most tasks of a busy team, whose number grows with that of the interruptions.
+    pub fn outline(&self, interruptions: &[Interruption], record: &TrialRecord) -> Vec<Trace> {
+        self.walk(interruptions, record, false)
+    }
+
+    fn walk(&self, interruptions: &[Interruption], record: &TrialRecord, has_details: bool) -> Vec<Trace> {
         let timers = &Timers::new(record);
         let mut traces = Vec::new();
         for &interruption in interruptions {
             let Interruption { affected, start, end } = interruption;
-            let walk = Walk { timers, affected, system: self.system };
+            let walk = Walk { timers, affected, has_details, system: self.system };
             let steps = if end.is_finite() { walk.path(start..end) } else { Vec::new() };
             let blocked_at = longest(&steps)
                 .map_or(record.end, |step| timers.instant_before(step.ended_at).max(on_grid(self.start)));

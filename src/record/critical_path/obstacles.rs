@@ -243,10 +243,18 @@ impl Setting<'_> {
     fn missing_host(&self, guest: Service, pool: Service, shortage: HostShortage) -> (ObstacleKind, String, String) {
         let hosts = self.service_name(pool);
         let (reason, key) = match shortage {
-            HostShortage::Full { slots, guests } => (
-                format!("{hosts} has {} for {guests} guests", plural(slots, "slot")),
-                self.service_key(pool, "instances"),
-            ),
+            HostShortage::Full { slots, wanted } => {
+                let [room, demand] =
+                    [slots, wanted].map(|slots| crate::numerals::number(self.system.room_in_units(slots, pool), 4));
+                let reason = match self.system.placement.size_units.get(&pool) {
+                    Some(unit) if wanted <= slots => {
+                        format!("{hosts} has {room} {unit} for {demand}, but too little on any one host")
+                    }
+                    Some(unit) => format!("{hosts} has {room} {unit} for {demand} {unit} of guests"),
+                    None => format!("{hosts} has {} for {wanted} guests", plural(slots, "slot")),
+                };
+                (reason, self.service_key(pool, "instances"))
+            }
             HostShortage::Needs(needs, _) => {
                 (format!("{hosts} needs {}", self.service_name(needs)), format!("services.{hosts}"))
             }

@@ -11,6 +11,7 @@ use crate::sim::journal::{
     Assignment, ClusterWait, FailureWait, InstanceWait, Label, LoggedTimer, ServiceWait, Task, TaskWait,
 };
 use crate::sim::system::{Person, Service, System};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A label that occurs this often on a path belongs to a loop, and gets one step.
@@ -66,6 +67,8 @@ pub(super) struct Timers<'a> {
     /// By due time, and then by start.
     sorted: Vec<&'a LoggedTimer>,
     assignments: &'a [Assignment],
+    /// Those that take time, by team and by the bits of their end.
+    by_end: BTreeMap<(Person, u64), Vec<&'a Assignment>>,
     log: &'a [LoggedEvent],
 }
 
@@ -75,7 +78,11 @@ impl<'a> Timers<'a> {
         let has_effect = |timer: &&LoggedTimer| !matches!(timer.label(), Label::Task(.., TaskWait::Notice));
         let mut sorted: Vec<_> = journal.timers.iter().filter(has_effect).collect();
         sorted.shared_sort_by(|a, b| a.due.total_cmp(&b.due).then(a.start.total_cmp(&b.start)));
-        Self { sorted, assignments: &journal.assignments, log }
+        let mut by_end: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for assignment in journal.assignments.iter().filter(|one| one.start < one.end) {
+            by_end.entry((assignment.team, assignment.end.to_bits())).or_default().push(assignment);
+        }
+        Self { sorted, assignments: &journal.assignments, by_end, log }
     }
 
     /// The last time before this one at which a timer is due.
@@ -95,6 +102,8 @@ impl<'a> Timers<'a> {
 pub(super) struct Walk<'a> {
     pub timers: &'a Timers<'a>,
     pub affected: Affected,
+    /// See `Setting::outline`.
+    pub has_details: bool,
     pub system: &'a System,
 }
 
@@ -126,7 +135,9 @@ impl<'a> Walk<'a> {
                 }
                 let tied =
                     causes[1..].iter().filter(|(other, timer)| other.relation == Relation::Direct && timer.due == time);
-                last.ties = tied.filter_map(|(_, timer)| self.steps_of(timer, time).pop()).collect();
+                if self.has_details {
+                    last.ties = tied.filter_map(|(_, timer)| self.steps_of(timer, time).pop()).collect();
+                }
                 last.needed_by = effect.dependent(last.label, rank);
             }
 
@@ -244,21 +255,30 @@ impl<'a> Walk<'a> {
         let mut reversed = Vec::new();
         let mut time = period.end;
         while time > period.start {
-            let mut ended =
-                self.timers.assignments.iter().filter(|one| one.team == team && one.start < time && one.end == time);
-            let Some(task) = ended.next() else { break };
-            let mut steps = self.work_of(task);
-            if let Some(last) = steps.last_mut() {
-                last.ties = ended.filter_map(|other| self.work_of(other).pop()).collect();
-            }
-            reversed.extend(steps.into_iter().rev());
+            let Some((task, others)) =
+                self.timers.by_end.get(&(team, time.to_bits())).and_then(|ended| ended.split_first())
+            else {
+                break;
+            };
+            reversed.push((task, others));
             if task.ready == task.start {
                 break;
             }
             time = task.start;
         }
-        reversed.reverse();
-        reversed
+        let mut all = Vec::new();
+        for (task, others) in reversed.into_iter().rev() {
+            let mut steps = self.work_of(task);
+            if let Some(last) = steps.last_mut() {
+                // The path goes on from the first one.
+                if !self.has_details {
+                    return steps;
+                }
+                last.ties = others.iter().filter_map(|other| self.work_of(other).pop()).collect();
+            }
+            all.append(&mut steps);
+        }
+        all
     }
 
     fn work_of(self, assignment: &Assignment) -> Vec<Step> {
@@ -272,7 +292,11 @@ impl<'a> Walk<'a> {
                 && timer.due <= period.end
                 && !matches!(timer.label(), Label::Task(.., TaskWait::BusyTeam))
         };
-        let timers = &Timers { sorted: self.timers.sorted.iter().copied().filter(is_own).collect(), ..*self.timers };
+        let timers = &Timers {
+            sorted: self.timers.sorted.iter().copied().filter(is_own).collect(),
+            by_end: BTreeMap::new(),
+            ..*self.timers
+        };
         let label = Label::Task(assignment.task, assignment.team, TaskWait::Act);
         Walk { timers, ..self }.trace(Effect { label: Some(label), nodes: nodes_of(label, self.system) }, period)
     }

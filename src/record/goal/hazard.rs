@@ -95,7 +95,7 @@ impl Goal<'_> {
     fn covers_data(&self, set: &DataSet, system: &System) -> bool {
         match (self.objective, &self.of) {
             (Aim::LossFrequency(_), _) | (Aim::Rpo(_), Subject::Services(_)) => {
-                set.is_covered_by(self.objective.of(), system)
+                set.is_covered_by_any(&self.subjects, system)
             }
             (aim, _) => matches!(aim, Aim::Rpo(_) | Aim::Rto(_)),
         }

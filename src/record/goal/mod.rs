@@ -8,6 +8,7 @@ mod frequency;
 mod hazard;
 mod judge;
 mod rto;
+mod services;
 
 use super::binomial::BinomialTest;
 use super::{Key, Outcome, TrialRecord};
@@ -36,6 +37,8 @@ pub struct Goal<'s> {
     is_confined: bool,
     /// Whether it only measures, and so covers whatever is simulated.
     pub(crate) covers_all: bool,
+    /// The names under `of`, and what they mean.
+    subjects: Vec<&'s str>,
     of: Subject,
     hours: Option<Hours>,
     contract: Option<&'s AvailabilityExtension>,
@@ -46,7 +49,7 @@ enum Subject {
     /// The named user group, or those that its `in_each` makes.
     Users(Vec<usize>),
     Feature(u32),
-    /// The named service, or its copies in each place.
+    /// The named services, or their copies in each place.
     Services(Vec<Service>),
 }
 
@@ -67,10 +70,16 @@ impl<'s> Goal<'s> {
             covers_all: false,
             hours: scenario.hours_of(name),
             contract: scenario.contract_of(name),
+            subjects: if scenario.objectives.contains_key(name) {
+                scenario.subjects_of(name)
+            } else {
+                Vec::from_iter(objective.of())
+            },
             of: match (objective, objective.of()) {
                 // An objective on loss frequency finds its data sets by name.
                 (Aim::LossFrequency(_), _) | (_, None) => Subject::All,
-                (Aim::Utilization(_), Some(of)) => services(of, system),
+                _ if scenario.subjects_of(name).len() > 1 => services(&scenario.subjects_of(name), system),
+                (Aim::Utilization(_), Some(of)) => services(&[of], system),
                 (_, Some(of)) => subject(of, objective, system),
             },
         };
@@ -95,6 +104,11 @@ impl<'s> Goal<'s> {
     /// Whether the objective covers this failure.
     pub(crate) fn covers(&self, failure: &Disruption, record: &TrialRecord) -> bool {
         self.covers_at_some_time(failure, record) && record.start.is_none_or(|start| self.covers_start(start))
+    }
+
+    /// Whether it covers any failures that another objective covers too.
+    pub(crate) fn has_scope_of(&self, other: &Self) -> bool {
+        self.coverage == other.coverage && (self.after.is_none() || other.after.is_none() || self.after == other.after)
     }
 
     /// Whether its `after` or its `then` admits a kind of failure.
@@ -271,7 +285,7 @@ impl<'s> Goal<'s> {
             Coverage::DuringMaintenance => Some(Condition::DuringMaintenance),
         };
         let hours = self.hours.map(|hours| Condition::ServiceHours(hours.between(0.0, WEEK) / WEEK));
-        let name = self.objective.of().map(String::from);
+        let name = (!self.subjects.is_empty()).then(|| self.subjects.join(", "));
         let is_feature = matches!(self.of, Subject::Feature(_));
         let (feature, only) = if is_feature { (name, None) } else { (None, name) };
         Measure {
@@ -417,14 +431,16 @@ fn subject(name: &str, objective: Aim, system: &System) -> Subject {
     if !matches!(objective, Aim::Availability(_) | Aim::Delay(_))
         && system.services.iter().any(|service| service.name == name || service.base == name)
     {
-        return services(name, system);
+        return services(&[name], system);
     }
     let groups = system.kinds.iter().enumerate().filter(|(_, group)| without_place(&group.name) == name);
     Subject::Users(groups.map(|(group, _)| group).collect())
 }
 
-fn services(name: &str, system: &System) -> Subject {
-    let services = (0..).zip(&system.services).filter(|(_, service)| service.name == name || service.base == name);
+fn services(names: &[&str], system: &System) -> Subject {
+    let services = (0..)
+        .zip(&system.services)
+        .filter(|(_, service)| names.contains(&&*service.name) || names.contains(&&*service.base));
     Subject::Services(services.map(|(service, _)| service).collect())
 }
 

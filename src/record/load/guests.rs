@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Copy)]
 pub(super) struct Relocation {
-    guest: Instance,
+    pub guest: Instance,
     pub from: Instance,
     pub to: Instance,
     /// When the guest is up again, in seconds since the failure.

@@ -180,7 +180,7 @@ fn between_hosts(pool: PoolId, recorder: &Recorder, span @ [start, _]: [f64; 2],
         .collect();
     let arrived_at = moved.iter().map(|relocation| relocation.arrived_at).reduce(f64::max)?;
     let record = LoadMove {
-        amount: moved.len() as f64,
+        amount: moved.iter().map(|one| system.room_in_units(system.slots_taken(&[one.guest], one.to), pool.0)).sum(),
         from: name(moved.iter().map(|relocation| relocation.from).collect(), system),
         to: name(moved.iter().map(|relocation| relocation.to).collect(), system),
         unit: unit(pool, system),

@@ -185,7 +185,7 @@ impl Observer for Recorder {
     }
 }
 
-/// The load of a host is its number of guests.
+/// The load of a host is the number or the size of its guests.
 fn snapshot(service: Service, exceptions: &[Instance], trial: &Trial) -> PoolLoad {
     let system = trial.system;
     let mut pool = trial.traffic.pool_load_with(service, exceptions, system, &trial.stages());
@@ -198,14 +198,14 @@ fn snapshot(service: Service, exceptions: &[Instance], trial: &Trial) -> PoolLoa
     if system.hosts.contains_key(&service) {
         let mut hosts: BTreeMap<_, InstanceSet> = BTreeMap::new();
         for host in system.services[service as usize].instances.clone() {
-            let guests = trial.health.guests_of(host).iter().filter(|&&guest| trial.health.up(guest)).count();
+            let guests = trial.health.slots_in_use(host, system);
             hosts.entry((trial.health.up(host), guests, system.slots_of(host))).or_default().push(host..host + 1);
         }
         let classes = hosts.into_iter().map(|((is_up, guests, slots), instances)| ClassLoad {
             instances,
             state: if is_up { InstanceState::Serving } else { InstanceState::Down },
-            load: guests as f64,
-            capacity: if slots < usize::MAX { slots as f64 } else { f64::INFINITY },
+            load: system.room_in_units(guests, service),
+            capacity: system.room_in_units(slots, service),
         });
         pool = PoolLoad { classes: classes.collect(), groups: Vec::new(), ..pool };
     }
@@ -213,6 +213,9 @@ fn snapshot(service: Service, exceptions: &[Instance], trial: &Trial) -> PoolLoa
 }
 
 pub(super) fn unit(pool: PoolId, system: &System) -> String {
+    if let Some(unit) = system.placement.size_units.get(&pool.0) {
+        return unit.clone();
+    }
     if system.hosts.contains_key(&pool.0) { "instances".into() } else { system.unit_of(pool.0) }
 }
 

@@ -152,6 +152,7 @@ fn summarize_pool(
     }
 
     PoolRedistribution {
+        has_sized_guests: system.placement.size_units.contains_key(&pool.0),
         pool: name(pool, system).to_owned(),
         unit: unit(pool, system),
         stages: stages(&series, during, periods.is_repaired),

@@ -6,6 +6,7 @@ use crate::results::exceeded::Exceeded;
 use crate::results::extension::{Extension, ObjectiveData};
 use crate::results::note::Note;
 use crate::results::reason::Reason;
+use crate::results::schedule::ServiceFigure;
 use crate::results::target::Target;
 use crate::results::timeline::TimelineEntry;
 use crate::results::weakness::Weakness;
@@ -77,6 +78,8 @@ pub(super) struct VerdictData<'a> {
     elapsed: Vec<SavedRow<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Reason>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    services: Vec<ServiceFigure>,
 }
 
 impl Added for VerdictData<'_> {
@@ -86,6 +89,7 @@ impl Added for VerdictData<'_> {
             "notes" => self.notes = map.next_value::<Readable<_>>()?.known().unwrap_or_default(),
             "reason" => self.reason = map.next_value::<Readable<_>>()?.known(),
             "elapsed" => self.elapsed = map.next_value()?,
+            "services" => self.services = map.next_value()?,
             "rows" => self.rows = map.next_value()?,
             _ => return Ok(false),
         }
@@ -100,13 +104,14 @@ impl<'a> SavedVerdict<'a> {
         let rows = report.rows_in_hours(verdict).iter().map(|row| SavedRow::new(row, report)).collect();
         let stored = report.extension().objectives.get(&verdict.name).into_iter();
         let elapsed = stored.flat_map(|objective| &objective.elapsed).map(|row| SavedRow::new(row, report)).collect();
+        let services = report.service_figures(verdict).to_vec();
         let reason = report.reason(&verdict.name).cloned();
-        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows, elapsed, reason } }
+        Self { released: Cow::Borrowed(verdict), added: VerdictData { target, notes, rows, elapsed, reason, services } }
     }
 
     pub fn unpack(self, extension: &mut Extension) -> Verdict {
         let verdict = self.released.into_owned();
-        let VerdictData { target, notes, rows, elapsed, reason } = self.added;
+        let VerdictData { target, notes, rows, elapsed, reason, services } = self.added;
         let rows_in_hours = rows.into_iter().map(|row| row.unpack(extension)).collect();
         let objective = ObjectiveData {
             target,
@@ -116,6 +121,7 @@ impl<'a> SavedVerdict<'a> {
             rows_in_hours,
             elapsed: elapsed.into_iter().map(|row| row.unpack(extension)).collect(),
             reason,
+            services,
         };
         extension.objectives.insert(verdict.name.clone(), objective);
         verdict

@@ -10,6 +10,7 @@ use super::extension::Extension;
 use super::occurrence::Occurrence;
 use super::repeated::Repeated;
 use super::replay::Replay;
+use super::schedule::Schedule;
 use super::stress::Stress;
 use super::topology::Topology;
 use super::{
@@ -69,6 +70,8 @@ struct Saved<'a> {
     occurrences: Cow<'a, BTreeMap<String, Occurrence>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     elapsed: Vec<SavedRow<'a>>,
+    #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
+    schedules: Cow<'a, [Schedule]>,
     #[serde(default, skip_serializing_if = "Repeated::is_empty")]
     repeated: Cow<'a, Repeated>,
     assumed: Cow<'a, [Assumption]>,
@@ -120,6 +123,7 @@ impl<'a> Saved<'a> {
             offered_utilization: Borrowed(&report.extension().offered),
             occurrences: Borrowed(&report.extension().occurrences),
             elapsed: report.extension().elapsed.iter().map(|row| SavedRow::new(row, report)).collect(),
+            schedules: Borrowed(&report.extension().schedules),
             repeated: Borrowed(report.repeated()),
             assumed: Borrowed(&report.assumed),
             comparison: report.comparison.as_ref().map(Borrowed),
@@ -141,6 +145,7 @@ impl<'a> Saved<'a> {
             contracts: self.contracts.into_owned(),
             offered: self.offered_utilization.into_owned(),
             occurrences: self.occurrences.into_owned(),
+            schedules: self.schedules.into_owned(),
             repeated: self.repeated.into_owned(),
             ..Extension::default()
         };

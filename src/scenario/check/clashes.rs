@@ -8,15 +8,19 @@ pub fn check(checker: &mut Checker<'_>) {
     let scenario = checker.scenario;
     let is_service = |name: &str| scenario.services.contains_key(name) || !each(scenario, name).is_empty();
     for (path, kind, name) in &checker.notes.names {
+        // The names of a longer list are services.
+        let is_of_rto = path
+            .strip_suffix(".rto.of.1")
+            .is_some_and(|owner| !checker.notes.positions.contains_key(&format!("{owner}.rto.of.2")));
         let sections: &[(&str, bool)] = match *kind {
             "DeciderName" => {
                 &[("people", scenario.people.contains_key(name)), ("runbooks", scenario.runbooks.contains_key(name))]
             }
             // The other kinds of objective apply only to services.
-            "AnyName" if path.ends_with(".rto.of") || path.ends_with(".availability.of") => &[
+            "AnyName" if is_of_rto || path.ends_with(".availability.of") => &[
                 ("users", scenario.users.contains_key(name)),
                 ("features", scenario.features.contains_key(name)),
-                ("services", path.ends_with(".rto.of") && is_service(name)),
+                ("services", is_of_rto && is_service(name)),
             ],
             "TargetName" => &[("places", site(scenario, name).is_some()), ("services", is_service(name))],
             _ => &[],

@@ -194,10 +194,29 @@ fn check_objective(checker: &mut Checker<'_>, name: &str, objective: &Objective)
         Objective::Availability(availability) => ("availability", &availability.of, others.collect_tree()),
     };
     let path = format!("objectives.{name}.{word}");
-    check_subject(checker, &path, of.as_deref(), known);
+    match &scenario.subjects_of(name)[..] {
+        [] if checker.notes.positions.contains_key(&format!("{path}.of")) && !checker.notes.is_broken(&path) => {
+            checker.error(&format!("{path}.of"), "the list is empty", "name a service, or remove `of`");
+        }
+        [] | [_] => check_subject(checker, &path, of.as_deref(), known),
+        list => check_list(checker, &path, list),
+    }
     check_combination(checker, &path, objective);
     if let Objective::Availability(availability) = objective {
         super::contract::check(checker, name, availability);
+    }
+}
+
+fn check_list(checker: &mut Checker<'_>, path: &str, list: &[&str]) {
+    let scenario = checker.scenario;
+    let services: BTreeSet<&str> = scenario.services.keys().flat_map(|name| [without_place(name), name]).collect_tree();
+    for (number, &name) in (1..).zip(list).filter(|(_, name)| !services.contains(*name)) {
+        let help = if scenario.users.contains_key(name) || scenario.features.contains_key(name) {
+            "a list has only services: give it an objective of its own".into()
+        } else {
+            instead(name, services.iter().copied())
+        };
+        checker.error(&format!("{path}.of.{number}"), format!("{} is not a service", quote(name)), help);
     }
 }
 

@@ -4,7 +4,8 @@ use super::names::Use;
 use super::{Checker, placement};
 use crate::ordering::CollectTree;
 use crate::phrase::{either, plural, quote};
-use crate::scenario::find::{MAX_NESTING, callers, carriers, is_within, nesting, place_of, said};
+use crate::scenario::find::{MAX_NESTING, callers, carriers, host_pools, is_within, nesting, place_of, said};
+use crate::scenario::guest_size::{converted, counts_guests};
 use crate::scenario::hosts::{Hosting, room};
 use crate::scenario::model::{Instances, ReschedulePolicy, Service};
 use std::collections::BTreeSet;
@@ -17,6 +18,7 @@ pub fn check<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
         placement::check(checker, name, service);
         if service.runs_on.is_some() {
             uses.extend(guest(checker, name, service));
+            size(checker, name, service);
         } else if service.instances == Some(Instances::Each) {
             let help = "name its hosts, such as `runs_on: node`, or write a number";
             checker.error(&format!("services.{name}.instances"), "`each` means one on each host", help);
@@ -78,11 +80,43 @@ fn guest<'s>(checker: &mut Checker<'s>, name: &'s str, service: &Service) -> Vec
     uses
 }
 
+fn size(checker: &mut Checker<'_>, name: &str, guest: &Service) {
+    let scenario = checker.scenario;
+    for pool in host_pools(scenario, guest) {
+        let Service { size_unit: Some(unit), capacity_each, .. } = &scenario.services[pool] else { continue };
+        match &guest.size_each {
+            Some(size) if converted(size, unit).is_none() => {
+                let message = format!("the room on {} is in {unit}, not {}", quote(pool), size.unit);
+                return checker.error(
+                    &format!("services.{name}.size_each"),
+                    message,
+                    "use one unit for the `capacity_each` of the hosts and for all their guests",
+                );
+            }
+            None if capacity_each.is_some() && !counts_guests(unit) => {
+                let message = format!("{} has no size, so it takes no room on its hosts", quote(name));
+                return checker.warn(
+                    &format!("services.{name}"),
+                    message,
+                    format!("add `size_each`, or `size_each: 0 {unit}` if that is meant"),
+                );
+            }
+            _ => {}
+        }
+    }
+}
+
 fn pool(checker: &mut Checker<'_>, name: &str, service: &Service) {
     let path = format!("services.{name}");
-    if let Some(capacity) = service.capacity_each.as_ref().filter(|capacity| capacity.unit != "instances") {
+    if let Some(capacity) = service.capacity_each.as_ref().filter(|capacity| !counts_guests(&capacity.unit))
+        && service.size_unit.is_none()
+    {
         let message = format!("the capacity of host pool {} is in instances, not {}", quote(name), capacity.unit);
-        checker.error(&format!("{path}.{}", service.capacity_key()), message, "write it like `20 instances`");
+        checker.error(
+            &format!("{path}.{}", service.capacity_key()),
+            message,
+            "write it like `20 instances`, or give its guests a `size_each`",
+        );
     }
     for failure in service.failures.iter().flat_map(|all| all.keys()) {
         checker.without_effect(
@@ -144,10 +178,7 @@ pub fn fit(checker: &mut Checker<'_>) {
 fn unplaced_after_failure<'s>(checker: &Checker<'s>, hosting: &Hosting<'s>, failed: usize) -> usize {
     let scenario = checker.scenario;
     let scheduler = scenario.services[hosting.hosts[failed].service].reschedule.as_ref();
-    let hosts = hosting.hosts.iter();
-    let mut free: Vec<usize> =
-        hosts.map(|host| scenario.services[host.service].slots_of(host.number).saturating_sub(host.carries)).collect();
-    free[failed] = 0;
+    let mut free: Vec<usize> = (0..hosting.hosts.len()).map(|host| hosting.free_slots(scenario, host)).collect();
     let mut left = 0;
     for (name, guest) in scenario.order.sorted(&["services"], &scenario.services) {
         let moves = guest.reschedule_policy(scheduler) == ReschedulePolicy::Automatic;
@@ -158,8 +189,9 @@ fn unplaced_after_failure<'s>(checker: &Checker<'s>, hosting: &Hosting<'s>, fail
                 Some(_) => hosting.allows_in(scenario, guest, place, host),
                 None => hosting.allows(scenario, guest, host),
             };
-            match (0..free.len()).find(|&host| free[host] > 0 && allows(host)) {
-                Some(host) => free[host] -= 1,
+            let slots = |host: usize| hosting.slots_on(scenario, guest, host);
+            match (0..free.len()).find(|&host| host != failed && free[host] >= slots(host) && allows(host)) {
+                Some(host) => free[host] -= slots(host),
                 None => left += 1,
             }
         }

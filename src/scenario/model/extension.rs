@@ -152,6 +152,10 @@ pub(crate) struct BackupExtension {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ObjectiveExtension {
+    /// All names under `of`, if there are several. The released type has the first.
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub services: Vec<String>,
     pub rto: Option<RtoExtension>,
     pub rpo: Option<RpoExtension>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -181,6 +185,7 @@ impl ObjectiveExtension {
             return false;
         }
         self.loss_limit().is_none()
+            && self.services.is_empty()
             && self.delay.is_none()
             && self.availability.iter().all(|terms| *terms == AvailabilityExtension::default())
             && self.rto.iter().all(|rto| *rto == RtoExtension::default())

@@ -144,6 +144,16 @@ impl Scenario {
         self.extension().objectives.iter().filter_map(|(name, objective)| Some((name, objective.loss_limit()?)))
     }
 
+    /// The names under `of` in one of `objectives`.
+    pub(crate) fn subjects_of(&self, objective: &str) -> Vec<&str> {
+        let first = self.objectives.get(objective).and_then(Objective::of);
+        match self.extension().objectives.get(objective).map(|extended| &extended.services) {
+            // A caller that changes the public field replaces the whole list.
+            Some(list) if list.first().map(String::as_str) == first => list.iter().map(String::as_str).collect(),
+            _ => Vec::from_iter(first),
+        }
+    }
+
     pub(crate) fn has_objectives(&self) -> bool {
         !self.objectives.is_empty() || self.loss_limits().next().is_some() || self.delay_objectives().next().is_some()
     }
@@ -156,7 +166,11 @@ impl Scenario {
 
     /// Keeps the objectives of any kind whose name and `of` pass a test.
     pub(crate) fn retain_objectives(&mut self, is_kept: impl Fn(&str, Option<&str>) -> bool) {
-        self.objectives.retain(|name, objective| is_kept(name, objective.of()));
+        let extension = self.order.extension();
+        self.objectives.retain(|name, objective| {
+            let mut listed = extension.objectives.get(name).into_iter().flat_map(|extended| &extended.services);
+            is_kept(name, objective.of()) || listed.any(|service| is_kept(name, Some(service)))
+        });
         self.order.retain_newer_kinds(is_kept);
     }
 

@@ -48,7 +48,8 @@ impl Objective {
         }
     }
 
-    /// The user group, feature or service to which it is restricted.
+    /// The user group, feature or service to which it is restricted. Of a list, only the first: see
+    /// `Scenario::subjects_of`.
     pub(crate) fn of(&self) -> Option<&str> {
         let (Self::Rto(Rto { of, .. })
         | Self::Rpo(Rpo { of, .. })
@@ -91,7 +92,8 @@ pub struct Utilization {
     pub then: Option<Kind>,
     /// It must hold for a failure in this period.
     pub during: Option<During>,
-    /// Of this service or its members; by default, of all services with a capacity.
+    /// Of this service or list of services, with their members; by default, of all with a capacity.
+    #[schemars(with = "Option<Vec<AnyName>>")]
     pub of: Option<AnyName>,
     /// Only load in these hours counts; by default, load at any time.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -134,7 +136,8 @@ pub struct Rto {
     pub then: Option<Kind>,
     /// It must hold for a failure in this period.
     pub during: Option<During>,
-    /// A user group, feature or service; by default, all users.
+    /// A user group, feature, service or list of services; by default, all users.
+    #[schemars(with = "Option<Vec<AnyName>>")]
     pub of: Option<AnyName>,
     /// Whether degraded service (`limited`) counts as available.
     pub level: ServedAt,
@@ -161,7 +164,8 @@ pub struct Rpo {
     pub then: Option<Kind>,
     /// It must hold for a failure in this period.
     pub during: Option<During>,
-    /// A service; by default, all that hold data.
+    /// A service or a list of services; by default, all that hold data.
+    #[schemars(with = "Option<Vec<AnyName>>")]
     pub of: Option<AnyName>,
     /// The share of each failure's trials in which it must hold.
     pub confidence: Share,

@@ -28,6 +28,16 @@ pub struct Service {
     /// The host pools that its instances run on. By default, each instance has its own server.
     #[serde(rename = "runs_on", default)]
     pub host_pools: Vec<ServiceName>,
+    /// The room that one instance takes on a host, in the unit of the host's `capacity_each`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) size_each: Option<Amount>,
+    /// On a host pool whose guests have sizes: their unit.
+    #[serde(skip)]
+    #[schemars(skip)]
+    pub(crate) size_unit: Option<String>,
+    /// People and hosts serve the lowest tier first, with all that it needs. A service without one comes last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) tier: Option<u32>,
     /// Rules for where its instances run, and for when they move.
     #[serde(default)]
     pub placement: Placement,

@@ -32,6 +32,9 @@ struct Roles<'s> {
 pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
     let roles = Roles::of(scenario);
     let needs_restores = scenario.needs_restores();
+    let has_contention = scenario.people.values().any(|team| team.count.is_some())
+        || !scenario.spares.is_empty()
+        || scenario.services.values().any(|pool| pool.reschedule.is_some() && pool.capacity_each.is_some());
     let mut inherits_check = false;
     for (name, service) in &scenario.services {
         let owner = format!("services.{name}");
@@ -45,6 +48,17 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
             unused.add(&format!("{owner}.restore"), &["noticed_after"], reason, REMOVE);
         }
         sized_data(unused, &owner, name, service, &roles, scenario);
+        if service.runs_on.is_none() {
+            unused.add(&owner, &["size_each"], &format!("{} has no hosts", quote(name)), "remove it, or add `runs_on`");
+        }
+        if !has_contention {
+            unused.add(
+                &owner,
+                &["tier"],
+                "nothing waits for people, spares or room on a host",
+                "remove it, or give a team a `count`",
+            );
+        }
         if ignores_check(service) && !roles.members.contains(name) {
             let reason = format!("callers of {} follow its failover, without a check", quote(name));
             unused.add(&owner, &["health_check"], &reason, "remove it; `failover.detect` sets the detection time");

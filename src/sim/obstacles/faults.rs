@@ -52,7 +52,8 @@ pub(crate) enum Fault {
 pub(crate) enum HostShortage {
     Full {
         slots: usize,
-        guests: usize,
+        /// The slots of its guests, and of those that wait for a host.
+        wanted: usize,
     },
     /// The hosts or their scheduler lack a service, which they call from a site.
     Needs(Service, Site),
@@ -192,7 +193,9 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
         system.spot_on(guest, health.spot_of(*host, system)).is_some_and(|spot| health.may_move(guest, spot, system))
     };
     let allowed: Vec<Instance> = running.iter().copied().filter(is_allowed).collect();
-    let has_room = |&host: &Instance| health.guests_of(host).len() < system.slots_of(host);
+    let used = |&host: &Instance| system.slots_taken(health.guests_of(host), host);
+    let has_room =
+        |host: &Instance| system.slots_taken(&[guest], *host) <= system.slots_of(*host).saturating_sub(used(host));
 
     let shortage = if eviction(guest).is_none() {
         HostShortage::NotEvicted
@@ -203,7 +206,15 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
     } else {
         let slots = allowed.iter().map(|&host| system.slots_of(host)).sum();
         let evicted = hosts.flat_map(|host| health.guests_of(host)).filter(|&&other| eviction(other).is_some());
-        HostShortage::Full { slots, guests: slots + evicted.count() }
+        // A guest that is bound to its own place asks for no room here.
+        let to = health.spot_of(allowed[0], system);
+        let may_come =
+            |&other: &Instance| system.spot_on(other, to).is_some_and(|spot| health.may_move(other, spot, system));
+        let waiting: Vec<Instance> = evicted.copied().filter(may_come).collect();
+        HostShortage::Full {
+            slots,
+            wanted: allowed.iter().map(used).sum::<usize>() + system.slots_taken(&waiting, allowed[0]),
+        }
     };
     Some(Fault::NoHost { pool: system.service_of(allowed.first().copied().unwrap_or(first)), shortage })
 }

@@ -2,6 +2,7 @@
 
 use super::{Instance, Law, Service, Spot, System};
 use crate::ordering::CollectTree;
+use crate::scenario::guest_size::SLOTS_PER_UNIT;
 use crate::scenario::model::{FailureDomain, Locality, ReschedulePolicy};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,6 +12,8 @@ pub(crate) struct Placement {
     pub rules: Vec<Option<Rules>>,
     /// By host pool: the distinct `evict_after` of its guests, in seconds.
     pub eviction_timeouts: BTreeMap<Service, Vec<f64>>,
+    /// By host pool whose guests have sizes: their unit.
+    pub size_units: BTreeMap<Service, String>,
     /// By service, for those that recover without a repair.
     pub recovery: BTreeMap<Service, Recovery>,
     /// By service: the repair after a failed start, if it has neither a failure mode nor such a recovery.
@@ -38,6 +41,8 @@ pub(crate) struct Rules {
 /// How the scheduler of one host pool treats one guest service.
 pub(crate) struct Tenancy {
     pub pool: Service,
+    /// The room that one instance takes.
+    pub slots: usize,
     pub policy: ReschedulePolicy,
     /// Seconds from the detection of a host failure to the eviction.
     pub evict_after: f64,
@@ -63,6 +68,26 @@ impl Rules {
 }
 
 impl System {
+    /// The room that some guests take, or would take, on a host.
+    pub(crate) fn slots_taken(&self, guests: &[Instance], host: Instance) -> usize {
+        if self.placement.size_units.is_empty() {
+            return guests.len();
+        }
+        guests
+            .iter()
+            .filter_map(|&guest| self.tenancy(guest, host))
+            .fold(0, |sum, tenancy| sum.saturating_add(tenancy.slots))
+    }
+
+    /// A number of slots in the unit of a host pool.
+    pub(crate) fn room_in_units(&self, slots: usize, pool: Service) -> f64 {
+        match slots {
+            usize::MAX => f64::INFINITY,
+            _ if self.placement.size_units.contains_key(&pool) => slots as f64 / SLOTS_PER_UNIT,
+            _ => slots as f64,
+        }
+    }
+
     #[inline]
     pub(crate) fn rules_of(&self, instance: Instance) -> Option<&Rules> {
         self.placement.rules.get(self.service_of(instance) as usize)?.as_ref()

@@ -12,7 +12,9 @@ use crate::scenario::{Design, Scenario};
 
 /// As many slots as a scenario can have instances.
 const FREE_SLOTS: f64 = 1e6;
-/// Guests are counted in floats. This tells one guest from rounding error, and stands for none in a divisor.
+/// Tells the smallest guest from rounding error, in the unit of its hosts.
+const ROUNDING: f64 = 1e-7;
+/// Stands for no guest in a divisor.
 const HALF_A_GUEST: f64 = 0.5;
 
 /// The design with the same initial placement, and no limit on slots.
@@ -29,7 +31,7 @@ pub(super) fn with_free_slots(design: &Design) -> Design {
         }
         if hosting.hosts.iter().any(|host| host.service == name) {
             for slots in service.capacity_each.iter_mut().chain(&mut service.capacities) {
-                slots.value += FREE_SLOTS;
+                slots.value = slots.value.max(1.0) * FREE_SLOTS;
             }
         }
     }
@@ -58,7 +60,8 @@ pub(super) fn read(
     for &pool in &host_pools {
         let normal = Occupancy::new(pool, pools, &hosting);
         let guest_pools: Vec<Pool> = pools.all().filter(|&guest| pools.hosts[guest].contains(&pool)).collect();
-        let mut worst = Reading { value: normal.guests / normal.slots.max(1.0), limit: 1.0, when: Some(ALWAYS.into()) };
+        let mut worst =
+            Reading { value: normal.guests / normal.slots.max(ROUNDING), limit: 1.0, when: Some(ALWAYS.into()) };
         for failure in &meter.reports.actual.losses {
             if !guest_pools.iter().any(|&guest| covers(guest, failure)) {
                 continue;
@@ -82,11 +85,14 @@ struct Occupancy {
 
 impl Occupancy {
     fn new(pool: Pool, pools: &Pools, hosting: &Hosting) -> Self {
-        let hosts: Vec<_> = hosting.hosts.iter().filter(|host| host.service == pools.names[pool]).collect();
+        let hosts: Vec<_> =
+            hosting.hosts.iter().enumerate().filter(|(_, host)| host.service == pools.names[pool]).collect();
+        let service = pools.service(pool);
+        let in_units = |slots: usize| slots as f64 / service.slots_per_unit();
         Self {
             hosts: hosts.len() as f64,
-            guests: hosts.iter().map(|host| host.carries as f64).sum(),
-            slots: hosts.iter().map(|host| pools.service(pool).slots_of(host.number) as f64).sum(),
+            guests: hosts.iter().map(|(index, _)| in_units(hosting.used_slots(*index))).sum(),
+            slots: hosts.iter().map(|(_, host)| in_units(service.slots_of(host.number))).sum(),
         }
     }
 }
@@ -102,8 +108,8 @@ impl Meter<'_> {
     fn utilization(&self, pool: Pool, normal: &Occupancy, failure: &Loss) -> f64 {
         let running = normal.guests + self.added_guests(self.reports.actual, pool, failure);
         let wanted = normal.guests + self.added_guests(self.reports.with_free_slots, pool, failure);
-        if wanted > running && self.lacks_slots(failure) {
-            return wanted / running.max(HALF_A_GUEST);
+        if wanted > running + ROUNDING && self.lacks_slots(failure) {
+            return wanted / if running > ROUNDING { running } else { HALF_A_GUEST * wanted.min(1.0) };
         }
 
         let hosts_up = match self.redistribution(self.reports.actual, pool, failure) {
@@ -123,7 +129,7 @@ impl Meter<'_> {
             let actual = self.added_guests(self.reports.actual, pool, failure);
             unplaced += self.added_guests(self.reports.with_free_slots, pool, failure) - actual;
         }
-        unplaced > HALF_A_GUEST
+        unplaced > ROUNDING
     }
 
     /// The change in the running guests of a host pool, while failed over.

@@ -21,7 +21,7 @@ use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
 use crate::study::failures::singles::Singles;
 use crate::study::findings::transients::Limits;
-use crate::study::findings::{backlogs, baseline, disasters, links, observed};
+use crate::study::findings::{backlogs, baseline, disasters, links, observed, tiers};
 use crate::study::search::coverage::Listing;
 use crate::study::search::naming;
 use crate::study::search::pairs::{Pairs, Request};
@@ -141,6 +141,8 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
     backlogs::report(&normal, &outcomes, system, &mut report);
     backlogs::note_queued_load(context.goals, system, &mut report);
     let mut weaknesses = Vec::from_iter(study.baseline.and_then(|baseline| baseline::finding(baseline, system)));
+    weaknesses.extend(tiers::unplaced_guests(&outcomes, system));
+    weaknesses.extend(tiers::looser_dependencies(context.goals, system));
     weaknesses.extend(links::findings(&link_use, system));
     weaknesses.extend(backlogs::findings(&normal, &outcomes, system));
     weaknesses.extend(observed::collect(
@@ -155,6 +157,17 @@ fn simulate(context: &Context, scenario: &Scenario, task: Task) -> ReportBuilder
     }
     disasters::assess(scenario, system, context.goals, &mut report);
     if !asked.verdicts_only {
+        let is_asked = |case: &Case| {
+            typed
+                .is_some_and(|name| same_name(name, &case.disruption.name) || same_name(name, &case.disruption.label()))
+        };
+        reasons::add_schedules(
+            &FailureStudy { cases: &cases, ..study },
+            &outcomes,
+            asked.trial,
+            &is_asked,
+            &mut report,
+        );
         report.topology = Some(topology::record(scenario, context, asked, (&cases, &outcomes), &report));
     } else if request.needs_single_points {
         report.topology = Some(topology::single_points_only(context, &cases));

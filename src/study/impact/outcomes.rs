@@ -7,6 +7,7 @@ use crate::record::load::{Recorder, mark_transients, summarize};
 use crate::record::replay::{Trace, TracedFailure, Tracer};
 use crate::record::{Figures, Key, Outcome, TrialRecord, acts, figures};
 use crate::results::Redistribution;
+use crate::sim::SchedulePhase;
 use crate::sim::engine::Chance;
 use crate::sim::journal::Journal;
 use crate::sim::system::Command;
@@ -52,8 +53,13 @@ pub(super) fn run(
         return results;
     }
 
-    let mut variations =
-        if asked.only.is_none() { coverage::variations(study, unlisted, is_sampled) } else { Vec::new() };
+    let mut variations = if asked.only.is_none() {
+        coverage::variations(study, unlisted, is_sampled)
+    } else if is_sampled && !asked.verdicts_only && needs_oldest_backups(study) {
+        coverage::variations(study, &[], is_sampled)
+    } else {
+        Vec::new()
+    };
     if is_sampled {
         coverage::add_mean_repairs(&mut variations, &results.outcomes, study);
     }
@@ -85,6 +91,19 @@ pub(super) fn run(
         mark_rtos(load, outcome, case, context);
     }
     results
+}
+
+/// Whether an RPO judges the one failure that is asked for, and its name leaves the age of the backups open.
+fn needs_oldest_backups(study: &FailureStudy) -> bool {
+    let [case] = study.cases else { return false };
+    let is_open = !case.states_time && case.phase == SchedulePhase::Any && case.disruption.is_standard();
+    is_open
+        && case.damages_data(study.context.system)
+        && study
+            .context
+            .goals
+            .iter()
+            .any(|goal| goal.limits_data_loss() && !goal.covers_all && goal.may_cover(&case.disruption))
 }
 
 impl Results {

@@ -7,10 +7,13 @@ mod deciding;
 mod failovers;
 mod keys;
 mod recovery;
+mod schedule;
+mod services;
 mod utilization;
 
 pub(super) use keys::locate_keys;
 pub(super) use recovery::bottlenecks;
+pub(super) use schedule::add_schedules;
 
 use crate::record::{Goal, Key, Outcome};
 use crate::results::note::Note;
@@ -37,6 +40,7 @@ pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], asked_trial: Optio
         if let Some(reason) = reason {
             report.set_reason(number as usize, reason);
         }
+        services::add(study, outcomes, number as usize, report);
     }
 }
 

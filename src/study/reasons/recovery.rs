@@ -65,7 +65,7 @@ pub(in crate::study) fn bottlenecks(
         interruptions.extend(Interruption::longest(all));
     }
     let setting = setting(study, Some(case));
-    let traces = setting.trace(&interruptions, record);
+    let traces = setting.outline(&interruptions, record);
     let paths = traces.iter().map(|trace| setting.describe(trace, Vec::new()));
     let mut all: Vec<_> = paths.map(|path| (path.subject.clone(), Bottleneck::of(&path))).collect();
     if all.iter().any(|(_, bottleneck)| bottleneck.lacks_failover()) {
@@ -91,7 +91,7 @@ pub(super) fn setting<'a>(study: &FailureStudy<'a>, case: Option<&'a Case>) -> S
     }
 }
 
-struct Unobserved;
+pub(super) struct Unobserved;
 
 impl Observer for Unobserved {
     fn before(&mut self, _: &Trial) {}

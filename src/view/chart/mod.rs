@@ -19,6 +19,7 @@ mod palette;
 mod panels;
 mod paper;
 mod plot;
+mod recovery;
 mod request;
 mod rows;
 mod scale;

@@ -59,6 +59,8 @@ pub struct Service {
     pub needs: Option<&'static str>,
     pub repair: Option<Repair>,
     pub is_guest: bool,
+    /// The size of a guest, in GB.
+    pub memory: Option<f64>,
     /// The `drain` of its maintenance, `patch-NAME`.
     pub maintenance: Option<f64>,
     pub replaced_after: Option<f64>,

@@ -35,7 +35,25 @@ pub fn design(random: &mut Random) -> Design {
             ..Service::default()
         });
     }
+    if random.one_in(2) {
+        add_tiers_and_sizes(&mut design, random);
+    }
     design
+}
+
+/// Two hosts just hold all guests, so one often does not.
+fn add_tiers_and_sizes(design: &mut Design, random: &mut Random) {
+    let mut total = 0.0;
+    for service in &mut design.services {
+        service.keys.extend(maybe(2, &["tier: 1", "tier: 2"], random).map(String::from));
+        if service.is_guest {
+            let size = random.pick(&[32.0, 48.0, 64.0]);
+            service.memory = Some(size);
+            total += size * service.autoscale_max.unwrap_or(service.instances.len()) as f64;
+        } else if service.name == HOSTS {
+            service.capacity = Some((total / 2.0 + 32.0, "GB"));
+        }
+    }
 }
 
 /// One of the values, once in `odds` times.

@@ -9,6 +9,7 @@ mod design;
 mod features;
 mod generator;
 mod history;
+mod hosts;
 mod law;
 mod links;
 mod people;
@@ -41,6 +42,7 @@ const HORIZON: f64 = 21.0 * DAY;
 fn laws() -> Vec<Box<dyn Law>> {
     vec![
         Box::new(people::People),
+        Box::<hosts::Hosts>::default(),
         Box::new(links::Links),
         Box::new(data::Data),
         Box::<work::Work>::default(),

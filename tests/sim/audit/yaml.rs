@@ -64,6 +64,7 @@ fn service(service: &Service) -> String {
     if service.is_guest {
         keys.push(format!("runs_on: {HOSTS}"));
     }
+    keys.extend(service.memory.map(|size| format!("size_each: {size} GB")));
     if service.refuses {
         keys.push("overload: refuse".into());
     }

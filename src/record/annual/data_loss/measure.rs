@@ -232,8 +232,8 @@ impl DataSet {
             measures: Vec::new(),
         };
 
-        let rpos = scenario.objectives.values().filter_map(|objective| match objective {
-            Objective::Rpo(rpo) if set.is_covered_by(rpo.of.as_deref(), system) => Some(rpo.at_most.0),
+        let rpos = scenario.objectives.iter().filter_map(|(name, objective)| match objective {
+            Objective::Rpo(rpo) if set.is_covered_by_any(&scenario.subjects_of(name), system) => Some(rpo.at_most.0),
             _ => None,
         });
         set.rpo = rpos.reduce(f64::max);
@@ -255,6 +255,11 @@ impl DataSet {
         named.any(|(service, _)| {
             self.services.contains(&service) || system.with_members(service).contains(&self.service)
         })
+    }
+
+    /// An objective without subjects covers all data.
+    pub fn is_covered_by_any(&self, subjects: &[&str], system: &System) -> bool {
+        subjects.is_empty() || subjects.iter().any(|&of| self.is_covered_by(Some(of), system))
     }
 
     pub fn beyond_rpo(&self) -> LossKind {

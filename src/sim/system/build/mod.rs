@@ -83,6 +83,7 @@ impl System {
         for place in system.places.iter().filter(|place| system.unused_sites.contains(&place.site)) {
             debug_assert!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
         }
+        system.tiers = tiers::Tiers::new(scenario, system);
         system.failback_delay = system.longest_failback_delay();
         system.is_plain = system.crews.is_empty() && system.maintenance.is_empty() && system.commons.is_empty();
         system.is_plain &= system.runbooks.is_empty() && system.graph.autoscalers.is_empty();

@@ -114,9 +114,13 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
-    /// The failure of a role, or of a guest without failure modes.
+    /// The failure of an instance without failure modes, such as a pod. `service web` names no single one.
     fn single(&self, name: &str) -> Option<Case> {
         let mut case = self.at_own_peak(name, &Peaks::new(self.system)).ok()?.into_iter().next()?;
+        let (_, component) = case.failures(self.system).next()?;
+        if self.system.modes_of(component).next().is_some() || folded(name).starts_with("service ") {
+            return None;
+        }
         case.disruption.name = name.into();
         Some(case)
     }

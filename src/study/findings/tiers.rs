@@ -1,0 +1,75 @@
+//! The findings on an estate of many services: a dependency with a looser RTO, and guests that fit on no host.
+
+use crate::event::{EventKind, Subject};
+use crate::ordering::CollectTree;
+use crate::record::{Goal, Outcome};
+use crate::results::reason::ObstacleKind;
+use crate::results::weakness::{Weakness, WeaknessKind};
+use crate::sim::system::{Service, System};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Each service that needs one with a looser RTO, directly or through others. Only the loosest is named.
+pub(in crate::study) fn looser_dependencies(goals: &[Goal], system: &System) -> Vec<Weakness> {
+    let mut rtos: BTreeMap<Service, Vec<&Goal>> = BTreeMap::new();
+    for goal in goals.iter().filter(|goal| goal.limits_recovery()) {
+        for &service in goal.watches() {
+            rtos.entry(service).or_default().push(goal);
+        }
+    }
+    let strictest = |service: &Service, like: &Goal| {
+        rtos.get(service)?.iter().filter(|goal| goal.has_scope_of(like)).map(|goal| goal.limit()).reduce(f64::min)
+    };
+    let name = |service: Service| &system.services[service as usize].name;
+    let mut findings = Vec::new();
+    for (&service, own) in &rtos {
+        let mut conflicts = Vec::new();
+        for needed in all_dependencies(service, system) {
+            for goal in own {
+                let looser = strictest(&needed, goal).filter(|limit| *limit > goal.limit());
+                conflicts.extend(looser.map(|limit| (goal.limit(), needed, limit)));
+            }
+        }
+        if let Some((rto, needed, needed_rto)) =
+            conflicts.into_iter().max_by(|a, b| (a.2 - a.0).total_cmp(&(b.2 - b.0)))
+        {
+            let kind = WeaknessKind::LooserDependency { rto, needs: name(needed).clone(), needed_rto };
+            let path = format!("services.{}.needs", system.services[service as usize].base);
+            findings.push(kind.of(Subject::service(name(service)), path));
+        }
+    }
+    findings
+}
+
+/// A group needs none of its members in particular.
+fn all_dependencies(service: Service, system: &System) -> BTreeSet<Service> {
+    let mut found = BTreeSet::new();
+    let mut open = vec![service];
+    while let Some(next) = open.pop() {
+        let members = &system.services[next as usize].members;
+        let needed = system.dependencies(next, false).into_iter().filter(|other| !members.contains(other));
+        open.extend(needed.filter(|&other| other != service && found.insert(other)));
+    }
+    found
+}
+
+/// The failure after which the most guests find no room, if they have sizes or if that keeps users down.
+pub(in crate::study) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Option<Weakness> {
+    let mut worst: Option<(&Outcome, BTreeSet<&str>)> = None;
+    for outcome in outcomes.iter().filter(|outcome| outcome.disruption.is_standard()) {
+        let mut obstacles = outcome.history.bottlenecks.iter().flat_map(|(_, bottleneck)| &bottleneck.obstacle);
+        if system.placement.size_units.is_empty() && !obstacles.any(|obstacle| obstacle.kind == ObstacleKind::Host) {
+            continue;
+        }
+        let events = outcome.history.log.iter().filter(|logged| logged.event.kind == EventKind::HostsFull);
+        let guests: BTreeSet<&str> = events.map(|logged| &*logged.event.subject.name).collect_tree();
+        if guests.len() > worst.as_ref().map_or(0, |(_, known)| known.len()) {
+            worst = Some((outcome, guests));
+        }
+    }
+    let (outcome, guests) = worst?;
+    let first = *system.named(guests.first()?).first()?;
+    let pool = &system.services[system.rules_of(first)?.pools.first()?.pool as usize].base;
+    let guests = guests.into_iter().map(String::from).collect();
+    let kind = WeaknessKind::UnplacedGuests { when: outcome.disruption.name.clone(), guests };
+    Some(kind.of(Subject::service(pool), format!("services.{pool}.capacity_each")))
+}

@@ -1,0 +1,177 @@
+//! When each service is back after a failure, and who does what until then.
+
+use super::deciding::DecidingTrial;
+use super::recovery::{Unobserved, setting};
+use crate::ordering::SharedSort;
+use crate::record::critical_path::{Interruption, ObstacleProbe};
+use crate::record::{Act, Goal, Outcome, TrialRecord};
+use crate::results::reason::{Wait, WaitKind};
+use crate::results::schedule::{Activity, Schedule, ScheduledTask, ServiceRecovery};
+use crate::results::{Bottleneck, ReportBuilder};
+use crate::sim::journal::Task;
+use crate::sim::system::{Service, System};
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::FailureStudy;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most schedules in a report, besides that of a failure that is asked for.
+const SCHEDULES: usize = 6;
+
+/// By service: its interruption, and the RTO that covers it.
+type Interrupted<'a> = BTreeMap<Service, (Interruption, Option<&'a Goal<'a>>)>;
+
+/// Adds the failures that interrupt the most services with an RTO, and those whose name `is_asked` for.
+pub(in crate::study) fn add_schedules(
+    study: &FailureStudy,
+    outcomes: &[Outcome],
+    number: Option<u32>,
+    is_asked: &dyn Fn(&Case) -> bool,
+    report: &mut ReportBuilder,
+) {
+    let mut candidates = Vec::new();
+    for (case, outcome) in study.cases.iter().zip(outcomes) {
+        let services = interrupted(study, case, &outcome.history);
+        let covered = services.values().filter(|(_, goal)| goal.is_some()).count();
+        let is_worst = |goal: &Goal| {
+            let mut verdicts = report.objectives.iter();
+            verdicts.any(|verdict| verdict.name == goal.name && verdict.when.as_ref() == Some(&case.disruption.name))
+        };
+        let decided = services.values().filter(|(_, goal)| goal.is_some_and(is_worst)).count();
+        if services.len() > 1 || is_asked(case) {
+            candidates.push((Reverse((decided, covered, services.len())), case));
+        }
+    }
+    candidates.shared_sort_by_key(|(rank, _)| *rank);
+    for (position, (_, case)) in candidates.into_iter().enumerate() {
+        if (position < SCHEDULES || is_asked(case)) && !study.context.is_stopped() {
+            report.extension_mut().schedules.push(schedule(study, &DecidingTrial { case, number }));
+        }
+    }
+}
+
+fn interrupted<'a>(study: &FailureStudy<'a>, case: &Case, record: &TrialRecord) -> Interrupted<'a> {
+    let deadline = |&(interruption, goal): &(Interruption, Option<&Goal>)| {
+        goal.map_or(f64::INFINITY, |goal| interruption.start + goal.limit())
+    };
+    let mut all = Interrupted::new();
+    for goal in study.context.goals.iter().filter(|goal| !goal.watches().is_empty()) {
+        let covering = goal.covers(&case.disruption, record).then_some(goal);
+        for (service, interruption) in goal.interruptions_by_service(record, study.context.system) {
+            let entry = (interruption, covering);
+            if all.get(&service).is_none_or(|known| deadline(&entry) < deadline(known)) {
+                all.insert(service, entry);
+            }
+        }
+    }
+    all
+}
+
+fn schedule(study: &FailureStudy, trial: &DecidingTrial) -> Schedule {
+    let system = study.context.system;
+    let start = trial.case.at;
+    let (record, _) = trial.observe(study, &mut Unobserved);
+    let mut interrupted = Vec::from_iter(interrupted(study, trial.case, &record));
+    interrupted.shared_sort_by_key(|(service, (interruption, _))| (interruption.end.to_bits(), system.rank(*service)));
+    let interruptions: Vec<Interruption> = interrupted.iter().map(|(_, (interruption, _))| *interruption).collect();
+    let setting = setting(study, Some(trial.case));
+    let traces = setting.outline(&interruptions, &record);
+    let recovered = interruptions.partition_point(|interruption| interruption.end.is_finite());
+    let mut probe = ObstacleProbe::new(&traces[recovered..]);
+    if recovered < traces.len() {
+        trial.observe(study, &mut probe);
+    }
+
+    let mut services = Vec::new();
+    for (index, (_, (interruption, goal))) in interrupted.into_iter().enumerate() {
+        let path = setting.describe(&traces[index], Vec::new());
+        let activities = activities(&path.subject, &path.waits);
+        let waits = || path.waits.iter().zip(activities.iter().copied());
+        let waited_for = if let Some(position) = index.checked_sub(recovered) {
+            let obstacle = probe.obstacles(position, &setting, &record).into_iter().next();
+            Bottleneck { waits: Vec::new(), obstacle }.label().map(String::from)
+        } else {
+            let others = waits().filter(|(_, activity)| matches!(activity, Activity::Dependency | Activity::BusyTeam));
+            others.max_by(|a, b| a.0.duration.total_cmp(&b.0.duration)).map(|(wait, _)| wait.subject.clone())
+        };
+        let from = path.clock_start;
+        services.push(ServiceRecovery {
+            service: path.subject.clone(),
+            tier: study.scenario.services[&path.subject].tier,
+            objective: goal.map(|goal| goal.name.into()),
+            from,
+            to: interruption.end - start,
+            stages: waits()
+                .map(|(wait, activity)| (from + wait.from, from + wait.from + wait.duration, activity))
+                .collect(),
+            waited_for,
+        });
+    }
+    let when = trial.case.disruption.name.clone();
+    Schedule { when, services, tasks: tasks(&record, start, system), empty_steps: empty_steps(&record, system) }
+}
+
+/// One for each wait on the critical path of a service.
+fn activities(service: &str, waits: &[Wait]) -> Vec<Activity> {
+    use WaitKind::{BusyTeam, Decision, Detection, Eviction, Notice, Response, Step, Window};
+    let mut all = Vec::new();
+    // The subject of a step is its operator. It belongs to the work that follows it.
+    let mut work = Activity::Work;
+    for wait in waits.iter().rev() {
+        all.push(match wait.kind {
+            BusyTeam => Activity::BusyTeam,
+            Detection | Eviction | Notice | Response | Decision | Window => Activity::Decision,
+            Step => work,
+            _ => {
+                let is_own = wait.subject.split('/').next() == Some(service);
+                work = if is_own { Activity::Work } else { Activity::Dependency };
+                work
+            }
+        });
+    }
+    all.reverse();
+    all
+}
+
+/// Gives each task to the first person of its team who is free.
+fn tasks(record: &TrialRecord, start: f64, system: &System) -> Vec<ScheduledTask> {
+    let mut busy_until = vec![Vec::new(); system.people.len()];
+    let mut tasks = Vec::new();
+    for assignment in record.journal.assignments.iter().filter(|one| one.start < one.end) {
+        let people: &mut Vec<f64> = &mut busy_until[assignment.team as usize];
+        let person = people.iter().position(|until| *until <= assignment.start).unwrap_or(people.len());
+        people.resize(people.len().max(person + 1), 0.0);
+        people[person] = assignment.end;
+        let text = match assignment.task {
+            Task::Repair(part) => format!("repairs {}", system.name_of(system.parts[part as usize].what)),
+            Task::Runbook(runbook) => match &system.runbooks[runbook as usize] {
+                spec if spec.name.is_none() => Act::Does(0).action(spec, false, system),
+                spec => format!("runs {}", spec.name.as_deref().unwrap_or_default()),
+            },
+        };
+        let team = system.people[assignment.team as usize].name.clone();
+        tasks.push(ScheduledTask {
+            team,
+            person: person + 1,
+            from: assignment.start - start,
+            to: assignment.end - start,
+            text,
+        });
+    }
+    tasks.shared_sort_by(|a, b| (&a.team, a.person).cmp(&(&b.team, b.person)));
+    tasks
+}
+
+fn empty_steps(record: &TrialRecord, system: &System) -> BTreeSet<String> {
+    let mut steps = BTreeSet::new();
+    for spec in record.works.iter().map(|work| &system.runbooks[work.runbook as usize]) {
+        let person = &system.people[spec.by as usize];
+        if person.notice.mean() + spec.lasts == 0.0 && person.hours.is_none() && person.response.is_none() {
+            steps.extend([false, true].map(|is_destroyed| Act::Notices.describe(spec, is_destroyed, system)));
+        }
+        if person.decide.mean() == 0.0 && spec.name.is_none() {
+            steps.insert(Act::Decides.describe(spec, false, system));
+        }
+    }
+    steps
+}

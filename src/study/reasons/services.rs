@@ -1,0 +1,107 @@
+//! The figure of each service for an RTO or an RPO that names it.
+//!
+//! A list is judged by its worst service in each trial. This repeats trials to tell its services apart.
+
+use crate::record::{Goal, Key, Outcome};
+use crate::results::note::Note;
+use crate::results::schedule::ServiceFigure;
+use crate::results::spread::Spread;
+use crate::results::{FailureVerdict, Held, ReportBuilder, Verdict};
+use crate::sim::Trial;
+use crate::sim::engine::Chance;
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::{Detail, FailureStudy};
+
+/// The most trials of one failure that are repeated.
+const TRIALS: u32 = 200;
+/// A judged value this close to that with mean times has no spread, apart from the bins of its histogram.
+const SAME: f64 = 1.0051;
+
+/// `outcomes` are those of `study.cases`.
+pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], number: usize, report: &mut ReportBuilder) {
+    let goal = &study.context.goals[number];
+    let verdict = &report.objectives[number];
+    if goal.watches().is_empty() || goal.limits_load() {
+        return;
+    }
+    if !goal.has_list() {
+        let service = verdict.figure.as_ref().and_then(|figure| figure.measure.only.clone());
+        let figure = service.map(|service| ServiceFigure { service, value: verdict.value, verdict: verdict.verdict });
+        return report.set_service_figures(number, Vec::from_iter(figure));
+    }
+    let figures = of_list(study, outcomes, number, verdict);
+    let missed = figures.iter().filter(|figure| figure.verdict == Held::Missed);
+    let services: Vec<String> = missed.map(|figure| figure.service.clone()).collect();
+    if !services.is_empty() {
+        let mut notes = report.notes(verdict).to_vec();
+        notes.push(Note::MissedBy { services, of: figures.len() });
+        report.set_notes(number, notes);
+    }
+    report.set_service_figures(number, figures);
+}
+
+fn of_list(study: &FailureStudy, outcomes: &[Outcome], number: usize, verdict: &Verdict) -> Vec<ServiceFigure> {
+    let goal = &study.context.goals[number];
+    let name = |&service: &u32| study.context.system.services[service as usize].name.clone();
+    let unaffected = |service| ServiceFigure { service, value: 0.0, verdict: Held::Met };
+    let mut figures: Vec<ServiceFigure> = goal.watches().iter().map(name).map(unaffected).collect();
+    for (case, outcome) in study.cases.iter().zip(outcomes) {
+        let Some(judged) = goal.judge_runner_up(outcome, Key::objective(number as u32)) else { continue };
+        for (figure, value) in figures.iter_mut().zip(after_failure(study, goal, (case, outcome), &judged)) {
+            figure.value = figure.value.max(value);
+            let decides = value > verdict.limit || value == judged.value;
+            if decides && judged.verdict.rank() < figure.verdict.rank() {
+                figure.verdict = judged.verdict;
+            }
+        }
+    }
+    // Normal operation, or a lag that grows without bound, decides no single failure.
+    if verdict.verdict != Held::Met && figures.iter().all(|figure| figure.verdict == Held::Met) {
+        let subject = verdict.figure.as_ref().and_then(|figure| figure.of.as_ref());
+        for figure in &mut figures {
+            figure.verdict = Held::Undecided;
+            if subject == Some(&figure.service) {
+                figure.value = verdict.value;
+                figure.verdict = verdict.verdict;
+            }
+        }
+    }
+    figures
+}
+
+/// The value of each service. The highest is that of the whole list.
+fn after_failure(
+    study: &FailureStudy,
+    goal: &Goal,
+    (case, outcome): (&Case, &Outcome),
+    judged: &FailureVerdict,
+) -> Vec<f64> {
+    let system = study.context.system;
+    let typical = goal.measure_each(&outcome.history, system);
+    let Some(test) = goal.test().filter(|_| judged.trials > 0 && judged.value > 0.0) else { return typical };
+    let mut spreads = vec![Spread::default(); typical.len()];
+    let mut varies = judged.value > judged.mean_times * SAME;
+    // Most recoveries of this kind have fixed times, which a few trials show.
+    let pilot = judged.trials.min(TRIALS / 20);
+    for numbers in [1..=pilot, pilot + 1..=judged.trials.clamp(TRIALS / 2, TRIALS)] {
+        let work = |study: &FailureStudy, trial: &mut Trial, number: u32| {
+            let chance = Chance::trial(study.context.seed, number);
+            goal.measure_each(&study.simulate(trial, case, chance, Detail::Verdicts(&outcome.history)), system)
+        };
+        study.map_trials(numbers, work, |values| {
+            for ((spread, value), &usual) in spreads.iter_mut().zip(values).zip(&typical) {
+                varies |= value.max(usual) > value.min(usual) * SAME;
+                spread.add(value);
+            }
+        });
+        if !varies && outcome.history.attempt_risk == 0.0 {
+            break;
+        }
+    }
+    let mut values: Vec<f64> = spreads.iter().map(|spread| spread.quantile(test.confidence())).collect();
+    let highest = values.iter().copied().fold(0.0, f64::max);
+    for value in values.iter_mut().filter(|value| **value >= highest.min(judged.value)) {
+        *value = judged.value;
+    }
+    values
+}

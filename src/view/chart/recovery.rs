@@ -1,0 +1,199 @@
+//! When each service is back after a failure: what it waited for, its own recovery, and its RTO.
+
+use super::letters::INK;
+use super::palette::{AMBER, BLUE, RED, SKY, SLATE};
+use super::plot::Plot;
+use super::request::Chart;
+use super::rows::{Cell, MOST, Rows, positions};
+use super::scale::Scale;
+use super::slide::Drawn;
+use crate::phrase::{plural, some_of};
+use crate::results::amount::time;
+use crate::results::schedule::{Activity, Schedule, ServiceRecovery};
+use crate::results::{Held, Report, Verdict};
+use crate::scenario::objective_entry;
+use crate::view::alike::together;
+use crate::view::terms;
+use crate::view::timeline::clock;
+use crate::view::which::which;
+use plotters::style::{Color, RGBColor};
+
+const ACTIVITIES: [(Activity, RGBColor, &str); 4] = [
+    (Activity::Decision, SLATE, "detection and decision"),
+    (Activity::Dependency, SKY, "waits for a dependency"),
+    (Activity::BusyTeam, AMBER, "waits for people"),
+    (Activity::Work, BLUE, "its own recovery"),
+];
+
+/// One service with its RTO.
+#[derive(Clone, Copy)]
+struct Entry<'a> {
+    recovery: &'a ServiceRecovery,
+    objective: Option<&'a Verdict>,
+    verdict: Option<Held>,
+}
+
+/// One row: a service, or a tier in the order of recovery.
+struct Line<'a> {
+    name: String,
+    entries: Vec<Entry<'a>>,
+}
+
+impl Chart<'_> {
+    /// The recovery of each service that an RTO names, after the failure `when` or the one that decides most of them.
+    /// Too many for a slide are grouped by tier.
+    pub fn recovery(&self, when: Option<&str>) -> Result<Vec<u8>, String> {
+        let report = self.report;
+        let schedule = schedule(report, when)?;
+        let all: Vec<Entry> = schedule.services.iter().map(|recovery| Entry::new(recovery, schedule, report)).collect();
+        let entries: Vec<Entry> =
+            all.iter().copied().filter(|entry| self.of.is_none() || self.is_of(&entry.tier())).collect();
+        if entries.is_empty() {
+            return Err(self.unknown(all.iter().map(Entry::tier).collect::<Vec<_>>().iter().map(String::as_str)));
+        }
+        let about = format!("Typical recovery after {}", terms::failure(report, &schedule.when));
+        let mut slide = self.slide(title(&entries), &about);
+        for (activity, color, name) in ACTIVITIES {
+            if entries.iter().flat_map(|entry| &entry.recovery.stages).any(|stage| stage.2 == activity) {
+                slide.legend.push((color, name.into()));
+            }
+        }
+        slide.legend.push((INK, "RTO".into()));
+        if entries.iter().any(|entry| entry.verdict == Some(Held::Missed) && !entry.is_late()) {
+            slide.notes.push("Verdicts are on random trials".into());
+        }
+        let mut lines = lines(&entries);
+        slide.omit(lines.len().saturating_sub(MOST));
+        lines.truncate(MOST);
+        let end = axis_end(&entries);
+        slide.render(self.format, |area| {
+            let mut plot = table(&lines).plot(area, Scale::seconds("Time since the failure", end))?;
+            positions(&lines).try_for_each(|(y, line)| line.draw(&mut plot, y, end))
+        })
+    }
+}
+
+fn schedule<'a>(report: &'a Report, when: Option<&str>) -> Result<&'a Schedule, String> {
+    let found =
+        if when.is_some() { report.schedule(which(report, when)?) } else { report.extension().schedules.first() };
+    let help = "this chart needs a failure that interrupts services with an RTO, such as `{rto: 4 h, of: [erp, crm]}`";
+    found.filter(|schedule| !schedule.services.is_empty()).ok_or_else(|| help.into())
+}
+
+impl<'a> Entry<'a> {
+    fn new(recovery: &'a ServiceRecovery, schedule: &Schedule, report: &'a Report) -> Self {
+        let objective = report.objectives.iter().find(|objective| recovery.objective.as_ref() == Some(&objective.name));
+        let mut entry = Self { recovery, objective, verdict: None };
+        let Some(objective) = objective else { return entry };
+        let of_failure = objective.failures.iter().find(|failure| failure.when == schedule.when);
+        let of_service = report.service_figures(objective).iter().find(|figure| figure.service == recovery.service);
+        // It misses its RTO here only if both the failure and the service do.
+        let verdicts =
+            of_failure.map(|failure| failure.verdict).into_iter().chain(of_service.map(|figure| figure.verdict));
+        entry.verdict = verdicts.max_by_key(|verdict| verdict.rank());
+        entry
+    }
+
+    fn deadline(&self) -> Option<f64> {
+        self.objective.map(|objective| self.recovery.from + objective.limit)
+    }
+
+    fn is_late(&self) -> bool {
+        self.deadline().is_some_and(|deadline| self.recovery.to > deadline)
+    }
+
+    /// Without a `tier`, the services of one objective belong together.
+    fn tier(&self) -> String {
+        match (self.recovery.tier, self.objective) {
+            (Some(tier), _) => format!("tier {tier}"),
+            (None, Some(objective)) => objective_entry(&objective.name).into(),
+            (None, None) => "no tier".into(),
+        }
+    }
+}
+
+fn missed<'a>(entries: &[Entry<'a>]) -> Vec<&'a str> {
+    entries.iter().filter(|entry| entry.verdict == Some(Held::Missed)).map(|entry| &*entry.recovery.service).collect()
+}
+
+fn title(entries: &[Entry]) -> String {
+    let all = plural(entries.len(), "service");
+    let lost = entries.iter().filter(|entry| entry.recovery.to.is_infinite()).count();
+    let last = entries.iter().map(|entry| entry.recovery.to).fold(0.0, f64::max);
+    let end =
+        if lost > 0 { format!("{lost} without recovery") } else { format!("the last is back after {}", time(last)) };
+    match &missed(entries)[..] {
+        [] if entries.iter().all(|entry| entry.verdict == Some(Held::Met)) => {
+            format!("Every RTO of {all} is met; {end}")
+        }
+        [] => format!("{all} down; {end}"),
+        names => format!("RTO missed by {} of {all} ({}); {end}", names.len(), some_of(names, 3)),
+    }
+}
+
+fn lines<'a>(entries: &[Entry<'a>]) -> Vec<Line<'a>> {
+    if entries.len() <= MOST {
+        return entries
+            .iter()
+            .map(|&entry| Line { name: entry.recovery.service.clone(), entries: vec![entry] })
+            .collect();
+    }
+    let tiers = together(entries.iter().copied(), |a, b| a.tier() == b.tier());
+    let name = |tier: &[Entry]| format!("{} ({})", tier[0].tier(), plural(tier.len(), "service"));
+    tiers.into_iter().map(|entries| Line { name: name(&entries), entries }).collect()
+}
+
+/// An RTO far beyond the last recovery would squeeze all bars, and is left to the table.
+fn axis_end(entries: &[Entry]) -> f64 {
+    let last = entries.iter().map(|entry| entry.recovery.to).filter(|to| to.is_finite()).fold(0.0, f64::max);
+    let deadlines = entries.iter().filter_map(Entry::deadline).filter(|at| last == 0.0 || *at <= 1.5 * last);
+    1.04 * deadlines.fold(last, f64::max)
+}
+
+fn table(lines: &[Line]) -> Rows {
+    let last = |line: &Line| line.entries[line.entries.len() - 1].recovery.clone();
+    let rto = |line: &Line| {
+        let limits = || line.entries.iter().filter_map(|entry| Some(entry.objective?.limit));
+        match limits().reduce(f64::min).zip(limits().reduce(f64::max)) {
+            Some((low, high)) if low < high => format!("{} to {}", time(low), time(high)),
+            Some((only, _)) => clock(only, 0),
+            None => String::new(),
+        }
+    };
+    let verdict = |line: &Line| {
+        let mut cell = Cell::verdict(Held::worst(line.entries.iter().filter_map(|entry| entry.verdict)));
+        if let (count @ 1.., 2..) = (missed(&line.entries).len(), line.entries.len()) {
+            cell.text = format!("{count} {}", cell.text);
+        }
+        cell
+    };
+    Rows::new(lines.iter().map(|line| line.name.clone()))
+        .column("Longest\nwait for", lines.iter().map(|line| last(line).waited_for.unwrap_or_default()))
+        .column("Back after\n(h:mm:ss)", lines.iter().map(|line| clock(last(line).to, 0)))
+        .column("RTO", lines.iter().map(rto))
+        .column("", lines.iter().map(verdict))
+}
+
+impl Line<'_> {
+    /// The services of a tier share the height of its row.
+    fn draw(&self, plot: &mut Plot, y: f64, end: f64) -> Drawn {
+        const HEIGHT: f64 = 0.76;
+        let each = HEIGHT / self.entries.len() as f64;
+        for (position, entry) in positions(&self.entries) {
+            let top = y - HEIGHT / 2.0 + position * each;
+            let corners = |from: f64, to: f64| [(from, top), (to, top + each)];
+            for (activity, color, _) in ACTIVITIES {
+                for &(from, to, _) in entry.recovery.stages.iter().filter(|stage| stage.2 == activity) {
+                    plot.bar(corners(from, to), color)?;
+                }
+            }
+            if entry.recovery.to.is_infinite() {
+                plot.bar(corners(entry.recovery.from, end), RED.mix(0.35))?;
+            }
+            if let Some(at) = entry.deadline().filter(|at| *at <= end) {
+                plot.bar(corners(at - end / 500.0, at + end / 500.0), INK)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,207 @@
+//! Tiers, lists of services and guest sizes, against schedules that are worked out by hand.
+
+use crate::support::{MustReplace, Random, assert_says, model, sample_size, study_mean_times, try_read};
+use hadr::results::Held;
+use hadr::view::chart::{Chart, Format};
+use hadr::{Inquiry, Report, Study, view};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+const HOUR: f64 = 3600.0;
+const ESTATE: &str = "
+hadr: 1
+places: [prod, dr]
+people: {team: {count: 1, notice: 0 s, decide: 0 s}}
+services:
+  wiki: {tier: 3, in: prod, backups: {nightly: {every: 1 day, in: dr}}, restore: {to: dr, duration: 4 h, decided_by: team}}
+  crm: {like: wiki, tier: 1, needs: ad, restore: {duration: 2 h}}
+  erp: {like: crm}
+  ad: {like: wiki, tier: 2, restore: {duration: 1 h}}
+users: {staff: {count: 10, enter: erp}}
+objectives:
+  urgent: {rto: 4 h, rpo: 23.5 h, after: disaster, of: [erp, crm]}
+  others: {rto: 1 day, after: disaster, of: [wiki, ad]}
+";
+const HOSTS: &str = "
+hadr: 1
+services:
+  esx: {instances: 2, capacity_each: 1 TB, reschedule: vmware-ha, mttr: {uniform: [9 h, 9 h]}}
+  lab: {runs_on: esx, size_each: 400 GB, tier: 2, placement: {hosts: esx/1}}
+  erp: {like: lab, size_each: 300 GB, tier: 1}
+  mail: {runs_on: esx, size_each: 500 GB, placement: {hosts: esx/2}}
+users: {staff: {count: 10, enter: erp}, testers: {count: 5, enter: lab}}
+objectives: {back: {rto: 1 h, after: instance, of: [erp, lab]}}
+";
+
+fn json(report: &Report) -> Value {
+    serde_json::to_value(report).unwrap()
+}
+
+/// The hours until each service is back, in the deciding failure.
+fn hours(report: &Report) -> BTreeMap<String, f64> {
+    let entry = |one: &Value| (one["service"].as_str().unwrap().into(), one["to"].as_f64().unwrap() / HOUR);
+    json(report)["schedules"][0]["services"].as_array().unwrap().iter().map(entry).collect()
+}
+
+fn sampled(text: &str) -> Report {
+    Study::new(&model(text)).without_annual_estimate().run().unwrap()
+}
+
+#[test]
+fn a_tier_goes_first_with_what_it_needs() {
+    let report = sampled(ESTATE);
+    assert_eq!(["ad", "crm", "erp", "wiki"].map(|name| hours(&report)[name]), [1.0, 3.0, 5.0, 9.0]);
+    assert_says(
+        &view::full(&report, false),
+        &["missed by 1 of 2: erp", "crm has an RTO of 4 h, but needs ad, whose RTO is 24 h", "erp has an RTO of 4 h"],
+    );
+    assert_eq!(serde_json::from_value::<Report>(json(&report)).unwrap(), report);
+}
+
+fn without_tiers() -> String {
+    ESTATE.must_replace("tier: 1, ", "").must_replace("tier: 2, ", "").must_replace("tier: 3, ", "")
+}
+
+#[test]
+fn without_tiers_the_file_decides_and_explain_proposes_them() {
+    let model = model(&without_tiers().must_replace("rto: 4 h, rpo: 23.5 h", "rto: 5 h"));
+    assert_eq!(hours(&study_mean_times(&model))["wiki"], 4.0);
+    let explanation = Study::new(&model).without_annual_estimate().explain(&Inquiry::default()).unwrap();
+    assert_says(&view::explanation(&explanation, false), &["recover the services in the order of their RTO"]);
+}
+
+/// If `wiki` began while the team decides on `crm`, that would wait 4 h.
+#[test]
+fn nobody_begins_a_later_tier_while_deciding_on_an_earlier_one() {
+    let all = hours(&study_mean_times(&model(&ESTATE.must_replace("decide: 0 s", "decide: 15 min"))));
+    assert!(all["erp"] <= 5.5 && all["wiki"] == all["erp"] + 4.0, "{all:?}");
+}
+
+#[test]
+fn random_estates_follow_list_scheduling_sampled() {
+    for seed in 0..sample_size(15, 300) {
+        let random = &mut Random::new(seed as u64);
+        let people = 1 + random.below(3);
+        let count = 3 + random.below(7);
+        let work: Vec<usize> = (0..count).map(|_| 1 + random.below(4)).collect();
+        let mut tiers: Vec<usize> = (0..count).map(|_| random.below(4)).collect();
+        let needs: Vec<Option<usize>> =
+            (0..count).map(|one| Some(one + 1 + random.below(count)).filter(|other| *other < count)).collect();
+        let mut text = format!(
+            "hadr: 1\nplaces: [prod, dr]\npeople: {{team: {{count: {people}, notice: 0 s, decide: 0 s}}}}\nservices:\n"
+        );
+        for one in 0..count {
+            let recovery = if random.one_in(2) {
+                format!("in: [prod, dr], failover: {{decided_by: team, promotion: {} h}}", work[one])
+            } else {
+                let restore = format!("restore: {{to: dr, duration: {} h, decided_by: team}}", work[one]);
+                format!("in: prod, backups: {{nightly: {{every: 1 day, in: dr}}}}, {restore}")
+            };
+            let need = needs[one].map(|other| format!(", needs: s{other}")).unwrap_or_default();
+            text += &format!("  s{one}: {{tier: {}, {recovery}{need}}}\n", tiers[one]);
+        }
+        let names: Vec<String> = (0..count).map(|one| format!("s{one}")).collect();
+        text += "users: {staff: {count: 1, enter: s0}}\n";
+        text += &format!("objectives: {{all: {{rto: 9 days, after: disaster, of: [{}]}}}}", names.join(", "));
+
+        for one in 0..count {
+            if let Some(other) = needs[one] {
+                tiers[other] = tiers[other].min(tiers[one]);
+            }
+        }
+        let mut ends: Vec<Option<usize>> = vec![None; count];
+        for now in 0..4 * count {
+            while ends.iter().flatten().filter(|end| **end > now).count() < people {
+                let is_back = |other: usize| ends[other].is_some_and(|end| end <= now);
+                let ready = (0..count).filter(|&one| ends[one].is_none() && needs[one].is_none_or(is_back));
+                let Some(next) = ready.min_by_key(|&one| tiers[one]) else { break };
+                ends[next] = Some(now + work[next]);
+            }
+        }
+        let expected: BTreeMap<String, f64> =
+            names.into_iter().zip(ends.iter().map(|end| end.unwrap() as f64)).collect();
+        assert_eq!(hours(&study_mean_times(&model(&text))), expected, "{text}");
+    }
+}
+
+/// `crm` takes 1 h + 2 h on average, but 1 h + 3.8 h at the 95th percentile.
+#[test]
+fn a_service_of_a_list_is_judged_at_the_confidence() {
+    let text = ESTATE
+        .must_replace("count: 1,", "count: 4,")
+        .must_replace("duration: 2 h", "duration: {uniform: [0 s, 4 h]}")
+        .must_replace("erp: {like: crm}", "erp: {like: crm, restore: {duration: 2.5 h}}");
+    assert_says(&view::verdict(&sampled(&text), false), &["missed by 1 of 2: crm"]);
+}
+
+/// The backup is 24 h old at worst, although under 23 h in 95% of the trials.
+#[test]
+fn the_plan_has_the_tasks_of_each_person_and_the_targets_of_each_service() {
+    let model = model(&ESTATE.must_replace("count: 1,", "count: 2,"));
+    let when = "disaster prod";
+    let report = Study::new(&model).without_annual_estimate().only(when).run().unwrap();
+    let tasks = ["1,0:00:00,1:00:00,restores ad", "1,1:00:00,3:00:00,restores crm", "1,3:00:00,5:00:00,restores erp"];
+    assert_says(&view::schedule_csv(&report, Some(when)).unwrap(), &tasks);
+    let targets = [
+        "crm,4:00:00,3:00:00,PASS,23:30:00,24:00:00,FAIL",
+        "erp,4:00:00,5:00:00,FAIL",
+        "wiki,24:00:00,4:00:00,PASS,,,",
+    ];
+    assert_says(&view::targets_csv(&report), &targets);
+    let plan = view::plan(&report, Some(when), &[]).unwrap();
+    assert!(
+        plan.contains("| team 2 | 0:00:00 | 4:00:00 | restores wiki |") && !plan.contains("team decides"),
+        "{plan}"
+    );
+    let earlier_sheet = view::measured("what,expected,measured\nteam decides,1:00:00,1:30:00\n").unwrap();
+    assert_says(&view::plan(&report, Some(when), &earlier_sheet).unwrap(), &["30 min late"]);
+}
+
+#[test]
+fn the_recovery_chart_names_who_misses_and_groups_many_by_tier() {
+    let svg = |text: &str| {
+        String::from_utf8(Chart::new(&study_mean_times(&model(text)), Format::Svg).recovery(None).unwrap()).unwrap()
+    };
+    assert_says(&svg(ESTATE), &["RTO missed by 1 of 4 services (erp); the last is back after 9 h", "5:00:00"]);
+    let more: String = (0..30).map(|number| format!("  a{number}: {{like: wiki}}\n")).collect();
+    let names: String = (0..30).map(|number| format!("a{number}, ")).collect();
+    let large =
+        ESTATE.must_replace("users:", &format!("{more}users:")).must_replace("[wiki,", &format!("[{names}wiki,"));
+    // After the 5 h of the others, four restores of 4 h end within the day.
+    assert_says(&svg(&large), &["tier 3 (31 services)", "27 FAIL"]);
+}
+
+/// The other host has 500 GB left, for 300 GB or 400 GB but not for both.
+#[test]
+fn the_most_urgent_guest_gets_the_room_that_is_left() {
+    let report = sampled(HOSTS);
+    assert_eq!(report.objectives[0].verdict, Held::Missed);
+    let texts = ["missed by 1 of 2: lab", "esx has 1 TB for 1.2 TB of guests", "no room on esx for 1 guest: lab/1"];
+    assert_says(&view::answer(&report, false), &texts);
+    let reversed = sampled(&HOSTS.must_replace("tier: 2", "tier: 0"));
+    assert_says(&view::verdict(&reversed, false), &["missed by 1 of 2: erp"]);
+    assert_eq!(sampled(&HOSTS.must_replace("1 TB", "1.2 TB")).objectives[0].verdict, Held::Met);
+}
+
+#[test]
+fn explain_and_capacity_add_the_missing_host() {
+    let model = model(HOSTS);
+    let study = Study::new(&model).without_annual_estimate();
+    let explanation = study.explain(&Inquiry::default()).unwrap();
+    assert_eq!(explanation.objectives[0].fixes[0].settings[0].to_string(), "services.esx.instances=3");
+    let plan = study.capacity(0.0, 1).unwrap().capacity.unwrap();
+    assert_eq!(plan.settings, [("services.esx.instances".into(), "3".into())]);
+}
+
+#[test]
+fn wrong_lists_and_sizes_are_refused() {
+    for (from, to, message) in [
+        ("[erp, lab]", "[erp, lob]", "did you mean `lab`?"),
+        ("[erp, lab]", "[erp, staff]", "a list has only services"),
+        ("[erp, lab]", "[]", "the list is empty"),
+        ("500 GB", "8 cores", "the room on `esx` is in TB, not cores"),
+        ("500 GB", "2 TB", "cannot take `mail/1`"),
+    ] {
+        assert_says(&try_read(&HOSTS.must_replace(from, to), &[]).err().expect(to).render(false), &[message]);
+    }
+}
