@@ -50,6 +50,7 @@
 
 #![warn(missing_docs, unnameable_types)]
 
+mod cells;
 mod checkpoint;
 mod draft;
 mod event;
@@ -73,6 +74,7 @@ mod seconds;
 pub mod sim;
 mod spelling;
 pub mod study;
+mod tabular;
 #[doc(hidden)]
 pub mod text;
 pub mod view;

@@ -1,25 +1,21 @@
 //! Fits failure rates and service-wide outages to incident logs. `docs/fit.md` describes the method.
 //!
-//! Each folder imports only those above it. The first two know nothing of incidents.
+//! Each folder imports only those above it.
 //!
 //! | folder | job |
 //! |---|---|
-//! | `cells` | reads a number, a date or a duration |
-//! | `tabular` | finds the separator and the header of a CSV file, and reads its rows |
 //! | `log` | turns CSV and JSON logs into incidents of the scenario's services |
 //! | `edit` | writes fitted values into the text of the scenario |
 //! | `estimate` | estimates rates from incidents, and compares them with the simulation |
 //!
 //! `options`, `pattern` and `suggestion` hold the user's options, match their patterns, and spell them for messages.
 
-mod cells;
 mod edit;
 mod estimate;
 mod log;
 mod options;
 mod pattern;
 mod suggestion;
-mod tabular;
 
 pub(crate) use edit::{OUTAGE, write};
 pub(crate) use estimate::History;

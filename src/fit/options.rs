@@ -1,6 +1,6 @@
 //! What a fit reads from its logs, and why it can fail.
 
-use super::cells::dates::Calendar;
+use crate::cells::dates::Calendar;
 use crate::scenario::value::Share;
 
 /// How to read incident logs. Each field is an option of `hadr fit`. In a pattern, `*` stands for any text, and case

@@ -2,15 +2,15 @@
 
 use super::notes;
 use super::statistics::{Outage, Sample, by_start, merge};
-use crate::fit::cells::dates::Calendar;
+use crate::cells::dates::Calendar;
 use crate::fit::log::{Categories, Incident, Labeled, Log, Rows, Slot, Target, Targets, Use, Value, read_logs};
 use crate::fit::options::{FitError, FitOptions};
-use crate::fit::tabular::File;
 use crate::ordering::SharedSort;
 use crate::phrase::{cut, one_line, quote};
 use crate::results::calibration::{Breakdown, Calibration, Fit, LoggedOutage, ObservedYear, RowCounts, ValueDowntime};
 use crate::scenario::Scenario;
 use crate::seconds::YEAR;
+use crate::tabular::File;
 use std::ops::Range;
 
 /// The years that are fitted. Two predicted better than one, three or all.

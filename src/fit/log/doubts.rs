@@ -4,9 +4,9 @@ use super::columns::{Header, Length};
 use super::table::Table;
 use super::timing::{Doubt, Times};
 use crate::fit::suggestion::option;
-use crate::fit::tabular::cell;
 use crate::phrase::{all, plural, quote};
 use crate::results::amount::time;
+use crate::tabular::cell;
 use csv::StringRecord;
 
 #[derive(Default)]

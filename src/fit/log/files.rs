@@ -6,9 +6,9 @@ use super::reader::{Reader, Rows};
 use super::table::Table;
 use super::targets::{TargetId, Targets};
 use crate::fit::options::{FitError, FitOptions, Refusal};
-use crate::fit::tabular::{File, cell};
 use crate::phrase::{cut, instead, one_line, quote};
 use crate::results::calibration::{LogSummary, LoggedOutage};
+use crate::tabular::{File, cell};
 use std::collections::BTreeMap;
 
 pub(in crate::fit) struct Log<'t> {

@@ -5,8 +5,8 @@ use super::meaning::Meaning;
 use super::table::Table;
 use crate::fit::pattern::matching;
 use crate::fit::suggestion::option;
-use crate::fit::tabular::{HEAD, cell};
 use crate::phrase::{all, cut, one_line};
+use crate::tabular::{HEAD, cell};
 use csv::StringRecord;
 
 /// The beginnings of words for planned work, in lower case.

@@ -6,9 +6,9 @@ use super::targets::Targets;
 use crate::fit::options::{FitError, FitOptions, Refusal, Remedy};
 use crate::fit::pattern::matching;
 use crate::fit::suggestion;
-use crate::fit::tabular::File;
 use crate::phrase::all;
 use crate::scenario::Scenario;
+use crate::tabular::File;
 
 /// The incidents of all files, and their targets. `name` is that of the scenario's file, for a suggested command.
 pub(in crate::fit) fn read_logs<'t>(

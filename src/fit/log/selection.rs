@@ -3,9 +3,9 @@
 use super::columns::{Columns, Filter};
 use crate::fit::options::{FitError, FitOptions};
 use crate::fit::pattern::matches;
-use crate::fit::tabular::{cell, may_be_list, parts, values};
 use crate::ordering::SharedSort;
 use crate::phrase::{instead, quote};
+use crate::tabular::{cell, may_be_list, parts, values};
 use csv::StringRecord;
 use std::collections::BTreeMap;
 

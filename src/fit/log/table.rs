@@ -2,8 +2,8 @@
 
 use super::json::{self, Found, List};
 use crate::fit::options::FitError;
-use crate::fit::tabular::{File, HEAD, Layout, Recognizer, Visitor, cell, find_header};
 use crate::phrase::quote;
+use crate::tabular::{File, HEAD, Layout, Recognizer, Visitor, cell, find_header};
 use crate::text::is_binary_document;
 use csv::StringRecord;
 

@@ -3,13 +3,13 @@
 use super::columns::{Columns, DurationColumn, Length, TimeColumn};
 use super::meaning::{Meaning, is_placeholder};
 use super::table::{Notation, Table};
-use crate::fit::cells::dates::{self, Calendar, Reading, are_rounded, is_time_only};
-use crate::fit::cells::durations::{self, Duration, Format, Layout};
-use crate::fit::cells::numbers::{Evidence, Mark, Number};
-use crate::fit::cells::units::UNITS;
-use crate::fit::tabular::{HEAD, cell, has_digit};
+use crate::cells::dates::{self, Calendar, Reading, are_rounded, is_time_only};
+use crate::cells::durations::{self, Duration, Format, Layout};
+use crate::cells::numbers::{Evidence, Mark, Number};
+use crate::cells::units::UNITS;
 use crate::phrase::quote;
 use crate::seconds::{DAY, HOUR, MINUTE};
+use crate::tabular::{HEAD, cell, has_digit};
 use csv::StringRecord;
 use std::cell::{Cell, OnceCell};
 

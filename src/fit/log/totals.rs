@@ -2,10 +2,10 @@
 
 use super::incident::{Incident, Use};
 use super::table::Table;
-use crate::fit::cells::date_words::is_total;
-use crate::fit::tabular::cell;
+use crate::cells::date_words::is_total;
 use crate::phrase::plural;
 use crate::results::amount::time;
+use crate::tabular::cell;
 
 /// The share by which rounding may have changed a sum.
 const ROUNDING: f64 = 0.01;

@@ -21,10 +21,12 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("record", &["scenario", "event", "sim", "results"]),
     ("study", &["checkpoint", "scenario", "event", "sim", "results", "record"]),
     ("view", &["scenario", "results"]),
-    ("fit", &["scenario", "results"]),
+    ("cells", &["scenario"]),
+    ("tabular", &["cells"]),
+    ("fit", &["scenario", "results", "cells", "tabular"]),
     ("fix", &["scenario", "results"]),
     ("legacy", &["scenario", "results"]),
-    ("import", &["scenario", "legacy"]),
+    ("import", &["scenario", "cells", "tabular", "legacy"]),
     ("facade", &["checkpoint", "scenario", "sim", "results", "record", "study", "view", "fit", "fix", "legacy"]),
 ];
 

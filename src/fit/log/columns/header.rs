@@ -1,11 +1,10 @@
 //! What the names of a log's columns say: their roles, and the units of durations.
 
-use crate::fit::cells::durations::{Format, Layout};
-use crate::fit::cells::units::{UNITS, Unit};
+use crate::cells::headings::{named, without_remark, words};
+use crate::cells::units::{UNITS, Unit};
 use crate::fit::options::FitOptions;
 use crate::fit::pattern::matching;
-use crate::fit::tabular::Score;
-use crate::phrase::composed;
+use crate::tabular::Score;
 
 /// The names of the columns of each role, without case, spaces and punctuation. The first one present is used.
 pub(super) const START: &str = "startedat starttime start started startdate begin outagestart incidentstart startsat";
@@ -80,18 +79,8 @@ impl<'h> Header<'h> {
         roles.any(|role| self.stated(role).is_some()) || self.all(END).next().is_some() || !self.durations().is_empty()
     }
 
-    /// The columns that an option names: by position, as in `#3`, exactly, or else without regard to case and
-    /// punctuation.
     pub fn named(&self, name: &str) -> Vec<usize> {
-        let columns = 0..self.names.len();
-        let exact: Vec<usize> = columns.clone().filter(|&column| self.names[column] == name).collect();
-        let position = name.strip_prefix('#').and_then(|number| number.parse::<usize>().ok()?.checked_sub(1));
-        let key = words(name).concat();
-        match position.filter(|column| columns.contains(column)) {
-            _ if !exact.is_empty() && !name.is_empty() => exact,
-            Some(column) => vec![column],
-            None => columns.filter(|&column| !key.is_empty() && words(&self.names[column]).concat() == key).collect(),
-        }
+        named(self.names, name)
     }
 
     /// A name for a column that can be typed, and that `named` finds.
@@ -158,37 +147,6 @@ impl<'h> Header<'h> {
     }
 }
 
-/// What the name of a column of durations says about its cells.
-pub(super) fn duration_format(name: &str) -> Format {
-    let words = words(&without_plural(name));
-    let fields: Vec<f64> = words.iter().filter_map(|word| Unit::of_field(word)).map(|unit| unit.seconds).collect();
-    let is_between_letters =
-        |pair: &[&str]| pair[0].ends_with(char::is_alphabetic) && pair[1].starts_with(char::is_alphabetic);
-    let colons = name.split(':').collect::<Vec<_>>().windows(2).filter(|pair| is_between_letters(pair)).count();
-    if fields.len() > colons.max(1) && fields.is_sorted_by(|larger, smaller| larger > smaller) {
-        return Format { unit: None, layout: Layout::Stated(fields) };
-    }
-    let units: Vec<f64> = words.iter().filter_map(|word| Unit::of(word)).map(|unit| unit.seconds).collect();
-    // As in `Duration (10 min)`.
-    let has_factor = name[without_remark(name).len()..].contains(|c: char| c.is_ascii_digit());
-    let is_clear = !has_factor && units.iter().all(|unit| *unit == units[0]);
-    // One colon may follow the name itself, as in `Duration:minutes`.
-    let has_other_layout = colons > usize::from(without_remark(name).contains(':'));
-    if has_other_layout {
-        return Format { unit: None, layout: Layout::Unknown };
-    }
-    let unit = if is_clear { units.first().copied() } else { None };
-    Format { unit, layout: Layout::Unstated }
-}
-
-/// `hour` for `hour(s)`. Only after a word for a duration does `(s)` stand for seconds.
-fn without_plural(name: &str) -> String {
-    let Some((before, after)) = name.split_once("(s)").or_else(|| name.split_once("(S)")) else { return name.into() };
-    let is_duration =
-        words(before).last().is_some_and(|word| ["duration", "downtime", "time"].contains(&word.as_str()));
-    if is_duration || !before.ends_with(char::is_alphabetic) { name.into() } else { format!("{before}{after}") }
-}
-
 /// The path of a nested field's object, with the last point: `fields.` of `fields.created`.
 fn owner(name: &str) -> &str {
     let is_path = !name.contains(['(', '[']) && !name.ends_with('.');
@@ -196,22 +154,4 @@ fn owner(name: &str) -> &str {
         Some(at) if is_path => &name[..=at],
         _ => "",
     }
-}
-
-fn without_remark(name: &str) -> &str {
-    name.split(['(', '[']).next().unwrap_or_default()
-}
-
-/// The words of a name in lower case: `duration` and `min` for `Duration (min)`, `duration_min` or `durationMin`.
-fn words(name: &str) -> Vec<String> {
-    let mut spaced = String::new();
-    let mut previous = ' ';
-    for letter in composed(name).chars() {
-        if previous.is_lowercase() && letter.is_uppercase() {
-            spaced.push(' ');
-        }
-        spaced.extend(letter.to_lowercase());
-        previous = letter;
-    }
-    spaced.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(String::from).collect()
 }

@@ -1,17 +1,18 @@
 //! Explains that a log lacks a necessary column, and finds those that could serve.
 
-use super::header::{Header, duration_format};
+use super::header::Header;
 use super::states::could_be_states;
 use super::times::{DurationColumn, TimeColumn};
-use crate::fit::cells::dates::{Calendar, is_time, is_time_only};
-use crate::fit::cells::numbers::Number;
-use crate::fit::cells::units::UNITS;
+use crate::cells::dates::{Calendar, is_time, is_time_only};
+use crate::cells::headings::duration_format;
+use crate::cells::numbers::Number;
+use crate::cells::units::UNITS;
 use crate::fit::log::table::Table;
 use crate::fit::options::{FitError, Refusal, Remedy};
-use crate::fit::tabular::{cell, has_digit};
 use crate::ordering::SharedSort;
 use crate::phrase::{all, quote};
 use crate::seconds::{DAY, MINUTE};
+use crate::tabular::{cell, has_digit};
 
 /// The columns that a message lists.
 const LISTED: usize = 20;

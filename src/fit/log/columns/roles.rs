@@ -4,14 +4,14 @@ use super::header::Header;
 use super::missing;
 use super::states::StateColumn;
 use super::times::{Length, TimeColumn};
-use crate::fit::cells::dates::is_time;
+use crate::cells::dates::is_time;
 use crate::fit::log::json::PARENT;
 use crate::fit::log::meaning::Meaning;
 use crate::fit::log::table::Table;
 use crate::fit::options::{FitError, FitOptions, Refusal};
-use crate::fit::tabular::{cell, has_digit};
 use crate::ordering::SharedSort;
 use crate::phrase::{either, instead, one_line, quote};
+use crate::tabular::{cell, has_digit};
 
 /// The most columns besides the severity whose values are kept.
 pub(in crate::fit::log) const MOST_CATEGORIES: usize = 3;

@@ -7,9 +7,9 @@ use crate::fit::log::table::Table;
 use crate::fit::options::{FitError, FitOptions};
 use crate::fit::pattern::{matches, matching};
 use crate::fit::suggestion::option;
-use crate::fit::tabular::cell;
 use crate::ordering::SharedSort;
 use crate::phrase::{all, instead, quote};
+use crate::tabular::cell;
 use csv::StringRecord;
 
 /// The first word in the name of a column that tells the monitored things apart.

@@ -1,13 +1,14 @@
 //! The columns that tell when an incident began and how long it lasted, chosen by their names and their first cells.
 
-use super::header::{END, Header, duration_format};
-use crate::fit::cells::dates::{is_time, is_time_only};
-use crate::fit::cells::durations::{Duration, Format, Unreadable};
-use crate::fit::cells::units::UNITS;
+use super::header::{END, Header};
+use crate::cells::dates::{is_time, is_time_only};
+use crate::cells::durations::{Duration, Format, Unreadable};
+use crate::cells::headings::duration_format;
+use crate::cells::units::UNITS;
 use crate::fit::log::meaning::{Meaning, is_placeholder};
 use crate::fit::log::table::Table;
-use crate::fit::tabular::{cell, count_numbers, has_digit};
 use crate::ordering::SharedSort;
+use crate::tabular::{cell, count_numbers, has_digit};
 use csv::StringRecord;
 use std::borrow::Cow;
 

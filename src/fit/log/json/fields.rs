@@ -1,7 +1,7 @@
 //! Turns the fields of JSON objects into columns. A nested field is named by its path, such as `fields.created`.
 
 use super::objects::{Object, each_object};
-use crate::fit::tabular::File;
+use crate::tabular::File;
 use csv::StringRecord;
 use serde_json::value::RawValue;
 use std::collections::{BTreeMap, VecDeque};

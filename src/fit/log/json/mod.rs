@@ -4,12 +4,12 @@ mod fields;
 mod objects;
 mod paging;
 
-use crate::fit::cells::dates::is_time;
+use crate::cells::dates::is_time;
 use crate::fit::options::FitError;
 use crate::fit::pattern::{matches, matching};
 use crate::fit::suggestion::option;
-use crate::fit::tabular::{File, HEAD, Recognizer, Score, Visitor};
 use crate::phrase::{instead, quote};
+use crate::tabular::{File, HEAD, Recognizer, Score, Visitor};
 use csv::StringRecord;
 use fields::{DEPTH, Fields, Names, within};
 pub(super) use objects::PARENT;

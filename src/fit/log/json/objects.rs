@@ -1,7 +1,7 @@
 //! Reads the objects of JSON one at a time, and leaves their values unparsed.
 
-use crate::fit::tabular::File;
 use crate::phrase::one_line;
+use crate::tabular::File;
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use std::borrow::Cow;

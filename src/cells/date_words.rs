@@ -132,7 +132,7 @@ impl Half {
 }
 
 /// Whether a word heads a row of totals.
-pub(in crate::fit) fn is_total(word: &str) -> bool {
+pub(crate) fn is_total(word: &str) -> bool {
     let word = word.to_lowercase();
     TOTALS.split(' ').any(|name| name == word)
 }

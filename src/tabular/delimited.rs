@@ -1,11 +1,11 @@
 //! Finds the separator and the header of a CSV file, and reads its rows.
 
 use super::file::{File, HEAD, Recognizer, Score, Visitor, cell, count_numbers, has_digit};
-use crate::fit::cells::dates::is_time;
+use crate::cells::dates::is_time;
 use csv::StringRecord;
 
 #[derive(Clone, Copy)]
-pub(in crate::fit) struct Layout {
+pub(crate) struct Layout {
     pub separator: u8,
     /// The byte offset of the header.
     pub header: usize,
@@ -15,7 +15,7 @@ pub(in crate::fit) struct Layout {
 }
 
 /// A row that may be the header.
-pub(in crate::fit) struct Candidate {
+pub(crate) struct Candidate {
     pub layout: Layout,
     pub names: Vec<String>,
     /// Whether another row could be a header too.
@@ -27,7 +27,7 @@ pub(in crate::fit) struct Candidate {
 
 /// Of the rows that name the necessary columns, the one with the most data below it. If there is none, the widest row
 /// of words.
-pub(in crate::fit) fn find_header(text: &str, recognize: Recognizer) -> Option<Candidate> {
+pub(crate) fn find_header(text: &str, recognize: Recognizer) -> Option<Candidate> {
     // A wrong separator can leave a quote open, which would make one row of the whole file.
     let head = (0..=text.len().min(1 << 20)).rev().find_map(|end| text.get(..end)).unwrap_or_default();
     let candidates = b",;\t|".iter().rev().filter_map(|separator| best_with(head, *separator, recognize));

@@ -40,14 +40,14 @@ pub(super) enum Order {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::fit) struct Reading {
+pub(crate) struct Reading {
     pub seconds: f64,
     pub has_zone: bool,
     pub has_time: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::fit) enum Unreadable {
+pub(crate) enum Unreadable {
     Invalid,
     /// Several orders give a valid date.
     Ambiguous,
@@ -57,7 +57,7 @@ pub(in crate::fit) enum Unreadable {
 }
 
 #[derive(Clone)]
-pub(in crate::fit) struct Calendar {
+pub(crate) struct Calendar {
     /// The zone of times that state none, if it is not UTC by default.
     zone: Option<TimeZone>,
     format: Option<String>,
@@ -255,27 +255,27 @@ impl Calendar {
 }
 
 /// Whether a text is a date or a time in any format that is read without options.
-pub(in crate::fit) fn is_time(text: &str) -> bool {
+pub(crate) fn is_time(text: &str) -> bool {
     let calendar = Calendar { zone: None, format: None, orders: Vec::new() }.with_any_format();
     text.len() <= LONGEST && calendar.read(text) != Err(Unreadable::Invalid)
 }
 
 /// Whether a text is a time of day without a date: `14:30` or `오후 2:30`.
-pub(in crate::fit) fn is_time_only(text: &str) -> bool {
+pub(crate) fn is_time_only(text: &str) -> bool {
     let clock = Half::leading(text).map_or(text, |(_, rest)| rest.trim_start());
     let digits = clock.bytes().take_while(u8::is_ascii_digit).count();
     (1..=2).contains(&digits) && clock[digits..].starts_with(':')
 }
 
 /// Whether a text could complete a time: `PM`, or a zone.
-pub(in crate::fit) fn is_time_suffix(text: &str) -> bool {
+pub(crate) fn is_time_suffix(text: &str) -> bool {
     let is_zone = evident_zone(text).is_some_and(|zone| zone != TimeZone::UTC);
     is_zone || Half::leading(text).is_some_and(|(_, rest)| rest.is_empty())
 }
 
 /// Whether the numbers of a column have been rounded so far that they no longer tell the minute: Unix times to 1,000 s,
 /// or serial numbers to two decimals. Quarter hours can look like that by chance.
-pub(in crate::fit) fn are_rounded(cells: &[&str]) -> bool {
+pub(crate) fn are_rounded(cells: &[&str]) -> bool {
     let calendar = Calendar { zone: None, format: None, orders: Vec::new() };
     let number = |text: &&str| Some(calendar.number(text).ok()??.seconds);
     let times: Vec<f64> = cells.iter().filter_map(number).collect();

@@ -2,7 +2,7 @@
 
 use crate::seconds::{DAY, HOUR, MINUTE};
 
-pub(in crate::fit) struct Unit {
+pub(crate) struct Unit {
     pub seconds: f64,
     /// The role of `--column` for numbers in this unit.
     pub role: &'static str,
@@ -13,7 +13,7 @@ pub(in crate::fit) struct Unit {
     letters: &'static [&'static str],
 }
 
-pub(in crate::fit) const UNITS: [Unit; 5] = [
+pub(crate) const UNITS: [Unit; 5] = [
     Unit {
         seconds: MINUTE,
         role: "minutes",

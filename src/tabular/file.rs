@@ -4,16 +4,16 @@ use crate::phrase::quote;
 use csv::StringRecord;
 
 /// The rows in which a header is looked for, and from which the format of each column is decided.
-pub(in crate::fit) const HEAD: usize = 100;
+pub(crate) const HEAD: usize = 100;
 
 /// Takes a row and its byte offset. Returns whether to read on.
-pub(in crate::fit) type Visitor<'v, Row = StringRecord> = &'v mut dyn FnMut(&Row, usize) -> Result<bool, String>;
+pub(crate) type Visitor<'v, Row = StringRecord> = &'v mut dyn FnMut(&Row, usize) -> Result<bool, String>;
 /// Scores names as the header of a table. `None` if a necessary column is missing.
-pub(in crate::fit) type Recognizer<'r> = &'r dyn Fn(&[String]) -> Option<Score>;
+pub(crate) type Recognizer<'r> = &'r dyn Fn(&[String]) -> Option<Score>;
 
 /// Higher for names that are more likely the header.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::fit) struct Score {
+pub(crate) struct Score {
     /// How many of the columns that the user has named are there.
     pub stated: usize,
     /// Whether the header has the columns that the caller prefers, rather than substitutes for them.
@@ -21,7 +21,7 @@ pub(in crate::fit) struct Score {
 }
 
 #[derive(Clone, Copy)]
-pub(in crate::fit) struct File<'t> {
+pub(crate) struct File<'t> {
     pub name: &'t str,
     pub text: &'t str,
 }
@@ -42,7 +42,7 @@ impl File<'_> {
 }
 
 /// A cell without padding; empty if the row is too short. Quotes remain in a cell if a space precedes them.
-pub(in crate::fit) fn cell(row: &StringRecord, column: usize) -> &str {
+pub(crate) fn cell(row: &StringRecord, column: usize) -> &str {
     let text = row.get(column).unwrap_or_default();
     let is_content = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_alphanumeric);
     if is_content(text.as_bytes().first()) && is_content(text.as_bytes().last()) {
@@ -52,27 +52,27 @@ pub(in crate::fit) fn cell(row: &StringRecord, column: usize) -> &str {
 }
 
 /// The values of a list that is written with `;`, or in several columns.
-pub(in crate::fit) fn values<'r>(row: &'r StringRecord, columns: &[usize]) -> impl Iterator<Item = &'r str> {
+pub(crate) fn values<'r>(row: &'r StringRecord, columns: &[usize]) -> impl Iterator<Item = &'r str> {
     columns.iter().flat_map(|&column| cell(row, column).split(';')).map(str::trim).filter(|value| !value.is_empty())
 }
 
 /// The parts of a value that may be a list such as `web, mail` or `['web']`, or a single name. None if it is no list.
-pub(in crate::fit) fn parts(value: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn parts(value: &str) -> impl Iterator<Item = &str> {
     let is_padding = |c: char| c.is_whitespace() || matches!(c, '[' | ']' | '{' | '}' | '"' | '\'');
     let parts = value.split([',', '|', '\n', '、', '，']).map(move |part| part.trim_matches(is_padding));
     parts.filter(|part| !part.is_empty() && part.len() < value.len())
 }
 
 /// A quick test of whether `values` or `parts` could split a text.
-pub(in crate::fit) fn may_be_list(text: &str) -> bool {
+pub(crate) fn may_be_list(text: &str) -> bool {
     text.bytes().any(|byte| matches!(byte, b';' | b',' | b'|' | b'\n' | b'[' | b'{') || !byte.is_ascii())
 }
 
 /// The runs of digits in a text.
-pub(in crate::fit) fn count_numbers(text: &str) -> usize {
+pub(crate) fn count_numbers(text: &str) -> usize {
     text.split(|c: char| !c.is_numeric()).filter(|number| !number.is_empty()).count()
 }
 
-pub(in crate::fit) fn has_digit(text: &str) -> bool {
+pub(crate) fn has_digit(text: &str) -> bool {
     text.contains(|c: char| c.is_numeric())
 }

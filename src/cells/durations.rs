@@ -15,7 +15,7 @@ const CONJUNCTIONS: [&str; 5] = ["and ", "und ", "et ", "y ", "e "];
 
 /// What the name of a column, or its role, says about its cells. Units are in seconds.
 #[derive(Clone, Default)]
-pub(in crate::fit) struct Format {
+pub(crate) struct Format {
     /// The unit of a bare number.
     pub unit: Option<f64>,
     pub layout: Layout,
@@ -23,7 +23,7 @@ pub(in crate::fit) struct Format {
 
 /// The units of the fields of a cell such as `01:02:00`.
 #[derive(Clone, Default, PartialEq)]
-pub(in crate::fit) enum Layout {
+pub(crate) enum Layout {
     #[default]
     Unstated,
     Stated(Vec<f64>),
@@ -33,14 +33,14 @@ pub(in crate::fit) enum Layout {
 
 /// A duration and its precision, in seconds.
 #[derive(Clone, Copy)]
-pub(in crate::fit) struct Duration {
+pub(crate) struct Duration {
     pub seconds: f64,
     /// The value of its last digit.
     pub step: f64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::fit) enum Unreadable {
+pub(crate) enum Unreadable {
     Invalid,
     NoUnit,
     TwoFields,

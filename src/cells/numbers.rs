@@ -4,14 +4,14 @@
 const GROUPING: [char; 6] = [' ', '\u{a0}', '\u{202f}', '\u{2009}', '\'', '’'];
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::fit) enum Mark {
+pub(crate) enum Mark {
     Point,
     Comma,
 }
 
 /// What a number shows of the decimal mark of its column.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::fit) enum Evidence {
+pub(crate) enum Evidence {
     None,
     Decimal(Mark),
     /// As in `1,500`, this mark may separate thousands or decimals.
@@ -19,7 +19,7 @@ pub(in crate::fit) enum Evidence {
 }
 
 #[derive(Clone, Copy)]
-pub(in crate::fit) struct Number {
+pub(crate) struct Number {
     /// An ambiguous mark is read as a decimal mark.
     pub value: f64,
     /// The value of its last digit.
