@@ -135,6 +135,7 @@ failover:
     assumed: [replication]
     shapes:
       any:
+        shared_storage: true
         service: {replaced_after: 30 s, placement: {within: site}}
         source: "Azure SQL Database, business continuity: with zone redundancy, a server or zone failure typically takes under 30 s and loses no data"
         assumed: [service]
@@ -347,6 +348,75 @@ failover:
         when: {sites: 2..}
         warning: "an ElastiCache replication group cannot span regions"
         help: "give one site `zones`, and list cross-region replicas under `copies`"
+  azure-sql-database:
+    version: Azure SQL Database
+    covers: {members: 1..4, witnesses: 0..1}
+    voters: managed
+    detect: {noticed_after: 0 s}
+    promotion: 30 s
+    replication: {synchronous: {wait_for: all, drop_after: 0 s}}
+    source: "reliability guide: with zone redundancy, a failover typically takes under 30 s and loses no data"
+    assumed: [detect, replication.synchronous.wait_for, replication.synchronous.drop_after]
+    shapes:
+      locally redundant:
+        when: {members: 1}
+        service: {replaced_after: 30 s, placement: {within: zone}}
+        source: "Azure SQL Database, reliability guide: by default, all copies are in one datacenter"
+        assumed: [service.replaced_after]
+      zone-redundant:
+        when: {members: 2..}
+        service: {replaced_after: 10 min, placement: {within: zone}}
+        assumed: [service]
+      several regions:
+        when: {sites: 2..}
+        warning: "an Azure SQL database cannot span regions"
+        help: "give one site `zones`, and for two regions write `azure-sql-failover-group`"
+      read replica:
+        when: {replication: asynchronous}
+        warning: "the standby of an Azure SQL database is always synchronous"
+        help: "remove `replication`, and list read replicas under `copies`"
+  azure-flexible-server:
+    version: Azure Database for PostgreSQL or MySQL
+    covers: {members: 1..2, witnesses: 0..1}
+    voters: managed
+    detect: {noticed_after: 0 s}
+    promotion: {uniform: [60 s, 120 s]}
+    replication: {synchronous: {drop_after: 0 s}}
+    source: "reliability guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s; no failback"
+    assumed: [detect, replication.synchronous.drop_after]
+    shapes:
+      any:
+        service: {replaced_after: 10 min, placement: {within: zone}}
+        assumed: [service]
+      several regions:
+        when: {sites: 2..}
+        warning: "a flexible server cannot span regions"
+        help: "give one site `zones`, and list cross-region replicas under `copies`, with their `lag`"
+      read replica:
+        when: {replication: asynchronous}
+        warning: "the standby of a flexible server is always synchronous"
+        help: "remove `replication`, and list read replicas under `copies`"
+  cloud-sql:
+    version: Google Cloud SQL
+    covers: {members: 1..2, witnesses: 0..1}
+    voters: managed
+    detect: {noticed_after: 0 s}
+    promotion: 60 s
+    replication: {synchronous: {drop_after: 0 s}}
+    source: "about high availability: writes reach the disks of two zones; a failover takes about 60 s; no failback"
+    assumed: [detect, replication.synchronous.drop_after]
+    shapes:
+      any:
+        service: {replaced_after: 10 min, placement: {within: zone}}
+        assumed: [service]
+      several regions:
+        when: {sites: 2..}
+        warning: "a Cloud SQL instance cannot span regions"
+        help: "give one site `zones`, and list cross-region replicas under `copies`, with their `lag`"
+      read replica:
+        when: {replication: asynchronous}
+        warning: "the standby of a Cloud SQL instance is always synchronous"
+        help: "remove `replication`, and list read replicas under `copies`"
   keepalived:
     version: Keepalived 2
     covers: {members: 2.., witnesses: 0}
@@ -469,3 +539,28 @@ health_check:
     fail_open: true
     version: Amazon Route 53 API 2013-04-01
     source: "health checks"
+  azure-application-gateway:
+    interval: 30 s
+    timeout: 30 s
+    unhealthy_threshold: 3
+    healthy_threshold: 1
+    fail_open: false
+    version: Azure Application Gateway v2
+    source: "default health probe; troubleshooting bad gateway errors: no request is routed while all backends are unhealthy"
+  azure-front-door:
+    interval: 30 s
+    timeout: 5 s
+    unhealthy_threshold: 2
+    healthy_threshold: 3
+    fail_open: true
+    version: Azure Front Door
+    source: "health probes: every 30 s; azurerm_cdn_frontdoor_origin_group: healthy while 3 of the last 4 pass"
+    assumed: [timeout]
+  azure-traffic-manager:
+    interval: 30 s
+    timeout: 10 s
+    unhealthy_threshold: 4
+    healthy_threshold: 1
+    fail_open: true
+    version: Azure Traffic Manager
+    source: "endpoint monitoring: 3 failures are tolerated, so the fourth counts"

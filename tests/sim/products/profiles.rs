@@ -62,6 +62,10 @@ fn check_warns_only_outside_the_covered_shapes() {
         ("active-passive", 3, "sites", "-", Some("covers 2 members, not 3")),
         ("azure-sql-failover-group", 2, "sites", "-", None),
         ("azure-sql-failover-group", 2, "zones", "-", Some("covers 2 sites, not 1")),
+        ("azure-sql-database", 3, "zones", "-", None),
+        ("azure-sql-database", 2, "sites", "-", Some("write `azure-sql-failover-group`")),
+        ("azure-flexible-server", 2, "sites", "-", Some("cannot span regions")),
+        ("cloud-sql", 3, "zones", "-", Some("covers 1 to 2 members, not 3")),
         ("oracle-data-guard", 3, "sites", "-", None),
         ("oracle-data-guard", 2, "sites", "witness", None),
         ("oracle-data-guard", 3, "sites", "witness", Some("one target standby at a time")),
@@ -73,7 +77,7 @@ fn check_warns_only_outside_the_covered_shapes() {
 
 #[test]
 fn the_start_of_a_profile_name_suggests_it() {
-    let problems = try_read(&scenario("azure-sql", 2, "sites", "-").to_string(), &[]).err().expect("an error");
+    let problems = try_read(&scenario("azure-sql-failover", 2, "sites", "-").to_string(), &[]).err().expect("an error");
     assert_says(&problems.render(false), &["did you mean `azure-sql-failover-group`?"]);
 }
 
