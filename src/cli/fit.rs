@@ -4,6 +4,7 @@ use super::input::{read, warn};
 use super::new_scenario::{announce, check_vacant, save};
 use super::options::{Overrides, Sampling};
 use super::output::{Output, Overwrite, refused, suffix};
+use super::parse::pair;
 use super::supervise::{supervise, warn_unstable};
 use clap::{Args, ValueEnum};
 use hadr::scenario::value::Share;
@@ -207,10 +208,6 @@ fn content(path: &Path) -> Result<Content, Failure> {
         Some(other) => Err(refused(other, ".yaml, .txt, .md, .html, .json, .svg or .png")),
         None => Err(Failure::usage("the name of an output must end in .yaml, .txt, .md, .html, .json, .svg or .png")),
     }
-}
-
-fn pair(text: &str) -> Result<(String, String), &'static str> {
-    text.split_once('=').map(|(name, value)| (name.trim().into(), value.trim().into())).ok_or("the `=` is missing")
 }
 
 /// A subject is more likely to contain `=` than a service.

@@ -3,13 +3,15 @@ use super::end::{End, Failure};
 use super::input::{read, warn};
 use super::new_scenario::{announce, check_suffix, save};
 use super::output::{Output, Overwrite};
+use super::parse::pair;
 use clap::Args;
 use hadr::import::{Imported, Options, import_with};
 use std::path::{Path, PathBuf};
 
-/// Write a scenario from Terraform JSON (AWS), Kubernetes manifests, or a hadr 0.1 scenario
+/// Write a scenario from a list of applications (CSV), Terraform JSON (AWS), Kubernetes manifests, or a hadr 0.1 scenario
 #[derive(Args)]
 #[command(after_help = "Examples:
+  hadr import applications.csv dependencies.csv -o scenario.yaml
   terraform show -json | hadr import - -o scenario.yaml
   kubectl get nodes,all,ingress,configmap,pdb,pvc,pv,sc -A -o json | hadr import - -o scenario.yaml
   helm template ./chart | hadr import - --entry web -o scenario.yaml")]
@@ -23,6 +25,10 @@ pub struct Import {
     /// The workload, Service or load balancer that users enter; repeat it for several. By default, all public ones
     #[arg(long = "entry", value_name = "NAME")]
     entries: Vec<String>,
+    /// Name the column of a role in a CSV file: name, tier, rto, rpo, recovery, memory, users, protection, lag,
+    /// backup-interval, needs, caller or callee
+    #[arg(long = "column", value_name = "ROLE=NAME", value_parser = pair)]
+    columns: Vec<(String, String)>,
     /// Replace the output file if it exists
     #[arg(long, requires = "output")]
     force: bool,
@@ -57,6 +63,7 @@ impl Import {
             self.files.iter().zip(&contents).map(|(name, bytes)| (&**name, &**bytes)).collect();
         let mut options = Options::default();
         options.entries.clone_from(&self.entries);
+        options.columns.clone_from(&self.columns);
         import_with(&files, &options)
             .map_err(|error| Failure { end: End::Invalid, ..Failure::usage(error.to_string()) })
     }

@@ -17,6 +17,11 @@ pub fn arguments<T: FromArgMatches>(mut command: Command, words: &[OsString]) ->
     })
 }
 
+/// The two sides of `NAME=VALUE`.
+pub fn pair(text: &str) -> Result<(String, String), &'static str> {
+    text.split_once('=').map(|(name, value)| (name.trim().into(), value.trim().into())).ok_or("the `=` is missing")
+}
+
 /// The option and value as one word, if clap took the value for a short flag. Its own tip, `--`, would end the options.
 fn attached(error: &clap::Error, words: &[OsString], command: &Command) -> Option<String> {
     let Some(ContextValue::String(flag)) = error.get(ContextKind::InvalidArg) else { return None };

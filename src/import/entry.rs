@@ -1,7 +1,8 @@
 //! Where users enter, if the caller names it or the input has no public entry point.
 
 use super::graph::edges;
-use super::topology::{Address, Entry, Origin, Role, ServiceId, Topology, identifier, label};
+use super::topology::{Address, Entry, Origin, Role, ServiceId, Topology, identifier};
+use super::warnings::label;
 use crate::ordering::CollectTree;
 use crate::phrase::instead;
 use crate::spelling::respell;
@@ -47,7 +48,7 @@ pub(super) fn choose(topology: &mut Topology, names: &[String]) -> Result<(), Un
 }
 
 /// A workload by its name in the scenario or in the input, or else what is behind a Service or a load balancer.
-fn named(topology: &Topology, name: &str) -> Result<Entries, UnknownEntry> {
+pub(super) fn named(topology: &Topology, name: &str) -> Result<Entries, UnknownEntry> {
     let services = topology.services.iter().flat_map(|one| [&one.name, &one.source].into_iter().chain(&one.aliases));
     let known = services.chain(topology.addresses.iter().flat_map(|address| &address.names));
     // A source is a kind and a name, and may have a namespace.

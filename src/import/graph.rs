@@ -1,6 +1,7 @@
 //! Makes the guessed dependencies valid, and finds what they leave out.
 
 use super::topology::{Entry, Origin, ServiceId, Topology};
+use std::collections::{BTreeMap, VecDeque};
 
 /// Stays below the language's limit of 100 layers, with room for pools and hosts.
 const MAX_LAYERS: usize = 90;
@@ -87,4 +88,22 @@ pub(super) fn unreached(topology: &Topology) -> Vec<String> {
         }
     }
     topology.services.iter().zip(reached).filter(|(_, reached)| !reached).map(|(one, _)| one.name.clone()).collect()
+}
+
+/// A shortest path, with both its ends.
+pub(super) fn path<N: Copy + Ord, I: Iterator<Item = N>>(from: N, to: N, next: impl Fn(N) -> I) -> Option<Vec<N>> {
+    let mut previous = BTreeMap::from([(from, None)]);
+    let mut open = VecDeque::from([from]);
+    while !previous.contains_key(&to) {
+        let node = open.pop_front()?;
+        for target in next(node) {
+            previous.entry(target).or_insert_with(|| {
+                open.push_back(target);
+                Some(node)
+            });
+        }
+    }
+    let mut path: Vec<N> = std::iter::successors(Some(to), |node| previous[node]).collect();
+    path.reverse();
+    Some(path)
 }

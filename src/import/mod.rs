@@ -1,6 +1,6 @@
-//! Builds a scenario from Terraform JSON, Kubernetes manifests, or a scenario of hadr 0.1.
+//! Builds a scenario from a list of applications, Terraform JSON, Kubernetes manifests, or a scenario of hadr 0.1.
 //!
-//! Inputs often hold secrets. Only names and numbers reach the scenario, and errors never quote the input.
+//! Inputs often hold secrets. Only names and numbers reach the scenario, and errors quote only cells of tables.
 //!
 //! ```
 //! let manifest = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 3}}";
@@ -17,18 +17,23 @@ mod kubernetes;
 mod links;
 mod parse;
 mod readers;
+mod sheets;
 mod telemetry;
 mod terraform;
 mod topology;
+mod warnings;
 mod write;
 
 use crate::legacy;
 use crate::ordering::CollectTree;
+use crate::tabular::File;
 use document::Json;
 use entry::UnknownEntry;
 use parse::BadLine;
+use sheets::{Choices, Mistakes, Sheet};
 use std::collections::BTreeSet;
 use topology::Topology;
+use warnings::list;
 
 /// The limit on all inputs together, in bytes.
 pub const MAX_BYTES: usize = 128 << 20;
@@ -39,6 +44,8 @@ pub const MAX_BYTES: usize = 128 << 20;
 pub struct Options {
     /// The workloads, Services or load balancers that users enter. By default, all public ones.
     pub entries: Vec<String>,
+    /// Roles, such as `rto`, each with the name of its column in a table. An empty name leaves the role without one.
+    pub columns: Vec<(String, String)>,
 }
 
 /// A scenario, and an account of the input.
@@ -110,10 +117,22 @@ pub enum Error {
         /// What to write instead, for people.
         help: String,
     },
+    /// A list of applications or a table of dependencies has mistakes, or does not fit the options or the other files.
+    #[error("{}", mistakes.join("\n"))]
+    #[non_exhaustive]
+    Table {
+        /// What is wrong, where, and how to fix it, for people.
+        mistakes: Vec<String>,
+    },
+}
+
+fn table_error(mistakes: impl Into<Mistakes>) -> Error {
+    Error::Table { mistakes: mistakes.into().0 }
 }
 
 const FROM_TERRAFORM: &str = "import the output of `terraform show -json`, for the state or for a saved plan";
-const FORMATS: &str = "expected the output of `terraform show -json`, Kubernetes manifests, or a hadr 0.1 scenario";
+const FORMATS: &str = "expected the output of `terraform show -json`, Kubernetes manifests, a hadr 0.1 scenario, \
+    or a CSV file with columns such as `Application` and `RTO`";
 
 /// Imports files, given as names and contents, into one scenario. Formats are recognized by content.
 pub fn import(files: &[(&str, &[u8])]) -> Result<Imported, Error> {
@@ -126,6 +145,7 @@ pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Importe
         return Err(Error::TooLarge);
     }
     let texts: Vec<_> = files.iter().map(|(name, bytes)| (*name, crate::text::decode(bytes))).collect();
+    let choices = Choices::new(&options.columns).map_err(table_error)?;
     if let [(name, text)] = &texts[..]
         && let Some(converted) = legacy::convert_scenario(name, text, &[])
     {
@@ -133,14 +153,41 @@ pub fn import_with(files: &[(&str, &[u8])], options: &Options) -> Result<Importe
             let help = "a hadr 0.1 scenario states its own entry points; leave out `--entry`";
             return Err(Error::Format { name: (*name).into(), help });
         }
+        sheets::check_choices(&choices, &[]).map_err(table_error)?;
         let converted = converted.map_err(|source| Error::Legacy { name: (*name).into(), source })?;
         return Ok(Imported { warnings: converted.warnings(), scenario: converted.scenario, ..Imported::default() });
     }
-    let documents = texts.iter().map(|(name, text)| documents(name, text)).collect::<Result<Vec<_>, _>>()?;
-    let (plans, manifests): (Vec<&Json>, Vec<&Json>) = documents.iter().flatten().partition(|one| terraform::is(one));
     let mut topology = Topology::default();
+    let mut parsed = Vec::new();
+    let mut tables = Vec::new();
+    for (name, text) in &texts {
+        match documents(name, text) {
+            Ok(documents) => parsed.extend(documents),
+            Err(error) => {
+                let sheet = Sheet::read(File { name, text }, &choices, texts.len() == 1, &mut topology.warnings);
+                tables.push(sheet.map_err(table_error)?.ok_or(error)?);
+            }
+        }
+    }
+    sheets::check_choices(&choices, &tables).map_err(table_error)?;
+    if let Some(list) = tables.iter().find(|table| table.is_list()) {
+        let refuse = |help| Err(Error::Format { name: list.file.name.into(), help });
+        if !parsed.is_empty() {
+            return refuse(
+                "beside Terraform or Kubernetes files, a table gives only dependencies; name its columns with \
+                `--column caller=NAME --column callee=NAME`, or import it alone",
+            );
+        } else if !options.entries.is_empty() {
+            return refuse("users enter every application of a list; leave out `--entry`");
+        }
+    }
+    if parsed.is_empty() && !tables.is_empty() {
+        return sheets::import(&tables, topology.warnings).map_err(table_error);
+    }
+    let (plans, manifests): (Vec<&Json>, Vec<&Json>) = parsed.iter().partition(|one| terraform::is(one));
     kubernetes::import(&manifests, &mut topology);
     terraform::import(&plans, &mut topology);
+    sheets::connect_services(&tables, &mut topology).map_err(table_error)?;
     let title = match (plans.is_empty(), manifests.is_empty()) {
         (true, _) => "Imported from Kubernetes",
         (_, true) => "Imported from Terraform",
@@ -234,16 +281,10 @@ fn finish(mut topology: Topology, title: &str, options: &Options) -> Result<Impo
     }
     Ok(Imported {
         scenario: write::scenario(&topology, title),
-        warnings: topology.warnings.iter().map(|(message, names)| format!("{message}{}", list("", names))).collect(),
+        warnings: topology.warnings.lines(),
         imported: topology.imported,
         irrelevant: topology.irrelevant.values().sum(),
         not_understood,
         unreached,
     })
-}
-
-/// `heading: a, b, c`; nothing if there are no names.
-fn list(heading: &str, names: &BTreeSet<String>) -> String {
-    const SHOWN: usize = 10;
-    if names.is_empty() { String::new() } else { format!("{heading}: {}", crate::phrase::some_of(names, SHOWN)) }
 }

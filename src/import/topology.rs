@@ -1,7 +1,7 @@
 //! What the importers find, before it is written as a scenario.
 
+use super::warnings::{Warnings, label};
 use crate::ordering::CollectTree;
-use crate::phrase::cut;
 use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -135,16 +135,13 @@ pub(super) struct Topology {
     pub users: Vec<Entry>,
     pub maintenance: Vec<Entry>,
     pub addresses: Vec<Address>,
-    /// Each message with the resources that it concerns, in the order of their first use.
-    pub warnings: Vec<(Cow<'static, str>, BTreeSet<String>)>,
+    pub warnings: Warnings,
     pub imported: usize,
     /// Counts by resource type.
     pub irrelevant: BTreeMap<String, usize>,
     pub not_understood: Vec<String>,
     /// How often each name has been asked for.
     names: HashMap<String, usize>,
-    /// The position of each message in `warnings`.
-    messages: HashMap<Cow<'static, str>, usize>,
     pools: HashMap<Vec<ServiceId>, ServiceId>,
 }
 
@@ -219,13 +216,7 @@ impl Topology {
 
     /// The message must not hold any text of the input.
     pub fn warn(&mut self, message: impl Into<Cow<'static, str>>, subject: &str) {
-        let position = *self.messages.entry(message.into()).or_insert_with_key(|message| {
-            self.warnings.push((message.clone(), BTreeSet::new()));
-            self.warnings.len() - 1
-        });
-        if !subject.is_empty() {
-            self.warnings[position].1.insert(label(subject));
-        }
+        self.warnings.add(message, subject);
     }
 
     /// Keeps a size within the range of its autoscaler.
@@ -317,11 +308,6 @@ pub(super) fn identifier(name: &str) -> String {
     let is_letter = |c: char| c.is_alphanumeric() || c == '_' || c.width() == Some(0) && !is_format(c);
     let words: Vec<&str> = name.split(|c| !is_letter(c)).filter(|w| !w.is_empty()).collect();
     if words.is_empty() { "unnamed".into() } else { words.join("-").chars().take(MAX_NAME).collect() }
-}
-
-/// A resource's name, safe for a terminal or a comment.
-pub(super) fn label(text: &str) -> String {
-    cut(&crate::draft::printable(text), 160)
 }
 
 /// One name or a list. Instances go to places in turn, so a repeating list is cut to its period.

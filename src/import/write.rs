@@ -10,13 +10,7 @@ pub(super) fn scenario(topology: &Topology, title: &str) -> String {
     let mut draft = Draft::default();
     draft.comment("Written by `hadr import`. Check each guessed value, then remove it from `guessed`.");
     draft.comment("Every dependency is assumed to be hard. Capacities, failure rates and objectives are yours to add.");
-    for (message, subjects) in &topology.warnings {
-        draft.comment("");
-        draft.comment(&format!("Warning: {message}{}", if subjects.is_empty() { "" } else { ":" }));
-        for subject in subjects {
-            draft.comment(&format!("  {subject}"));
-        }
-    }
+    topology.warnings.write(&mut draft, 1);
     draft.entry(0, "hadr", &1.into());
     draft.entry(0, "title", &title.into());
     let Topology { links, users, services, maintenance, .. } = topology;

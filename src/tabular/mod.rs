@@ -7,7 +7,7 @@
 mod delimited;
 mod file;
 
-pub(crate) use delimited::{Layout, find_header};
+pub(crate) use delimited::{Candidate, Layout, find_header};
 pub(crate) use file::{
     File, HEAD, Recognizer, Score, Visitor, cell, count_numbers, has_digit, may_be_list, parts, values,
 };

@@ -10,7 +10,8 @@ use super::proxies;
 use super::templates::{CONFIGURATION, configuration, is_unreadable, security_groups, with_template};
 use crate::import::document::Json;
 use crate::import::telemetry;
-use crate::import::topology::{MAX_NEEDS, Origin, Readers, ServiceId, label};
+use crate::import::topology::{MAX_NEEDS, Origin, Readers, ServiceId};
+use crate::import::warnings::label;
 use crate::ordering::CollectTree;
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 

@@ -54,6 +54,7 @@ const FORMATS: &[Format] = &[
         read: read_result,
     },
     Format { name: "log", weight: 2, samples: &["tests/fixtures/logs/*"], read: read_log },
+    Format { name: "sheet", weight: 1, samples: &["tests/fixtures/import/estate/*.csv"], read: read_import },
     Format { name: "import", weight: 3, samples: &["tests/fixtures/import/files/*"], read: read_import },
     Format {
         name: "legacy-scenario",

@@ -1,0 +1,59 @@
+//! Warns of what a list of applications leaves open.
+
+use super::applications::Application;
+use super::values::Protection;
+use crate::import::warnings::Warnings;
+
+type Test = fn(&Application) -> bool;
+
+/// Each warning, and the applications that it concerns.
+const GAPS: [(&str, Test); 8] = [
+    (
+        "a daily backup in `dr` is guessed, whatever the RPO; a column `Protection` can say `replication`, `backup` or `none`",
+        |one| one.protection.is_none(),
+    ),
+    ("a guessed daily backup decides the data loss; add a column `Backup interval`", |one| {
+        one.protection == Some(Protection::Backup) && one.backup_interval.is_none()
+    }),
+    ("the guessed lag of the storage decides the data loss; correct it, or add a column `Lag`", |one| {
+        one.protection == Some(Protection::Replication) && one.lag.is_none()
+    }),
+    ("the work to recover these is guessed; state it in a column `Recovery`", |one| {
+        one.recovery.is_none() && one.protection != Some(Protection::None)
+    }),
+    ("these have no copy of their data, so they never recover; write `stateful: false` if they need none", |one| {
+        one.protection == Some(Protection::None)
+    }),
+    ("these have no tier, so nothing gives them priority", |one| one.tier.is_none()),
+    ("these have no RTO, so their recovery time is not judged", |one| one.rto.is_none()),
+    ("these have no RPO, so their data loss is not judged", |one| one.rpo.is_none()),
+];
+
+pub(super) fn add_warnings(applications: &[Application], warnings: &mut Warnings) {
+    warnings.add("the people, the storage and the hosts are guessed, and every recovery time depends on them", "");
+    warnings.add("everything fits on the hosts until you give them a `capacity_each`, such as `512 GB`", "");
+    for (message, concerns) in GAPS {
+        for application in applications.iter().filter(|one| concerns(one)) {
+            warnings.add(message, &application.name);
+        }
+    }
+    if applications.iter().any(|one| one.memory.is_some()) {
+        for application in applications.iter().filter(|one| one.memory.is_none()) {
+            warnings.add("these have no memory size, so they take no room on a host", &application.name);
+        }
+    }
+    if applications.iter().all(|one| one.needs.is_empty()) {
+        warnings.add("no dependencies are stated; if there are any, the results are too optimistic", "");
+    }
+    if has_reversed_tiers(applications) {
+        warnings.add("the lowest tier is recovered first, but the highest has a shorter RTO; check their order", "");
+    }
+}
+
+/// Some lists give the most critical application the highest score.
+fn has_reversed_tiers(applications: &[Application]) -> bool {
+    let targets = || applications.iter().filter_map(|one| one.tier.zip(one.rto));
+    let shortest = |of| targets().filter(|(tier, _)| Some(*tier) == of).map(|(_, rto)| rto.0).reduce(f64::min);
+    let tiers = || targets().map(|(tier, _)| tier);
+    shortest(tiers().max()) < shortest(tiers().min())
+}
