@@ -114,6 +114,9 @@ pub struct LoggedOutage {
     pub log: String,
     /// From 1.
     pub line: usize,
+    /// Only in JSON, whose rows can share a line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) id: Option<String>,
     /// (column, text) of its start, and of its end, duration or state.
     pub cells: Vec<(String, String)>,
     /// As `2024-01-31 14:30`, in the stated time zone or else in UTC.

@@ -105,10 +105,11 @@ fn figures(head: &[&str], rows: impl Iterator<Item = Vec<String>>) -> Table {
 fn longest(calibration: &Calibration, detail: Detail) -> Option<Table> {
     let has_several_logs = calibration.logs.len() > 1;
     let mut table = Table::new(&["LONGEST ROWS", "start", "length", "as written"]);
-    for LoggedOutage { log, line, cells, start, length, is_open } in
+    for LoggedOutage { log, line, id, cells, start, length, is_open } in
         calibration.longest.iter().take(detail.rows(LONGEST))
     {
-        let place = if has_several_logs { format!("  {log}, line {line}") } else { format!("  line {line}") };
+        let row = id.as_ref().map_or(format!("line {line}"), |id| format!("id {id}"));
+        let place = if has_several_logs { format!("  {log}, {row}") } else { format!("  {row}") };
         let length = format!("{}{}", if *is_open { "open, " } else { "" }, hours(*length));
         let texts: Vec<&str> = cells.iter().map(|(_, text)| if text.is_empty() { "(empty)" } else { text }).collect();
         table.row(vec![place.into(), start.into(), length.into(), texts.join(" | ").into()]);

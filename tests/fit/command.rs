@@ -68,3 +68,22 @@ fn the_table_and_the_chart_say_whose_downtime_they_show() {
         &["a year for the average instance", "mean of 8 instances"],
     );
 }
+
+#[test]
+fn a_yaml_log_is_refused_as_such() {
+    let rows = "- id: a\n  start: 2024-01-01 10:00\n  end: 2024-01-01 11:00\n";
+    for log in [rows.to_owned(), format!("# Outages\nincidents:\n{rows}")] {
+        assert_says(&super::refusal(log, ""), &["is YAML, but only CSV and JSON are read"]);
+    }
+}
+
+#[test]
+fn the_longest_rows_of_json_are_named_by_their_ids() {
+    let row = |month| {
+        format!(
+            r#"{{"id":"INC{month}","service":"web","start":"2024-0{month}-01 10:00","end":"2024-0{month}-01 11:00"}}"#
+        )
+    };
+    let fitted = super::try_fit(SHOP, format!("[{}]", [1, 5, 9].map(row).join(",")), "").unwrap();
+    assert_says(&hadr::view::calibration(&fitted.report, false, false), &["id INC1", "id INC5"]);
+}

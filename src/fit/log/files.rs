@@ -1,6 +1,7 @@
 //! Reads all logs of a fit, and keeps them open so that single rows can be shown.
 
 use super::columns::{Columns, Header, Length, check_stated, sample_dated_rows};
+use super::ids::identifies;
 use super::incident::{Incident, Use};
 use super::reader::{Reader, Rows};
 use super::table::Table;
@@ -98,7 +99,9 @@ impl<'t> Log<'t> {
             .into_iter()
             .chain(others.map(|column| (column, cell(&row, column).into())));
         let shown = |text: &str| cut(&one_line(text), 60);
+        let id = table.list().and(columns.id).map(|column| cell(&row, column)).filter(|id| identifies(id));
         LoggedOutage {
+            id: id.map(shown),
             log: one_line(table.file.name),
             line: table.file.line(offset - first),
             cells: cells.map(|(column, text)| (shown(&table.header[column]), shown(&text))).collect(),

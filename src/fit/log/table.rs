@@ -52,7 +52,12 @@ impl<'t> Table<'t> {
         } else if file.line(text.len()) > MAX_ROWS + 1 {
             return Err(refuse(TOO_MANY_ROWS));
         }
-        let header = find_header(text, recognize).ok_or_else(|| refuse("has no header row"))?;
+        let header = find_header(text, recognize);
+        let is_recognized = header.as_ref().is_some_and(|header| recognize(&header.names).is_some());
+        if has_yaml_list(text) && (!is_recognized || matches!(name.rsplit('.').next(), Some("yaml" | "yml"))) {
+            return Err(refuse("is YAML, but only CSV and JSON are read: convert it, as with `yq -o json`"));
+        }
+        let header = header.ok_or_else(|| refuse("has no header row"))?;
         let layout = header.layout;
         let mut sample = Vec::new();
         let mut keep = |row: &StringRecord, _| {
@@ -124,4 +129,9 @@ impl<'t> Table<'t> {
         read.expect("the row has been read before");
         found
     }
+}
+
+/// Whether one of the first lines is like `- start: 2024-01-31`.
+fn has_yaml_list(text: &str) -> bool {
+    text.lines().take(HEAD).any(|line| line.trim_start().starts_with("- ") && line.contains(": "))
 }
