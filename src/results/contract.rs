@@ -22,7 +22,6 @@ impl Contract {
     }
 
     /// `missed in 17% of months, at least once in 89% of years`.
-    #[cfg(feature = "charts")]
     pub fn text(&self) -> String {
         let years = self.years_with_miss.iter().map(|years| format!(", at least once in {}", how_many(years)));
         format!("missed in {}{}", how_many(&self.missed), years.collect::<String>())

@@ -174,8 +174,12 @@ pub(super) fn annual_amount(value: f64, verdict: &Verdict) -> String {
 
 /// `95th percentile`, if random trials decide the verdict.
 pub(super) fn percentile(verdict: &Verdict, reason: &Reason) -> Option<String> {
-    let Statistic::Quantile(share) = verdict.figure.as_ref()?.measure.statistic else { return None };
     reason.trial?;
+    percentile_of(verdict.figure.as_ref()?.measure.statistic)
+}
+
+pub(super) fn percentile_of(statistic: Statistic) -> Option<String> {
+    let Statistic::Quantile(share) = statistic else { return None };
     let rank = number(100.0 * share, 6);
     let suffix = match rank.as_bytes() {
         [.., b'1', _] => "th",

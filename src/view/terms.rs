@@ -161,6 +161,8 @@ pub(crate) fn parameter(path: &str) -> String {
     while let Some(key) = keys.next() {
         words.push(match key {
             "assume" | "via" => continue,
+            "tolerate" if path.contains(".needs.") => continue,
+            "needs" if path.ends_with(".tolerate") => "running time without".into(),
             _ if MAPS.contains(&key) => keys.next().unwrap_or(key).into(),
             "mtbf" | "mttr" | "dns" | "ttl" | "sla" | "rto" | "rpo" => key.to_uppercase(),
             "notice" | "decide" | "act" => format!("time to {key}"),

@@ -282,7 +282,8 @@ test("servers that are up but cannot serve, or have no capacity, do not look ful
 
 test("a pool that refuses users is overloaded, and so is its design", async () => {
   await withPage(address("kubernetes-three-zones"), async (page) => {
-    await shows(part(page, "shop/2"), "▲");
+    await shows(part(page, "shop/2"), /▲\s*113%/);
+    await shows(page.locator("text.label"), "shop, offered up to 113%, carries 100%");
     await shows(page.locator(".failure[aria-current=true]"), "shop at 113%");
     await page.goto(address("dr-strategies"));
     await page.getByRole("button", { name: /warm standby ?OVERLOAD/ }).click();

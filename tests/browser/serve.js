@@ -187,10 +187,21 @@ const SMALL_DATABASE = SHOP.replace("failover: patroni", "failover: patroni, cap
 
 serverTest("the first slider is the key that decides a missed objective", SMALL_DATABASE, async (page) => {
   await shows(page.locator(".objective small"), "= 1,800 users / (1 × 2,000)");
-  await shows(page.locator(".setting").first(), "database capacity each");
+  await shows(page.locator(".setting").first(), "database capacity per server");
   await page.getByRole("slider", { name: "services.database.capacity_each" }).press("End");
   await shows(verdicts(page), "PASS");
-  await shows(page.locator(".setting").first(), "database capacity each");
+  await shows(page.locator(".setting").first(), "database capacity per server");
+});
+
+const PRICED = editedShop("needs: database", "cost_each: $100/year, needs: {database: {tolerate: 5 min}}");
+
+serverTest("a change shows the cost and the figures from before it", PRICED, async (page, { file }) => {
+  await shows(verdicts(page), "$400 per year");
+  assert.match((await page.getByLabel("Add a slider").textContent()) ?? "", /web running time without database/);
+  writeFileSync(file, PRICED.replace("1800", "2700"));
+  await shows(verdicts(page), /FAIL.*90%.*before: PASS 60%/);
+  await page.getByRole("slider", { name: "services.web.instances" }).press("ArrowRight");
+  await shows(verdicts(page), /\$500 per year.*before: 6 servers, \$400.*before: FAIL 90%/);
 });
 
 serverTest("a name with = works in the sliders and the field", SHOP.replaceAll("web", "app=web"), async (page) => {

@@ -4,6 +4,7 @@ use crate::facade::model::Model;
 use crate::ordering::SharedSort;
 use crate::scenario::model::Instances;
 use crate::scenario::{Design, Setting};
+use crate::view::terms;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -41,7 +42,9 @@ pub(super) fn all(model: &Model) -> Value {
         for Control { current, values } in members.into_iter().take(CONTROLS) {
             if seen.insert(current.path.clone()) {
                 let path = quoted_path(&current.path, design);
-                controls.push(json!({"group": group, "path": path, "value": current.value, "values": values}));
+                let label = terms::parameter(&current.path);
+                let value = current.value;
+                controls.push(json!({"group": group, "path": path, "label": label, "value": value, "values": values}));
             }
         }
     }

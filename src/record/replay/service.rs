@@ -30,6 +30,8 @@ pub(super) struct ServiceSample {
     inbound: BTreeMap<(Origin, Site, Site), f64>,
     /// Whether users wait for it, so that its load can rise between instants.
     pub is_filling: bool,
+    /// As in `Condition`.
+    offered: Option<f64>,
     /// The source of a running restore.
     restore: Option<String>,
 }
@@ -86,13 +88,16 @@ impl ServiceSample {
 
         let is_filling = pool.load < pool.demand * (1.0 - ROUNDING);
         let may_refuse = is_filling && !is_idle && system.services[id as usize].overload == Overload::Refuse;
+        let is_full = |class: &ClassLoad| class.load * FULL >= class.capacity;
+        let is_saturated = pool.load > 0.0 && pool.classes.iter().all(|class| class.load == 0.0 || is_full(class));
+        let offered = (may_refuse && is_saturated).then(|| (pool.demand / pool.load * 1e4).round() / 1e4);
         let mut classes = Vec::new();
         let mut class_of = vec![0; all.len()];
         for equal_load in &pool.classes {
             let first = classes.len();
             for instance in equal_load.instances.iter() {
                 let mut class = Class::new(instance, equal_load, all.len() <= HOSTS_NAMED, trial);
-                class.is_refusing = may_refuse && equal_load.load * FULL >= equal_load.capacity;
+                class.is_refusing = may_refuse && is_full(equal_load);
                 if is_idle {
                     class.load = 0.0;
                     class.utilization = class.utilization.map(|_| 0.0);
@@ -109,7 +114,7 @@ impl ServiceSample {
             DataStage::Replaced { by, .. } => sources(id, system).get(by).map(|source| source.name.clone()),
             _ => None,
         };
-        Self { status: instances::service_status(id, trial), classes, class_of, inbound, is_filling, restore }
+        Self { status: instances::service_status(id, trial), classes, class_of, inbound, is_filling, offered, restore }
     }
 
     /// Roughly in numbers.
@@ -160,7 +165,7 @@ impl Class {
             State {
                 status,
                 place: system.spots[spot as usize].place,
-                delay: delay(instance, system).filter(|_| role == Some(Role::AsyncReplica)),
+                delay: if role == Some(Role::AsyncReplica) { delay(instance, system) } else { None },
                 role,
                 host,
                 is_blocked: status != Status::Down && trial.serve.fine(spot) == Level::Nothing,
@@ -226,7 +231,7 @@ impl History<ServiceSample> {
 
     fn instances(&self, positions: Vec<u32>, table: &mut TrackTable, system: &System) -> Instances {
         let first = positions[0] as usize;
-        let condition = |(state, is_refusing): (State, bool)| Condition {
+        let condition = |(state, is_refusing, offered): (State, bool, Option<f64>)| Condition {
             status: state.status,
             place: system.places[state.place as usize].name.clone(),
             role: state.role,
@@ -234,8 +239,12 @@ impl History<ServiceSample> {
             is_blocked: state.is_blocked,
             delay: state.delay,
             is_refusing,
+            offered,
         };
-        let states = self.steps(|sample| sample.class(first).state.clone().zip(Some(sample.class(first).is_refusing)));
+        let states = self.steps(|sample| {
+            let class = sample.class(first);
+            Some((class.state.clone()?, class.is_refusing, if class.is_refusing { sample.offered } else { None }))
+        });
         let has_capacity = self.last().class(first).utilization.is_some();
         Instances {
             positions,

@@ -20,6 +20,26 @@ pub(crate) struct Captions {
     /// The highest overload, as a sentence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overload: Option<String>,
+    /// `7 servers, $9,600 per year`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inventory: Option<String>,
+}
+
+impl Captions {
+    /// The case that decides a missed objective; or else an overload, that of the tightest objective, or the first failure.
+    pub fn deciding_failure(&self) -> Option<&str> {
+        let case = |objective: &ObjectiveCaption| {
+            self.failures.iter().find(|failure| objective.when.as_ref() == Some(&failure.when))
+        };
+        let mut missed = self.objectives.iter().filter(|objective| objective.verdict == Held::Missed).peekable();
+        let deciding = if missed.peek().is_some() {
+            missed.find_map(case)
+        } else {
+            let tightest = self.objectives.iter().filter(|objective| objective.used > 0.0).find_map(case);
+            self.failures.iter().find(|failure| failure.overload.is_some()).or(tightest)
+        };
+        Some(&deciding.or(self.failures.first())?.when)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -45,6 +65,9 @@ pub(crate) struct ObjectiveCaption {
     /// Its target and its scope: `at most 10 min for calls after a site failure`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub asks: Option<String>,
+    /// `95th percentile`, or `missed in 17% of months`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub remark: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -84,6 +107,9 @@ pub(crate) struct FailureCaption {
     /// (start, end, text) of the period whose writes are lost. It has no start if all data is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lost_writes: Option<(Option<f64>, f64, String)>,
+    /// (pool, peak utilization) of each pool above its capacity. The track of one that refuses users or crashes is lower.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub peaks: Vec<(String, String)>,
     /// `web at 104%`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overload: Option<String>,

@@ -58,6 +58,9 @@ pub(crate) struct Condition {
     /// Whether it is full, and turns users away.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_refusing: bool,
+    /// The demand on its pool as a share of the capacity, while all servers with load refuse users.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offered: Option<f64>,
     /// The seconds by which a delayed replica trails its primary.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub delay: Option<u32>,

@@ -6,7 +6,7 @@ use crate::phrase::plural;
 use crate::results::amount::{beside, data, lasting, time};
 use crate::results::frequency::how_often;
 use crate::results::label::split_variation;
-use crate::results::overload::overloads;
+use crate::results::overload::{FULL, overloads};
 use crate::results::reason::Reason;
 use crate::results::replay::caption::{Captions, EventCaption, EventClass, FailureCaption, ObjectiveCaption};
 use crate::results::replay::{RecordedFailure, Recording, rounded_time};
@@ -17,7 +17,7 @@ use crate::view::failure_summary::{DEGRADED, FailureSummary, summarize_failures}
 use crate::view::markup::Backticks;
 use crate::view::phases::phases;
 use crate::view::topology::cards::utilization;
-use crate::view::{objectives, reason_lines, terms};
+use crate::view::{objectives, reason_lines, terms, title};
 use std::collections::BTreeMap;
 
 /// The most events of one instant, and roughly of one failure.
@@ -34,6 +34,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
 
     let backticks = Backticks::of(report);
     let overloads = overloads(report);
+    let peaks: Vec<_> = report.utilizations().filter(|(share, _)| *share > FULL).collect();
     let mut failures = Vec::new();
     for summary in &summarize_failures(report) {
         let when = &*summary.failure.name;
@@ -43,6 +44,9 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
             Some((share, row)) => Some(format!("{} at {}", row.of, utilization(*share))),
             None => recorded.changes.refusing_service().map(|pool| format!("{pool} refuses users")),
         };
+        for (share, row) in peaks.iter().filter(|(_, row)| row.when == when) {
+            caption.peaks.push((row.of.clone(), utilization(*share)));
+        }
         caption.not_covered_by = scope::not_covering(summary.failure, recorded, report);
         caption.frequency = frequency(summary, recorded);
         caption.backlogs = backlog::curves(report, when);
@@ -69,6 +73,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
     let overload = objectives::overload(report).or_else(|| failures.iter().find_map(refusal));
     Captions {
         overload,
+        inventory: title::inventory(report),
         tally: objectives::tally(report),
         objectives: verdicts,
         failures,
@@ -93,8 +98,23 @@ fn objective(verdict: &Verdict, report: &Report) -> ObjectiveCaption {
         when: verdict.when.clone(),
         reason: reason_lines::lines(report, verdict),
         asks: Some(scope::asks(verdict)),
+        remark: remark(report, verdict),
         keys: report.reason(&verdict.name).map(Reason::key_paths).unwrap_or_default(),
     }
+}
+
+/// How often an availability is missed, or which statistic the figure of a failure is.
+pub(in crate::view) fn remark(report: &Report, verdict: &Verdict) -> Option<String> {
+    if let Some(contract) = report.contract(verdict) {
+        return Some(contract.text());
+    }
+    if verdict.is_annual() {
+        let periods = objectives::breaches(report, &verdict.name);
+        return (!periods.is_empty()).then(|| format!("missed in {periods}"));
+    }
+    let statistic = verdict.figure.as_ref()?.measure.statistic;
+    let is_time = verdict.metric != Metric::Utilization && verdict.value.is_normal();
+    is_time.then(|| reason_lines::percentile_of(statistic).unwrap_or("typical".into()))
 }
 
 /// The part of a failure's caption that follows from its summary.
@@ -164,10 +184,13 @@ fn lost_writes(
     entries: &[&TimelineEntry],
     report: &Report,
 ) -> Option<(Option<f64>, f64, String)> {
+    if !summary.loses_data() {
+        return None;
+    }
     let is_corruption = entries.iter().any(|entry| entry.detects_corruption());
     let mut stops =
         entries.iter().filter(|entry| entry.detects_corruption() || !is_corruption && entry.may_stop_primary());
-    let end = stops.next().filter(|_| summary.loses_data())?.at;
+    let end = stops.next()?.at;
     let mut split_brains = report.rows.iter().filter(|row| row.metric == Metric::TwoLeaders && row.value > 0.0);
     if stops.any(|entry| entry.at != end) || split_brains.any(|row| row.when == summary.failure.name) {
         return None;

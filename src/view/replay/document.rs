@@ -65,9 +65,11 @@ impl Writer {
         let earlier = self.table.size;
         let mut bytes = 0;
         let mut failures = Vec::new();
+        let deciding = captions.deciding_failure();
         for caption in &captions.failures {
             let decides = captions.objectives.iter().any(|objective| objective.when.as_ref() == Some(&caption.when));
-            if bytes + NUMBER_BYTES * (self.table.size - earlier) > room && !decides {
+            if bytes + NUMBER_BYTES * (self.table.size - earlier) > room && !decides && deciding != Some(&caption.when)
+            {
                 continue;
             }
             let recorded = recording.failures.iter().find(|failure| failure.when == caption.when);
@@ -77,11 +79,13 @@ impl Writer {
             failures.push(failure);
         }
         let starts: Vec<Value> = recording.starts.iter().map(|scene| self.scene(scene, recording)).collect();
-        let trial = recording.trial.map_or("the trial with mean times".into(), |number| format!("trial {number}"));
+        let trial = recording.trial.map_or("typical times".into(), |number| format!("trial {number}"));
         json!({
             "title": terms::design(title),
             "tally": captions.tally,
             "overload": captions.overload,
+            "inventory": captions.inventory,
+            "deciding": deciding,
             "objectives": captions.objectives,
             "simulated": captions.simulated,
             "equal_sites": captions.equal_sites,

@@ -7,4 +7,6 @@ mod scope;
 
 pub(crate) use captions::captions;
 #[cfg(feature = "charts")]
+pub(super) use captions::remark;
+#[cfg(feature = "charts")]
 pub(crate) use document::document;

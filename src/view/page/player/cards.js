@@ -243,7 +243,7 @@ function look(alike, { service, site }, { playback, layout }, time) {
   const role = condition.role === undefined || isHost ? "" : playback.role(condition.delay ?? condition.role);
   const load = playback.value(alike.load, time);
   const utilization = alike.utilization === null ? undefined : playback.value(alike.utilization, time);
-  const percent = utilization === undefined || load === 0 ? "" : playback.percent(utilization);
+  const percent = utilization === undefined || load === 0 ? "" : playback.percent(condition.offered ?? utilization);
   const amount = load > 0 ? `${playback.count(load)} ${isHost ? "guests" : service.unit}` : "no load";
   const figure = percent || (role ? "" : load > 0 ? playback.count(load) : "idle");
 
@@ -258,7 +258,8 @@ function look(alike, { service, site }, { playback, layout }, time) {
   if (status !== "up") state = "faulty";
   const warning = { faulty: "!", overloaded: "▲", busy: "", unrated: "", idle: "" }[state];
   const refusal = condition.is_refusing && "refuses users";
-  const details = [warning && state, refusal, role, percent ? `${amount} (${percent})` : amount, where];
+  const share = condition.offered ? `offered ${percent}` : percent;
+  const details = [warning && state, refusal, role, share ? `${amount} (${share})` : amount, where];
   return {
     state,
     level: Math.min(utilization ?? 0, 1),

@@ -43,7 +43,7 @@ export class FailureList {
     this.design = design;
     const { failures = [], simulated = 0 } = design ?? {};
     const part = failures.length < simulated ? `${failures.length} of ` : "";
-    setText(this.count, `${part}${simulated}, worst first`);
+    setText(this.count, `${part}${simulated}, by impact`);
     this.filter.hidden = failures.length <= UNFILTERED;
     this.fill();
   }
@@ -97,12 +97,13 @@ export class ObjectiveList {
   /**
    * @param {Design | undefined} design
    * @param {string[]} doubts
+   * @param {Design} [before] The same design before a change.
    */
-  show(design, doubts) {
+  show(design, doubts, before) {
     this.node.ariaBusy = "false";
     setText(this.tally, design?.tally ?? "");
     const items = (design?.objectives ?? []).map((objective) => {
-      const { name, verdict, word, value, result, used, when, asks = "", reason = [] } = objective;
+      const { name, verdict, word, value, result, used, when, remark, asks = "", reason = [] } = objective;
       const level = element("span");
       level.style.width = `${100 * used}%`;
       const parts = [
@@ -112,6 +113,10 @@ export class ObjectiveList {
         element("span", "used", level),
         element("small", "asks", asks && `target: ${asks}`),
       ];
+      if (remark) parts.splice(-1, 0, element("small", "", remark));
+      const earlier = before?.objectives.find((other) => other.name === name);
+      if (earlier && (earlier.value !== value || earlier.word !== word))
+        parts.push(element("small", "before", `before: ${earlier.word} ${earlier.value}`));
       if (verdict === "missed") parts.push(...reason.map((line) => element("small", "", line)));
       const hasReplay = design?.failures.some(({ caption }) => caption.when === when);
       const classes = `objective ${verdict}`;
@@ -125,6 +130,9 @@ export class ObjectiveList {
     const notes = doubts.map((text) => element("p", "doubt", text));
     if (items.length > 0) notes.push(element("p", "", "Bars: the share of each limit that is used."));
     this.list.replaceChildren(...items, ...notes);
+    if (before?.inventory && before.inventory !== design?.inventory)
+      this.list.prepend(element("p", "before", `before: ${before.inventory}`));
+    if (design?.inventory) this.list.prepend(element("p", "inventory", design.inventory));
     if (design?.overload) this.list.prepend(element("p", "overload", `▲ ${design.overload}`));
     setTabStop(this.list);
     this.dim(this.dimmed);

@@ -6,7 +6,8 @@ import { BEFORE, decidingFailure, failureOf, Playback } from "./playback.js";
 import { Player } from "./player.js";
 import { TrialPanel } from "./trying.js";
 
-/** @import {Control, Failure, ReplayAnswer, ReplayDocument, ServerStatus, StudyAnswer, Target} from "./types.js" */
+/** @import {Control, Design, Failure, ReplayAnswer, ReplayDocument} from "./types.js" */
+/** @import {ServerStatus, StudyAnswer, Target} from "./types.js" */
 
 /** The server's answer when an edit or a later request has ended its work. */
 const SUPERSEDED = 409;
@@ -55,6 +56,8 @@ class LiveHost {
     this.when = "";
     /** @type {ReplayDocument | null} All failures of the current design, once they are known. */
     this.listed = null;
+    /** @type {Map<string, {version?: number, design?: Design, earlier?: Design}>} By variant: its last two saves. */
+    this.saved = new Map();
     /** Why the current design cannot be simulated, although the file is valid. */
     this.refusal = "";
     /** Whether the current design could not replay `when`. */
@@ -226,7 +229,7 @@ class LiveHost {
     player.failures.show(design);
     player.failures.node.ariaBusy = "false";
     if (about.is_judged) {
-      player.objectives.show(design, about.doubts);
+      player.objectives.show(design, about.doubts, this.beforeChange(design));
       this.trying.suggest(design?.objectives ?? []);
     }
     const worst = design && decidingFailure(design);
@@ -241,6 +244,19 @@ class LiveHost {
       await this.loadReplay(worst.caption.when);
       if (earlier) player.say(`This design has no failure ${earlier}, so its deciding one is shown.`);
     }
+  }
+
+  /**
+   * The design of the file while values are being tried, and otherwise that of the previous save.
+   * @param {Design | undefined} design The current one, which is remembered.
+   */
+  beforeChange(design) {
+    const known = this.saved.get(this.variant);
+    if (this.trying.values.size > 0) return known?.design;
+    const version = this.status?.version;
+    const earlier = known?.version === version ? known?.earlier : known?.design;
+    this.saved.set(this.variant, { version, design, earlier });
+    return earlier;
   }
 
   async loadControls() {

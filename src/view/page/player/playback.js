@@ -192,16 +192,9 @@ export function firstInterruption({ caption: { phases } }) {
   return phases.slice(0, 1 + phases.findIndex(([, to], index) => phases[index + 1]?.[0] !== to));
 }
 
-/**
- * The worst case of a missed objective, or else an overload, the worst case of the tightest, or the worst failure.
- * @param {Design} design Its objectives are in that order.
- */
-export function decidingFailure({ objectives, failures }) {
-  const missed = objectives.filter(({ verdict }) => verdict === "missed");
-  const deciding = missed.length > 0 ? missed : objectives.filter(({ used }) => used > 0);
-  const cases = deciding.flatMap(({ when }) => failures.filter(({ caption }) => caption.when === when));
-  const overload = missed.length > 0 ? undefined : failures.find(({ caption }) => caption.overload);
-  return overload ?? cases[0] ?? failures[0];
+/** @param {Design} design */
+export function decidingFailure({ deciding, failures }) {
+  return failures.find(({ caption }) => caption.when === deciding) ?? failures[0];
 }
 
 /**

@@ -132,7 +132,7 @@ export class Player {
   say(notice) {
     const { failure, design } = this.playback ?? {};
     const last = failure?.is_cut_short ? "too long to record in full" : "click any part to fail it";
-    const usual = [failure?.caption.duration, failure?.caption.frequency, design?.trial, last]
+    const usual = [failure?.caption.duration, design?.trial, failure?.caption.frequency, last]
       .filter(Boolean)
       .join(" · ");
     setText(this.subtitle, notice || usual);

@@ -263,7 +263,12 @@ export class Timeline {
       const isDraining = playback.backlogs.some(
         ({ points }) => (points.find(([at]) => at > peakAt)?.[1] ?? Infinity) < (stepAt(points, peakAt) ?? 0),
       );
-      const text = `${name}, up to ${playback.percent(peak)}${isDraining ? " as the backlog drains" : ""}`;
+      const carried = playback.percent(peak);
+      const offered = playback.failure.caption.peaks?.find(([pool]) => pool === name)?.[1] ?? carried;
+      const text =
+        offered === carried
+          ? `${name}, up to ${carried}${isDraining ? " as the backlog drains" : ""}`
+          : `${name}, offered up to ${offered}, carries ${carried}`;
       if (x + 22 + LETTER * text.length > this.width && rank > 0) break;
       this.chart.append(shape("path", { d: `M${x} ${top + 6}h16`, class: `label pool rank-${rank}` }));
       this.text(text, x + 20, top + 9, "label");

@@ -107,7 +107,7 @@ export class TrialPanel {
 
     const groups = [...new Set(controls.map(({ group }) => group))].map((label) => {
       const options = controls.filter((control) => control.group === label && !shown.includes(control));
-      const node = element("optgroup", "", ...options.map(({ path }) => new Option(path, path)));
+      const node = element("optgroup", "", ...options.map((option) => new Option(option.label, option.path)));
       node.label = label;
       return node;
     });
@@ -115,7 +115,7 @@ export class TrialPanel {
   }
 
   /** @param {Control} control */
-  slider({ path, value, values }) {
+  slider({ path, label, value, values }) {
     const tried = this.values.get(path);
     const shown = element("b", tried === undefined ? "" : "tried", tried ?? value);
     const input = labeled(element("input"), path);
@@ -134,7 +134,7 @@ export class TrialPanel {
       clearTimeout(this.timer);
       this.timer = window.setTimeout(this.onChange, DRAG_MILLISECONDS);
     });
-    const node = element("label", "setting", element("span", "", readablePath(path)), shown, input);
+    const node = element("label", "setting", element("span", "", label), shown, input);
     node.title = `${path}, which is ${value} in the file`;
     return node;
   }
@@ -142,7 +142,7 @@ export class TrialPanel {
   /** @param {[string, string]} setting */
   typed([path, value]) {
     const remove = button("plain", () => this.change(() => this.values.delete(path)), `${value} ✕`);
-    return element("div", "setting", element("span", "", readablePath(path)), labeled(remove, `Remove ${path}`));
+    return element("div", "setting", element("span", "", path), labeled(remove, `Remove ${path}`));
   }
 }
 
@@ -159,14 +159,4 @@ function suggestions(controls, deciding) {
   const human = others.find(({ path }) => path.startsWith("people.") && path.endsWith(".decide"));
   const all = [...ofReasons, first, related, human ?? others.find(({ path }) => path.startsWith("users."))];
   return [...new Set(all)].filter((control) => control !== undefined).slice(0, SUGGESTED);
-}
-
-/**
- * `web capacity each` for `services.web.capacity_each`.
- * @param {string} path
- */
-function readablePath(path) {
-  const [section, ...rest] = path.split(".");
-  const isNamed = ["services", "users", "people", "assume"].includes(section ?? "");
-  return (isNamed ? rest : [section, ...rest]).join(" ").replaceAll("_", " ");
 }

@@ -16,6 +16,8 @@
  * @property {string} title
  * @property {string} tally
  * @property {string | null} overload
+ * @property {string | null} inventory Its servers and its cost.
+ * @property {string | null} deciding The failure to open on.
  * @property {Objective[]} objectives
  * @property {number} simulated
  * @property {string[][]} equal_sites
@@ -38,6 +40,7 @@
  * @property {number} used
  * @property {string | null} when
  * @property {string} [asks] Its target and its scope.
+ * @property {string} [remark] Its statistic, or how often it is missed.
  * @property {string[]} [reason] Its arithmetic, in one or two lines.
  * @property {string[]} [keys] The paths in that arithmetic, the most important first.
  */
@@ -94,6 +97,7 @@
  * @property {string} [frequency]
  * @property {string[]} [not_covered_by]
  * @property {[from: number | null, to: number, text: string]} [lost_writes]
+ * @property {[pool: string, utilization: string][]} [peaks] The pools above their capacity.
  * @property {string} [overload]
  */
 
@@ -132,7 +136,7 @@
  */
 
 /** @typedef {{status: Status, place: string, role?: string | object, host?: string} & Hindrances} Condition */
-/** @typedef {{is_blocked?: boolean, is_refusing?: boolean, delay?: number}} Hindrances */
+/** @typedef {{is_blocked?: boolean, is_refusing?: boolean, offered?: number, delay?: number}} Hindrances */
 /** @typedef {{from: Caller, from_site: string | null, to_site: string | null, load: TrackId}} Flow */
 /** @typedef {{served: TrackId, degraded: TrackId, down: TrackId}} Users */
 /** @typedef {{users: Users, lacking: Record<string, TrackId>}} Total */
@@ -140,7 +144,7 @@
 /** @typedef {{file: string, version: number, problem: string | null, finished: number}} ServerStatus */
 /** @typedef {{doubts: string[], document: ReplayDocument}} ReplayAnswer */
 /** @typedef {{about: About, document: ReplayDocument | null}} StudyAnswer */
-/** @typedef {{group: string, path: string, value: string, values: string[]}} Control */
+/** @typedef {{group: string, path: string, label: string, value: string, values: string[]}} Control */
 
 /**
  * @typedef {object} About
