@@ -15,7 +15,8 @@ use std::path::{Path, PathBuf};
 pub struct Chart {
     /// A scenario, or a result in JSON; `-` is the standard input
     file: String,
-    /// By default `backtest` after a fit, `cost` after a search, `designs` if there are several, or else `availability`
+    /// By default `objectives` after a run that has some, `backtest` after a fit, `cost` after a search, `designs` if
+    /// there are several, or else `availability`
     #[arg(value_enum)]
     chart: Option<Kind>,
     /// The picture: .svg or .png. May be repeated
@@ -60,7 +61,7 @@ impl Chart {
                 (report, when, end)
             }
         };
-        let kind = self.chart.unwrap_or(Kind::default_for(&report));
+        let kind = self.chart.unwrap_or(Kind::default_for(&report, self.full || self.of.is_some()));
         for (format, output) in outputs {
             let chart = chart::Chart::new(&report, format).title(self.title.as_deref()).of(self.of.as_deref());
             let when = when.as_deref();
@@ -89,7 +90,7 @@ impl Chart {
             }
             Some(Kind::Stress) => (one()?, Analysis::Stress),
             Some(Kind::Tornado) => (one()?, Analysis::Sensitivity),
-            Some(Kind::Cost | Kind::Designs | Kind::Availability) | None => {
+            Some(Kind::Objectives | Kind::Cost | Kind::Designs | Kind::Availability) | None => {
                 (super::input::with_warnings(self.selection.parse(&self.file, bytes)?), Analysis::Run)
             }
             Some(_) => (one()?, Analysis::Run),

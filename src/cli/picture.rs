@@ -4,10 +4,12 @@ use super::console::say;
 use super::end::Failure;
 use clap::ValueEnum;
 use hadr::Report;
-use hadr::view::chart;
+use hadr::view::{chart, design_title};
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Kind {
+    /// The verdict on each objective, its reason, and how often its deciding failure occurs
+    Objectives,
     /// Downtime, recovery time, data loss, cost and verdict of each design
     Designs,
     /// Affected users and the phases of recovery during a failure
@@ -39,13 +41,16 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The chart that is drawn if none is named.
-    pub fn default_for(report: &Report) -> Self {
+    /// The chart that is drawn if none is named. `has_options`: whether `--of` or `--full` asks for particular figures.
+    pub fn default_for(report: &Report, has_options: bool) -> Self {
+        let first = report.comparison.as_ref().and_then(|comparison| comparison.designs.first());
+        let is_run = first.is_none_or(|design| design_title(&design.title) == "baseline" && design.settings.is_empty());
         match (&report.optimization, &report.comparison) {
             _ if report.calibration.is_some() => Self::Backtest,
             _ if report.stress.is_some() => Self::Stress,
             _ if report.capacity.is_some() => Self::Capacity,
             (Some(_), _) => Self::Cost,
+            _ if is_run && !has_options && !report.objectives.is_empty() => Self::Objectives,
             (None, Some(_)) => Self::Designs,
             (None, None) => Self::Availability,
         }
@@ -53,6 +58,7 @@ impl Kind {
 
     pub fn draw(self, chart: chart::Chart, when: Option<&str>, full: bool) -> Result<Vec<u8>, Failure> {
         let picture = match self {
+            Self::Objectives => chart.objectives(),
             Self::Timeline => chart.timeline(when),
             Self::Load => chart.load(when),
             Self::Designs => chart.designs(),

@@ -182,7 +182,7 @@ impl Sinks {
             (Screen::Timeline(when), _) => (Kind::Timeline, when.as_deref()),
             (_, Analysis::Sweep(_)) => (Kind::Sweep, None),
             (_, Analysis::Sensitivity) => (Kind::Tornado, None),
-            _ => (Kind::default_for(report), None),
+            _ => (Kind::default_for(report, self.full), None),
         };
         kind.draw(chart::Chart::new(report, format), when, self.full)
     }
