@@ -61,6 +61,8 @@ pub(super) struct Setting {
 #[cfg_attr(not(feature = "charts"), allow(dead_code))]
 pub(super) struct Panel {
     pub label: String,
+    /// The names of the failures that it stands for.
+    pub failures: Vec<String>,
     pub is_severe: bool,
     pub blocks: Vec<Block>,
 }

@@ -119,6 +119,11 @@ impl Table {
         self
     }
 
+    /// Its first heading, and the number of its rows.
+    pub fn title_and_length(&self) -> (&str, usize) {
+        (self.head[0].text.trim(), self.rows.len())
+    }
+
     /// Continues the texts of one column in further rows, so that the table fits a terminal if they stay readable.
     /// So many columns are `following` it, and no row spans them.
     pub fn wrapped(mut self, following: usize) -> Self {

@@ -65,9 +65,9 @@ pageTest("the summary prints on page 1, and the details after it", "two-sites", 
     assert.doesNotMatch(first, /zone MTBF|services\./);
     assertHas(later.join(""), "IF A SITE IS DESTROYED");
     // A missed objective puts the chart of all objectives in the place of the availability chart.
-    assertHas(first, "Share of the limit", "188%", "min a year");
+    assertHas(first, "FAIL: this design misses", "min a year");
     assert.match(later.join(""), /99\.9+\d*%/);
-    assert.match(later[0], /^\s*Designs/);
+    assertHas(later[0], "Normal operation");
     assertHas(
       later.join(""),
       "full-size DR",
@@ -90,6 +90,23 @@ pageTest(
     }
     await page.locator("nav a", { hasText: "Topology" }).click();
     assert.ok(Math.abs((await page.locator("#topology").boundingBox()).y) < 50);
+  },
+);
+
+pageTest(
+  "the printout begins with the verdict, the topology and the failure of the replay",
+  "lync-paired-datacenters",
+  { javaScriptEnabled: true },
+  async (page) => {
+    const print = async () =>
+      execFileSync("pdftotext", ["-", "-"], { input: await page.pdf({ format: "A4" }), encoding: "utf8" });
+    const text = await print();
+    const [first, second] = text.split("\f");
+    assertHas(first, "meets all 7 objectives");
+    assertHas(second, "Normal operation", "site lisbon fails");
+    assert.doesNotMatch(text, /^(WORSE|BETTER|CAUSES OF DOWNTIME)|Appendix/m);
+    await page.locator("button.failure", { hasText: "edge@porto/1" }).click();
+    assertHas((await print()).split("\f")[1], "edge@porto/1 fails");
   },
 );
 

@@ -49,7 +49,7 @@ fn the_places_of_one_service_are_named_once() {
           users: {a: {count: 1, enter: store@a, needs: hq}, b: {count: 1, enter: store@b}, c: {count: 1, enter: store@c}}}",
     );
     let page = first_page(&report);
-    assert_says(&page, &["no price for store (3 places)", "service store (3 places)", "(the worst of 3 places)"]);
+    assert_says(&page, &["no price for store (3 places)", "service store (3 places)", "(the highest of 3 places)"]);
     assert_eq!(page.matches("| store@").count(), 1, "{page}");
 }
 
@@ -60,8 +60,7 @@ fn a_report_opens_with_the_objectives_if_its_availability_hides_a_miss() {
         let page = view::page(&with_year(mean_times(scenario), 1e-5));
         page[page.find("<figure").unwrap()..page.find("</figure>").unwrap()].to_owned()
     };
-    // 30 s of data loss against 10 s, and 905 s of recovery against 3,600 s.
-    assert_says(&opening(ERP), &["Objectives: 2 of 3 met", "> FAIL <", "> 300% <", "> 25% <"]);
+    assert_says(&opening(ERP), &["misses 1 of 3 objectives", "> FAIL <", "data loss 30 s"]);
     assert_says(&opening(&ERP.must_replace("rpo: 10 s", "rpo: 1 min")), &["PASS sla"]);
 }
 

@@ -1,14 +1,34 @@
 //! The tables that few readers need. Only these are folded, because browsers do not print what is collapsed.
 
 use crate::results::{Comparison, Report};
-use crate::view::block::{Block, Detail};
-use crate::view::table::Table;
+use crate::view::block::{Block, Detail, Picture};
+use crate::view::table::{Ink, Table};
 use crate::view::{designs, figures, load, sampling, stress};
 use std::collections::BTreeSet;
+
+/// About a third of a printed page.
+const LONG_TABLE: usize = 24;
+
+/// Replaces each long table of details by a reference to the appendix. The main table of a section stays.
+pub(super) fn take_long_tables(blocks: &mut [Block], taken: &mut Vec<Vec<Block>>) {
+    for block in blocks {
+        if let Block::Chart(Picture::Causes | Picture::Exceedance, beside) = block {
+            take_long_tables(beside, taken);
+        } else if let Block::Table(table) = block
+            && let (title, rows) = table.title_and_length()
+            // The improvements would mislead without the table of what is worse, which precedes them.
+            && (rows > LONG_TABLE || title == "BETTER" && !taken.is_empty())
+        {
+            let reference = Block::Paragraph(Ink::Faint, format!("The table “{title}” is in the appendix."));
+            taken.push(vec![std::mem::replace(block, reference)]);
+        }
+    }
+}
 
 /// `varied` are the designs of a sensitivity study, and `shown` the failures whose load is in an earlier section.
 pub(super) fn blocks(
     report: &Report,
+    long_tables: Vec<Vec<Block>>,
     varied: Option<&Comparison>,
     shown: &BTreeSet<&str>,
     detail: Detail,
@@ -20,6 +40,7 @@ pub(super) fn blocks(
         }
     };
     let part = |table: Table| vec![Block::Table(detail.shorten(table))];
+    add("Long tables", long_tables);
     if let Some(search) = &report.stress {
         add("Every double failure", stress::details(report, search).into_iter().map(part).collect());
     }

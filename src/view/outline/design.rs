@@ -1,15 +1,15 @@
 //! The sections on the simulated design, which every study has.
 
-use crate::ordering::CollectTree;
 use crate::results::Report;
+use crate::results::replay::caption::Captions;
 use crate::view::alike::{Alike, fold};
 use crate::view::block::{Block, Detail, Panel, Picture, REST, omitted_parts};
 use crate::view::failure_summary::FailureSummary;
+use crate::view::replay::captions;
 use crate::view::table::Ink;
 use crate::view::timeline::{events, impact_sentence};
 use crate::view::topology::{self, scene::Scene};
 use crate::view::{assumed, backlog, disaster, findings, impact, load, objectives, outages, sampling, year};
-use std::collections::BTreeSet;
 
 /// With more failures, similar ones share a row and a panel, except in the full text.
 const FAILURES: usize = 40;
@@ -27,7 +27,7 @@ pub(super) fn availability(report: &Report, detail: Detail) -> Vec<Block> {
     blocks
 }
 
-pub(super) fn failures(report: &Report, summaries: &[FailureSummary], detail: Detail) -> Vec<Block> {
+pub(super) fn failures(report: &Report, summaries: &[FailureSummary], groups: &[Alike], detail: Detail) -> Vec<Block> {
     let rows = rows(detail);
     let mut blocks = Vec::new();
     if !summaries.is_empty() {
@@ -41,7 +41,6 @@ pub(super) fn failures(report: &Report, summaries: &[FailureSummary], detail: De
         blocks.push(Block::Table(load::brief(report, worst, load::POOLS)));
     }
     if !summaries.is_empty() {
-        let groups = fold(&stored(report, summaries), rows);
         let panels = groups.iter().map(|group| panel(report, group, detail)).collect();
         blocks.push(Block::Choice { panels, total: summaries.len() });
     }
@@ -52,9 +51,18 @@ fn rows(detail: Detail) -> usize {
     if detail == Detail::FULL { usize::MAX } else { detail.rows(FAILURES).min(FAILURES) }
 }
 
-/// The names of the failures that [`failures`] gives a panel.
-pub(super) fn with_panel<'a>(report: &Report, summaries: &[FailureSummary<'a>], detail: Detail) -> BTreeSet<&'a str> {
-    fold(&stored(report, summaries), rows(detail)).iter().map(|group| &*group.0[0].failure.name).collect_tree()
+/// The failures of each panel. The one that decides comes first, as in the replay.
+pub(super) fn panels<'a>(report: &Report, summaries: &[FailureSummary<'a>], detail: Detail) -> Vec<Alike<'a>> {
+    let captions = report.extension().replay.as_ref().map(|replay| captions(report, &replay.recording));
+    let deciding = captions.as_ref().and_then(Captions::deciding_failure);
+    let decides = |summary: &FailureSummary| deciding == Some(&summary.failure.name);
+    let mut groups = fold(&stored(report, summaries), rows(detail));
+    if let Some(position) = groups.iter().position(|group| decides(&group.0[0])) {
+        groups[..=position].rotate_right(1);
+    } else if let Some(summary) = summaries.iter().find(|summary| decides(summary)) {
+        groups.insert(0, Alike(vec![summary.clone()]));
+    }
+    groups
 }
 
 /// A large system does not store the state of every failure. The worst one always gets a panel.
@@ -80,7 +88,8 @@ fn panel(report: &Report, group: &Alike, detail: Detail) -> Panel {
     blocks.push(Block::chart(Picture::Timeline(when.clone()), load));
     blocks.extend(events(report, when, true).map(|table| Block::Table(detail.shorten(table))));
     blocks.push(Block::Chart(Picture::Topology(Some(when.clone())), Vec::new()));
-    Panel { label: group.name(LABEL), is_severe: summary.is_severe, blocks }
+    let failures = group.0.iter().map(|member| member.failure.name.clone()).collect();
+    Panel { label: group.name(LABEL), failures, is_severe: summary.is_severe, blocks }
 }
 
 pub(super) fn topology(report: &Report, detail: Detail) -> Vec<Block> {

@@ -14,6 +14,7 @@ use super::failure_summary::summarize_failures;
 use super::{
     calibration, capacity, data_risk, designs, optimization, reason, sensitivity, stress, sweep, terms, title,
 };
+use crate::ordering::CollectTree;
 use crate::results::sensitivity::Sensitivity;
 use crate::results::{Comparison, Report};
 
@@ -28,7 +29,6 @@ pub(super) struct Outline {
 
 pub(super) struct Section {
     /// The target of links in HTML.
-    #[cfg_attr(not(feature = "charts"), allow(dead_code))]
     pub id: &'static str,
     pub heading: &'static str,
     pub topic: Topic,
@@ -48,6 +48,7 @@ pub(super) enum Topic {
 impl Outline {
     pub fn new(report: &Report, detail: Detail) -> Self {
         let failures = summarize_failures(report);
+        let panels = design::panels(report, &failures, detail);
         let mut outline = Self {
             title: title::heading(report),
             summary: summary::blocks(report, &failures),
@@ -59,13 +60,18 @@ impl Outline {
         outline.add("reasons", "Reasons", Topic::Design, reason::blocks(report, detail));
         outline.add("availability", "Availability", Topic::Design, design::availability(report, detail));
         outline.add("data-loss", "Data loss", Topic::Design, data_risk::blocks(report, detail));
-        outline.add("failures", "Failures", Topic::Design, design::failures(report, &failures, detail));
+        outline.add("failures", "Failures", Topic::Design, design::failures(report, &failures, &panels, detail));
         outline.add("topology", "Topology", Topic::Reference, design::topology(report, detail));
         outline.add("findings", "Findings", Topic::Reference, design::findings(report, detail));
         outline.add("assumptions", "Sources and assumptions", Topic::Reference, design::assumptions(report, detail));
         let varied = if sensitivity.is_some() { report.comparison.as_ref() } else { None };
-        let shown = design::with_panel(report, &failures, detail);
-        outline.add("appendix", "Appendix", Topic::Reference, appendix::blocks(report, varied, &shown, detail));
+        let shown = panels.iter().map(|group| &*group.0[0].failure.name).collect_tree();
+        let mut long_tables = Vec::new();
+        for section in outline.sections.iter_mut().filter(|section| matches!(section.id, "designs" | "availability")) {
+            appendix::take_long_tables(&mut section.blocks, &mut long_tables);
+        }
+        let appendix = appendix::blocks(report, long_tables, varied, &shown, detail);
+        outline.add("appendix", "Appendix", Topic::Reference, appendix);
         outline
     }
 

@@ -36,7 +36,7 @@ pub(super) fn table(report: &Report, most: usize) -> Option<Table> {
     let lines = fold(ranked(report), report);
     for (row, places) in lines.iter().take(most) {
         let cause = terms::cause(report, row.because.as_deref().unwrap_or_default());
-        let cause = if *places > 1 { format!("{cause} (the worst of {places} places)") } else { cause };
+        let cause = if *places > 1 { format!("{cause} (the highest of {places} places)") } else { cause };
         table.row(vec![
             cause.into(),
             time(row.value * YEAR).into(),

@@ -63,6 +63,7 @@ class ReportHost {
     const playback = new Playback(this.source, design, failure);
     const isExact = exact !== undefined || playback.moveTo(instance ?? "");
     player.show(playback);
+    choosePanel(failure);
     const shown = targetName(failure.target ?? {});
     if (!isExact)
       player.say(`This report has no replay of ${targetName(target)}, so it shows the equivalent ${shown}.`);
@@ -79,8 +80,20 @@ class ReportHost {
    * @param {number} [time]
    */
   show(failure, time) {
-    if (failure) this.player.show(new Playback(this.source, this.design, failure), time);
+    if (!failure) return;
+    this.player.show(new Playback(this.source, this.design, failure), time);
+    choosePanel(failure);
   }
+}
+
+/**
+ * Chooses the same failure in the report below, which is the one that is printed.
+ * @param {Failure} failure
+ */
+function choosePanel({ caption }) {
+  const choices = [...document.querySelectorAll(/** @type {"input"} */ (".chooser > input"))];
+  const choice = choices.find(({ value }) => JSON.parse(value).includes(caption.when));
+  if (choice) choice.checked = true;
 }
 
 function startReport() {
