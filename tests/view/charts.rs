@@ -122,7 +122,7 @@ fn the_best_of_two_thousand_candidates_is_marked() {
     assert_near(x, svg.text("$50,000").x);
     assert_near(y, (svg.text("5.3 min").y + svg.text("99.999%").y) / 2.0);
     assert_near(svg.limit().1, (svg.text("53 min").y + svg.text("99.99%").y) / 2.0);
-    svg.text("n=500 ($50,000)");
+    svg.text("n=500 ($50,000): 5.3 min");
     svg.text("no estimate: 450 · not simulated: 1,350");
 }
 
@@ -265,7 +265,7 @@ what_if:
     );
     let svg = Svg::new(chart::designs(&report, Format::Svg));
     let first = svg.text("Target 99.99% in service hours");
-    assert_near(first.y, svg.text("RTO 4 min").y);
+    assert_near(first.y, svg.text("RTO 4 min, 95th percentile").y);
     assert_near(first.x, svg.text("excluding maintenance (19 min)").x);
 }
 

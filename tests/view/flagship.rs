@@ -19,6 +19,9 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
         assert_snapshot(Path::new(&format!("docs/images/lync-{name}.svg")), &String::from_utf8(svg.unwrap()).unwrap());
     }
 
+    let timeline = String::from_utf8(chart.timeline(Some("Lisbon is lost")).unwrap()).unwrap();
+    assert_says(&timeline, &["full service after 97 min", "degraded for 2.9 h in all, with the failback"]);
+
     let text = view::answer(&report, false);
     assert!(text.lines().all(|line| !line.trim_start().trim_start_matches('…').contains('…')), "{text}");
     let availability = text.split("\nAVAILABILITY").nth(1).unwrap().split("\n\n").next().unwrap();

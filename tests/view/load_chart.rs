@@ -47,6 +47,9 @@ fn service_is_not_restored_while_it_is_degraded() {
     assert_says(&title(&degraded), &["down for 1 min, full service after 14 h"]);
     let feature = ["services={index: {in: east}}", "features={search: {needs: index}}"];
     assert_says(&title(&feature), &["down for 1 min, no search for 14 h"]);
+    let both = ["services.cache={in: [east, west], failover: {voters: managed, promotion: 30 min}}", degraded[1]];
+    let words = load(&report(&[feature, both].concat())).words();
+    assert_says(&words, &["down for 1 min, no search for 14 h", "degraded mode until 3"]);
 }
 
 /// The curve of users served is back after 1 min, but the objective judges a feature that takes 14 h.

@@ -22,8 +22,11 @@ const ABOUT: &str = "Downtime per user, with 95% confidence intervals";
 
 impl Chart<'_> {
     /// The compared designs, or the worst user group of each feature. With `full`, all groups and features of this
-    /// design.
+    /// design. Otherwise, the share of periods that miss an objective with a `window` comes first.
     pub fn availability(&self, full: bool) -> Result<Vec<u8>, String> {
+        if !full && let Some(picture) = self.agreements() {
+            return picture;
+        }
         let comparison = match &self.report.comparison {
             Some(comparison) if !full => comparison,
             _ => return self.by_group(full),
@@ -55,7 +58,8 @@ impl Chart<'_> {
                 }
                 let hidden = series.split_off(series.len().min(panels::MOST));
                 let title = largest_change(&designs, &series, comparison.matters);
-                let mut slide = slide(title, "Downtime per year, worst user group; each panel has its own scale");
+                let mut slide =
+                    slide(title, "Downtime per year, of the user group with the most; each panel has its own scale");
                 slide.legend = panels::colors(&series);
                 if !hidden.is_empty() {
                     slide.notes.push(format!("{} not shown", plural(hidden.len(), "more panel")));
@@ -146,7 +150,12 @@ impl Chart<'_> {
         for figure in self.totals(full, downtime, &judged) {
             let objective =
                 judged.iter().find(|judgment| judgment.applies_to(&figure)).map(|judgment| judgment.objective);
-            entries.push(Entry { name: terms::subject_of(&figure.id), objective, figure });
+            let mut name = terms::subject_of(&figure.id);
+            // The title can be the verdict on a share of windows, which no row has.
+            if self.report.objectives.iter().any(|objective| objective.metric == Metric::Breach) {
+                name.extend(objective.map(|objective| format!(" ({})", objective.name)));
+            }
+            entries.push(Entry { name, objective, figure });
         }
         for Judgment { objective, figure } in judged.into_iter().rev() {
             let is_shown =

@@ -52,7 +52,7 @@ impl Chart<'_> {
         let end = result.months();
         let mut curves = curves(&self.wanted_lines(&all)?, end);
         let mut slide =
-            self.slide(headline(self.report, result), "Utilization in the worst covered failure, with today's servers");
+            self.slide(headline(self.report, result), "Highest utilization in a covered failure, with today's servers");
         slide.omit(curves.len().saturating_sub(CURVES));
         curves.truncate(CURVES);
         slide.notes.extend(other_limits(result, &all));

@@ -6,8 +6,8 @@ use crate::ordering::SharedSort;
 use crate::phrase::{one_line, plural};
 use crate::results::amount::{percent, yearly};
 use crate::results::series::Series;
-use crate::results::{Comparison, Cost, Figure, Held, LostData, Metric, Scorecard, Summary};
-use crate::view::{recommendation, scorecards, terms};
+use crate::results::{Comparison, Cost, Figure, Held, LostData, Metric, Scorecard, Statistic, Summary};
+use crate::view::{reason_lines, recommendation, scorecards, terms};
 use plotters::style::RGBColor;
 
 pub(super) const ONE_DESIGN: &str =
@@ -124,6 +124,7 @@ pub(super) fn panel_axis(series: &Series) -> (String, Scale) {
 
 /// What a series measures, as the title of an axis.
 pub(super) fn quantity(series: &Series) -> &'static str {
+    let is_typical = series.known().all(|point| point.figure.id.measure.statistic == Statistic::MeanTimes);
     match series.measure.quantity() {
         (_, Some(LostData::AllData)) => "Total losses per year",
         (_, Some(LostData::Writes)) => "Write losses per year",
@@ -131,6 +132,9 @@ pub(super) fn quantity(series: &Series) -> &'static str {
         (Metric::Breach, _) if series.measure.counts_years() => "Share of years",
         (Metric::Breach, _) => "Share of periods",
         (Metric::Unavailability, _) => "Downtime per year",
+        (Metric::DataLost, _) if is_typical => "Typical data loss",
+        (Metric::TimeToRecover, _) if is_typical => "Typical recovery",
+        (Metric::DoneAfter, _) => "Longest delay",
         (Metric::DataLost, _) => "Data loss",
         (Metric::DisasterDataLoss, _) => "Disaster data loss",
         _ => "Recovery time",
@@ -143,11 +147,16 @@ pub(super) fn caption(series: &Series) -> String {
     let is_named = measure.counts_misses()
         || measure.row_feature().or(measure.only.as_deref()).is_some()
         || series.objective().is_some() && !(measure.is_annual() && measure.conditions.is_empty());
-    one_line(&if is_named {
-        format!("{}: {}", quantity(series), terms::series(series))
-    } else {
-        quantity(series).into()
-    })
+    let name = if is_named { format!(": {}", terms::series(series)) } else { String::new() };
+    one_line(&format!("{}{name}{}", quantity(series), percentile(series)))
+}
+
+/// `, 95th percentile` for times that random trials judge, and otherwise nothing.
+pub(super) fn percentile(series: &Series) -> String {
+    match series.known().find_map(|point| reason_lines::percentile_of(point.figure.id.measure.statistic)) {
+        Some(percentile) if series.measure.metric != Metric::Utilization => format!(", {percentile}"),
+        _ => String::new(),
+    }
 }
 
 /// The recommendation as a title. `name` says what a design is called.

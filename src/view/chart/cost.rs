@@ -125,7 +125,7 @@ fn notes(series: &[Series], strips: &[(&str, Vec<f64>)]) -> Vec<String> {
         notes.push(format!("{name}: {}", count(sizes.len() as f64)));
     }
     if series.iter().any(|panel| panel.known().any(|point| panel.is_rough(point))) {
-        notes.push("candidates rejected early are shown with mean times".into());
+        notes.push("candidates rejected early have typical figures".into());
     }
     let mut points = series.iter().flat_map(Series::known);
     if points.any(|point| point.figure.value_or_bound() != point.figure.value) {
@@ -214,18 +214,20 @@ fn scatter(plot: &mut Plot, series: &Series, designs: &[Contender], xs: &[Option
         }
         plot.dot(point, color)?;
     }
-    for &(point, result, design) in points.iter().rev().filter(|(.., design)| is_detailed(design)) {
+    let labeled: Vec<_> = points.iter().rev().filter(|(.., design)| is_detailed(design)).collect();
+    let names = NOTE.names(&Vec::from_iter(labeled.iter().map(|(.., design)| &design.title)), 280.0);
+    for (&(point, result, design), name) in labeled.into_iter().zip(names) {
         let letters = Letters { bold: design.is_cheapest(), ..NOTE };
+        // The axis has no downtime if only some hours count.
+        let is_availability = series.measure.counted_share() < 1.0;
+        let figure = if is_availability { label(&result.figure) } else { terms::amount(&result.figure) };
         if design.is_best
             && let Some(size) = design.size()
         {
-            let text = format!("{} ({size})", letters.name(&design.title, 760.0));
+            let text = format!("{} ({size}): {figure}", letters.name(&design.title, 660.0));
             plot.main_label(&text, point, Letters { color: INK, ..letters })?;
         } else {
-            // The axis has no downtime if only some hours count.
-            let is_availability = series.measure.counted_share() < 1.0;
-            let figure = if is_availability { label(&result.figure) } else { terms::amount(&result.figure) };
-            plot.label(&format!("{}: {figure}", letters.name(&design.title, 280.0)), point, letters)?;
+            plot.label(&format!("{name}: {figure}"), point, letters)?;
         }
     }
     Ok(())

@@ -15,7 +15,7 @@ use crate::view::scorecards::{Column, Layout};
 
 /// With more designs, there is room for only one plot, beside the table.
 const FEW: usize = 8;
-const ABOUT: &str = "The figures that objectives judge, or else the worst";
+const ABOUT: &str = "The figures that objectives judge, or else the highest typical ones";
 
 impl Chart<'_> {
     /// One row for each compared design.

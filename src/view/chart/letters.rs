@@ -41,6 +41,23 @@ impl Letters {
         self.cut(text, max_width, |kept| kept * 2 / 5)
     }
 
+    /// Truncates each name. Those that would then look the same keep the part in which they begin to differ.
+    pub(super) fn names(&self, all: &[impl AsRef<str>], max_width: f64) -> Vec<String> {
+        let pairs: Vec<(&str, String)> =
+            all.iter().map(|name| (name.as_ref(), self.name(name.as_ref(), max_width))).collect();
+        let distinct = |(name, short): &(&str, String)| {
+            let twins = pairs.iter().filter(|(other, other_short)| other_short == short && other != name);
+            let differences =
+                twins.filter_map(|(other, _)| name.char_indices().zip(other.chars()).find(|(a, b)| a.1 != *b));
+            let Some(at) = differences.map(|((at, _), _)| at).min() else { return short.clone() };
+            let word = name[..at].trim_end_matches(char::is_alphanumeric).len();
+            let from = if self.width(&name[word..at]) < max_width / 3.0 { word } else { at };
+            let start = self.fit(&name[..from], max_width / 3.0);
+            format!("{start}{}", self.fit(&name[from..], max_width - self.width(&start)))
+        };
+        pairs.iter().map(distinct).collect()
+    }
+
     /// Wraps a text into at most `most` lines of `max_width` pixels, and truncates the last.
     pub fn lines(&self, text: &str, max_width: f64, most: usize) -> Vec<String> {
         let mut lines = vec![String::new()];

@@ -1,5 +1,6 @@
 //! Charts as SVG or PNG. They need only a report, so they can be redrawn from a saved result.
 
+mod agreements;
 mod availability;
 mod backtest;
 mod canvas;

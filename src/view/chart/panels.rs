@@ -1,6 +1,6 @@
 //! Small multiples: one panel of bars for each series, with a row for each design and a scale of its own.
 
-use super::contender::{Contender, legend, quantity};
+use super::contender::{Contender, legend, percentile, quantity};
 use super::letters::Letters;
 use super::limits::{Limit, axis_end};
 use super::palette;
@@ -27,7 +27,7 @@ const LIMIT_LINES: usize = 3;
 pub(super) fn draw(area: &Area, frame: Frame, designs: &[Contender], all: &[Series], report: &Report) -> Drawn {
     let height = (frame.height() - 110.0) / designs.len() as f64;
     let letters = Letters { size: (height - 3.0).clamp(12.0, TEXT.size), ..TEXT };
-    let names: Vec<String> = designs.iter().map(|design| letters.name(&design.title, NAMES)).collect();
+    let names = letters.names(&Vec::from_iter(designs.iter().map(|design| &design.title)), NAMES);
     let left = frame.left + names.iter().map(|name| letters.width(name)).fold(0.0, f64::max) as i32 + 14;
     let width = (frame.right - left + GAP - 14) / all.len() as i32;
     let count_lines = |series| Some(limit_lines(limit(report, series)?, 0.0, f64::from(width - GAP)).len());
@@ -50,7 +50,8 @@ pub(super) fn colors(all: &[Series]) -> Vec<(RGBColor, String)> {
 
 /// The limit that all designs share, in the unit of the panel.
 fn limit(report: &Report, series: &Series) -> Option<Limit> {
-    let limit = Limit::shared(report, series)?;
+    let mut limit = Limit::shared(report, series)?;
+    limit.label += &percentile(series);
     Some(if series.measure.is_annual() { limit.per_year(&series.measure) } else { limit })
 }
 

@@ -24,6 +24,8 @@ pub(super) struct Plot<'a, 'p> {
     frame: Frame,
     /// The marks and labels so far.
     occupied: Vec<Frame>,
+    /// The centers of the dots so far.
+    dots: Vec<(i32, i32)>,
     /// The height of a horizontal limit, which no label of a point may cross.
     limit: Option<i32>,
 }
@@ -59,7 +61,7 @@ impl<'a, 'p> Plot<'a, 'p> {
             .x_desc(x_title)
             .y_desc(y_title)
             .draw()?;
-        Ok(Self { chart, area, frame, occupied: Vec::new(), limit: None })
+        Ok(Self { chart, area, frame, occupied: Vec::new(), dots: Vec::new(), limit: None })
     }
 
     pub fn pixel(&self, point: Point) -> (i32, i32) {
@@ -68,6 +70,7 @@ impl<'a, 'p> Plot<'a, 'p> {
 
     pub fn dot(&mut self, point: Point, color: RGBColor) -> Drawn {
         self.occupied.push(Frame::around(self.pixel(point), 12.0, 12.0));
+        self.dots.push(self.pixel(point));
         self.chart.draw_series([Circle::new(point, DOT, color.filled())]).map(drop)
     }
 
@@ -94,12 +97,9 @@ impl<'a, 'p> Plot<'a, 'p> {
     }
 
     pub fn curve(&mut self, points: &[Point], color: RGBColor) -> Drawn {
-        const STEPS: i32 = 24;
         for ends in points.windows(2) {
-            let a = self.pixel(ends[0]);
-            let b = self.pixel(ends[1]);
-            let along = (1..STEPS).map(|step| (a.0 + (b.0 - a.0) * step / STEPS, a.1 + (b.1 - a.1) * step / STEPS));
-            self.occupied.extend(along.map(|pixel| Frame::around(pixel, 2.0, 2.0)));
+            let pixels = along(self.pixel(ends[0]), self.pixel(ends[1]));
+            self.occupied.extend(pixels.map(|pixel| Frame::around(pixel, 2.0, 2.0)));
         }
         self.chart.draw_series(LineSeries::new(points.iter().copied(), color.stroke_width(3))).map(drop)
     }
@@ -194,15 +194,10 @@ impl<'a, 'p> Plot<'a, 'p> {
         let half = letters.width(text) as i32 / 2 + 4;
         let x = x.max(self.frame.left + half).min(self.frame.right - half);
         let top = self.limit.filter(|limit| *limit <= y).unwrap_or(self.frame.top);
-        let frame = |center| Frame::around(center, 2.0 * f64::from(half), letters.size + 3.0);
-        let is_free = |center: &(i32, i32)| {
-            Frame { top, ..self.frame }.contains(frame(*center))
-                && !self.occupied.iter().any(|other| other.overlaps(frame(*center)))
-        };
-        // Further away than other labels, rather than over a mark.
-        let mut centers = (22..100).step_by(6).flat_map(|distance| [(x, y - distance), (x, y + distance)]);
-        let center = centers.find(is_free).unwrap_or((x, if y - 32 < top { y + 22 } else { y - 22 }));
-        self.occupied.push(frame(center));
+        let center = (x, if y - 32 < top { y + 19 } else { y - 22 });
+        let frame = text_frame(text, center, letters);
+        self.occupied.push(frame);
+        self.leader(self.pixel(point), frame)?;
         write(self.area, text, center, HPos::Center, letters)
     }
 
@@ -220,7 +215,7 @@ impl<'a, 'p> Plot<'a, 'p> {
         Ok(())
     }
 
-    /// A text next to a point, unless all places around it are taken.
+    /// A text next to a point and to no other dot, or else further away with a line to it, unless there is no room.
     pub fn label(&mut self, text: &str, point: Point, letters: Letters) -> Drawn {
         let (x, y) = self.pixel(point);
         let side = letters.width(text) as i32 / 2 + 12;
@@ -235,15 +230,46 @@ impl<'a, 'p> Plot<'a, 'p> {
             (side, 17),
             (0, -21),
             (0, 21),
-            (0, -34),
-            (0, 34),
         ];
-        let side = match self.limit {
+        let bounds = match self.limit {
             Some(limit) if y < limit => Frame { bottom: limit, ..self.frame },
             Some(limit) => Frame { top: limit, ..self.frame },
             None => self.frame,
         };
-        self.place(text, around.map(|(right, down)| (x + right, y + down)), side, letters)
+        let shifts = [0, side + 10, -side - 10];
+        let further = [-30, 30, -48, 48, -66, 66].into_iter().flat_map(|down| shifts.map(|right| (right, down)));
+        let others: Vec<_> = self.dots.iter().copied().filter(|dot| distance(*dot, (x, y)) > 2.0).collect();
+        for (position, (right, down)) in around.into_iter().chain(further).enumerate() {
+            let center = (x + right, y + down);
+            let frame = text_frame(text, center, letters);
+            let gap = |dot| distance(dot, frame.nearest(dot));
+            let has_leader = position >= around.len();
+            let is_clear = if has_leader {
+                let mut path = along((x, y), frame.nearest((x, y))).filter(|pixel| distance(*pixel, (x, y)) > 16.0);
+                path.all(|pixel| self.is_free(Frame::around(pixel, 2.0, 2.0)))
+                    && others.iter().all(|dot| gap(*dot) > 14.0)
+            } else {
+                others.iter().all(|dot| gap(*dot) > gap((x, y)) + 18.0)
+            };
+            if is_clear && bounds.contains(frame) && self.is_free(frame) {
+                self.occupied.push(frame);
+                if has_leader {
+                    self.leader((x, y), frame)?;
+                }
+                return write(self.area, text, center, HPos::Center, letters);
+            }
+        }
+        Ok(())
+    }
+
+    /// A thin line from a dot to its label.
+    fn leader(&mut self, dot: (i32, i32), label: Frame) -> Drawn {
+        self.occupied.extend(along(dot, label.nearest(dot)).map(|pixel| Frame::around(pixel, 2.0, 2.0)));
+        self.area.draw(&PathElement::new([dot, label.nearest(dot)], SOFT))
+    }
+
+    fn is_free(&self, frame: Frame) -> bool {
+        !self.occupied.iter().any(|other| other.overlaps(frame))
     }
 
     fn place<const N: usize>(
@@ -253,9 +279,8 @@ impl<'a, 'p> Plot<'a, 'p> {
         bounds: Frame,
         letters: Letters,
     ) -> Drawn {
-        let size = (widest(text, letters) + 4.0, (letters.size + 3.0) * text.lines().count() as f64);
-        let mut frames = centers.into_iter().map(|center| (center, Frame::around(center, size.0, size.1)));
-        let is_free = |frame: Frame| bounds.contains(frame) && !self.occupied.iter().any(|other| other.overlaps(frame));
+        let mut frames = centers.into_iter().map(|center| (center, text_frame(text, center, letters)));
+        let is_free = |frame: Frame| bounds.contains(frame) && self.is_free(frame);
         let Some((center, frame)) = frames.find(|(_, frame)| is_free(*frame)) else { return Ok(()) };
         self.occupied.push(frame);
         write(self.area, text, center, HPos::Center, letters)
@@ -267,4 +292,18 @@ impl<'a, 'p> Plot<'a, 'p> {
         let [width, height] = [a.0 - b.0, a.1 - b.1].map(|length| f64::from(length.abs() + 2 * margin));
         self.occupied.push(Frame::around(((a.0 + b.0) / 2, (a.1 + b.1) / 2), width, height));
     }
+}
+
+fn text_frame(text: &str, center: (i32, i32), letters: Letters) -> Frame {
+    Frame::around(center, widest(text, letters) + 4.0, (letters.size + 3.0) * text.lines().count() as f64)
+}
+
+/// Evenly spaced pixels between two others.
+fn along(a: (i32, i32), b: (i32, i32)) -> impl Iterator<Item = (i32, i32)> {
+    const STEPS: i32 = 24;
+    (1..STEPS).map(move |step| (a.0 + (b.0 - a.0) * step / STEPS, a.1 + (b.1 - a.1) * step / STEPS))
+}
+
+fn distance(a: (i32, i32), b: (i32, i32)) -> f64 {
+    f64::from((a.0 - b.0).pow(2) + (a.1 - b.1).pow(2)).sqrt()
 }

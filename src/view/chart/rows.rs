@@ -68,7 +68,7 @@ impl Rows {
         let figures: f64 = columns.iter().sum();
         let names = names.min(BODY.width() - PLOT - figures).max(120.0);
         let frame = Frame { left: BODY.left + names as i32 + 14, right: BODY.right - figures as i32, ..frame };
-        let rows = Scale::categories("", self.names.iter().map(|name| letters.name(name, names))).reversed();
+        let rows = Scale::categories("", letters.names(&self.names, names)).reversed();
         let plot = Plot::new(area, frame, scale, rows, letters)?;
         self.write_columns(area, frame, columns, letters, |y| plot.pixel((0.0, y)).1)?;
         Ok(plot)
@@ -89,8 +89,8 @@ impl Rows {
         let names = names.min(BODY.width() - columns.iter().sum::<f64>());
         let spare = ((BODY.width() - names - columns.iter().sum::<f64>()) / columns.len().max(1) as f64).min(50.0);
         let y = |row: f64| top + ROW / 2 + ROW * row as i32;
-        for (row, name) in positions(&self.names) {
-            write(area, &letters.name(name, names), (BODY.left, y(row)), HPos::Left, letters)?;
+        for (row, name) in positions(letters.names(&self.names, names)) {
+            write(area, &name, (BODY.left, y(row)), HPos::Left, letters)?;
         }
         let frame = Frame { top, right: BODY.left + names as i32, ..BODY };
         self.write_columns(area, frame, columns.iter().map(|width| width + spare).collect(), letters, y)?;

@@ -43,6 +43,11 @@ impl Frame {
         (self.bottom - self.top).into()
     }
 
+    /// Its pixel that is closest to another.
+    pub fn nearest(self, (x, y): (i32, i32)) -> (i32, i32) {
+        (x.clamp(self.left, self.right), y.clamp(self.top, self.bottom))
+    }
+
     pub fn overlaps(self, other: Self) -> bool {
         self.left < other.right && other.left < self.right && self.top < other.bottom && other.top < self.bottom
     }

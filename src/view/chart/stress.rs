@@ -8,12 +8,13 @@ use super::slide::{Area, BODY, Drawn, NOTE, TEXT, write};
 use crate::ordering::SharedSort;
 use crate::results::Metric;
 use crate::results::stress::{DoubleFailure, Effect, Step, Stress};
-use crate::view::stress::{effect, figure};
+use crate::seconds::HOUR;
+use crate::view::stress::{effect, figure, once_in};
 use plotters::prelude::{Color, FontTransform, RGBColor, Rectangle};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
 /// The most rows, and the most columns.
-const MOST: usize = 20;
+const MOST: usize = 13;
 /// The most pixels for a name.
 const NAME: f64 = 190.0;
 const LINE: i32 = 18;
@@ -32,13 +33,20 @@ impl Chart<'_> {
         if self.of.is_some() {
             return Err(self.unknown([]));
         }
-        let title = match stress.merged().first().map(|group| group.pairs[0]) {
+        let merged = stress.merged();
+        let title = match merged.first().map(|group| group.pairs[0]) {
             Some(pair) => format!("Greatest risk: {}: {}", pair.label(), effect(self.report, &pair.effects[0])),
             None if stress.incomplete.is_empty() => "No double failure is worse than its parts".into(),
             None => "No double failure that was tried is worse than its parts".into(),
         };
-        let about = "Double failures that are worse than their parts";
-        let about = if stress.incomplete.is_empty() { about.into() } else { format!("SEARCH CUT SHORT · {about}") };
+        let about = match merged.first().filter(|group| group.per_year > 0.0) {
+            Some(group) if group.pairs.len() > 1 => {
+                format!("One of {} such pairs occurs once in {}", group.pairs.len(), once_in(group.per_year))
+            }
+            Some(group) => format!("It occurs once in {}", once_in(group.per_year)),
+            None => "Double failures that are worse than their parts".into(),
+        };
+        let about = if stress.incomplete.is_empty() { about } else { format!("SEARCH CUT SHORT · {about}") };
         let mut slide = self.slide(title, &about);
         let rows = axis(stress, |pair| &pair.first);
         let columns = axis(stress, |pair| &pair.second);
@@ -55,6 +63,7 @@ impl Chart<'_> {
         if cells.is_empty() {
             return slide.render(self.format, |_| Ok(()));
         }
+        slide.notes.push("pale: under 1 h".into());
         if stress.incomplete.is_empty() {
             slide.notes.push("blank: no worse than its parts".into());
         }
@@ -96,6 +105,10 @@ fn kind_of(effect: &Effect) -> (RGBColor, &'static str) {
     }]
 }
 
+fn opacity(effect: &Effect) -> f64 {
+    if effect.metric != Metric::Utilization && effect.value < HOUR { 0.4 } else { 1.0 }
+}
+
 fn draw(area: &Area, [rows, columns]: [&[&str]; 2], cells: &[((usize, usize), &Effect)]) -> Drawn {
     let bold = Letters { bold: true, ..TEXT };
     let names = Letters { size: 14.0, ..TEXT };
@@ -110,9 +123,10 @@ fn draw(area: &Area, [rows, columns]: [&[&str]; 2], cells: &[((usize, usize), &E
     let corners =
         |(x, y): (i32, i32)| [(x - width / 2 + 1, y - height / 2 + 1), (x + width / 2 - 1, y + height / 2 - 1)];
     write(area, "First failure", (left - 12, top - LINE / 2 - 4), HPos::Right, bold)?;
-    write(area, "Second failure", (left + columns.len() as i32 * width / 2, BODY.top + LINE / 2), HPos::Center, bold)?;
-    for (column, name) in columns.iter().enumerate() {
-        let name = names.name(name, NAME);
+    write(area, "Second failure", (left, BODY.top + LINE / 2), HPos::Left, bold)?;
+    let key = "Each cell: the effect, and the mean time between occurrences (y: years)";
+    write(area, key, (BODY.right, BODY.top + LINE / 2), HPos::Right, NOTE)?;
+    for (column, name) in names.names(columns, NAME).into_iter().enumerate() {
         let x = center(0, column).0;
         if is_upright {
             write(area, &name, (x, top - LINE / 2 - 4), HPos::Center, names)?;
@@ -121,17 +135,23 @@ fn draw(area: &Area, [rows, columns]: [&[&str]; 2], cells: &[((usize, usize), &E
             area.draw_text(&name, &style, (x, top - 6 - names.width(&name) as i32 / 2))?;
         }
     }
-    for (row, name) in rows.iter().enumerate() {
-        write(area, &names.name(name, NAME), (left - 12, center(row, 0).1), HPos::Right, names)?;
+    for (row, name) in names.names(rows, NAME).iter().enumerate() {
+        write(area, name, (left - 12, center(row, 0).1), HPos::Right, names)?;
         for column in 0..columns.len() {
             let effect = cells.iter().find(|(at, _)| *at == (row, column)).map(|(_, effect)| effect);
-            let color = effect.map_or(GRID.mix(0.4), |effect| kind_of(effect).0.mix(1.0));
+            let color = effect.map_or(GRID.mix(0.4), |effect| kind_of(effect).0.mix(opacity(effect)));
             area.draw(&Rectangle::new(corners(center(row, column)), color.filled()))?;
             let Some(effect) = effect else { continue };
-            let text = figure(effect, effect.value);
-            let letters = Letters { color: TEXT.color, ..NOTE };
-            let letters = letters.scaled((f64::from(width - 6) / letters.width(&text)).min(1.0));
-            write(area, &text, center(row, column), HPos::Center, letters)?;
+            let interval = once_in(effect.per_year).replace(" million", "M").replace(" years", " y");
+            let size = (height / 2 - 1).clamp(12, 15);
+            let (x, y) = center(row, column);
+            for (text, bold, y) in
+                [(figure(effect, effect.value), true, y - size / 2), (interval, false, y + size / 2 + 1)]
+            {
+                let letters = Letters { size: size.into(), bold, ..TEXT };
+                let letters = letters.scaled((f64::from(width - 6) / letters.width(&text)).min(1.0));
+                write(area, &text, (x, y), HPos::Center, letters)?;
+            }
         }
     }
     Ok(())

@@ -28,44 +28,60 @@ pub(super) fn titles(
     let features = outages.filter_map(|row| Some((row.feature.as_ref()?, row.value)));
     let feature = features.filter(|(_, seconds)| *seconds > longest + NEGLIGIBLE);
     let feature = feature.max_by(|a, b| a.1.total_cmp(&b.1));
-    let mut feature = feature.map(|(name, seconds)| format!("no {} {}", cut(name, 24), lasting(seconds)));
+    let feature = feature.map(|(name, seconds)| format!("no {} {}", cut(name, 24), lasting(seconds)));
     let mut delay = summary.delays_work().then(|| summary.delay_text());
     let without_outage = delay.take_if(|_| down == 0.0).unwrap_or_else(|| "no outage".into());
     let outage = if down > 0.0 { format!("down for {}", time(down)) } else { without_outage };
     let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
     let is_immediate = longest_outage.is_none_or(|[from, _]| !begins_later(from, down));
-    let recovery = match feature.take_if(|_| !is_degraded && down.is_finite()) {
+    let recovery = match &feature {
         Some(feature) => format!("{outage}, {feature}"),
         None if down.is_infinite() => "service does not return".into(),
         None if !is_degraded && down > 0.0 && is_immediate => format!("service is restored in {}", time(down)),
         None if !is_degraded => outage,
         None if down == 0.0 || impaired.is_infinite() => format!("{outage}, degraded {}", lasting(impaired)),
-        None if feature.is_some() => format!("{outage}, degraded until {}", time(full_service)),
         None => format!("{outage}, full service after {}", time(full_service)),
     };
     let title = format!(
         "{}: {recovery}{}",
         cut(&summary.failure.sentence(), 48),
-        peak(load, !summary.is_severe && !is_degraded)
+        peak(report, load, summary, !summary.is_severe && !is_degraded)
     );
 
     let affected = Some(summary.affected_text()).filter(|users| !users.is_empty());
     let data_loss = (summary.data_loss > 0.0).then(|| format!("data loss: {}", data(summary.data_loss)));
     let omitted = report.has_outages_without_failure().then(|| "not shown: outages without any failure".to_owned());
-    let facts = [affected.map(|users| format!("{users} affected")), feature, delay, data_loss, omitted];
+    let is_typical = report.extension().replay.as_ref().is_some_and(|replay| replay.recording.trial.is_none());
+    let basis = is_typical.then(|| "Typical times".to_owned());
+    // The title ends with the first return to full service, but tables add up all degraded time.
+    let has_failback = load.repaired_at.zip(impairments.last()).is_some_and(|(repair, [from, _])| *from >= repair);
+    let degraded = if is_degraded && feature.is_some() {
+        Some(format!("degraded mode until {}", time(full_service)))
+    } else if is_degraded && summary.time_degraded > impaired + NEGLIGIBLE {
+        let failback = if has_failback { ", with the failback" } else { "" };
+        Some(format!("degraded {} in all{failback}", lasting(summary.time_degraded)))
+    } else {
+        None
+    };
+    let facts = [basis, affected.map(|users| format!("{users} affected")), degraded, delay, data_loss, omitted];
     [title, facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")].map(|text| one_line(&text))
 }
 
 /// `is_good`: the title so far is good news, which an overload qualifies.
-fn peak(load: &Redistribution, is_good: bool) -> String {
+fn peak(report: &Report, load: &Redistribution, summary: &FailureSummary, is_good: bool) -> String {
     let peaks = load.pools.iter().filter_map(|pool| Some((pool.stages.peak.utilization?, pool)));
     let Some((share, pool)) = peaks.max_by(|a, b| a.0.total_cmp(&b.0)) else { return String::new() };
     let is_brief = pool.stages.peak_is_brief;
+    // The curves lack the users that a pool refuses, and include the draining of a backlog.
+    let tabulated = load.pools.iter().find(|pool| pool.pool == summary.pool && !is_brief);
+    let (share, pool) = tabulated.map_or((share, pool), |pool| (summary.utilization, pool));
+    let is_offered = tabulated.is_some() && report.offered(&load.when, &pool.pool) == Some(share);
     format!(
-        "{} {} {}peaks at {}",
+        "{} {} {}{} {}",
         if share > FULL && is_good && !is_brief { ", but" } else { ";" },
         cut(&pool.pool, 24),
         if is_brief { "briefly " } else { "" },
+        if is_offered { "is offered" } else { "peaks at" },
         percent(share)
     )
 }

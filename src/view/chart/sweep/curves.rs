@@ -55,7 +55,7 @@ pub(super) fn draw(
 
 /// The axis, and each design's place on it. Numbers and durations are to scale; other values are evenly spaced.
 fn axis(parameter: &Parameter) -> (Scale, Vec<f64>) {
-    let labels = parameter.values.iter().map(|value| TEXT.name(value, 160.0));
+    let labels = TEXT.names(&parameter.values, 160.0);
     let number =
         |text: &&str| text.parse().ok().or_else(|| Some(text.parse::<Span>().ok()?.0)).filter(|x: &f64| x.is_finite());
     let Some(xs) = parameter.values.iter().map(number).collect::<Option<Vec<f64>>>() else {

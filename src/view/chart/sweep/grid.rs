@@ -1,8 +1,8 @@
 //! Two parameters: a cell for each combination, in the color of its verdict.
 
 use super::Parameter;
-use crate::phrase::{one_line, some_of};
-use crate::results::series::Series;
+use crate::phrase::some_of;
+use crate::results::series::{Point, Series};
 use crate::view::alike::together;
 use crate::view::chart::contender::Contender;
 use crate::view::chart::letters::{INK, Letters};
@@ -22,21 +22,35 @@ pub(super) fn draw(area: &Area, parameters: [&Parameter; 2], designs: &[Contende
     let mut plot = Plot::new(area, frame, x, y, TEXT)?;
     let corners = |index: usize| [-0.5, 0.5].map(|half| (xs[index] + half, ys[index] + half));
     for (index, design) in designs.iter().enumerate() {
-        let (word, color) = design.status();
+        let (_, color) = design.status();
         plot.bar(corners(index), color.mix(0.25))?;
         plot.chart.draw_series([Rectangle::new(corners(index), WHITE.stroke_width(2))])?;
         let letters = Letters { bold: design.is_cheapest(), color: INK, ..NOTE };
-        let figure = series.points[index].as_ref().map(|point| terms::amount(&point.figure));
-        let obstacles = some_of(scorecards::obstacles(&design.card), 1);
-        let named = format!("{word}: {}", one_line(&obstacles));
-        let status = if !obstacles.is_empty() && letters.width(&named) + 6.0 <= width { named } else { word.into() };
-        let lines = [Some(status), figure, design.size()].into_iter().flatten();
-        let lines = lines.filter(|line| !line.is_empty() && letters.width(line) + 6.0 <= width);
-        let lines: Vec<String> = lines.take(height as usize / LINE as usize).collect();
+        let lines = cell(design, series.points[index].as_ref(), letters, width - 6.0, height as usize / LINE as usize);
         write(area, &lines.join("\n"), plot.pixel((xs[index], ys[index])), HPos::Center, letters)?;
     }
     let best = designs.iter().position(|design| design.is_best);
     plot.chart.draw_series(best.map(|best| Rectangle::new(corners(best), INK.stroke_width(3)))).map(drop)
+}
+
+/// At most so many lines: the verdict with what fails, the figure of that or else of `point`, and the size.
+fn cell(design: &Contender, point: Option<&Point>, letters: Letters, width: f64, most: usize) -> Vec<String> {
+    let (word, _) = design.status();
+    let mut obstacles = scorecards::obstacles(&design.card);
+    let plotted = point.and_then(|point| point.objective.as_ref()).map(|objective| &objective.name);
+    let mut figure = point.map(|point| terms::amount(&point.figure));
+    if let Some(position) = obstacles.iter().position(|name| Some(name) == plotted) {
+        obstacles.swap(0, position);
+    } else if let Some(name) = obstacles.first() {
+        let unmet = design.card.unmet().find(|objective| objective.name == *name);
+        figure = unmet.and_then(|objective| objective.judged(&design.card.downtime)).as_ref().map(terms::amount);
+    }
+    let status = if obstacles.is_empty() { word.into() } else { format!("{word}: {}", some_of(obstacles, 1)) };
+    let mut lines = letters.lines(&status, width, most.clamp(1, 2));
+    lines.extend(figure.into_iter().chain(design.size()));
+    lines.retain(|line| !line.is_empty() && letters.width(line) <= width);
+    lines.truncate(most);
+    lines
 }
 
 /// The distinct values in the order given, and each design's place among them.
@@ -44,5 +58,5 @@ fn axis(parameter: &Parameter) -> (Scale, Vec<f64>) {
     let distinct: Vec<&str> = together(&parameter.values, |a, b| a == b).iter().map(|same| *same[0]).collect();
     let places =
         parameter.values.iter().map(|value| distinct.iter().take_while(|earlier| *earlier != value).count() as f64);
-    (Scale::categories(&parameter.name, distinct.iter().map(|value| TEXT.name(value, 160.0))), places.collect())
+    (Scale::categories(&parameter.name, TEXT.names(&distinct, 160.0)), places.collect())
 }

@@ -44,7 +44,8 @@ impl Chart<'_> {
             ([across, down], Some(first)) => {
                 let limit =
                     Limit::shared(self.report, first).map(|limit| format!(" ({})", limit.label)).unwrap_or_default();
-                let slide = slide(&format!("{}{limit} and the verdict on all objectives", caption(first)));
+                let slide =
+                    slide(&format!("{}{limit}, or the figure of the objective that a cell names", caption(first)));
                 Slide { legend: legend(all.iter().map(Contender::status)), ..slide }
                     .render(self.format, |area| grid::draw(area, [across, down], &all, first))
             }
