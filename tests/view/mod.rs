@@ -2,6 +2,8 @@
 //! `HADR_RENEW=1 cargo test --test main view::` rewrites the output, for review.
 
 #[cfg(feature = "charts")]
+mod agreement;
+#[cfg(feature = "charts")]
 mod capacity_chart;
 #[cfg(feature = "charts")]
 mod charts;
@@ -19,6 +21,8 @@ mod outline;
 mod plain;
 mod plan;
 mod screens;
+#[cfg(feature = "charts")]
+mod slides;
 #[cfg(feature = "charts")]
 mod svg;
 mod topology;

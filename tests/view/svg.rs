@@ -13,6 +13,13 @@ pub struct Text {
     bounds: [f64; 4],
 }
 
+impl Text {
+    pub fn distance(&self, (x, y): (f64, f64)) -> f64 {
+        let [left, top, right, bottom] = self.bounds;
+        ((x - x.clamp(left, right)).powi(2) + (y - y.clamp(top, bottom)).powi(2)).sqrt()
+    }
+}
+
 impl Svg {
     /// Checks what holds for every chart: it is 16:9, and no text is tiny, off the slide, or on another text or a
     /// gridline.
@@ -59,6 +66,11 @@ impl Svg {
             Text { content, x, y, bounds }
         };
         self.elements("text").map(text).collect()
+    }
+
+    /// All texts in the order in which they are drawn.
+    pub fn words(&self) -> String {
+        self.texts().into_iter().map(|text| text.content).collect::<Vec<_>>().join(" ")
     }
 
     #[track_caller]

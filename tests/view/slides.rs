@@ -1,0 +1,118 @@
+//! A slide says what decides, and how often, without the manual.
+
+use super::examples::mean_times;
+use super::svg::{Svg, assert_near};
+use crate::support::{MustReplace, assert_says, hadr_in, model, read_text, temp_dir};
+use hadr::view::chart::{Chart, Format};
+use hadr::{Analysis, Parameter, Report, Study};
+
+/// One of two servers fails once in 5 years, which leaves 600 of capacity for 900 users.
+const POOL: &str = "
+hadr: 1
+places: {dc: {failures: {}}}
+services: {web: {instances: 2, capacity_each: 600 users, overload: refuse, mtbf: 10 years, mttr: 4 h}}
+users: {staff: {count: 900, enter: web}}
+objectives: {headroom: {utilization: 80%}}
+study: {year: {trials: 2, sampling: plain}, incidents: {trials: 1}}
+";
+
+fn chart(report: &Report) -> Chart<'_> {
+    Chart::new(report, Format::Svg)
+}
+
+#[test]
+fn the_first_slide_says_whether_why_and_how_often() {
+    let directory = temp_dir();
+    let text = format!("{POOL}what_if: {{three: {{services: {{web: {{instances: 3}}}}}}}}");
+    std::fs::write(directory.path().join("s.yaml"), text).unwrap();
+    hadr_in(directory.path(), "run s.yaml -o s.svg").exits(4);
+    let slide = Svg::new(Ok(read_text(directory.path().join("s.svg")).into())).words();
+    assert_says(&slide, &["FAIL: this design misses", "900 users / (1 × 600)", "once in 5 years", "objectives: three"]);
+    assert!(!slide.contains("(line "), "{slide}");
+}
+
+#[test]
+fn slides_show_an_overload_that_no_objective_limits() {
+    let report = mean_times(&POOL.must_replace("utilization: 80%", "rto: 1 day"));
+    assert_says(&Svg::new(chart(&report).objectives()).words(), &["OVERLOAD: this design meets", "offered 150%"]);
+    assert_says(&Svg::new(chart(&report).load(None)).words(), &["web is offered 150%", "Load carried"]);
+}
+
+/// Each outage misses its month, so 1 - exp(-1/4) = 22% of the months do, although the mean is 99.97%.
+#[test]
+fn the_availability_chart_draws_the_months_that_miss() {
+    let text = "{hadr: 1, places: {dc: {failures: {}}}, study: {year: {trials: 100, sampling: plain}},
+        services: {web: {mtbf: 4 months, mttr: {uniform: [59 min, 61 min]}, health_check: none}},
+        users: {staff: {count: 10, enter: web}},
+        objectives: {sla: {availability: {at_least: 99.9%, window: 1 month, missed_at_most: 10%}}}}";
+    let run = |text: &str| Study::new(&model(text)).trials(0).threads(1).run().unwrap();
+    let report = run(text);
+    let share = report.objectives[0].value;
+    assert!((share - 0.221).abs() < 0.02, "{share}");
+    let title = format!("Share of months < 99.9%: {:.0}%", 100.0 * share);
+    let svg = Svg::new(chart(&report).availability(false));
+    svg.text(&format!("{title} FAIL"));
+    let [left, _, right, _] = svg.shapes("fill=\"#D55E00\"")[0];
+    assert_near(svg.limit().0 - left, (right - left) * 0.1 / share);
+
+    let on_the_mean = run(&text.must_replace(", missed_at_most: 10%", ""));
+    Svg::new(chart(&on_the_mean).availability(false)).text(&title);
+    assert_says(&hadr::view::page(&on_the_mean), &["\"remark\":\"missed in 2"]);
+}
+
+/// The second server fails during a repair of 4 h once in 10 years × 10 years / (2 × 4 h) = 110,000 years.
+#[test]
+fn the_stress_chart_says_how_often_and_pales_short_outages() {
+    let draw = |repair: &str| {
+        let text = POOL.must_replace("count: 900", "count: 90").must_replace("4 h", repair);
+        Svg::new(chart(&Study::new(&model(&text)).threads(1).stress().unwrap()).stress())
+    };
+    let long = draw("4 h");
+    long.text("110,000 y");
+    assert_says(&long.words(), &["once in 110,000 years"]);
+    assert_eq!([long, draw("6 min")].map(|svg| svg.shapes("fill=\"#E88646\"").len()), [1, 0]);
+}
+
+#[test]
+fn a_failing_cell_has_the_figure_that_fails() {
+    let text = POOL.must_replace("80%}", "80%}, back: {rto: 1 min}");
+    let parameters = [
+        Parameter::new("services.web.instances", [2, 3]),
+        Parameter::new("services.web.health_check.noticed_after", ["10 s", "5 min"]),
+    ];
+    let report = Study::new(&model(&text))
+        .trials(0)
+        .without_annual_estimate()
+        .analyze(&Analysis::Sweep(parameters.into()))
+        .unwrap();
+    assert_says(&Svg::new(chart(&report).of("headroom").sweep()).words(), &["PASS 75%", "FAIL: back 5 min", "150%"]);
+}
+
+#[test]
+fn each_cost_label_is_nearest_to_its_own_dot_or_has_a_line() {
+    let report =
+        Study::new(&model(POOL)).trials(0).without_annual_estimate().sweep("services.web.instances", 2..=14).unwrap();
+    let svg = Svg::new(chart(&report).of("headroom").cost());
+    svg.text("web=3 (3 servers): 75%");
+    let mut dots = svg.dots(6.0);
+    dots.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let lines = svg.shapes("stroke=\"#646464\"");
+    for (size, &(x, y)) in (2..).zip(&dots) {
+        let has_line = lines.iter().any(|line| [line[0], line[2]].contains(&x) && [line[1], line[3]].contains(&y));
+        for label in svg.texts().iter().filter(|text| text.content.starts_with(&format!("web={size}:"))) {
+            assert!(has_line || dots.iter().all(|dot| label.distance(*dot) >= label.distance((x, y))), "{label:?}");
+        }
+    }
+}
+
+#[test]
+fn long_names_keep_the_part_that_differs() {
+    let name =
+        |region| format!("a further server for the storefront in {region} behind the same load balancer as today");
+    let variants = ["west", "north"].map(|region| format!("{}: {{services: {{web: {{instances: 3}}}}}}", name(region)));
+    let report = mean_times(&format!("{POOL}what_if: {{{}}}", variants.join(", ")));
+    let texts = Svg::new(chart(&report).designs()).texts();
+    let labels: Vec<_> = texts.iter().filter(|text| text.content.starts_with("a fur")).collect();
+    let count = |region| labels.iter().filter(|label| label.content.contains(region)).count();
+    assert_eq!(["west", "north"].map(count), [2, 2], "{labels:?}");
+}
