@@ -154,7 +154,9 @@ fn of_metric(metric: Metric, unit: &str, value: f64, digits: i32) -> String {
 /// Formats `value` with enough digits to distinguish it from `limit`: `15.1 min`, not `15 min`.
 pub fn beside(metric: Metric, unit: &str, value: f64, limit: f64) -> String {
     let render = |value, digits| of_metric(metric, unit, value, digits);
-    let digits = (2..9).find(|&digits| value == limit || render(value, digits) != render(limit, digits));
+    // A failure "just before" a backup loses a millisecond less than the interval.
+    let is_at_limit = value <= limit && limit - value <= 1e-5 * value || value == limit;
+    let digits = (2..9).find(|&digits| is_at_limit || render(value, digits) != render(limit, digits));
     render(value, digits.unwrap_or(9))
 }
 

@@ -3,12 +3,19 @@
 //! Annual rows weigh each second by its demand, as an availability does. For outages at random times, that makes no
 //! difference. Where it does, as for maintenance in office hours, a user group has a second set of rows without weights.
 
-use super::{Metric, Report, Row, Scope, Verdict};
+use super::{Figure, Metric, Report, Row, Scope, Verdict};
 
 impl Report {
     /// Whether the annual rows of a user group would misstate its hours of downtime.
     pub(crate) fn is_weighted(&self, group: &str) -> bool {
         self.extension().elapsed.iter().any(|row| row.of == group)
+    }
+
+    /// The figure of an annual row, which knows whether it is weighted.
+    pub(crate) fn annual_figure(&self, row: &Row) -> Figure {
+        let mut figure = Figure::of(row);
+        figure.id.is_weighted = self.is_weighted(&row.of);
+        figure
     }
 
     /// The annual rows of all user groups, for showing hours and numbers of outages.

@@ -234,6 +234,11 @@ pub(super) fn banner(report: &Report) -> (Ink, String) {
 }
 
 pub(super) fn overload(report: &Report) -> Option<String> {
+    Some(format!("Overload: {}.", overloaded_pool(report)?))
+}
+
+/// `web at 150% after site a`.
+pub(super) fn overloaded_pool(report: &Report) -> Option<String> {
     let mut overloads = overloads(report);
     let highest = overloads.first().map_or(0.0, |(utilization, _)| *utilization);
     // Results saved before 0.6 have the offered load only in their standing.
@@ -251,7 +256,7 @@ pub(super) fn overload(report: &Report) -> Option<String> {
     let pool = cut(&peak.of, 40);
     let occasion = cut(&terms::occasion(report, &peak.when), 60);
     let utilization = beside(Metric::Utilization, "1", utilization, 1.0);
-    Some(one_line(&format!("Overload: {pool} {verb} {utilization} {occasion}{others}.")))
+    Some(one_line(&format!("{pool} {verb} {utilization} {occasion}{others}")))
 }
 
 /// `recovery time 15.1 min, target 15 min`.

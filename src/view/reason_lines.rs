@@ -23,22 +23,37 @@ type Part<'a> = (f64, &'a str, Option<&'a ScenarioKey>);
 pub(super) fn lines(report: &Report, verdict: &Verdict) -> Vec<String> {
     let Some(reason) = report.reason(&verdict.name) else { return Vec::new() };
     let end = percentile(verdict, reason).map(|percentile| format!(" ({percentile})")).unwrap_or_default();
+    worded(reason, verdict, "= ", &end)
+}
+
+/// `lines` as one text, for a reader who does not have the scenario. It leaves the percentile to the caller.
+#[cfg(feature = "charts")]
+pub(super) fn for_slide(report: &Report, verdict: &Verdict) -> String {
+    let Some(mut reason) = report.reason(&verdict.name).cloned() else { return String::new() };
+    for key in reason.keys_mut() {
+        key.line = None;
+    }
+    worded(&reason, verdict, "", "").join("; ")
+}
+
+/// The terms stand between `start` and `end`.
+fn worded(reason: &Reason, verdict: &Verdict, start: &str, end: &str) -> Vec<String> {
     let (terms, clauses) = match &reason.arithmetic {
         Arithmetic::Recovery(path) => {
             let parts: Vec<Part> =
                 path.waits.iter().map(|wait| (wait.duration, &*wait.text, wait.key.as_ref())).collect();
-            (sum(&parts, "other wait", &end), path_clauses(path))
+            (sum(&parts, "other wait", end), path_clauses(path))
         }
-        Arithmetic::Utilization(load) => (Some(format!("= {}{end}", ratio(load))), clauses(&load.factors)),
+        Arithmetic::Utilization(load) => (Some(format!("{}{end}", ratio(load))), clauses(&load.factors)),
         Arithmetic::DataLoss(Breakdown { terms, factors, .. })
         | Arithmetic::Backlog(Breakdown { terms, factors, .. }) => {
             let parts: Vec<Part> = terms.iter().map(|term| (term.value, &*term.text, term.key.as_ref())).collect();
-            (sum(&parts, "other term", &end), clauses(factors))
+            (sum(&parts, "other term", end), clauses(factors))
         }
         Arithmetic::Annual(causes) => (Some(shares(causes, verdict)), Vec::new()),
     };
 
-    let mut lines = Vec::from_iter(terms);
+    let mut lines = Vec::from_iter(terms.map(|terms| format!("{start}{terms}")));
     for clause in clauses {
         let is_full = lines.len() == 2;
         match lines.last_mut() {
@@ -70,7 +85,7 @@ fn sum(parts: &[Part], other: &str, end: &str) -> Option<String> {
         if shown < parts.len() {
             terms.push(format!("{} in {}", moment(rest), plural(parts.len() - shown, other)));
         }
-        format!("= {}{end}", terms.join(" + "))
+        format!("{}{end}", terms.join(" + "))
     };
     // A term is hardly longer than its count.
     if parts.len() == 2 { Some(line(2)) } else { longest_fitting(parts.len(), line) }
@@ -78,7 +93,7 @@ fn sum(parts: &[Part], other: &str, end: &str) -> Option<String> {
 
 /// The line with the most terms that fits, or else that with one. None without terms.
 fn longest_fitting(terms: usize, line: impl Fn(usize) -> String) -> Option<String> {
-    let shown = (1..=terms.min(TERMS)).rfind(|&shown| shown == 1 || length(&line(shown)) <= ROOM)?;
+    let shown = (1..=terms.min(TERMS)).rfind(|&shown| shown == 1 || "= ".len() + length(&line(shown)) <= ROOM)?;
     Some(line(shown))
 }
 
@@ -136,7 +151,7 @@ pub(super) fn ratio(load: &LoadRatio) -> String {
     format!("{} {} / ({capacity})", number(load.offered, 3), load.unit)
 }
 
-/// `= 38 min a year, 26 min allowed: the site 51%, server 45%, others 4%`.
+/// `38 min a year, 26 min allowed: the site 51%, server 45%, others 4%`.
 fn shares(causes: &Breakdown, verdict: &Verdict) -> String {
     let start = if verdict.is_frequency() { format!("losses of {}", causes.subject) } else { budget(verdict) };
     let line = |shown: usize| {
@@ -146,11 +161,11 @@ fn shares(causes: &Breakdown, verdict: &Verdict) -> String {
         if !others.is_empty() {
             terms.push(format!("others {}", percent(others.iter().map(|term| term.value / verdict.value).sum())));
         }
-        format!("= {start}: {}", terms.join(", "))
+        format!("{start}: {}", terms.join(", "))
     };
     let notable =
         causes.terms.iter().filter(|term| term.kind == TermKind::CutSet && term.value >= 0.01 * verdict.value);
-    longest_fitting(notable.count(), line).unwrap_or_else(|| format!("= {start}"))
+    longest_fitting(notable.count(), line).unwrap_or(start)
 }
 
 /// `38 min a year, 26 min allowed`.
@@ -180,7 +195,11 @@ pub(super) fn percentile(verdict: &Verdict, reason: &Reason) -> Option<String> {
 
 /// The percentile of the random trials that an objective limits.
 pub(super) fn judged_percentile(verdict: &Verdict) -> Option<String> {
-    let Statistic::Quantile(share) = verdict.figure.as_ref()?.measure.statistic else { return None };
+    percentile_of(verdict.figure.as_ref()?.measure.statistic)
+}
+
+pub(super) fn percentile_of(statistic: Statistic) -> Option<String> {
+    let Statistic::Quantile(share) = statistic else { return None };
     let rank = number(100.0 * share, 6);
     let suffix = match rank.as_bytes() {
         [.., b'1', _] => "th",

@@ -5,7 +5,6 @@ use super::timeline::clock;
 use super::which::which;
 use super::{csv, terms};
 use crate::ordering::SharedSort;
-use crate::results::amount::beside;
 use crate::results::schedule::{Schedule, ServiceFigure};
 use crate::results::{Held, Metric, Report, Verdict};
 use std::collections::BTreeMap;
@@ -26,9 +25,7 @@ pub fn targets_csv(report: &Report) -> String {
         let mut record = vec![service.to_owned()];
         for target in targets {
             let cells = target.map(|(objective, figure)| {
-                let is_all_lost = objective.metric == Metric::DataLost && figure.value.is_infinite();
-                let achieved = if is_all_lost { "all data".into() } else { clock(figure.value, 0) };
-                [clock(objective.limit, 0), achieved, terms::verdict(figure.verdict).0.into()]
+                [clock(objective.limit, 0), achieved(objective, figure), terms::verdict(figure.verdict).0.into()]
             });
             record.extend(cells.unwrap_or_default());
         }
@@ -57,9 +54,7 @@ pub(super) fn by_service(report: &Report) -> Option<Table> {
     for (service, targets) in &all {
         let mut cells = vec![Cell::from(service)];
         for target in targets {
-            let texts = target.map(|(objective, figure)| {
-                [report.target_of(objective), beside(objective.metric, "s", figure.value, objective.limit)]
-            });
+            let texts = target.map(|(objective, figure)| [clock(objective.limit, 0), achieved(objective, figure)]);
             cells.extend(texts.unwrap_or_default().map(Cell::from));
         }
         let worst = Held::worst(targets.iter().flatten().map(|(_, figure)| figure.verdict));
@@ -67,6 +62,11 @@ pub(super) fn by_service(report: &Report) -> Option<Table> {
         table.row(cells);
     }
     (all.len() > 1).then_some(table)
+}
+
+fn achieved(objective: &Verdict, figure: &ServiceFigure) -> String {
+    let is_all_lost = objective.metric == Metric::DataLost && figure.value.is_infinite();
+    if is_all_lost { "all data".into() } else { clock(figure.value, 0) }
 }
 
 /// The RTO and the RPO of a service. Of several, each is the one with the worst verdict, and then the strictest.

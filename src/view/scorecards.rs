@@ -296,12 +296,18 @@ pub(super) fn describe(title: &str, scorecard: &Scorecard) -> String {
         let parts = cost.expected_texts().into_iter().map(|(name, amount)| format!("{amount} of {name}"));
         let parts = parts.reduce(|first, second| format!("{first} and {second}"));
         format!(
-            ", {} per year{}",
+            "{} per year{}",
             cost.total_text(),
             parts.map(|parts| format!(" including {parts}")).unwrap_or_default()
         )
     });
-    format!("{} ({}{})", terms::design(title), plural(*servers as usize, "server"), cost.collect::<String>())
+    let servers = (*servers > 0).then(|| plural(*servers as usize, "server"));
+    let sizes: Vec<String> = servers.into_iter().chain(cost).collect();
+    if sizes.is_empty() {
+        terms::design(title).into()
+    } else {
+        format!("{} ({})", terms::design(title), sizes.join(", "))
+    }
 }
 
 pub(super) fn is_priced(scorecard: &Scorecard) -> bool {

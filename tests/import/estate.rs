@@ -48,13 +48,13 @@ fn three_people_meet_the_targets() {
 }
 
 /// Tiers 1 and 2 leave 2,048 - 1,728 = 320 GB, or five times 64. But they take 18 times 96 GB, so at least two hosts of
-/// 512 GB have five such shares and 32 GB that nothing fits. The others have room for four applications, or three.
+/// 512 GB have five such shares and 32 GB that nothing fits. The others have room for four applications.
 #[test]
 fn most_of_the_last_tier_does_not_fit() {
     let report = answer("host memory");
     let left_out = |tier| hours(&report, DISASTER, tier).iter().filter(|hours| hours.is_infinite()).count();
     assert_eq!(["1", "2"].map(left_out), [0, 0]);
-    assert!((8..=9).contains(&left_out("3")), "{}", left_out("3"));
+    assert_eq!(left_out("3"), 8);
 }
 
 /// The restore of 4 h is urgent too, so it begins between 2:00 and 3:30, when the other four of tier 1 are done.

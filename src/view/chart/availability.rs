@@ -22,8 +22,11 @@ const ABOUT: &str = "Downtime per user, with 95% confidence intervals";
 
 impl Chart<'_> {
     /// The compared designs, or the worst user group of each feature. With `full`, all groups and features of this
-    /// design.
+    /// design. Otherwise, the share of periods that miss an objective with a `window` comes first.
     pub fn availability(&self, full: bool) -> Result<Vec<u8>, String> {
+        if !full && let Some(picture) = self.agreements() {
+            return picture;
+        }
         let comparison = match &self.report.comparison {
             Some(comparison) if !full => comparison,
             _ => return self.by_group(full),
@@ -55,7 +58,8 @@ impl Chart<'_> {
                 }
                 let hidden = series.split_off(series.len().min(panels::MOST));
                 let title = largest_change(&designs, &series, comparison.matters);
-                let mut slide = slide(title, "Downtime per year, worst user group; each panel has its own scale");
+                let mut slide =
+                    slide(title, "Downtime per year, of the user group with the most; each panel has its own scale");
                 slide.legend = panels::colors(&series);
                 if !hidden.is_empty() {
                     slide.notes.push(format!("{} not shown", plural(hidden.len(), "more panel")));
@@ -85,10 +89,9 @@ impl Chart<'_> {
         let decisive = self.decisive_downtime()?;
         let mut entries = self.entries(full);
         let hidden = entries.split_off(entries.len().min(rows::MOST));
-        let Figure { id, value, interval, .. } = &decisive.figure;
-        let Yearly { availability, .. } = yearly(*value, *interval);
-        let share = id.measure.counted_share();
-        let Yearly { time, .. } = yearly(share * value, interval.map(|(low, high)| (share * low, share * high)));
+        let Yearly { availability, .. } = yearly(decisive.figure.value, decisive.figure.interval);
+        let decisive = decisive.elapsed(report);
+        let time = terms::amount(&decisive.figure);
         let objectives = entries.iter().filter_map(|entry| entry.objective);
         let on_windows = report.objectives.iter().filter(|objective| objective.metric == Metric::Breach);
         let title = match objectives.chain(on_windows).min_by(|a, b| a.by_margin(b)) {
@@ -112,7 +115,11 @@ impl Chart<'_> {
         let values = entries.iter().flat_map(|entry| {
             entry.figure.extent().into_iter().chain(entry.objective.map(|objective| objective.limit))
         });
-        let scale = match entries.iter().any(|entry| entry.figure.id.measure.counted_share() < 1.0) {
+        let scale = match entries
+            .iter()
+            .map(|entry| &entry.figure.id)
+            .any(|id| id.is_weighted || id.measure.counted_share() < 1.0)
+        {
             true => Scale::availabilities("Availability", &values.collect::<Vec<_>>()),
             false => Scale::nines("Downtime per year and availability", &values.collect::<Vec<_>>()),
         };
@@ -146,7 +153,12 @@ impl Chart<'_> {
         for figure in self.totals(full, downtime, &judged) {
             let objective =
                 judged.iter().find(|judgment| judgment.applies_to(&figure)).map(|judgment| judgment.objective);
-            entries.push(Entry { name: terms::subject_of(&figure.id), objective, figure });
+            let mut name = terms::subject_of(&figure.id);
+            // The title can be the verdict on a share of windows, which no row has.
+            if self.report.objectives.iter().any(|objective| objective.metric == Metric::Breach) {
+                name.extend(objective.map(|objective| format!(" ({})", objective.name)));
+            }
+            entries.push(Entry { name, objective, figure });
         }
         for Judgment { objective, figure } in judged.into_iter().rev() {
             let is_shown =
@@ -168,7 +180,7 @@ impl Chart<'_> {
             && self.of.is_none()
             && let Some(lines) = by_feature(self.report)
         {
-            return lines.iter().map(|line| Figure::of(line.row)).collect();
+            return lines.iter().map(|line| self.report.annual_figure(line.row)).collect();
         }
         let lines = downtimes(self.report);
         let mut by_group = Vec::new();
@@ -250,6 +262,11 @@ fn table(names: impl Iterator<Item = String>, entries: &[Option<(&Figure, Option
         entries.iter().map(move |entry| entry.map(|(figure, _)| text(figure)).unwrap_or_default())
     };
     let verdicts = entries.iter().map(|entry| Cell::verdict(entry.and_then(|(_, verdict)| verdict)));
+    if entries.iter().flatten().any(|(figure, _)| figure.id.is_weighted) {
+        return Rows::new(names)
+            .column("Availability,\nby demand", texts(label))
+            .column("Availability\nobjective", verdicts);
+    }
     Rows::new(names)
         .column("Downtime\nper year", texts(terms::amount))
         .column("Availability", texts(label))
@@ -270,8 +287,9 @@ fn largest_change(designs: &[Contender], all: &[Series], matters: f64) -> String
     let changes = pairs.filter(|(series, design)| series.change(*design, matters) != Judged::Same).filter_map(
         |(series, design)| {
             let (before, after) = series.points[0].as_ref().zip(series.points[design].as_ref())?;
+            let unit = if series.is_weighted() { "availability" } else { "of downtime a year" };
             let text = format!(
-                "{}: {} of downtime a year instead of {} ({})",
+                "{}: {} {unit} instead of {} ({})",
                 cut(&designs[design].title, 36),
                 terms::amount(&after.figure),
                 terms::amount(&before.figure),

@@ -9,7 +9,7 @@ use super::subject::{Downtime, label};
 use crate::ordering::SharedSort;
 use crate::phrase::{cut, one_line};
 use crate::results::amount::{percent, time};
-use crate::results::{Figure, Report};
+use crate::results::{Figure, Metric, Report};
 use crate::view::outages::is_cut_set;
 use crate::view::terms;
 
@@ -27,7 +27,7 @@ impl Chart<'_> {
     /// The cut sets of the user group or feature that decides the availability objective, or else has the most downtime.
     pub fn causes(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let decisive = self.decisive_downtime()?;
+        let decisive = self.decisive_downtime()?.elapsed(report);
         let subject = &decisive.figure.id;
         let total = subject.measure.seconds(decisive.figure.value);
         let causes = top_causes(report, &decisive);
@@ -93,12 +93,13 @@ fn table(bars: &[Bar], total: f64) -> Rows {
 
 /// The feature with the most downtime and its top cause, if that is well above the figure shown.
 fn worse_feature(report: &Report, shown: &Figure) -> Option<String> {
-    let features = report.downtime().into_iter().filter(|figure| figure.id.measure.row_feature().is_some());
+    let totals = report.elapsed_rows().filter(|row| row.metric == Metric::Unavailability && row.because.is_none());
+    let features = totals.map(Figure::of).filter(|figure| figure.id.measure.row_feature().is_some());
     let worse = features.filter(|figure| figure.value > 1.1 * shown.value);
     let worst = worse.max_by(|a, b| {
         a.id.measure.feature.is_some().cmp(&b.id.measure.feature.is_some()).then(a.value.total_cmp(&b.value))
     })?;
-    let cause = report.rows.iter().find(|row| is_cut_set(row) && worst.id.has_subject_of(row));
+    let cause = report.elapsed_rows().find(|row| is_cut_set(row) && worst.id.has_subject_of(row));
     let cause = cause
         .and_then(|row| row.because.as_ref())
         .map(|name| format!(", mostly due to {}", terms::cause(report, name)));

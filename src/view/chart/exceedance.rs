@@ -18,7 +18,7 @@ impl Chart<'_> {
     /// For the user group or feature that decides the availability objective, or else has the most downtime.
     pub fn exceedance(&self) -> Result<Vec<u8>, String> {
         let report = self.report;
-        let decisive = self.decisive_downtime()?;
+        let decisive = self.decisive_downtime()?.elapsed(report);
         let subject = with_distribution(report, &decisive);
         let mut points = thresholds(rows_of(decisive.rows, &subject, Metric::Exceedance));
         if points.is_empty() {

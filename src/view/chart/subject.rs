@@ -3,7 +3,7 @@
 use super::request::Chart;
 use crate::phrase::cut;
 use crate::results::series::Series;
-use crate::results::{Figure, Row, Scorecard, Verdict};
+use crate::results::{Figure, Metric, Report, Row, Scorecard, Verdict};
 use crate::spelling::respell;
 use crate::view::terms;
 
@@ -51,7 +51,10 @@ impl Chart<'_> {
         let point = match (chosen, &scorecard.unavailability) {
             (Some(series), _) => series.known().next().ok_or(NO_YEAR)?,
             (None, row) => {
-                let figure = row.as_ref().map(Figure::of).or_else(|| scorecard.downtime.first().cloned());
+                let figure = row
+                    .as_ref()
+                    .map(|row| self.report.annual_figure(row))
+                    .or_else(|| scorecard.downtime.first().cloned());
                 return Ok(Downtime { figure: figure.ok_or(NO_YEAR)?, objective: None, rows: &self.report.rows });
             }
         };
@@ -75,6 +78,23 @@ pub(super) struct Downtime<'a> {
     pub objective: Option<Verdict>,
     /// Among them are its causes and its distribution.
     pub rows: &'a [Row],
+}
+
+impl<'a> Downtime<'a> {
+    /// In the time that really passes. If that differs, the objective limits a share of demand, and does not judge it.
+    pub fn elapsed(self, report: &'a Report) -> Self {
+        let in_hours = self.objective.as_ref().map(|objective| report.elapsed_in_hours(objective));
+        let rows = in_hours.filter(|rows| !rows.is_empty()).unwrap_or(&report.extension().elapsed);
+        let mut totals = rows.iter().filter(|row| row.metric == Metric::Unavailability && row.because.is_none());
+        match totals.find(|row| self.figure.id.has_subject_of(row)) {
+            Some(row) if self.figure.id.is_weighted => {
+                let mut figure = Figure { value: row.value, interval: row.interval, ..self.figure };
+                figure.id.is_weighted = false;
+                Self { figure, objective: None, rows }
+            }
+            _ => self,
+        }
+    }
 }
 
 /// The user group and feature of a figure, cut to a width, and whether only service hours count.

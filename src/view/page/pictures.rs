@@ -15,6 +15,9 @@ pub(super) fn draw(report: &Report, picture: &Picture) -> Markup {
         Picture::Cost => ("Cost", chart.cost()),
         Picture::Designs => ("Designs", chart.sweep()),
         Picture::Exceedance => ("Distribution of annual downtime", chart.exceedance()),
+        Picture::RecoveryTimes if has_lists(report) => {
+            ("Recovery time by service", chart.recovery(None).or_else(|_| chart.losses()))
+        }
         Picture::RecoveryTimes => ("Recovery time by failure", chart.losses()),
         Picture::Sensitivity => ("Sensitivity", chart.tornado()),
         Picture::Timeline(when) => ("Load", chart.timeline(Some(when))),
@@ -39,6 +42,11 @@ pub(super) fn overview(report: &Report) -> Markup {
     } else {
         figure("chart", "Recovery time", chart.losses().ok())
     }
+}
+
+/// Whether an objective covers several services.
+fn has_lists(report: &Report) -> bool {
+    report.objectives.iter().any(|objective| report.service_figures(objective).len() > 1)
 }
 
 fn diagram(report: &Report, when: Option<&str>) -> Markup {

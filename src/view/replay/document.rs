@@ -8,7 +8,7 @@ use crate::results::Report;
 use crate::results::amount::{count, moment, time};
 use crate::results::label::{at_time, split_variation};
 use crate::results::replay::caption::{Captions, FailureCaption};
-use crate::results::replay::{RecordedFailure, Recording, Scene, TrackId, TrackTable};
+use crate::results::replay::{RecordedFailure, Recording, Replay, Scene, TrackId, TrackTable};
 use crate::view::terms;
 use crate::view::topology::cards;
 use serde_json::{Value, json};
@@ -34,6 +34,9 @@ pub(crate) fn document(report: &Report) -> Option<Value> {
 
     let mut writer = Writer::default();
     let mut designs = vec![writer.design(title.unwrap_or("baseline"), &report_captions, &replay.recording, usize::MAX)];
+    if let Some(unlisted) = &replay.unlisted {
+        writer.add_unlisted(unlisted, &mut designs[0]);
+    }
     for design in replay.compared.iter().filter(|design| !design.captions.failures.is_empty()) {
         designs.push(writer.design(&design.title, &design.captions, &design.recording, BYTES / replay.compared.len()));
     }
@@ -65,23 +68,26 @@ impl Writer {
         let earlier = self.table.size;
         let mut bytes = 0;
         let mut failures = Vec::new();
+        let deciding = captions.deciding_failure();
         for caption in &captions.failures {
             let decides = captions.objectives.iter().any(|objective| objective.when.as_ref() == Some(&caption.when));
-            if bytes + NUMBER_BYTES * (self.table.size - earlier) > room && !decides {
+            if bytes + NUMBER_BYTES * (self.table.size - earlier) > room && !decides && deciding != Some(&caption.when)
+            {
                 continue;
             }
-            let recorded = recording.failures.iter().find(|failure| failure.when == caption.when);
-            let Some(recorded) = recorded.filter(|failure| failure.start < recording.starts.len()) else { continue };
+            let Some(recorded) = playable(caption, recording) else { continue };
             let failure = self.failure(caption, recorded, recording);
             bytes += failure.to_string().len();
             failures.push(failure);
         }
         let starts: Vec<Value> = recording.starts.iter().map(|scene| self.scene(scene, recording)).collect();
-        let trial = recording.trial.map_or("the trial with mean times".into(), |number| format!("trial {number}"));
+        let trial = recording.trial.map_or("typical times".into(), |number| format!("trial {number}"));
         json!({
             "title": terms::design(title),
             "tally": captions.tally,
             "overload": captions.overload,
+            "inventory": captions.inventory,
+            "deciding": deciding,
             "objectives": captions.objectives,
             "simulated": captions.simulated,
             "equal_sites": captions.equal_sites,
@@ -93,6 +99,22 @@ impl Writer {
         })
     }
 
+    /// Adds the failures that only a click shows to the JSON of a design.
+    fn add_unlisted(&mut self, report: &Report, design: &mut Value) {
+        let Some(Replay { recording, .. }) = &report.extension().replay else { return };
+        let starts = design["starts"].as_array_mut().expect("a design has starts");
+        let first_start = starts.len();
+        starts.extend(recording.starts.iter().map(|scene| self.scene(scene, recording)));
+        let failures = design["failures"].as_array_mut().expect("a design has failures");
+        for caption in &captions(report, recording).failures {
+            let Some(recorded) = playable(caption, recording) else { continue };
+            let mut failure = self.failure(caption, recorded, recording);
+            failure["start"] = json!(first_start + recorded.start);
+            failure["is_unlisted"] = json!(true);
+            failures.push(failure);
+        }
+    }
+
     fn failure(&mut self, caption: &FailureCaption, recorded: &RecordedFailure, recording: &Recording) -> Value {
         // Without its time, a sequence would begin at the worst time of the week.
         let (usual, _) = split_variation(&caption.label);
@@ -101,7 +123,6 @@ impl Writer {
             "caption": caption,
             "target": recorded.target,
             "opening": opening,
-            "time_suffix": at_time("", recorded.starts_at),
             "last_failure": recorded.last_failure,
             "is_cut_short": recorded.is_cut_short,
             "marks": marks(caption, recorded, recording),
@@ -139,6 +160,11 @@ impl Writer {
         values.dedup();
         values.into_iter().map(|value| (value, format(value))).collect()
     }
+}
+
+/// None if a saved result lacks the recording, or its start.
+fn playable<'a>(caption: &FailureCaption, recording: &'a Recording) -> Option<&'a RecordedFailure> {
+    recording.failures.iter().find(|failure| failure.when == caption.when && failure.start < recording.starts.len())
 }
 
 /// (time, its text, the time until the next one) of the start, each event, each phase, each RTO and the end.

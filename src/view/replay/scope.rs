@@ -1,5 +1,6 @@
 //! What an objective asks for, and of which failures.
 
+use crate::phrase::cut;
 use crate::results::replay::RecordedFailure;
 use crate::results::{Condition, Disruption, Kind, Loss, Metric, Report, Verdict};
 
@@ -7,7 +8,7 @@ use crate::results::{Condition, Disruption, Kind, Loss, Metric, Report, Verdict}
 pub(super) fn asks(verdict: &Verdict) -> String {
     let mut text = verdict.asks.clone();
     let Some(measure) = verdict.figure.as_ref().map(|figure| &figure.measure) else { return text };
-    text.extend(measure.feature.iter().chain(&measure.only).map(|subject| format!(" for {subject}")));
+    text.extend(measure.feature.iter().chain(&measure.only).map(|subject| format!(" for {}", cut(subject, 80))));
     if !verdict.is_annual() {
         text += &format!(" after {}", occasion(after(verdict)));
     }

@@ -118,7 +118,8 @@ export class Player {
       element("div", "", element("dt", "", name), element("dd", "", value));
     this.figures.replaceChildren(...caption.figures.map(figure));
     this.failures.select(caption.when);
-    this.objectives.dim(caption.not_covered_by ?? []);
+    const afterFailures = playback.design.objectives.filter(({ when }) => when).map(({ name }) => name);
+    this.objectives.dim(playback.failure.is_unlisted ? afterFailures : (caption.not_covered_by ?? []));
     this.axis = this.timeline.show(playback);
     this.events.show(playback.events, this.axis);
     this.diagram.show(playback);
@@ -132,7 +133,7 @@ export class Player {
   say(notice) {
     const { failure, design } = this.playback ?? {};
     const last = failure?.is_cut_short ? "too long to record in full" : "click any part to fail it";
-    const usual = [failure?.caption.duration, failure?.caption.frequency, design?.trial, last]
+    const usual = [failure?.caption.duration, design?.trial, failure?.caption.frequency, last]
       .filter(Boolean)
       .join(" · ");
     setText(this.subtitle, notice || usual);
