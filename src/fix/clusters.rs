@@ -60,6 +60,11 @@ pub(super) fn automatic_failovers(clues: &Clues) -> Vec<Remedy> {
         let owner = clues.owner(name, "failover");
         let mut spots = clues.spots(service);
         let mut edit = Edit::new(format!("let {owner} fail over automatically"));
+        if service.runs_on.is_some() && failover.decided_by.is_some() {
+            edit = edit.caveat(
+                "an automatic promotion is taken not to wait for dependencies, or for the storage of its host".into(),
+            );
+        }
         if failover.decided_by.is_some() {
             edit = edit.set(clues.path(name, "failover.decided_by"), "null");
         }

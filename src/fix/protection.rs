@@ -21,8 +21,13 @@ pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {
             let place = refuge.as_ref().map(|place| format!(", in: {}", scalar(place))).unwrap_or_default();
             let to = refuge.as_ref().map(|place| format!(" to {place}")).unwrap_or_default();
             all.push(Remedy::design(["24 h", "12 h", "4 h", "1 h"].map(|every| {
-                Edit::new(format!("back up {base}{to} every {every}"))
-                    .set(clues.path(name, "backups.periodic"), format!("{{every: {every}{place}}}"))
+                let edit = Edit::new(format!("back up {base}{to} every {every}"))
+                    .set(clues.path(name, "backups.periodic"), format!("{{every: {every}{place}}}"));
+                if clues.design.states(&format!("services.{name}.restore.decided_by")) {
+                    edit
+                } else {
+                    edit.caveat("`on-call` does the restore, unless `restore.decided_by` names a team".into())
+                }
             })));
         }
         let Some(refuge) = refuge else { continue };

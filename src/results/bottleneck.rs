@@ -93,7 +93,7 @@ impl WaitKind {
     }
 }
 
-fn obstacle_label(kind: ObstacleKind) -> &'static str {
+pub(crate) fn obstacle_label(kind: ObstacleKind) -> &'static str {
     match kind {
         ObstacleKind::Instances => "no server",
         ObstacleKind::Host => "no host",

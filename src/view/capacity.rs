@@ -247,7 +247,7 @@ fn pools(report: &Report, result: &Capacity, max_rows: usize) -> Table {
     }
     table.note("with today's servers; margin: the growth of all demand that fits");
     if known.iter().any(|(line, _)| line.pool.is_host) {
-        table.note("hosts: the share of slots in use; they run out when the guests to add do not fit");
+        table.note("hosts: the share of their room in use; they run out when the guests to add do not fit");
     }
     if known.iter().any(|(_, headroom)| headroom.when.is_none()) {
         table.note("never in use: no failure that its limit covers sends it load");

@@ -29,7 +29,10 @@ pub(super) fn print(report: &Report, sites: usize, color: bool) -> String {
             table.row(unaffected(report, disaster));
             continue;
         };
-        let others = disaster.services[1..].iter().filter(|other| other.mean > 0.0).count();
+        let others = disaster.services[1..]
+            .iter()
+            .filter(|other| other.mean > 0.0 && other.mean.is_finite() == worst.mean.is_finite())
+            .count();
         let more = if others > 0 { format!(" (+{others})") } else { String::new() };
         table.row(cells(report, disaster, worst, &format!("{}{more}", worst.service)));
     }

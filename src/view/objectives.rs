@@ -1,13 +1,13 @@
 //! The verdict: one line for each objective, and any overload.
 
+use super::how_often;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use super::{outages, reason_lines, terms};
 use crate::ordering::{CollectTree, SharedSort};
-use crate::phrase::{cut, length, one_line, plural, shell_option, some_of};
+use crate::phrase::{cut, length, one_line, plural, shell_option};
 use crate::results::amount::{availability, beside, count, figure, percent};
 use crate::results::contract::{how_many, share_text};
 use crate::results::data_risk::estimate_text;
-use crate::results::frequency::how_often;
 use crate::results::label::split_variation;
 use crate::results::note::Note;
 use crate::results::overload::{FULL, overloads};
@@ -133,11 +133,16 @@ fn screen_cells(objective: &Verdict) -> [String; 2] {
 struct Outcome {
     result: String,
     worst_case: Option<String>,
+    is_missed: bool,
 }
 
 impl Outcome {
     fn new(report: &Report, objective: &Verdict) -> Self {
-        Self { result: result(report, objective), worst_case: worst_case(report, objective) }
+        Self {
+            result: result(report, objective),
+            worst_case: worst_case(report, objective),
+            is_missed: objective.verdict == Held::Missed,
+        }
     }
 }
 
@@ -159,7 +164,13 @@ impl Alignment {
             all.extend(widths.map(|result_width| Self { label, result_width, room }));
         }
         let rank = |one: &Self| {
-            (outcomes.iter().filter(|outcome| one.fits(outcome)).count(), one.label.len(), one.result_width)
+            let fitting = || outcomes.iter().filter(|outcome| one.fits(outcome));
+            (
+                fitting().count(),
+                fitting().filter(|outcome| outcome.is_missed).count(),
+                one.label.len(),
+                one.result_width,
+            )
         };
         all.into_iter().max_by_key(rank).expect("there are labels")
     }
@@ -171,9 +182,9 @@ impl Alignment {
     }
 }
 
-/// For an availability that is met on average, and has no `window`: `missed in 16% of months`, from 1% on.
+/// For an availability that has no `window`: `missed in 16% of months`, from 1% on.
 fn bad_months(report: &Report, objective: &Verdict) -> Option<String> {
-    if objective.verdict != Held::Met || report.contract(objective).is_some() {
+    if report.contract(objective).is_some() {
         return None;
     }
     let row = report.rows.iter().find(|row| row.scope() == Scope::Month && row.of == objective.name)?;
@@ -192,24 +203,16 @@ fn statistic(objectives: &[&Verdict]) -> Option<String> {
     Some(format!("a figure after a failure is the {names} of its random trials"))
 }
 
-/// How often the worst cases of the missed objectives occur.
+/// How often the failures occur that miss an objective.
 fn frequencies(report: &Report) -> Option<String> {
-    // A result of an earlier release has no rates.
-    report.extension().occurrences.first_key_value()?;
     let mut texts = Vec::new();
     for objective in report.objectives.iter().filter(|objective| objective.verdict == Held::Missed) {
-        let failure = report.losses.iter().find(|failure| objective.when.as_ref() == Some(&failure.name));
-        let Some(failure) = failure.filter(|failure| failure.is_standard()) else { continue };
-        let name = cut(split_variation(&failure.label()).0, NAME);
-        let text = match report.occurrence(&failure.name).per_year {
-            Some(per_year) => format!("{name} occurs {}", how_often(per_year, 2)),
-            None => format!("{name} has no stated rate"),
-        };
+        let Some(text) = how_often::of_objective(report, objective) else { continue };
         if !texts.contains(&text) {
             texts.push(text);
         }
     }
-    (!texts.is_empty()).then(|| format!("how often: {}", some_of(texts, 2)))
+    (!texts.is_empty()).then(|| format!("how often: {}", texts[..texts.len().min(2)].join("; ")))
 }
 
 /// `1 of 3 met, 1 inconclusive`.

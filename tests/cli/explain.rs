@@ -115,7 +115,7 @@ fn json(more: &str, options: &str) -> Value {
 }
 
 #[test]
-fn a_disaster_without_a_time_has_its_data_loss_and_names_the_rpo_that_needs_one() {
+fn a_disaster_without_a_time_is_judged_at_its_oldest_backup() {
     let directory = temp_dir();
     let text = "hadr: 1
 places: [hq, vault]
@@ -124,5 +124,5 @@ users: {clerks: {count: 40, enter: db}}
 objectives: {kept: {rpo: 1 h, after: disaster}}";
     fs::write(directory.path().join("a.yaml"), text).unwrap();
     let answer = hadr_in(directory.path(), "explain a.yaml --when 'disaster hq'").exits(0).stdout;
-    assert_says(&answer, &["data loss: 12 h", "not judged for this failure: `kept`"]);
+    assert_says(&answer, &["FAIL kept: data loss 24 h", "disaster hq at Mon 22:00"]);
 }

@@ -149,7 +149,7 @@ mod suggestions {
             scenario["objectives"] = json!({"rto": {"at_most": "100 s", "after": "leader"}});
             let project = Project::new(&scenario);
             let text = project.hadr("run FILE --trials 20").stdout;
-            let timeline = between(&text, "to replay the worst, add ", " --trial ");
+            let timeline = between(&text, "to replay the worst trial, add ", " --trial ");
             let trial = between(&text, " --trial ", "\n");
             assert_says(&project.shell(&format!("hadr run FILE {timeline} --trial {trial}")), &["customers"]);
         }

@@ -119,7 +119,7 @@ fn implausible_logs_are_flagged() {
     let early = of_web((0..10).map(|number| (f64::from(number) * 30.0, 1.0)));
     assert_says(&warnings(early), &["is falling: 10 outages in the first half of the period, 0 in the second"]);
     let jira = fit("Created,Resolved\n2024-01-01 10:00,2024-01-01 11:00", "").warnings.join(" ");
-    assert_says(&jira, &["`Created` is when a ticket was opened", "the period is only 1 day"]);
+    assert_says(&jira, &["`Created` is when a ticket was opened", "the period is only 24 h"]);
 }
 
 #[test]

@@ -210,7 +210,7 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
     #[cfg(feature = "charts")]
     assert_says(
         &String::from_utf8(view::chart::losses(&report, view::chart::Format::Svg).unwrap()).unwrap(),
-        &["400 users down for 14 h", "1,200 → 400 users"],
+        &["14 h (site east)", "1,200 → 400 users"],
     );
     assert_says(
         &view::answer(&report, false),
@@ -392,5 +392,5 @@ services: {db: {instances: 2, failover: {decided_by: admin, promotion: 2 min, fa
 people: {admin: {notice: 5 min, decide: 10 min}}
 users: {staff: {count: 6000, enter: db, demand: {base: 30%, periods: [Mon-Fri 09:00-17:00]}}}";
     let report = crate::support::run_mean_times(crate::support::baseline(text));
-    assert_says(&view::answer(&report, false), &["primary db/1 6,000 17 min"]);
+    assert_says(&view::answer(&report, false), &["primary db/1 10 months 6,000 17 min"]);
 }

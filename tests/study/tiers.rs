@@ -153,6 +153,10 @@ fn the_plan_has_the_tasks_of_each_person_and_the_targets_of_each_service() {
         plan.contains("| team 2 | 0:00:00 | 4:00:00 | restores wiki |") && !plan.contains("team decides"),
         "{plan}"
     );
+
+    // A sheet of an earlier release has the empty steps too.
+    let report = study_mean_times(&model(&ESTATE.must_replace("notice: 0 s", "notice: 1 h")));
+    assert!(!view::plan(&report, Some(when), &[]).unwrap().contains("team decides"));
     let earlier_sheet = view::measured("what,expected,measured\nteam decides,1:00:00,1:30:00\n").unwrap();
     assert_says(&view::plan(&report, Some(when), &earlier_sheet).unwrap(), &["30 min late"]);
 }
@@ -190,7 +194,7 @@ fn explain_and_capacity_add_the_missing_host() {
     let explanation = study.explain(&Inquiry::default()).unwrap();
     assert_eq!(explanation.objectives[0].fixes[0].settings[0].to_string(), "services.esx.instances=3");
     let plan = study.capacity(0.0, 1).unwrap().capacity.unwrap();
-    assert_eq!(plan.settings, [("services.esx.instances".into(), "3".into())]);
+    assert_eq!(plan.settings[2..], [("services.esx.instances".into(), "3".into())]);
 }
 
 #[test]
@@ -204,4 +208,102 @@ fn wrong_lists_and_sizes_are_refused() {
     ] {
         assert_says(&try_read(&HOSTS.must_replace(from, to), &[]).err().expect(to).render(false), &[message]);
     }
+}
+
+fn targets(scenario: &str) -> String {
+    view::targets_csv(&study_mean_times(&model(scenario)))
+}
+
+#[test]
+fn equal_sites_miss_alike() {
+    let csv = targets(
+        "
+hadr: 1
+places: {store: {count: 20}}
+services: {pos: {in_each: store, mttr: 4 h, needs: db}, db: {in_each: store, mttr: 4 h}}
+users: {staff: {count: 1, in_each: store, enter: pos}}
+objectives: {back: {rto: 1 h, after: instance, of: [pos, db]}}",
+    );
+    assert_eq!(csv.matches("4:00:00,FAIL").count(), 40, "{csv}");
+}
+
+#[test]
+fn each_listed_service_meets_its_own_oldest_backup() {
+    let csv = targets(
+        "
+hadr: 1
+places: [east, west, vault]
+services:
+  a: {in: east, backups: {full: {every: 48 h, in: vault}}, restore: {to: vault, duration: 1 h}}
+  b: {like: a, in: west, backups: {full: {every: 24 h}}}
+users: {staff: {count: 1, enter: a, needs: b}}
+objectives: {kept: {rpo: 20 h, after: disaster, of: [a, b]}}",
+    );
+    assert_says(&csv, &["a,,,,20:00:00,48:00:00,FAIL", "b,,,,20:00:00,24:00:00,FAIL"]);
+}
+
+#[test]
+fn a_variant_does_not_pass_by_dropping_a_listed_service() {
+    let report = study_mean_times(&model(
+        "
+hadr: 1
+services: {erp: {mttr: 30 min}, batch: {mttr: 4 h}}
+users: {staff: {count: 1, enter: erp}}
+objectives: {back: {rto: 1 h, after: instance, of: [erp, batch]}}
+what_if: {less: {services: {batch: null}, objectives: {back: {rto: 1 h, after: instance, of: erp}}}}",
+    ));
+    assert!(report.comparison.as_ref().unwrap().cheapest_passing().is_none());
+}
+
+/// The first restore ends after 3 h, and the repair takes 1 h. The server failed after 1 h.
+#[test]
+fn an_urgent_repair_goes_before_queued_restores() {
+    let csv = targets(
+        "
+hadr: 1
+places: [prod, dr]
+people: {team: {count: 1, notice: 0 s, decide: 0 s}}
+services:
+  a: {tier: 3, in: prod, backups: {full: {every: 1 day, in: dr}}, restore: {to: dr, duration: 3 h, decided_by: team}}
+  b: {like: a}
+  c: {like: a}
+  erp: {tier: 1, in: dr, failures: {crash: {mtbf: 1 year, mttr: 1 h, repair: {by: team}}}}
+users: {staff: {count: 1, enter: erp}}
+incidents: {both: [{destroy: prod}, {at: 1 h, crash: erp/1}]}
+objectives: {back: {rto: 4 h, after: incident, of: erp}}",
+    );
+    assert_says(&csv, &["erp,4:00:00,3:00:00,PASS"]);
+}
+
+/// Each restore is ordered in the same instant, and then waits for the directory.
+#[test]
+fn a_hundred_restores_can_begin_in_one_instant() {
+    let more: String = (0..100).map(|number| format!("  app{number}: {{like: crm}}\n")).collect();
+    let scenario = ESTATE.must_replace("users:", &format!("{more}users:")).must_replace("count: 1,", "count: 200,");
+    let model = model(&scenario);
+    let report = Study::new(&model).trials(0).without_annual_estimate().only("disaster prod").run().unwrap();
+    assert_eq!(report.unsettled, [""; 0]);
+    assert_says(&view::targets_csv(&report), &["erp,4:00:00,3:00:00,PASS"]);
+}
+
+/// Three guests of 60 GB need three hosts of 100 GB. Their data is local, so they move only after a disaster.
+#[test]
+fn capacity_counts_the_guests_of_a_destroyed_site() {
+    let model = model(
+        "
+hadr: 1
+places: [prod, dr]
+services:
+  esx: {in_each: {prod: {instances: 4}, dr: {instances: 2}}, capacity_each: 100 GB, reschedule: vmware-ha}
+  a: {runs_on: esx, in: [prod, dr], instances: 1, size_each: 60 GB, stored_on: local, backups: {full: {every: 1 day, in: dr}}}
+  b: {like: a}
+  c: {like: a}
+users: {staff: {count: 1, enter: a, needs: [b, c]}}
+objectives: {back: {rto: 3 days, after: disaster, of: [a, b, c]}}",
+    );
+    let chart = Chart::new(&study_mean_times(&model), Format::Svg).recovery(None).unwrap();
+    assert_says(&String::from_utf8(chart).unwrap(), &["no host"]);
+    let report = Study::new(&model).trials(1).without_annual_estimate().capacity(0.0, 1).unwrap();
+    assert_eq!(report.inventory.as_ref().unwrap().servers, 7);
+    assert_eq!(report.objectives[0].verdict, Held::Met);
 }

@@ -175,11 +175,12 @@ objectives: {database: {utilization: {at_most: 80%, of: db}}}
 #[test]
 fn a_pool_that_no_objective_covers_is_held_to_its_capacity() {
     let sizes = parameters(&["services.web.instances=3..6"]);
-    for overload in ["serve", "refuse", "crash"] {
+    // When servers crash in turn, the last one is offered all 4,000 users.
+    for (overload, peak) in [("serve", 133), ("refuse", 133), ("crash", 400)] {
         let pool = model(UNCOVERED).set("services.web.overload", overload).unwrap();
         let search = analyze(&pool, &Analysis::Optimize(sizes.clone()));
         assert_eq!(winner(&search), Some("web=5"), "{overload}");
-        assert_says(&recommendation(&search), &["OVERLOAD web at 133%"]);
+        assert_says(&recommendation(&search), &[&format!("OVERLOAD web at {peak}%")]);
         assert_eq!(winner(&saved(&analyze(&pool, &Analysis::Sweep(sizes.clone())))), Some("5"), "{overload}");
     }
 }

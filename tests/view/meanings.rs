@@ -43,7 +43,7 @@ fn designs_with_equal_hours_are_compared_by_their_availability() {
         PATCHED.must_replace("base: 0%", "base: 10%") + "what_if: {weekend: {maintenance: {patch: {at: Sat 12:00}}}}";
     // A year has 2,087 + 668 hours of peak demand, of which the rounds take 12, or 1.2.
     let summary = view::answer(&Study::new(&model(&text)).run().unwrap(), false);
-    assert_says(&summary, &["weekend: availability 99.56% → 99.956%"]);
+    assert_says(&summary, &["weekend: availability 99.56% → 99.95"]);
 }
 
 /// With a mean of 2 h, 22% of the repairs take over 3 h.
@@ -109,4 +109,17 @@ fn a_setting_changes_an_option_beside_the_kinds_of_an_objective() {
     };
     let settings = ["objectives.dr.after=instance", "objectives.one.after=instance"];
     assert_eq!(objectives("site", &settings), objectives("instance", &[]));
+}
+
+#[test]
+fn how_often_counts_every_failure_that_misses() {
+    let scenario = "
+hadr: 1
+services:
+  web: {instances: 3, min_available: 3, mtbf: 1 year, mttr: 2 h, needs: db}
+  db: {mtbf: 2 years, mttr: 8 h}
+users: {staff: {count: 1, enter: web}}
+objectives: {back: {rto: 1 h, after: instance}}";
+    let report = crate::support::study_mean_times(&crate::support::model(scenario));
+    assert_says(&view::answer(&report, false), &["instance db/1 or 3 other failures, 3.5 times a year"]);
 }

@@ -33,7 +33,7 @@ fn the_first_page_has_the_worst_incident_and_no_option_or_repeat() {
         assert!(!page.contains(absent), "`{absent}` in\n{page}");
     }
     let full = view::full(&report, false);
-    assert_says(&full, &["back: to replay the worst, add --timeline", "is a `needs` or `fallback` missing?"]);
+    assert_says(&full, &["back: to replay the worst trial, add --timeline", "is a `needs` or `fallback` missing?"]);
     assert_eq!(
         full.matches("\n  load per server").count(),
         1 + report.redistribution.iter().filter(|load| !load.pools.is_empty()).count()

@@ -33,7 +33,7 @@ const SHOP: &str = "{hadr: 1, users: {staff: {count: 10, enter: web}}, features:
 fn a_pass_names_the_features_below_its_target() {
     let report = run(SHOP);
     assert_eq!(report.objectives[0].verdict, Held::Met);
-    assert_says(&view::answer(&report, false), &["below this target, but not covered: checkout 99"]);
+    assert_says(&view::answer(&report, false), &["lower, but not covered: checkout 99"]);
     assert_eq!(run(&SHOP.must_replace("sla: 99%", "sla: 99.99%")).objectives[0].note, None);
 }
 
@@ -263,7 +263,7 @@ fn the_designs_table_says_what_its_columns_are() {
                      back: {rto: {at_most: 1 h, after: instance}}},
         what_if: {more: {services: {web: {instances: 3}}}}}");
     let text = view::markdown(&report);
-    assert_says(&text, &["| worst recovery |", "office and any service: downtime/year", "worst: with mean times"]);
+    assert_says(&text, &["| office (downtime/year) | no service (downtime/year) | back | typical recovery |"]);
 }
 
 #[test]

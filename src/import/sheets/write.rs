@@ -191,7 +191,11 @@ fn objectives(draft: &mut Draft, applications: &[Application]) {
     for (tier, groups) in &tiers {
         let tier = tier.map_or("no tier".into(), |tier| format!("tier {tier}"));
         for (([rto, rpo], names), number) in groups.iter().zip(1..) {
-            let name = if groups.len() == 1 { tier.clone() } else { format!("{tier} group {number}") };
+            let name = match names[..] {
+                _ if groups.len() == 1 => tier.clone(),
+                [only] => format!("{tier} - {only}"),
+                _ => format!("{tier} group {number}"),
+            };
             draft.inline(1, &name, &json!({"rto": rto, "rpo": rpo, "after": "disaster", "of": names}), "");
         }
     }

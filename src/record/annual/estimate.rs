@@ -71,9 +71,22 @@ pub(super) struct Uncertainty {
 }
 
 impl Estimate {
+    /// Failures that were not tried occur at random times, so they add the same share with and without weights.
+    pub fn set_untried(&mut self, unavailability: f64) {
+        self.untried = unavailability;
+        if let Some(elapsed) = &mut self.elapsed {
+            elapsed.untried = unavailability;
+        }
+    }
+
     fn add(&mut self, trial: u32, mut tally: Tally, window: Window) {
         if let Some(elapsed) = &mut self.elapsed {
-            elapsed.add(trial, *tally.elapsed.take().unwrap_or_default(), window);
+            let mut unweighted = *tally.elapsed.take().unwrap_or_default();
+            // The largest outage is taken to have the same share of both sums.
+            if tally.downtime > 0.0 {
+                unweighted.largest = unweighted.downtime * tally.largest / tally.downtime;
+            }
+            elapsed.add(trial, unweighted, window);
         }
         let counted = self.measure.lasts(window.from, window.to, self.demand.as_ref());
         if counted <= 0.0 {

@@ -10,6 +10,9 @@ use crate::scenario::hosts::{Hosting, room};
 use crate::scenario::model::{Instances, ReschedulePolicy, Service};
 use std::collections::BTreeSet;
 
+/// Bounds the time that the check of a large pool takes.
+const MAX_TRIED_HOSTS: usize = 100;
+
 /// Checks `runs_on`, placement rules and host pools. Returns the dependencies of guests on their host pools.
 pub fn check<'s>(checker: &mut Checker<'s>) -> Vec<Use<'s>> {
     let scenario = checker.scenario;
@@ -161,7 +164,14 @@ pub fn fit(checker: &mut Checker<'_>) {
             continue;
         }
         let largest = hosts.iter().max_by_key(|(_, host)| (pool.slots_of(host.number), host.movable));
-        let left = largest.map_or(0, |&(failed, _)| unplaced_after_failure(checker, &hosting, failed));
+        // With sizes, the host with the most guests need not be the fullest, nor have the largest guest.
+        let tried = if pool.size_unit.is_some() { hosts.iter().take(MAX_TRIED_HOSTS).collect() } else { Vec::new() };
+        let left = tried
+            .into_iter()
+            .chain(largest)
+            .map(|&(failed, _)| unplaced_after_failure(checker, &hosting, failed))
+            .max()
+            .unwrap_or(0);
         if left > 0 {
             let message = format!(
                 "if one host of {} fails, the others lack capacity for {}",

@@ -169,7 +169,7 @@ impl Scenario {
         let extension = self.order.extension();
         self.objectives.retain(|name, objective| {
             let mut listed = extension.objectives.get(name).into_iter().flat_map(|extended| &extended.services);
-            is_kept(name, objective.of()) || listed.any(|service| is_kept(name, Some(service)))
+            is_kept(name, objective.of()) && listed.all(|service| is_kept(name, Some(service)))
         });
         self.order.retain_newer_kinds(is_kept);
     }

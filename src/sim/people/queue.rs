@@ -4,7 +4,9 @@
 //! one ready first.
 
 use super::{People, State};
-use crate::sim::system::{Person, Runbook, System};
+use crate::sim::order::Moment;
+use crate::sim::system::{Level, Person, Runbook, System};
+use crate::sim::traffic::Stages;
 
 impl People {
     /// Whether the tasks of a team take their turn by tier.
@@ -13,7 +15,7 @@ impl People {
     }
 
     /// Takes the most urgent runbook that has a free person out of the queue.
-    pub(super) fn next_in_queue(&mut self, now: f64, system: &System) -> Option<Runbook> {
+    pub(super) fn next_in_queue(&mut self, at: &Moment, system: &System, stages: &Stages) -> Option<Runbook> {
         let mut unavailable = Vec::new();
         for &(tier, runbook) in &self.queue {
             let team = system.runbooks[runbook as usize].by;
@@ -22,8 +24,14 @@ impl People {
             }
             let free = (system.people[team as usize].count - self.busy[team as usize]) as usize;
             // Nobody begins a task while deciding on a more urgent one.
-            let urgent = self.being_decided(team, now, system).filter(|&other| system.tiers.of_runbook(other) < tier);
-            if urgent.take(free).count() < free {
+            let urgent =
+                self.being_decided(team, at.now, system).filter(|&other| system.tiers.of_runbook(other) < tier);
+            // Nor while a more urgent service is down for want of a repair.
+            let repairs = self.repairs.ready_for(team, at, system).into_iter().filter(|&service| {
+                system.tiers.of_service(service) < tier
+                    && stages.serve.level(service, system.anywhere(), system, stages.health) == Level::Nothing
+            });
+            if urgent.take(free).count() + repairs.count() < free {
                 self.queue.remove(&(tier, runbook));
                 return Some(runbook);
             }

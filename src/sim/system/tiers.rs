@@ -1,6 +1,6 @@
 //! What each service depends on, and how urgent its recovery therefore is.
 
-use super::{Component, NeedSpec, Runbook, Service, System, Who};
+use super::{Command, Component, NeedSpec, Runbook, Service, System, Who};
 use crate::scenario::Scenario;
 use std::collections::BTreeSet;
 
@@ -42,6 +42,16 @@ impl Tiers {
         for (spec, &tier) in system.services.iter().zip(&services) {
             for &runbook in &spec.runbooks {
                 runbooks[runbook as usize] = runbooks[runbook as usize].min(tier);
+            }
+        }
+        for (spec, tier) in system.runbooks.iter().zip(&mut runbooks) {
+            for command in spec.steps.iter().flat_map(|step| &step.commands) {
+                let target = match *command {
+                    Command::Repoint(service, _) | Command::Restore(service) => service,
+                    Command::Start(instance) => system.service_of(instance),
+                    _ => continue,
+                };
+                *tier = services[target as usize].min(*tier);
             }
         }
         Self { services, runbooks }

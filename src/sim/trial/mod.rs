@@ -49,6 +49,7 @@ pub trait Observer {
 
 /// The limit on passes in one instant, and on consecutive instants at the same time. It stops livelocks.
 const MAX_PASSES: u32 = 64;
+const PASSES_PER_RUNBOOK: usize = 8;
 
 /// The mutable state of one trial. Each run resets it, so one value can run many trials.
 #[derive(Clone)]
@@ -403,7 +404,8 @@ impl<'s> Trial<'s> {
     /// an order ends the pass early. Returns false if `MAX_PASSES` are not enough.
     #[inline]
     fn stabilize(&mut self) -> bool {
-        for _ in 0..MAX_PASSES {
+        // Each order of an operator ends a pass, and all runbooks can begin in one instant.
+        for _ in 0..MAX_PASSES as usize + PASSES_PER_RUNBOOK * self.system.runbooks.len() {
             if !self.at.orders.is_empty() {
                 self.apply_orders();
             }

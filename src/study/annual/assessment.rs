@@ -106,7 +106,8 @@ fn bound_untried(estimates: &mut Estimates, sampler: Sampler, strategy: &Strateg
         } else {
             (unseen * estimates.simulated / estimate.unavailability.weight()).min(1.0)
         };
-        estimate.untried = sampler.measures.mean_of_sites(total, |site_measure| unsampled[site_measure.0]) + unexplored;
+        estimate
+            .set_untried(sampler.measures.mean_of_sites(total, |site_measure| unsampled[site_measure.0]) + unexplored);
     }
 }
 

@@ -19,7 +19,7 @@ use crate::results::overload::above_capacity;
 use crate::results::{Disruption, Held, Loss, Metric, Report, Verdict};
 use crate::scenario::model::{AnyName, Coverage, Objective, Utilization};
 use crate::scenario::{Design, without_place};
-use crate::sim::system::System;
+use crate::sim::system::{Service, System};
 use crate::study::{Asked, Focus, Phase, Progress, Request, Runner};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -308,7 +308,8 @@ impl<'a> Probe<'a> {
         let report = &self.run(design, Mode::Slots, Request::default())?;
         let verdicts = &by_name(report);
         let with_free_slots = &self.run(&slots::with_free_slots(design), Mode::Slots, Request::default())?;
-        let goals = Goal::all(&design.scenario, &System::new(&design.scenario));
+        let system = System::new(&design.scenario);
+        let goals = Goal::all(&design.scenario, &system);
         let covers = |guest: Pool, failure: &Loss| {
             for verdict in self.limits_in_force(guest, verdicts) {
                 if let Some(goal) = goals.iter().find(|goal| goal.name == verdict.name)
@@ -317,7 +318,13 @@ impl<'a> Probe<'a> {
                     return true;
                 }
             }
-            false
+            // A guest needs room wherever an RTO expects it back, as after a disaster.
+            let is_guest = |&service: &Service| system.services[service as usize].name == self.pools.names[guest];
+            goals.iter().any(|goal| {
+                goal.limits_recovery()
+                    && goal.watches().iter().any(is_guest)
+                    && goal.covers(&Disruption::from_released(failure), &TrialRecord::default())
+            })
         };
         let reports = slots::Reports { actual: report, with_free_slots };
         let readings = slots::read(&self.pools, &design.scenario, reports, &covers);

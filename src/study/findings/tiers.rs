@@ -40,20 +40,23 @@ pub(in crate::study) fn looser_dependencies(goals: &[Goal], system: &System) -> 
     findings
 }
 
-/// A group needs none of its members in particular.
+/// A group needs none of its members in particular, but whatever all of them need directly.
 fn all_dependencies(service: Service, system: &System) -> BTreeSet<Service> {
     let mut found = BTreeSet::new();
     let mut open = vec![service];
     while let Some(next) = open.pop() {
         let members = &system.services[next as usize].members;
         let needed = system.dependencies(next, false).into_iter().filter(|other| !members.contains(other));
-        open.extend(needed.filter(|&other| other != service && found.insert(other)));
+        let of_members = members.iter().map(|&member| system.dependencies(member, false));
+        let shared = of_members.reduce(|all, own| all.into_iter().filter(|other| own.contains(other)).collect());
+        open.extend(needed.chain(shared.unwrap_or_default()).filter(|&other| other != service && found.insert(other)));
     }
     found
 }
 
-/// The failure after which the most guests find no room, if they have sizes or if that keeps users down.
-pub(in crate::study) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Option<Weakness> {
+/// The failure after which the most guests find no room, if they have sizes or if that keeps users down. There
+/// is a finding for each pool that is the last choice of some of them.
+pub(in crate::study) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
     let mut worst: Option<(&Outcome, BTreeSet<&str>)> = None;
     for outcome in outcomes.iter().filter(|outcome| outcome.disruption.is_standard()) {
         let mut obstacles = outcome.history.bottlenecks.iter().flat_map(|(_, bottleneck)| &bottleneck.obstacle);
@@ -66,10 +69,18 @@ pub(in crate::study) fn unplaced_guests(outcomes: &[Outcome], system: &System) -
             worst = Some((outcome, guests));
         }
     }
-    let (outcome, guests) = worst?;
-    let first = *system.named(guests.first()?).first()?;
-    let pool = &system.services[system.rules_of(first)?.pools.first()?.pool as usize].base;
-    let guests = guests.into_iter().map(String::from).collect();
-    let kind = WeaknessKind::UnplacedGuests { when: outcome.disruption.name.clone(), guests };
-    Some(kind.of(Subject::service(pool), format!("services.{pool}.capacity_each")))
+    let Some((outcome, guests)) = worst else { return Vec::new() };
+    let mut by_pool: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for guest in guests {
+        let rules = system.named(guest).first().and_then(|&instance| system.rules_of(instance));
+        if let Some(tenancy) = rules.and_then(|rules| rules.pools.last()) {
+            by_pool.entry(&system.services[tenancy.pool as usize].base).or_default().push(guest.into());
+        }
+    }
+    let mut findings = Vec::new();
+    for (pool, guests) in by_pool {
+        let kind = WeaknessKind::UnplacedGuests { when: outcome.disruption.name.clone(), guests };
+        findings.push(kind.of(Subject::service(pool), format!("services.{pool}.capacity_each")));
+    }
+    findings
 }

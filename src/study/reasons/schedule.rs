@@ -7,8 +7,8 @@ use crate::record::critical_path::{Interruption, ObstacleProbe};
 use crate::record::{Act, Goal, Outcome, TrialRecord};
 use crate::results::reason::{Wait, WaitKind};
 use crate::results::schedule::{Activity, Schedule, ScheduledTask, ServiceRecovery};
-use crate::results::{Bottleneck, ReportBuilder};
-use crate::sim::journal::Task;
+use crate::results::{ReportBuilder, obstacle_label};
+use crate::sim::journal::{Label, Task, TaskWait};
 use crate::sim::system::{Service, System};
 use crate::study::failures::case::Case;
 use crate::study::trial::failure_study::FailureStudy;
@@ -83,32 +83,88 @@ fn schedule(study: &FailureStudy, trial: &DecidingTrial) -> Schedule {
     }
 
     let mut services = Vec::new();
-    for (index, (_, (interruption, goal))) in interrupted.into_iter().enumerate() {
+    for (index, (service, (interruption, goal))) in interrupted.into_iter().enumerate() {
         let path = setting.describe(&traces[index], Vec::new());
         let activities = activities(&path.subject, &path.waits);
-        let waits = || path.waits.iter().zip(activities.iter().copied());
+        let from = path.clock_start;
+        let mut stages: Vec<Stage> = Vec::new();
+        for (wait, activity) in path.waits.iter().zip(activities) {
+            stages.push(Stage {
+                from: from + wait.from,
+                to: from + wait.from + wait.duration,
+                activity,
+                subject: &wait.subject,
+            });
+        }
+        if let Some(queue) = own_queue(service, interruption, (&record, start), system) {
+            stages = with_queue(&stages, queue);
+        }
         let waited_for = if let Some(position) = index.checked_sub(recovered) {
             let obstacle = probe.obstacles(position, &setting, &record).into_iter().next();
-            Bottleneck { waits: Vec::new(), obstacle }.label().map(String::from)
+            obstacle.map(|obstacle| obstacle_label(obstacle.kind).into())
         } else {
-            let others = waits().filter(|(_, activity)| matches!(activity, Activity::Dependency | Activity::BusyTeam));
-            others.max_by(|a, b| a.0.duration.total_cmp(&b.0.duration)).map(|(wait, _)| wait.subject.clone())
+            let others =
+                stages.iter().filter(|stage| matches!(stage.activity, Activity::Dependency | Activity::BusyTeam));
+            others.max_by(|a, b| (a.to - a.from).total_cmp(&(b.to - b.from))).map(|stage| stage.subject.into())
         };
-        let from = path.clock_start;
         services.push(ServiceRecovery {
             service: path.subject.clone(),
             tier: study.scenario.services[&path.subject].tier,
             objective: goal.map(|goal| goal.name.into()),
             from,
             to: interruption.end - start,
-            stages: waits()
-                .map(|(wait, activity)| (from + wait.from, from + wait.from + wait.duration, activity))
-                .collect(),
+            stages: stages.iter().map(|stage| (stage.from, stage.to, stage.activity)).collect(),
             waited_for,
         });
     }
     let when = trial.case.disruption.name.clone();
     Schedule { when, services, tasks: tasks(&record, start, system), empty_steps: empty_steps(&record, system) }
+}
+
+/// Times are in seconds since the failure.
+#[derive(Clone, Copy)]
+struct Stage<'a> {
+    from: f64,
+    to: f64,
+    activity: Activity,
+    subject: &'a str,
+}
+
+/// The last period before a recovery in which a task of the service itself lacked only a person.
+fn own_queue<'a>(
+    service: Service,
+    interruption: Interruption,
+    (record, start): (&TrialRecord, f64),
+    system: &'a System,
+) -> Option<Stage<'a>> {
+    let mut timers = record.journal.timers.iter().rev();
+    timers.find_map(|timer| {
+        let Label::Task(Task::Runbook(runbook), team, TaskWait::BusyTeam) = timer.label() else { return None };
+        let is_own = system.services[service as usize].runbooks.contains(&runbook);
+        let is_within = interruption.start < timer.due && timer.due <= interruption.end && interruption.end.is_finite();
+        let from = timer.start.max(interruption.start) - start;
+        let subject = &system.people[team as usize].name;
+        (is_own && is_within).then_some(Stage { from, to: timer.due - start, activity: Activity::BusyTeam, subject })
+    })
+}
+
+/// A critical path follows the person who takes a task through their earlier tasks. The service waits for that person
+/// only while it is in the `queue`, and for its dependencies until then.
+fn with_queue<'a>(stages: &[Stage<'a>], queue: Stage<'a>) -> Vec<Stage<'a>> {
+    /// In seconds: the times of a path are sums.
+    const ROUNDING: f64 = 1e-6;
+    let mut all = Vec::new();
+    for &stage in stages.iter().filter(|stage| stage.from + ROUNDING < queue.from) {
+        let mut earlier = Stage { to: stage.to.min(queue.from), ..stage };
+        if stage.activity == Activity::BusyTeam {
+            earlier = Stage { activity: Activity::Dependency, subject: "a dependency", ..earlier };
+        }
+        all.push(earlier);
+    }
+    all.push(queue);
+    let later = stages.iter().filter(|stage| stage.to - ROUNDING > queue.to);
+    all.extend(later.map(|&stage| Stage { from: stage.from.max(queue.to), ..stage }));
+    all
 }
 
 /// One for each wait on the critical path of a service.

@@ -2,15 +2,18 @@
 //!
 //! A list is judged by its worst service in each trial. This repeats trials to tell its services apart.
 
+use crate::ordering::{CollectTree, SharedSort};
 use crate::record::{Goal, Key, Outcome};
 use crate::results::note::Note;
 use crate::results::schedule::ServiceFigure;
 use crate::results::spread::Spread;
-use crate::results::{FailureVerdict, Held, ReportBuilder, Verdict};
+use crate::results::{ALWAYS, FailureVerdict, Held, ReportBuilder, Verdict};
 use crate::sim::Trial;
 use crate::sim::engine::Chance;
+use crate::sim::system::Service;
 use crate::study::failures::case::Case;
 use crate::study::trial::failure_study::{Detail, FailureStudy};
+use std::collections::BTreeMap;
 
 /// The most trials of one failure that are repeated.
 const TRIALS: u32 = 200;
@@ -45,28 +48,51 @@ fn of_list(study: &FailureStudy, outcomes: &[Outcome], number: usize, verdict: &
     let name = |&service: &u32| study.context.system.services[service as usize].name.clone();
     let unaffected = |service| ServiceFigure { service, value: 0.0, verdict: Held::Met };
     let mut figures: Vec<ServiceFigure> = goal.watches().iter().map(name).map(unaffected).collect();
+    let mut covered = Vec::new();
     for (case, outcome) in study.cases.iter().zip(outcomes) {
-        let Some(judged) = goal.judge_runner_up(outcome, Key::objective(number as u32)) else { continue };
+        covered
+            .extend(goal.judge_runner_up(outcome, Key::objective(number as u32)).map(|judged| (judged, case, outcome)));
+    }
+    covered.shared_sort_by(|a, b| b.0.value.total_cmp(&a.0.value));
+    for (judged, case, outcome) in covered {
+        // No service does worse than its list.
+        if figures.iter().all(|figure| figure.value >= judged.value && figure.verdict.rank() <= judged.verdict.rank()) {
+            continue;
+        }
         for (figure, value) in figures.iter_mut().zip(after_failure(study, goal, (case, outcome), &judged)) {
-            figure.value = figure.value.max(value);
             let decides = value > verdict.limit || value == judged.value;
-            if decides && judged.verdict.rank() < figure.verdict.rank() {
-                figure.verdict = judged.verdict;
-            }
+            worsen(figure, value, if decides { judged.verdict } else { Held::Met });
         }
     }
-    // Normal operation, or a lag that grows without bound, decides no single failure.
-    if verdict.verdict != Held::Met && figures.iter().all(|figure| figure.verdict == Held::Met) {
+    // Only the first of equal sites is failed.
+    let system = study.context.system;
+    let positions: BTreeMap<Service, usize> = goal.watches().iter().copied().zip(0..).collect_tree();
+    for (&service, &position) in &positions {
+        if let Some(&first) = positions.get(&system.repeats.first_service(service)) {
+            let ServiceFigure { value, verdict, .. } = figures[first];
+            worsen(&mut figures[position], value, verdict);
+        }
+    }
+    // Normal operation, or a lag that grows without bound, decides no single failure. It names only one service, and
+    // may hold for others too.
+    let is_explained = |figure: &ServiceFigure| figure.verdict != Held::Met && figure.value * SAME >= verdict.value;
+    if verdict.verdict != Held::Met && (verdict.when.as_deref() == Some(ALWAYS) || !figures.iter().any(is_explained)) {
         let subject = verdict.figure.as_ref().and_then(|figure| figure.of.as_ref());
         for figure in &mut figures {
-            figure.verdict = Held::Undecided;
+            worsen(figure, 0.0, Held::Undecided);
             if subject == Some(&figure.service) {
-                figure.value = verdict.value;
-                figure.verdict = verdict.verdict;
+                worsen(figure, verdict.value, verdict.verdict);
             }
         }
     }
     figures
+}
+
+fn worsen(figure: &mut ServiceFigure, value: f64, verdict: Held) {
+    figure.value = figure.value.max(value);
+    if verdict.rank() < figure.verdict.rank() {
+        figure.verdict = verdict;
+    }
 }
 
 /// The value of each service. The highest is that of the whole list.
@@ -81,13 +107,13 @@ fn after_failure(
     let Some(test) = goal.test().filter(|_| judged.trials > 0 && judged.value > 0.0) else { return typical };
     let mut spreads = vec![Spread::default(); typical.len()];
     let mut varies = judged.value > judged.mean_times * SAME;
+    let work = |study: &FailureStudy, trial: &mut Trial, number: u32| {
+        let chance = Chance::trial(study.context.seed, number);
+        goal.measure_each(&study.simulate(trial, case, chance, Detail::Verdicts(&outcome.history)), system)
+    };
     // Most recoveries of this kind have fixed times, which a few trials show.
     let pilot = judged.trials.min(TRIALS / 20);
     for numbers in [1..=pilot, pilot + 1..=judged.trials.clamp(TRIALS / 2, TRIALS)] {
-        let work = |study: &FailureStudy, trial: &mut Trial, number: u32| {
-            let chance = Chance::trial(study.context.seed, number);
-            goal.measure_each(&study.simulate(trial, case, chance, Detail::Verdicts(&outcome.history)), system)
-        };
         study.map_trials(numbers, work, |values| {
             for ((spread, value), &usual) in spreads.iter_mut().zip(values).zip(&typical) {
                 varies |= value.max(usual) > value.min(usual) * SAME;
@@ -99,6 +125,17 @@ fn after_failure(
         }
     }
     let mut values: Vec<f64> = spreads.iter().map(|spread| spread.quantile(test.confidence())).collect();
+    // These trials can lack the rare event that makes the list miss. Its worst trial shows whom that affects.
+    if let Some(worst) = judged.worst_trial
+        && judged.value > goal.limit()
+        && values.iter().all(|&value| value <= goal.limit())
+    {
+        study.map_trials(worst..=worst, work, |in_worst| {
+            for (value, rare) in values.iter_mut().zip(in_worst).filter(|(_, rare)| *rare > goal.limit()) {
+                *value = rare;
+            }
+        });
+    }
     let highest = values.iter().copied().fold(0.0, f64::max);
     for value in values.iter_mut().filter(|value| **value >= highest.min(judged.value)) {
         *value = judged.value;

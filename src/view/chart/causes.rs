@@ -44,6 +44,9 @@ impl Chart<'_> {
         if is_objective_named && limit.is_none() {
             slide.notes.push("All downtime, also what the objective does not count".into());
         }
+        if subject.of.as_ref().is_some_and(|group| report.is_weighted(group)) {
+            slide.notes.push("Elapsed time; an availability weighs it by demand".into());
+        }
         slide.notes.extend(worse_feature(report, &decisive.figure));
         let end = axis_end(total, limit.as_ref().map(|limit| limit.value));
         let total_color = palette::of_verdict(objective.map(|objective| objective.verdict));

@@ -131,6 +131,7 @@ pub(super) fn quantity(series: &Series) -> &'static str {
         (Metric::Utilization, _) => "Peak utilization",
         (Metric::Breach, _) if series.measure.counts_years() => "Share of years",
         (Metric::Breach, _) => "Share of periods",
+        (Metric::Unavailability, _) if series.is_weighted() => "Failed demand",
         (Metric::Unavailability, _) => "Downtime per year",
         (Metric::DataLost, _) if is_typical => "Typical data loss",
         (Metric::TimeToRecover, _) if is_typical => "Typical recovery",

@@ -5,15 +5,14 @@ use super::palette::{self, GRID, OCHER};
 use super::request::Chart;
 use super::slide::{Area, BODY, Drawn, NOTE, TEXT, write};
 use crate::ordering::SharedSort;
-use crate::phrase::plural;
 use crate::results::amount::percent;
 use crate::results::overload::overloads;
 use crate::results::replay::caption::FailureCaption;
 use crate::results::{Held, Report, Verdict};
 use crate::view::objectives::{note, overload, overloaded_pool, result, tally, worst_case};
 use crate::view::recommendation::recommendation;
-use crate::view::replay::{captions, remark};
-use crate::view::{reason_lines, terms};
+use crate::view::replay::{captions, only_after, remark};
+use crate::view::{data_risk, how_often, reason_lines, terms};
 use plotters::prelude::{Color, RGBColor, Rectangle};
 use plotters::style::text_anchor::HPos;
 
@@ -79,12 +78,14 @@ impl Chart<'_> {
         let mut entries: Vec<Entry> = shown.iter().map(|objective| Entry::new(report, objective, &failures)).collect();
         if let Some(text) = overloaded_pool(report) {
             let mut facts = vec![(terms::OVERLOAD.0, text)];
-            if let Some(how_often) = overloads(report).first().and_then(|(_, row)| frequency(&row.when, &failures)) {
-                let others = failures.iter().filter(|failure| failure.overload.is_some()).skip(1).count();
-                facts.push(("how often", format!("this failure: {how_often}{}", also_in(others))));
-            }
+            let names: Vec<&str> = overloads(report).iter().map(|(_, row)| &*row.when).collect();
+            let how_often = names.first().and_then(|worst| how_often::of_failures(report, worst, &names));
+            facts.extend(how_often.map(|text| ("how often", text)));
             let unmet = shown.partition_point(|objective| objective.verdict != Held::Met);
             entries.insert(unmet, Entry { color: OCHER, facts, used: None });
+        }
+        if let Some(text) = data_risk::sentence(report).filter(|_| self.of.is_none()) {
+            entries.push(Entry { color: OCHER, facts: vec![("Risk", text)], used: None });
         }
         Ok(entries)
     }
@@ -125,6 +126,7 @@ impl Entry {
         let mut facts = vec![
             (terms::verdict(objective.verdict).0, verdict),
             (label, how_often.unwrap_or_default()),
+            ("how often", how_often::of_objective(report, objective).unwrap_or_default()),
             ("why", reason_lines::for_slide(report, objective)),
             ("note", note.unwrap_or_default()),
         ];
@@ -169,24 +171,22 @@ impl Entry {
     }
 }
 
-/// `zone a fails: once in 10 years; over the target in 97% of its trials; also in 2 other failures`.
+/// `zone a fails; over the target in 97% of its trials`.
 fn deciding_case(report: &Report, objective: &Verdict, failures: &[FailureCaption]) -> Option<String> {
     let mut text = worst_case(report, objective)?;
     let Some(case) = objective.worst_case() else { return Some(text) };
     if let Some(caption) = failures.iter().find(|failure| failure.when == case.when) {
         text.clone_from(&caption.title);
     }
-    text.extend(frequency(&case.when, failures).map(|how_often| format!(": {how_often}")));
+    if how_often::of_objective(report, objective).is_none() {
+        text.extend(frequency(&case.when, failures).map(|how_often| format!(": {how_often}")));
+    }
     if case.violations > 0 {
         let share = case.weighted_share.unwrap_or(f64::from(case.violations) / f64::from(case.trials));
         text += &format!("; over the target in {} of its trials", percent(share));
     }
-    let others = objective.failures.iter().filter(|other| other.verdict == Held::Missed && other.when != case.when);
-    Some(text + &also_in(others.count()))
-}
-
-fn also_in(others: usize) -> String {
-    if others > 0 { format!("; also in {}", plural(others, "other failure")) } else { String::new() }
+    text.extend(only_after(objective).map(|kind| format!("; judged only after {kind}")));
+    Some(text)
 }
 
 fn frequency<'a>(when: &str, failures: &'a [FailureCaption]) -> Option<&'a str> {

@@ -8,6 +8,7 @@ use super::plot::{LINE, Plot, axis_height};
 use super::rows::positions;
 use super::scale::Scale;
 use super::slide::{Area, Drawn, Frame, NOTE, TEXT, widest, write};
+use crate::numerals::number;
 use crate::phrase::one_line;
 use crate::results::amount::{frequency, percent, yearly};
 use crate::results::series::{Point, Series};
@@ -52,13 +53,17 @@ pub(super) fn colors(all: &[Series]) -> Vec<(RGBColor, String)> {
 fn limit(report: &Report, series: &Series) -> Option<Limit> {
     let mut limit = Limit::shared(report, series)?;
     limit.label += &percentile(series);
-    Some(if series.measure.is_annual() { limit.per_year(&series.measure) } else { limit })
+    Some(if series.measure.is_annual() && !series.is_weighted() { limit.per_year(&series.measure) } else { limit })
 }
 
 /// The label of a limit for a panel of this width, with an arrow if the limit is beyond the `end` of the axis.
 fn limit_lines(limit: Limit, end: f64, width: f64) -> Vec<String> {
     let text = if limit.value > end { format!("{} →", limit.label) } else { limit.label };
     NOTE.lines(&text, width + 20.0, LIMIT_LINES)
+}
+
+fn fine_percent(share: f64) -> String {
+    format!("{}%", number(100.0 * share, 2))
 }
 
 struct Panel<'a> {
@@ -74,7 +79,7 @@ struct Panel<'a> {
 impl Panel<'_> {
     fn draw(&self, area: &Area, frame: Frame, rows: Scale) -> Drawn {
         let series = self.series;
-        let x = |value: f64| self.series.measure.seconds(value);
+        let x = |value: f64| if series.is_weighted() { value } else { series.measure.seconds(value) };
         let ends = || series.known().map(|point| x(point.figure.extent()[2]));
         let limits = || series.known().filter_map(Point::limit).map(x);
         let finite = ends().filter(|end| end.is_finite()).fold(0.0, f64::max);
@@ -86,6 +91,7 @@ impl Panel<'_> {
         let end = axis_end(longest, limits()) / 1.08 / (1.0 - label_width / frame.width()).max(0.3);
         let scale = match series.measure.metric {
             Metric::Utilization | Metric::Breach => Scale::linear(quantity(series), 0.0..end.max(0.01), percent),
+            _ if series.is_weighted() => Scale::linear(quantity(series), 0.0..end.max(1e-9), fine_percent),
             _ if series.measure.is_frequency() => Scale::linear(quantity(series), 0.0..end.max(1e-18), frequency),
             _ => Scale::seconds(quantity(series), end),
         };
@@ -124,6 +130,8 @@ impl Panel<'_> {
     fn label(&self, Point { figure, .. }: &Point) -> String {
         let availability = || format!("\n{}", yearly(figure.value, figure.interval).availability);
         terms::amount(figure)
-            + &(self.has_two_lines && figure.id.measure.is_annual()).then(availability).unwrap_or_default()
+            + &(self.has_two_lines && figure.id.measure.is_annual() && !figure.id.is_weighted)
+                .then(availability)
+                .unwrap_or_default()
     }
 }

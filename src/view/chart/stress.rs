@@ -9,7 +9,7 @@ use crate::ordering::SharedSort;
 use crate::results::Metric;
 use crate::results::stress::{DoubleFailure, Effect, Step, Stress};
 use crate::seconds::HOUR;
-use crate::view::stress::{effect, figure, once_in};
+use crate::view::stress::{effect, figure, once_in, once_in_units};
 use plotters::prelude::{Color, FontTransform, RGBColor, Rectangle};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
@@ -142,7 +142,7 @@ fn draw(area: &Area, [rows, columns]: [&[&str]; 2], cells: &[((usize, usize), &E
             let color = effect.map_or(GRID.mix(0.4), |effect| kind_of(effect).0.mix(opacity(effect)));
             area.draw(&Rectangle::new(corners(center(row, column)), color.filled()))?;
             let Some(effect) = effect else { continue };
-            let interval = once_in(effect.per_year).replace(" million", "M").replace(" years", " y");
+            let interval = once_in_units(effect.per_year, "M", "y");
             let size = (height / 2 - 1).clamp(12, 15);
             let (x, y) = center(row, column);
             for (text, bold, y) in

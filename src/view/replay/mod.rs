@@ -10,3 +10,5 @@ pub(crate) use captions::captions;
 pub(super) use captions::remark;
 #[cfg(feature = "charts")]
 pub(crate) use document::document;
+#[cfg(feature = "charts")]
+pub(super) use scope::only_after;

@@ -40,6 +40,12 @@ pub(super) fn not_covering(failure: &Loss, recorded: &RecordedFailure, report: &
     others.map(|(_, verdict)| verdict.name.clone()).collect()
 }
 
+/// `a site failure`, if an objective covers only one kind of failure.
+#[cfg(feature = "charts")]
+pub(in crate::view) fn only_after(verdict: &Verdict) -> Option<String> {
+    after(verdict).map(|kind| occasion(Some(kind)))
+}
+
 fn after(verdict: &Verdict) -> Option<Kind> {
     let mut conditions = verdict.figure.as_ref()?.measure.conditions.iter();
     conditions.find_map(|condition| if let Condition::After(kind) = condition { Some(*kind) } else { None })

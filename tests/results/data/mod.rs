@@ -127,8 +127,9 @@ fn an_entry_that_a_caller_rewrites_has_no_data() {
 
 #[test]
 fn a_result_without_the_data_has_the_same_views() {
-    // Reasons and bottlenecks have no sentence from which they could be recovered.
+    // Reasons, bottlenecks and rates have no sentence from which they could be recovered.
     let mut result = json(&shop());
+    result.as_object_mut().unwrap().remove("occurrences").unwrap();
     for (list, key) in [("objectives", "reason"), ("rows", "bottleneck")] {
         for entry in result[list].as_array_mut().unwrap() {
             entry.as_object_mut().unwrap().remove(key);

@@ -101,5 +101,5 @@ fn a_setting_that_replaces_the_kind_of_an_objective_gets_a_warning() {
     for kept in ["objectives.dr.rpo=1h", "objectives.other.rto=1h", "objectives.dr={rto: 1h}"] {
         assert_eq!(problems(&text, &[kept]), problems(&text, &[]));
     }
-    assert_matches(&problems(&text, &["objectives.dr.hours=08:00-10:00"]), "Error*as in `rto.hours`");
+    assert_eq!(problems(&text, &["objectives.dr.hours=08:00-10:00"]), problems(&text, &[]));
 }

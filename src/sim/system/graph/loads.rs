@@ -130,7 +130,8 @@ fn stated_loads(graph: &mut Graph, scenario: &Scenario, system: &System) -> BTre
         }
     }
     for ((users, group), kind) in scenario.users.values().zip(graph.groups.iter()).zip(&system.kinds) {
-        let called = users.needs.values().filter(|need| need.only.is_none());
+        let in_entry_order = scenario.order.sorted(&["services"], &users.needs);
+        let called = in_entry_order.into_iter().map(|(_, need)| need).filter(|need| need.only.is_none());
         let entries = graph.entries[group.entries].iter().skip(1).map(|entry| entry.edge);
         let mut needs: Vec<_> = entries.zip(called).collect();
         for (&feature, spec) in kind.features.iter().zip(&group.features) {

@@ -128,6 +128,25 @@ impl Choice<'_> {
         });
         self.show_if_higher(&tested, |verdict| (0, verdict.mean_times));
         self.show_if_higher(&tested, |verdict| (Held::BY_SEVERITY.len() - verdict.verdict.rank(), 0.0));
+        if goal.has_list() {
+            self.add_for_each_service(goal, &tested);
+        }
+    }
+
+    /// The worst case of a list need not be that of each of its services.
+    fn add_for_each_service(&mut self, goal: &Goal, judged: &[Judged]) {
+        let (shown, hidden): (Vec<usize>, Vec<usize>) =
+            judged.iter().map(|failure| failure.index).partition(|&index| self.is_shown(index));
+        let mut highest = vec![(None, 0.0); goal.watches().len()];
+        for index in shown.into_iter().chain(hidden) {
+            let values = goal.measure_each(&self.outcomes[index].history, self.study.context.system);
+            for (known, value) in highest.iter_mut().zip(values).filter(|(known, value)| exceeds(*value, known.1)) {
+                *known = (Some(index), value);
+            }
+        }
+        for index in highest.into_iter().filter_map(|(index, _)| index) {
+            self.show(index);
+        }
     }
 
     fn judge(&self, key: Key, verdict_of: impl Fn(&Outcome) -> Option<FailureVerdict>) -> Vec<Judged> {

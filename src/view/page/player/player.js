@@ -118,7 +118,7 @@ export class Player {
       element("div", "", element("dt", "", name), element("dd", "", value));
     this.figures.replaceChildren(...caption.figures.map(figure));
     this.failures.select(caption.when);
-    const afterFailures = playback.design.objectives.filter(({ when }) => when).map(({ name }) => name);
+    const afterFailures = playback.design.objectives.filter(({ when }) => when !== "year").map(({ name }) => name);
     this.objectives.dim(playback.failure.is_unlisted ? afterFailures : (caption.not_covered_by ?? []));
     this.axis = this.timeline.show(playback);
     this.events.show(playback.events, this.axis);

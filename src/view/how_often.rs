@@ -1,0 +1,71 @@
+//! How often the failures occur that miss an objective, or overload a pool. The worst is often not the most frequent.
+
+use super::failure_summary::summarize_failures;
+use crate::phrase::{cut, plural};
+use crate::results::frequency::how_often;
+use crate::results::label::{split_variation, worst_case};
+use crate::results::{Condition, Held, Loss, Metric, Report, Verdict};
+use std::collections::BTreeMap;
+
+/// The most columns of a failure's name.
+const NAME: usize = 40;
+
+/// For the worst case of an objective, and all other single failures that miss it.
+pub(super) fn of_objective(report: &Report, objective: &Verdict) -> Option<String> {
+    let missed = objective.failures.iter().filter(|failure| failure.verdict == Held::Missed);
+    let mut names: Vec<&str> = missed.map(|failure| &*failure.when).collect();
+    // The verdict on a utilization lists only its worst case.
+    if let Some(figure) = &objective.figure
+        && objective.metric == Metric::Utilization
+        && objective.verdict == Held::Missed
+    {
+        let is_covered = |failure: &Loss| {
+            figure
+                .measure
+                .conditions
+                .iter()
+                .all(|condition| matches!(condition, Condition::After(kind) if failure.classes.contains(kind)))
+        };
+        for (utilization, row) in report.utilizations() {
+            if utilization > objective.limit
+                && figure.of.as_ref() == Some(&row.of)
+                && report.losses.iter().any(|failure| failure.name == row.when && is_covered(failure))
+            {
+                names.push(&row.when);
+            }
+        }
+    }
+    let text = of_failures(report, objective.when.as_ref()?, &names)?;
+    let is_timed = worst_case(report, objective).is_some_and(|name| !split_variation(&name).1.is_empty());
+    let has_rate = objective.when.iter().any(|when| report.occurrence(when).per_year.is_some());
+    Some(if is_timed && has_rate { text + ", not always at the worst time" } else { text })
+}
+
+/// `site a or 2 other failures, 4.6 times a year`. None for a pair, and for a result of an earlier release.
+pub(super) fn of_failures(report: &Report, worst: &str, others: &[&str]) -> Option<String> {
+    report.extension().occurrences.first_key_value()?;
+    let failure =
+        report.losses.iter().find(|failure| failure.name == worst).filter(|failure| !failure.is_sequence())?;
+    let name = cut(split_variation(&failure.label()).0, NAME);
+
+    // By failure, whatever its time: the components that it stands for, and the rate of each.
+    let mut classes: BTreeMap<&str, (u32, f64)> = BTreeMap::new();
+    for summary in summarize_failures(report) {
+        let when = &*summary.failure.name;
+        if let Some(per_year) = summary.occurrence.per_year
+            && (when == worst || others.contains(&when))
+            && !summary.failure.is_sequence()
+        {
+            let (components, _) = classes.entry(split_variation(when).0).or_insert((0, per_year));
+            *components = summary.failure.any_of.max(1).saturating_mul(summary.count).max(*components);
+        }
+    }
+    let count: usize = classes.values().map(|(components, _)| *components as usize).sum();
+    let total = || how_often(classes.values().map(|(components, rate)| f64::from(*components) * rate).sum(), 2);
+    Some(match (classes.contains_key(split_variation(worst).0), count) {
+        (_, 0) => format!("{name} has no stated rate"),
+        (false, _) => format!("{name} has no stated rate; {}, {}", plural(count, "other failure"), total()),
+        (true, 1) => format!("{name} occurs {}", total()),
+        (true, _) => format!("{name} or {}, {}", plural(count - 1, "other failure"), total()),
+    })
+}
