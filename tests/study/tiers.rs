@@ -155,7 +155,7 @@ fn the_plan_has_the_tasks_of_each_person_and_the_targets_of_each_service() {
     );
 
     // A sheet of an earlier release has the empty steps too.
-    let report = study_mean_times(&model(&ESTATE.must_replace("notice: 0 s", "notice: 1 h")));
+    let report = study_mean_times(&crate::support::model(&ESTATE.must_replace("notice: 0 s", "notice: 1 h")));
     assert!(!view::plan(&report, Some(when), &[]).unwrap().contains("team decides"));
     let earlier_sheet = view::measured("what,expected,measured\nteam decides,1:00:00,1:30:00\n").unwrap();
     assert_says(&view::plan(&report, Some(when), &earlier_sheet).unwrap(), &["30 min late"]);
