@@ -22,9 +22,14 @@ pub(super) fn print(report: &Report, rows: usize, color: bool) -> String {
 
 /// The greatest headline risk, for a summary: `Data loss: orders loses all data once in 80 years`.
 pub(super) fn sentence(report: &Report) -> Option<String> {
-    let risk = headlines(report).into_iter().find(|risk| risk.per_year > 0.0)?;
-    let frequency = estimate_text(risk.per_year, Some(risk.interval));
-    Some(format!("Data loss: {} loses {} {frequency}", report.repeated().service_label(&risk.service), extent(risk)))
+    sentences(report).next()
+}
+
+pub(super) fn sentences(report: &Report) -> impl Iterator<Item = String> {
+    headlines(report).into_iter().filter(|risk| risk.per_year > 0.0).map(|risk| {
+        let frequency = estimate_text(risk.per_year, Some(risk.interval));
+        format!("Data loss: {} loses {} {frequency}", report.repeated().service_label(&risk.service), extent(risk))
+    })
 }
 
 /// Every risk of every service, and their causes.

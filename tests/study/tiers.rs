@@ -269,7 +269,7 @@ services:
   c: {like: a}
   erp: {tier: 1, in: dr, failures: {crash: {mtbf: 1 year, mttr: 1 h, repair: {by: team}}}}
 users: {staff: {count: 1, enter: erp}}
-incidents: {both: [{destroy: prod}, {at: 1 h, crash: erp/1}]}
+incidents: {both: [{at: 1 h, destroy: prod}, {at: 2 h, crash: erp/1}]}
 objectives: {back: {rto: 4 h, after: incident, of: erp}}",
     );
     assert_says(&csv, &["erp,4:00:00,3:00:00,PASS"]);

@@ -3,9 +3,11 @@
 //! People are assigned only once all else in an instant has settled, so that the end of one task can make a more urgent
 //! one ready first.
 
+use super::steps::RunbookContext;
 use super::{People, State};
 use crate::sim::order::Moment;
-use crate::sim::system::{Level, Person, Runbook, System};
+use crate::sim::storage::Services;
+use crate::sim::system::{Level, Person, Runbook, System, When};
 use crate::sim::traffic::Stages;
 
 impl People {
@@ -48,5 +50,24 @@ impl People {
                 && system.runbooks[runbook as usize].by == team
                 && system.runbook_window(runbook).is_none()
         })
+    }
+}
+
+impl RunbookContext<'_> {
+    /// Whether it is a restore that would stop at once, on any server, for lack of a dependency. It takes no turn yet.
+    pub(super) fn is_restore_premature(&self) -> bool {
+        let Self { system, stages: Stages { health, serve, .. }, .. } = *self;
+        let When::Bad(service) = self.spec().when else { return false };
+        let spec = &system.services[service as usize];
+        // New servers can start meanwhile, and a stated runbook has other steps.
+        let may_launch = spec.data.as_ref().is_some_and(|data| !data.recovery_spots.is_empty());
+        if !system.tiers.are_stated() || may_launch || self.spec().name.is_some() {
+            return false;
+        }
+        let mut servers = (spec.instances.start..spec.copies.end).filter(|&server| health.up(server)).peekable();
+        servers.peek().is_some()
+            && servers.all(|server| {
+                serve.missing_dependency(health.spot_of(server, system), self.at.now, system, health).is_some()
+            })
     }
 }

@@ -108,18 +108,23 @@ impl Meter<'_> {
     fn utilization(&self, pool: Pool, normal: &Occupancy, failure: &Loss) -> f64 {
         let running = normal.guests + self.added_guests(self.reports.actual, pool, failure);
         let wanted = normal.guests + self.added_guests(self.reports.with_free_slots, pool, failure);
-        if wanted > running + ROUNDING && self.lacks_slots(failure) {
-            return wanted / if running > ROUNDING { running } else { HALF_A_GUEST * wanted.min(1.0) };
-        }
-
         let hosts_up = match self.redistribution(self.reports.actual, pool, failure) {
             Some(load) => f64::from(load.stages.during.servers_up),
             None => normal.hosts,
         };
+        let room = normal.slots * hosts_up / normal.hosts;
+        if wanted > running + ROUNDING && self.lacks_slots(failure) {
+            // Guests with sizes leave gaps, so those that run do not measure the room.
+            if self.pools.service(pool).size_unit.is_some() && 0.0 < room && room + ROUNDING < wanted {
+                return wanted / room;
+            }
+            return wanted / if running > ROUNDING { running } else { HALF_A_GUEST * wanted.min(1.0) };
+        }
+
         if hosts_up == 0.0 {
             return 0.0;
         }
-        (running / (normal.slots * hosts_up / normal.hosts)).min(1.0)
+        (running / room).min(1.0)
     }
 
     /// Whether free slots let more guests run in all. They may also just move to another pool.

@@ -24,6 +24,8 @@ const GAP: f64 = 0.55;
 const LABELS: f64 = 9.0;
 /// Pixels for a bar that reaches its limit.
 const BAR: i32 = 110;
+/// The most risks of data loss.
+const RISKS: usize = 2;
 
 /// An objective, an overload, or the choice among the variants.
 struct Entry {
@@ -80,11 +82,11 @@ impl Chart<'_> {
             let mut facts = vec![(terms::OVERLOAD.0, text)];
             let names: Vec<&str> = overloads(report).iter().map(|(_, row)| &*row.when).collect();
             let how_often = names.first().and_then(|worst| how_often::of_failures(report, worst, &names));
-            facts.extend(how_often.map(|text| ("how often", text)));
+            facts.extend(how_often.map(|text| ("how often", text + "; at a lower demand, the load may fit")));
             let unmet = shown.partition_point(|objective| objective.verdict != Held::Met);
             entries.insert(unmet, Entry { color: OCHER, facts, used: None });
         }
-        if let Some(text) = data_risk::sentence(report).filter(|_| self.of.is_none()) {
+        for text in data_risk::sentences(report).take(if self.of.is_none() { RISKS } else { 0 }) {
             entries.push(Entry { color: OCHER, facts: vec![("Risk", text)], used: None });
         }
         Ok(entries)
@@ -118,7 +120,7 @@ impl Entry {
         let (label, how_often) = if report.contract(objective).is_some() {
             ("how often", note.take())
         } else if objective.is_annual() {
-            ("how often", remark)
+            ("how often", remark.map(|text| text + "; the verdict is on the mean"))
         } else {
             verdict.extend(remark.map(|statistic| format!(" ({statistic})")));
             ("when", deciding_case(report, objective, failures))

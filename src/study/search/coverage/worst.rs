@@ -3,6 +3,7 @@
 use crate::ordering::{CollectTree, SharedSort};
 use crate::record::{Goal, Key, Outcome, TrialRecord};
 use crate::results::{FailureVerdict, Held};
+use crate::sim::Trial;
 use crate::sim::system::Component;
 use crate::study::search::refine::exceeds;
 use crate::study::trial::failure_study::FailureStudy;
@@ -135,11 +136,21 @@ impl Choice<'_> {
 
     /// The worst case of a list need not be that of each of its services.
     fn add_for_each_service(&mut self, goal: &Goal, judged: &[Judged]) {
-        let (shown, hidden): (Vec<usize>, Vec<usize>) =
-            judged.iter().map(|failure| failure.index).partition(|&index| self.is_shown(index));
+        let study = self.study;
+        let system = study.context.system;
+        let (shown, hidden): (Vec<_>, Vec<_>) = judged.iter().partition(|failure| self.is_shown(failure.index));
         let mut highest = vec![(None, 0.0); goal.watches().len()];
-        for index in shown.into_iter().chain(hidden) {
-            let values = goal.measure_each(&self.outcomes[index].history, self.study.context.system);
+        for &Judged { index, ref verdict, .. } in shown.into_iter().chain(hidden) {
+            if !highest.iter().any(|&(_, known)| exceeds(verdict.mean_times, known)) {
+                continue;
+            }
+            // A variation keeps no record of its services.
+            let repeated =
+                (index >= self.listed).then(|| study.mean_times(&mut Trial::new(system), &study.cases[index], None));
+            if study.context.is_stopped() {
+                return;
+            }
+            let values = goal.measure_each(repeated.as_ref().unwrap_or(&self.outcomes[index].history), system);
             for (known, value) in highest.iter_mut().zip(values).filter(|(known, value)| exceeds(*value, known.1)) {
                 *known = (Some(index), value);
             }
