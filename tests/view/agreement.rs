@@ -45,7 +45,8 @@ fn assert_same_verdict(report: &Report, page: &str, objective: &Value) {
 
 fn assert_same_peak(report: &Report, page: &str, failures: &[Value]) {
     let mut highest = (0.0, "");
-    for failure in failures {
+    // A part without a failure mode has a replay, but is in no other view.
+    for failure in failures.iter().filter(|failure| failure["is_unlisted"] != true) {
         let caption = &failure["caption"];
         let Some(peak) = items(&caption["figures"]).iter().find(|pair| pair[0] == "peak utilization") else { continue };
         let peak = text(&peak[1]);

@@ -123,3 +123,16 @@ objectives: {back: {rto: 1 h, after: instance}}";
     let report = crate::support::study_mean_times(&crate::support::model(scenario));
     assert_says(&view::answer(&report, false), &["instance db/1 or 3 other failures, 3.5 times a year"]);
 }
+
+#[cfg(feature = "charts")]
+#[test]
+fn a_saved_report_replays_a_pod_and_the_only_site() {
+    let scenario = "
+hadr: 1
+places: [dc]
+services: {node: {instances: 2}, web: {instances: 2, runs_on: node}}
+users: {staff: {count: 10, enter: web}}";
+    let saved = view::json(&Study::new(&model(scenario)).trials(1).without_annual_estimate().run().unwrap());
+    let page = view::page(&serde_json::from_str(&saved).unwrap());
+    assert_says(&page, &["instance web/1 fails", "site dc fails", "\"is_unlisted\":true"]);
+}

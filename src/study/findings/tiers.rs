@@ -55,7 +55,7 @@ fn all_dependencies(service: Service, system: &System) -> BTreeSet<Service> {
 }
 
 /// The failure after which the most guests find no room, if they have sizes or if that keeps users down. There
-/// is a finding for each pool that is the last choice of some of them.
+/// is a finding for each pool that should have taken some of them.
 pub(in crate::study) fn unplaced_guests(outcomes: &[Outcome], system: &System) -> Vec<Weakness> {
     let mut worst: Option<(&Outcome, BTreeSet<&str>)> = None;
     for outcome in outcomes.iter().filter(|outcome| outcome.disruption.is_standard()) {
@@ -70,17 +70,30 @@ pub(in crate::study) fn unplaced_guests(outcomes: &[Outcome], system: &System) -
         }
     }
     let Some((outcome, guests)) = worst else { return Vec::new() };
-    let mut by_pool: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let mut by_pool: BTreeMap<Service, Vec<String>> = BTreeMap::new();
     for guest in guests {
         let rules = system.named(guest).first().and_then(|&instance| system.rules_of(instance));
-        if let Some(tenancy) = rules.and_then(|rules| rules.pools.last()) {
-            by_pool.entry(&system.services[tenancy.pool as usize].base).or_default().push(guest.into());
+        let pools = rules.iter().flat_map(|rules| &rules.pools).map(|tenancy| tenancy.pool);
+        if let Some(pool) = pools.max_by_key(|&pool| relevance(pool, &outcome.disruption.of, system)) {
+            by_pool.entry(pool).or_default().push(guest.into());
         }
     }
     let mut findings = Vec::new();
     for (pool, guests) in by_pool {
         let kind = WeaknessKind::UnplacedGuests { when: outcome.disruption.name.clone(), guests };
-        findings.push(kind.of(Subject::service(pool), format!("services.{pool}.capacity_each")));
+        let pool = &system.services[pool as usize];
+        findings.push(kind.of(Subject::service(&pool.name), format!("services.{}.capacity_each", pool.base)));
     }
     findings
+}
+
+/// The pool of a failed host should take its guests, and otherwise one with hosts outside the failed place.
+fn relevance(pool: Service, failed: &str, system: &System) -> (bool, bool) {
+    let spec = &system.services[pool as usize];
+    let survives = spec.spots.clone().any(|spot| {
+        let spot = &system.spots[spot as usize];
+        let mut places = system.sites.get(spot.site as usize).into_iter().chain([&spot.place]);
+        places.all(|&place| system.places[place as usize].name != failed)
+    });
+    (spec.name == failed, survives)
 }

@@ -128,10 +128,11 @@ impl Panel<'_> {
     }
 
     fn label(&self, Point { figure, .. }: &Point) -> String {
+        if figure.id.is_weighted {
+            return fine_percent(figure.value);
+        }
         let availability = || format!("\n{}", yearly(figure.value, figure.interval).availability);
         terms::amount(figure)
-            + &(self.has_two_lines && figure.id.measure.is_annual() && !figure.id.is_weighted)
-                .then(availability)
-                .unwrap_or_default()
+            + &(self.has_two_lines && figure.id.measure.is_annual()).then(availability).unwrap_or_default()
     }
 }
