@@ -2,7 +2,7 @@
 
 use super::how_often;
 use super::table::{Cell, Ink, Table, WIDTH, wrap};
-use super::{outages, reason_lines, terms};
+use super::{outages, reason_lines, scope, terms};
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::{cut, length, one_line, plural, shell_option};
 use crate::results::amount::{availability, beside, count, figure, percent};
@@ -98,6 +98,7 @@ fn screen_table(report: &Report, objectives: &[&Verdict]) -> (Table, Option<usiz
         if !notes.is_empty() {
             below.push(cut(&notes.join("; "), 180));
         }
+        below.extend(scope::uncovered_loss(report, objective));
         if !has_reason {
             below.extend(outages::in_hours(report, objective).map(|downtime| cut(&downtime, 180)));
         }

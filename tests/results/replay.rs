@@ -282,3 +282,21 @@ impl<'a> Frame<'a> {
         }
     }
 }
+
+/// Outside users reach the front ends both directly and through a director.
+#[test]
+fn a_back_end_has_no_more_users_than_its_only_caller() {
+    let design = model(&read_text(FLAGSHIP)).without_variants();
+    for seconds in [90, 150, 240, 330] {
+        let design = design.set("study.incidents.horizon", &format!("{seconds} s")).unwrap();
+        let report = only(&design, "site lisbon");
+        let peak = |pool: &str| {
+            let is_wanted = |row: &&hadr::results::Row| {
+                row.when == "site lisbon" && row.of == pool && row.metric == hadr::results::Metric::PeakLoad
+            };
+            report.rows.iter().find(is_wanted).map_or(0.0, |row| row.value)
+        };
+        assert!(peak("sql@porto") <= 8.0 * peak("front-end@porto") + 1.0, "{seconds} s: {}", peak("sql@porto"));
+        assert!(seconds < 330 || peak("sql@porto") > 25_000.0);
+    }
+}

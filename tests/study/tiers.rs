@@ -307,3 +307,41 @@ objectives: {back: {rto: 3 days, after: disaster, of: [a, b, c]}}",
     assert_eq!(report.inventory.as_ref().unwrap().servers, 7);
     assert_eq!(report.objectives[0].verdict, Held::Met);
 }
+
+/// The storage is back after 1 h + 30 min, and only then can the standby replay its log for 1 h.
+#[test]
+fn an_automatic_promotion_waits_for_the_storage_of_its_host() {
+    let text = "
+hadr: 1
+places: [prod, dr, third]
+people: {manager: {notice: 0 s, decide: 1 h}}
+services:
+  san: {in: [prod, dr], failover: {decided_by: manager, promotion: 30 min}}
+  esx: {in_each: [prod, dr], needs: san}
+  db: {in: [prod, dr], runs_on: esx, stored_on: local, failover: {witness: third, promotion: 1 h}}
+users: {staff: {count: 10, enter: db}}
+objectives: {back: {rto: 2 h, after: disaster, of: db}}
+";
+    for text in [text.into(), text.must_replace("runs_on: esx, stored_on: local", "stored_on: san")] {
+        let report = study_mean_times(&model(&text));
+        assert!(report.unsettled.is_empty());
+        assert_eq!((report.objectives[0].verdict, report.objectives[0].value), (Held::Missed, 2.5 * HOUR));
+    }
+}
+
+#[test]
+fn a_guest_with_local_data_does_not_leave_a_full_site() {
+    let text = "
+hadr: 1
+places: [prod, dr]
+services:
+  esx: {in_each: [prod, dr], instances: 2, capacity_each: 1 TB, reschedule: vmware-ha, mttr: {uniform: [9 h, 9 h]}}
+  erp: {in: [prod, dr], instances: 1, runs_on: esx, size_each: 600 GB, stored_on: local, stateful: true}
+  crm: {like: erp}
+users: {staff: {count: 10, enter: erp}, sales: {count: 10, enter: crm}}
+objectives: {back: {rto: 1 h, after: instance, of: erp}}
+";
+    let recovery = |text: &str| study_mean_times(&model(text)).objectives[0].value / HOUR;
+    assert!((9.0..9.2).contains(&recovery(text)), "{}", recovery(text));
+    assert!(recovery(&text.must_replace("600 GB", "500 GB")) < 0.2);
+}

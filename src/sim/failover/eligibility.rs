@@ -36,6 +36,7 @@ impl PartitionView<'_> {
             By::Vote => {
                 self.is_available(node)?;
                 self.is_permitted(node)?;
+                require(!self.nodes.without_storage().contains(node), Blocker::Down)?;
                 self.is_electable(node, environment)
             }
             By::Operator => {

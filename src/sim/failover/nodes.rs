@@ -11,6 +11,8 @@ pub(crate) struct Facts {
     pub running: NodeSet,
     /// Running nodes whose dependencies are available.
     pub ready: NodeSet,
+    /// Running nodes that lack their storage, or another dependency of their host.
+    pub without_storage: NodeSet,
     /// Nodes whose process is dead on a running server, which resets connections.
     pub refusing: NodeSet,
     /// Nodes that are down for maintenance.
@@ -43,6 +45,7 @@ pub(super) struct Nodes {
     up: NodeSet,
     present: NodeSet,
     ready: NodeSet,
+    without_storage: NodeSet,
     refusing: NodeSet,
     /// Whether no server, dependency or link has failed, so that no repair is to come.
     is_intact: bool,
@@ -75,6 +78,10 @@ impl Nodes {
     #[inline]
     pub fn ready(&self) -> NodeSet {
         self.ready
+    }
+
+    pub fn without_storage(&self) -> NodeSet {
+        self.without_storage
     }
 
     #[inline]
@@ -141,11 +148,13 @@ impl Nodes {
             self.returned_at[node] = now;
         }
         let links = links_among(present, facts, spec);
-        let has_changed =
-            std::mem::take(&mut self.has_new_fence) || (up, ready) != (self.up, self.ready) || links != self.links;
+        let has_changed = std::mem::take(&mut self.has_new_fence)
+            || (up, ready, facts.without_storage) != (self.up, self.ready, self.without_storage)
+            || links != self.links;
         self.up = up;
         self.present = present;
         self.ready = ready;
+        self.without_storage = facts.without_storage;
         self.refusing = facts.refusing;
         self.links = links;
         self.is_intact = facts.ready == spec.all && facts.links.iter().all(|&links| links == spec.all);

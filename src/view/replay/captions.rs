@@ -1,6 +1,6 @@
 //! Words the figures, events and verdicts beside a replay. They are those of the report's tables.
 
-use super::scope;
+use crate::view::scope;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::plural;
 use crate::results::amount::{beside, data, lasting, time};

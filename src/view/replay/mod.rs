@@ -3,12 +3,9 @@
 mod captions;
 #[cfg(feature = "charts")]
 mod document;
-mod scope;
 
 pub(crate) use captions::captions;
 #[cfg(feature = "charts")]
 pub(super) use captions::remark;
 #[cfg(feature = "charts")]
 pub(crate) use document::document;
-#[cfg(feature = "charts")]
-pub(super) use scope::only_after;

@@ -6,6 +6,7 @@ mod forward;
 mod meter;
 mod policy;
 
+use super::MIN_LEVEL;
 use super::context::NEGLIGIBLE;
 use super::pool::Arrival;
 use super::worklist::Worklist;
@@ -19,6 +20,8 @@ pub(super) struct Route {
     /// Of the demand on its edge or, for a branch, of the users that its flow serves.
     pub share: f64,
     pub amount: f64,
+    /// The share of `amount` that are users whom the calling pool also serves directly, and sends on another route.
+    pub repeated: f64,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -143,6 +146,9 @@ impl Routing {
         let sum = |routes: &[RouteId]| routes.iter().fold(0.0, |sum, &route| sum + self.routes[route].amount);
         let mut users = sum(&inflow.routes);
         if inflow.routes.len() > 1 {
+            // A token amount remains, which keeps the served share of such a route defined.
+            let repeated = |&route: &RouteId| self.routes[route].amount * self.routes[route].repeated;
+            users = (users - inflow.routes.iter().map(repeated).sum::<f64>()).max(MIN_LEVEL * users);
             let passing = |branches: &[BranchId]| branches.iter().map(|&branch| self.branches[branch].amount).sum();
             users = users.min(inflow.dominator.as_ref().map_or(total, |dominator| passing(&dominator.branches)));
         }

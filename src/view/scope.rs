@@ -1,8 +1,9 @@
 //! What an objective asks for, and of which failures.
 
 use crate::phrase::cut;
+use crate::results::amount::time;
 use crate::results::replay::RecordedFailure;
-use crate::results::{Condition, Disruption, Kind, Loss, Metric, Report, Verdict};
+use crate::results::{Condition, Disruption, Held, Kind, Loss, Metric, Report, Verdict, label};
 
 /// `at most 10 min for calls after a site failure`.
 pub(super) fn asks(verdict: &Verdict) -> String {
@@ -41,9 +42,30 @@ pub(super) fn not_covering(failure: &Loss, recorded: &RecordedFailure, report: &
 }
 
 /// `a site failure`, if an objective covers only one kind of failure.
-#[cfg(feature = "charts")]
-pub(in crate::view) fn only_after(verdict: &Verdict) -> Option<String> {
+pub(super) fn only_after(verdict: &Verdict) -> Option<String> {
     after(verdict).map(|kind| occasion(Some(kind)))
+}
+
+/// For an RPO that is met: the failure outside its scope that typically loses most, if that exceeds its target.
+pub(super) fn uncovered_loss(report: &Report, verdict: &Verdict) -> Option<String> {
+    if verdict.verdict != Held::Met || verdict.metric != Metric::DataLost {
+        return None;
+    }
+    let kind = after(verdict)?;
+    let service = verdict.figure.as_ref()?.of.as_ref()?;
+    let is_uncovered = |name: &str| {
+        let failure = report.losses.iter().find(|failure| failure.name == name);
+        failure.is_some_and(|failure| failure.is_standard() && failure.kind != kind && !failure.classes.contains(&kind))
+    };
+    let losses = report.rows.iter().filter(|row| row.metric == Metric::DataLost && row.of == *service);
+    let above = losses.filter(|row| row.value > verdict.limit && is_uncovered(&row.when));
+    let worst = above.max_by(|a, b| a.value.total_cmp(&b.value))?;
+    let amount = if worst.value.is_finite() { time(worst.value) } else { "everything".into() };
+    Some(format!(
+        "judged only after {}: {} loses {amount}",
+        only_after(verdict)?,
+        cut(&label::failure(report, &worst.when), 60)
+    ))
 }
 
 fn after(verdict: &Verdict) -> Option<Kind> {
