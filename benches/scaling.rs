@@ -27,9 +27,11 @@ enum Analysis {
     Sweep,
     Stress,
     Capacity,
+    /// The study behind a recovery plan for `disaster prod`.
+    Plan,
 }
 
-const AXES: [Axis; 11] = [
+const AXES: [Axis; 18] = [
     Axis { name: "services", usual: 20, scenario: services, analysis: Analysis::Run },
     Axis { name: "sites", usual: 3, scenario: sites, analysis: Analysis::Run },
     Axis { name: "servers", usual: 30, scenario: servers, analysis: Analysis::Run },
@@ -41,6 +43,23 @@ const AXES: [Axis; 11] = [
     Axis { name: "maintained servers, stress", usual: 400, scenario: fleet, analysis: Analysis::Stress },
     Axis { name: "maintained servers, capacity", usual: 400, scenario: fleet, analysis: Analysis::Capacity },
     Axis { name: "servers with pairs, capacity", usual: 6, scenario: judged_pairs, analysis: Analysis::Capacity },
+    Axis {
+        name: "failures during maintenance, capacity",
+        usual: 40,
+        scenario: judged_fleet,
+        analysis: Analysis::Capacity,
+    },
+    Axis { name: "branches with a backlog", usual: 10, scenario: uploads, analysis: Analysis::Run },
+    Axis { name: "branches with maintenance", usual: 10, scenario: patched_branches, analysis: Analysis::Run },
+    Axis { name: "branches, stress", usual: 40, scenario: branches, analysis: Analysis::Stress },
+    Axis {
+        name: "branches with maintenance, stress",
+        usual: 40,
+        scenario: patched_branches,
+        analysis: Analysis::Stress,
+    },
+    Axis { name: "branches with one crew", usual: 10, scenario: shared_crew, analysis: Analysis::Run },
+    Axis { name: "applications, plan", usual: 25, scenario: estate, analysis: Analysis::Plan },
 ];
 const ZONES: &str = "places: {east: {zones: 3}}\n";
 const USERS: &str = "users: {all: {count: 1000, enter: web}}\n";
@@ -71,6 +90,7 @@ fn run(axis: &Axis, size: u32) -> Result<(f64, f64), Error> {
     let (report, designs): (Report, u32) = match axis.analysis {
         Analysis::Run => (study.run()?, 1),
         Analysis::Sweep => (study.sweep("users.all.count", (1..=size).map(|value| 100 * value))?, size),
+        Analysis::Plan => (study.without_annual_estimate().only("disaster prod").run()?, 1),
         Analysis::Stress => (study.stress()?, 1),
         Analysis::Capacity => (study.capacity(0.2, 3)?, 1),
     };
@@ -147,4 +167,53 @@ fn fleet(count: u32) -> String {
 
 fn judged_pairs(count: u32) -> String {
     half_used(count) + ZONES + "objectives: {n2: {utilization: {at_most: 90%, after: zone, then: instance}}}"
+}
+
+fn judged_fleet(count: u32) -> String {
+    fleet(count) + "\nobjectives: {n1: {utilization: 80%, during: maintenance}}"
+}
+
+/// One consumer takes the work of all, at a quarter of its capacity.
+fn uploads(count: u32) -> String {
+    let capacity = 2 * count;
+    format!(
+        "places: {{hq: {{}}, branch: {{count: {count}}}}}\n\
+         services: {{sync: {{in: hq, instances: 2, capacity_each: {capacity} orders/s}}}}\n\
+         users: {{uploads: {{in: branch, rate: 1 orders/s, enter: sync, backlog: unlimited}}}}"
+    )
+}
+
+fn branches(count: u32) -> String {
+    format!(
+        "places: {{hq: {{}}, branch: {{count: {count}}}}}\n\
+         links: {{dsl: {{between: [hq, branch], sla: 99.5%, mttr: 8 h}}}}\n\
+         services: {{app: {{in: hq, instances: 2}}, store: {{in: branch, needs: app}}}}\n\
+         users: {{shop: {{in: branch, count: 3, enter: store}}}}\n"
+    )
+}
+
+fn patched_branches(count: u32) -> String {
+    branches(count) + "maintenance: {patch: {of: store, every: 1 month, at: Sun 02:00, duration: 20 min}}"
+}
+
+fn shared_crew(count: u32) -> String {
+    branches(count).must_replace("needs: app", "needs: app, repair: crew") + "people: {crew: {count: 2}}"
+}
+
+/// A team fails them over after a site is lost. Each needs the one with half its number.
+fn estate(count: u32) -> String {
+    let mut text = "places: [prod, dr]\npeople: {team: {count: 4}}\nservices:\n".to_owned();
+    let mut users = String::new();
+    let mut names = Vec::new();
+    for number in 1..=count {
+        let needs = if number > 1 { format!("app-{}", number / 2) } else { String::new() };
+        let failover = "{decided_by: team, promotion: 20 min, replication: {asynchronous: {lag: 5 min}}}";
+        text += &format!(
+            "  app-{number}: {{in: [prod, dr], tier: {}, needs: [{needs}], failover: {failover}}}\n",
+            1 + number % 3
+        );
+        users += &format!("  users-{number}: {{count: 10, enter: app-{number}}}\n");
+        names.push(format!("app-{number}"));
+    }
+    format!("{text}users:\n{users}objectives: {{all: {{rto: 3 days, after: disaster, of: [{}]}}}}", names.join(", "))
 }

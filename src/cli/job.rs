@@ -41,7 +41,11 @@ impl Job<'_> {
         {
             return self.run_timeline(when.as_deref());
         }
-        let report = analyze(self.study(), &self.analysis)?;
+        let mut study = self.study();
+        if matches!(self.analysis, Analysis::Optimize(_)) && self.sinks.only_prints_text() && !self.target.full {
+            study = study.until_decided();
+        }
+        let report = analyze(study, &self.analysis)?;
         self.sinks.write(&report, &self.analysis)?;
         Ok(match End::of(&report, &self.analysis) {
             End::Fine if super::old_flags::get().rejects(&report) => End::Missed,
@@ -66,7 +70,7 @@ impl Job<'_> {
         if objectives.is_empty() || end != End::Fine {
             return Ok(end);
         }
-        let mut study = self.study().trials(self.execution.sampling.trials.unwrap_or(1));
+        let mut study = self.study().trials(self.execution.sampling.trials.unwrap_or(1)).until_decided();
         if !objectives.iter().any(Verdict::is_annual) {
             study = study.without_annual_estimate();
         }

@@ -23,6 +23,10 @@ struct State {
     phase: Option<Phase>,
     phase_began: Instant,
     drawn: Instant,
+    /// When the second design began. The first takes longer than the others, so it is no guide.
+    second_began: Option<Instant>,
+    /// The forecast end of a study of many designs.
+    end: Option<Instant>,
 }
 
 impl Bar {
@@ -33,7 +37,14 @@ impl Bar {
         if !bar.is_hidden() {
             bar.enable_steady_tick(REFRESH);
         }
-        let state = State { design: String::new(), phase: None, phase_began: Instant::now(), drawn: Instant::now() };
+        let state = State {
+            design: String::new(),
+            phase: None,
+            phase_began: Instant::now(),
+            drawn: Instant::now(),
+            second_began: None,
+            end: None,
+        };
         Self { bar, table: OnceLock::new(), state: Mutex::new(state) }
     }
 
@@ -43,6 +54,13 @@ impl Bar {
             let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
             state.design = format!("{number}/{designs} {}: ", cut(&one_line(view::design_title(title)), 16));
             state.phase = None;
+            if number == 2 {
+                state.second_began = Some(Instant::now());
+            }
+            state.end = state
+                .second_began
+                .and_then(|began| time_left(began.elapsed(), number, designs))
+                .map(|left| Instant::now() + left);
         }
     }
 
@@ -74,11 +92,20 @@ impl Bar {
         state.drawn = Instant::now();
         self.bar.set_length(progress.expected.max(1));
         self.bar.set_position(progress.done);
-        self.bar.set_message(state.design.clone() + &status(progress, state.phase_began.elapsed()));
+        self.bar.set_message(state.design.clone() + &status(progress, &state));
     }
 }
 
-fn status(Progress { phase, done, expected, precision, .. }: Progress, elapsed: Duration) -> String {
+/// For the designs from this `number` on, at the pace of those since the second.
+fn time_left(elapsed: Duration, number: usize, designs: usize) -> Option<Duration> {
+    (number > 2).then(|| elapsed.mul_f64((designs + 1 - number) as f64 / (number - 2) as f64))
+}
+
+fn status(Progress { phase, done, expected, precision, .. }: Progress, state: &State) -> String {
+    if let Some(left) = state.end.and_then(|end| end.checked_duration_since(Instant::now())) {
+        return format!("about {} left for all designs", time(left.as_secs_f64().ceil()));
+    }
+    let elapsed = state.phase_began.elapsed();
     let name = match phase {
         Phase::Failures => "failure",
         Phase::Annual => "annual",
@@ -92,4 +119,16 @@ fn status(Progress { phase, done, expected, precision, .. }: Progress, elapsed: 
         parts.push(format!("{} left", time(left.ceil())));
     }
     parts.join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Designs 2 to 11 took 20 s, and 12 to 100 remain.
+    #[test]
+    fn the_time_left_covers_all_designs() {
+        assert_eq!(time_left(Duration::from_secs(20), 12, 100), Some(Duration::from_secs(178)));
+        assert_eq!(time_left(Duration::ZERO, 2, 100), None);
+    }
 }

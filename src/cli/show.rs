@@ -84,8 +84,11 @@ impl Show {
     /// Runs each failure once, with mean times.
     fn simulate(&self, model: &Model, when: Option<&str>) -> Result<Report, Failure> {
         let study = || Study::new(model).threads(self.threads.count()).trials(0).without_annual_estimate();
+        if when.is_none() {
+            return analyze(study().without_double_failures(), &Analysis::Run);
+        }
         let report = analyze(study().replay(when), &Analysis::Run)?;
-        if when.is_none() || report.interrupted || !report.exceeded_limits.is_empty() {
+        if report.interrupted || !report.exceeded_limits.is_empty() {
             return Ok(report);
         }
         // The report of a large system does not store the state of every failure.

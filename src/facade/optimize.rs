@@ -9,7 +9,7 @@ use crate::results::exceeded::Exceeded;
 use crate::results::{
     Candidate, CostEstimate, Evaluation, Held, Inventory, Optimization, Report, ReportBuilder, Scorecard,
 };
-use crate::study::Asked;
+use crate::study::{Asked, Extent};
 use std::collections::BTreeMap;
 
 /// About this many candidates across the range of costs get an annual estimate in any case, for the chart.
@@ -18,6 +18,7 @@ const CHARTED: usize = 8;
 /// The report of the best design, or else of the one closest to passing, with all candidates.
 pub(super) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option<Report> {
     let mut search = Search::default();
+    let extent = session.runner.request.extent;
     // The last entry is the baseline. It is simulated on its own only if it is no candidate.
     let (reference, entries) = session.entries.split_last()?;
     let mut candidates = Vec::new();
@@ -27,8 +28,9 @@ pub(super) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option
         .position(|entry| entry.design.name == reference.design.name && entry.fingerprint() == fingerprint);
     for (index, entry) in entries.iter().enumerate() {
         let inventory = entry.inventory();
-        let is_charted =
-            index % (entries.len() / CHARTED).max(1) == 0 || index + 1 == entries.len() || same == Some(index);
+        let is_on_chart = index % (entries.len() / CHARTED).max(1) == 0 || index + 1 == entries.len();
+        let is_charted = extent == Extent::Whole && is_on_chart || same == Some(index);
+        session.runner.request.extent = if is_charted { Extent::Whole } else { extent };
         let is_needed = (is_charted || search.could_improve(&inventory)) && (index == 0 || !session.is_stopped());
         let mut candidate = Candidate {
             title: entry.title.clone(),
@@ -45,6 +47,12 @@ pub(super) fn run(session: &mut Session, invalid: &[(String, String)]) -> Option
             search.add(index, &candidate, report);
         }
         candidates.push(candidate);
+    }
+    session.runner.request.extent = Extent::Whole;
+    // It takes the annual figures of failing candidates to tell which is closest to passing.
+    let lacks_figures = candidates.iter().any(|candidate| candidate.evaluation == Evaluation::Failures);
+    if extent != Extent::Whole && search.cheapest.is_empty() && lacks_figures && !session.is_stopped() {
+        return run(session, invalid);
     }
     let baseline = match same {
         Some(index) => search.costs.get(&index).map(|cost| (candidates[index].scorecard.clone(), cost.clone())),
@@ -86,30 +94,36 @@ fn evaluate(session: &mut Session, design: usize, is_charted: bool) -> Option<(E
         let skips_year = std::mem::replace(&mut session.runner.skips_year, true);
         let screened = screen(session, design);
         session.runner.skips_year = skips_year;
-        if let Some(rejected) = Some(screened?).filter(|report| is_blocked(report, |_| true)) {
+        if let Some(rejected) = screened? {
             return Some((Evaluation::Failures, rejected));
         }
     }
-    Some((Evaluation::Full, session.simulate(design, role, &session.asked.clone())?))
+    let report = session.simulate(design, role, &session.asked.clone())?;
+    Some((if session.runner.ends_after_failures(&report) { Evaluation::Failures } else { Evaluation::Full }, report))
 }
 
-/// Simulates single failures and incidents, the cheapest test first, until one rejects the design.
-fn screen(session: &mut Session, design: usize) -> Option<ReportBuilder> {
+/// Simulates single failures and incidents, the cheapest test first, until one rejects the design. The inner value is
+/// the report of that test. The outer one is none if some of the work is absent.
+fn screen(session: &mut Session, design: usize) -> Option<Option<ReportBuilder>> {
+    let ends_when_missed = session.runner.request.extent != Extent::Whole;
     let mut simulate = |trials: u32, only: Option<String>| {
         let asked = Asked { trials: Some(trials), only, verdicts_only: true, ..session.asked.clone() };
         session.screen(design, session.role(design), &asked)
     };
     let mean_times = simulate(0, None)?;
     if is_blocked(&mean_times, |_| false) {
-        return Some(mean_times);
+        return Some(Some(mean_times));
     }
     // A skewed distribution can meet an objective although its mean does not, so random trials must confirm a miss.
     if let Some(missed) = mean_times.objectives.iter().find(|objective| objective.verdict == Held::Missed)
         && is_blocked(&simulate(1, missed.when.clone())?.finish(), |held| held == Held::Missed)
     {
-        return Some(mean_times);
+        return Some(Some(mean_times));
     }
-    simulate(1, None)
+    if ends_when_missed {
+        return Some(None);
+    }
+    Some(Some(simulate(1, None)?).filter(|report| is_blocked(report, |_| true)))
 }
 
 /// Whether an overload, or an unmet objective with a verdict that `counts`, rules a design out in any year.

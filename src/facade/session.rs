@@ -73,6 +73,8 @@ pub(super) struct Options {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replay: Option<String>,
     pub skips_year: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub skips_pairs: bool,
     /// Seconds.
     pub matters: Option<f64>,
 }

@@ -14,7 +14,7 @@ use crate::fit::FitOptions;
 use crate::phrase::one_line;
 use crate::results::Report;
 use crate::results::explanation::Explanation;
-use crate::study::{Asked, Progress, Runner};
+use crate::study::{Asked, Extent, Progress, Runner};
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
@@ -33,6 +33,7 @@ pub struct Study<'a> {
     stop: &'a AtomicBool,
     on_event: Box<dyn Fn(Event) + Sync + 'a>,
     work_dir: Option<PathBuf>,
+    is_until_decided: bool,
 }
 
 /// The result of the shards so far.
@@ -56,6 +57,7 @@ impl<'a> Study<'a> {
             stop: &NEVER,
             on_event: Box::new(|_| {}),
             work_dir: None,
+            is_until_decided: false,
         }
     }
 
@@ -99,6 +101,19 @@ impl<'a> Study<'a> {
     pub fn without_annual_estimate(mut self) -> Self {
         self.options.skips_year = true;
         self
+    }
+
+    /// Skips the search for double failures, which leaves objectives with `then` or `during` untested.
+    pub fn without_double_failures(mut self) -> Self {
+        self.options.skips_pairs = true;
+        self
+    }
+
+    /// Skips the work that changes neither whether a [`run`](Self::run) passes, nor the design that
+    /// [`optimize`](Self::optimize) chooses. Other figures can be absent or imprecise. It has no effect on other studies,
+    /// or with a work directory.
+    pub fn until_decided(self) -> Self {
+        Self { is_until_decided: true, ..self }
     }
 
     /// The smallest difference that marks a design as better or worse. The default is 60 seconds.
@@ -367,7 +382,7 @@ impl<'a> Study<'a> {
     }
 
     fn simulate(&self, analysis: &Analysis, designs: &Designs, store: Option<&Store>, part: Part) -> Option<Report> {
-        let Options { trials, trial, only, replay, skips_year, matters, .. } = self.options.clone();
+        let Options { trials, trial, only, replay, skips_year, skips_pairs, matters, .. } = self.options.clone();
         let on_event = &*self.on_event;
         let on_progress = |progress| on_event(Event::Progress(progress));
         let on_failures = |report: &Report| on_event(Event::Failures(report));
@@ -376,13 +391,22 @@ impl<'a> Study<'a> {
         let on_preview = |report: &Report| on_event(Event::Preview(report));
         runner.on_preview = Some(&on_preview);
         runner.skips_year = skips_year;
+        runner.screens_inputs = matches!(analysis, Analysis::Sensitivity).then(|| matters.unwrap_or(MATTERS));
         runner.request.replay = replay;
+        runner.request.skips_pairs = skips_pairs;
+        runner.request.extent = match analysis {
+            _ if !self.is_until_decided || store.is_some() => Extent::Whole,
+            Analysis::Run => Extent::UntilDecided,
+            Analysis::Optimize(_) => Extent::UntilMissed,
+            _ => Extent::Whole,
+        };
+        let verdicts_only = runner.request.extent == Extent::UntilDecided;
         runner.request.needs_single_points = !matches!(analysis, Analysis::Optimize(_));
-        runner.request.needs_replay = replay::covers_all(analysis, designs);
+        runner.request.needs_replay = !verdicts_only && replay::covers_all(analysis, designs);
         let seed = Some(self.common_seed(designs));
         // One thread holds one block at a time, which bounds the memory of a merge.
         let threads = if part == Part::Merge { 1 } else { self.threads };
-        let asked = Asked { seed, trials, trial, only, threads, verdicts_only: false };
+        let asked = Asked { seed, trials, trial, only, threads, verdicts_only };
         let session = &mut Session {
             entries: &designs.entries,
             baseline: designs.baseline.as_ref(),

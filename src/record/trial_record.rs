@@ -153,13 +153,16 @@ pub struct TrialRecord {
     pub(crate) attempt_risk: f64,
     /// Whether the trial has needed someone with duty hours, a window, or a backup with `at`.
     pub(crate) has_called: bool,
-    /// Leaves out loads and wait reasons, which no RTO or RPO needs.
-    pub(crate) is_brief: bool,
+    /// No RTO or RPO needs loads, and no verdict or search needs wait reasons.
+    pub(crate) skips_loads: bool,
+    pub(crate) skips_reasons: bool,
+    /// Whether the random trials of this case are those of the baseline of a sensitivity study.
+    pub(crate) is_as_baseline: bool,
     /// The user groups in which any user is down.
     down: Vec<Kind>,
     /// Whether the next observation is the first, and `normal` is known already.
     skips_start: bool,
-    /// The services that objectives name, each with the (time, new level) of its changes.
+    /// The services that objectives name, in order, each with the (time, new level) of its changes.
     pub(super) watched: Vec<(Service, Vec<(f64, Level)>)>,
 }
 
@@ -175,7 +178,10 @@ impl TrialRecord {
             features: vec![FeatureRecord::default(); spec.features.len()],
             ..UserGroupRecord::default()
         };
-        let watched = watched.iter().map(|&service| (service, Vec::new())).collect();
+        let mut watched = watched.to_vec();
+        watched.sort_unstable();
+        watched.dedup();
+        let watched = watched.into_iter().map(|service| (service, Vec::new())).collect();
         let peaks = vec![0.0; system.services.len()];
         let kinds = system.kinds.iter().zip(system.graph.groups.iter()).map(group).collect();
         Self { kinds, peaks, watched, ..Self::default() }
@@ -261,9 +267,10 @@ impl TrialRecord {
 
     /// (start, end) of each outage of a watched service. With `full`, degraded service counts as an outage.
     pub fn service_outages(&self, service: Service, full: bool) -> Vec<(f64, f64)> {
-        let Some((_, changes)) = self.watched.iter().find(|(watched, _)| *watched == service) else {
+        let Ok(position) = self.watched.binary_search_by_key(&service, |(watched, _)| *watched) else {
             return Vec::new();
         };
+        let (_, changes) = &self.watched[position];
         let required = if full { Level::Full } else { Level::Limited };
         let mut outages = Vec::new();
         for (&(start, level), &(end, _)) in changes.iter().zip(changes.iter().skip(1)) {
@@ -335,6 +342,23 @@ impl TrialRecord {
         }
     }
 
+    fn observe_services(&mut self, trial: &Trial) {
+        let observe = |(service, levels): &mut (Service, Vec<(f64, Level)>)| {
+            let level = trial.serve.level(*service, trial.system.anywhere(), trial.system, &trial.health);
+            if levels.last().is_none_or(|last| last.1 != level) {
+                levels.push((trial.at.now, level));
+            }
+        };
+        if self.watched.first().is_none_or(|(_, levels)| levels.is_empty()) || trial.health.reach_changed() {
+            return self.watched.iter_mut().for_each(observe);
+        }
+        for service in trial.serve.changed() {
+            if let Ok(position) = self.watched.binary_search_by_key(service, |(watched, _)| *watched) {
+                observe(&mut self.watched[position]);
+            }
+        }
+    }
+
     /// Accumulates a user group's totals from its last point to `time`. `next` is its state from then on.
     fn advance(&mut self, user_group: Kind, time: f64, next: Option<Impact>) {
         let group = &mut self.kinds[user_group as usize];
@@ -398,14 +422,14 @@ fn reasons_after_ramp(user_group: Kind, trial: &Trial) -> Vec<(WaitReason, f64)>
 
 impl Observer for TrialRecord {
     fn before(&mut self, trial: &Trial) {
-        if !self.is_brief {
+        if !self.skips_loads {
             let from = self.judged_loads.has_hours().then(|| self.transients.loads().to_vec());
             self.transients.follow_ramps(trial, &mut self.peaks);
             if let Some(from) = from {
                 self.judged_loads.advance(trial.at.now, trial, [&from, self.transients.loads()], &self.peaks);
             }
         }
-        let follows_ramp = !self.is_brief && trial.at.ramps.has_caught_up;
+        let follows_ramp = !self.skips_reasons && trial.at.ramps.has_caught_up;
         let stages = trial.stages();
         for &user_group in trial.traffic.changed() {
             let served = trial.traffic.served(user_group, trial.system, &stages);
@@ -413,7 +437,7 @@ impl Observer for TrialRecord {
             let group = &mut self.kinds[user_group as usize];
             let impact = Impact::new(count, served.some, served.full);
             // Sign-ins can fill a pool that then refuses other users, who have had no reason to wait so far.
-            let has_gone_down = !self.is_brief && !group.is_down() && impact.shares[0] > 0.0;
+            let has_gone_down = !self.skips_reasons && !group.is_down() && impact.shares[0] > 0.0;
             group.before = Some(impact);
             if let Some(history) = &mut group.history {
                 let (_, features) = trial.traffic.features(user_group, trial.system, &stages);
@@ -430,14 +454,9 @@ impl Observer for TrialRecord {
     }
 
     fn after(&mut self, trial: &Trial) {
-        for (service, levels) in &mut self.watched {
-            let level = trial.serve.level(*service, trial.system.anywhere(), trial.system, &trial.health);
-            if levels.last().is_none_or(|last| last.1 != level) {
-                levels.push((trial.at.now, level));
-            }
-        }
+        self.observe_services(trial);
         let stages = trial.stages();
-        if !std::mem::take(&mut self.skips_start) && !self.is_brief {
+        if !std::mem::take(&mut self.skips_start) && !self.skips_loads {
             self.judged_loads.advance(trial.at.now, trial, [self.transients.loads(); 2], &self.peaks);
             self.transients.observe(trial, &mut self.peaks);
         }
@@ -445,7 +464,7 @@ impl Observer for TrialRecord {
             self.normal.clone_from(&self.peaks);
         }
         // A group that is down may change its wait reason without any change in traffic.
-        let may_wait_for_more = !self.is_brief && !trial.has_only_rerouted();
+        let may_wait_for_more = !self.skips_reasons && !trial.has_only_rerouted();
         let waiting = self.down.iter().filter(|&&group| may_wait_for_more && !trial.traffic.has_changed(group));
         let groups: SmallVec<[Kind; 8]> = waiting.chain(trial.traffic.changed()).copied().collect();
         let phases = Phases::new(trial);
@@ -453,7 +472,7 @@ impl Observer for TrialRecord {
             let was_down = self.kinds[user_group as usize].is_down();
             let system = trial.system;
             // A group that was down is likely to stay so, and then needs its wait reasons.
-            let both = (was_down && !self.is_brief).then(|| phases.with_features(user_group));
+            let both = (was_down && !self.skips_reasons).then(|| phases.with_features(user_group));
             let (shares, reasons) = both.flatten().unzip();
             let (served, features) = shares.unwrap_or_else(|| trial.traffic.features(user_group, system, &stages));
             let count = trial.traffic.active_users(user_group, system);
@@ -464,7 +483,7 @@ impl Observer for TrialRecord {
                 (true, false) => self.down.retain(|&other| other != user_group),
                 _ => {}
             }
-            group.wait_reasons = if group.is_down() && !self.is_brief {
+            group.wait_reasons = if group.is_down() && !self.skips_reasons {
                 reasons.unwrap_or_else(|| phases.of(user_group))
             } else {
                 Vec::new()

@@ -14,6 +14,9 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) struct Repeated {
     /// Lists of equal sites. Only the first of each has its own failures, annual rows and risks.
     pub equal_sites: Vec<Vec<String>>,
+    /// Lists of sites that are equal but for their turn in maintenance. Only the first of each has its own failures.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub staggered_sites: Vec<Vec<String>>,
     /// By name: how many equal ones a single failure, a user group or a service stands for, itself included.
     pub failures: BTreeMap<String, u32>,
     pub users: BTreeMap<String, u32>,
@@ -88,28 +91,37 @@ impl Repeated {
     }
 
     pub fn site_label(&self, name: &str) -> String {
-        let equal = self.equal_sites.iter().find(|sites| sites.first().is_some_and(|first| first == name));
+        let equal = self.equal_in_failures().find(|sites| sites.first().is_some_and(|first| first == name));
         with_others(name, equal.map_or(1, |sites| sites.len() as u32))
     }
 
     /// Whether another site stands for this one.
     pub fn is_follower(&self, site: &str) -> bool {
-        self.equal_sites.iter().any(|sites| sites.iter().skip(1).any(|follower| follower == site))
+        self.equal_in_failures().any(|sites| sites.iter().skip(1).any(|follower| follower == site))
+    }
+
+    pub fn equal_in_failures(&self) -> impl Iterator<Item = &Vec<String>> {
+        self.equal_sites.iter().chain(&self.staggered_sites)
     }
 
     pub fn counterparts(&self) -> Counterparts<'_> {
-        let mut firsts = BTreeMap::new();
-        for sites in &self.equal_sites {
-            firsts.extend(sites.iter().map(|site| (&**site, &*sites[0])));
-        }
-        Counterparts(firsts)
+        Counterparts::new(self.equal_in_failures())
+    }
+
+    /// Only the sites that share their annual figures too.
+    pub fn annual_counterparts(&self) -> Counterparts<'_> {
+        Counterparts::new(self.equal_sites.iter())
     }
 }
 
 /// By site: the first of those that it is equal to.
 pub(crate) struct Counterparts<'r>(BTreeMap<&'r str, &'r str>);
 
-impl Counterparts<'_> {
+impl<'r> Counterparts<'r> {
+    fn new(lists: impl Iterator<Item = &'r Vec<String>>) -> Self {
+        Self(lists.flat_map(|sites| sites.iter().map(|site| (&**site, &*sites[0]))).collect_tree())
+    }
+
     /// `till@branch-1/2` for `till@branch-7/2`. A name that belongs to no equal site stays.
     pub fn first<'n>(&self, name: &'n str) -> Cow<'n, str> {
         if !self.is_follower(name) {

@@ -25,6 +25,9 @@ pub struct SamplingSummary {
     pub trials_needed: Option<u32>,
     /// Sorted by kind, then by descending value.
     pub caveats: Vec<Caveat>,
+    /// In a sensitivity study: the design moved no figure in so many trials, and has the annual estimate of the baseline.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub screened_after: Option<u32>,
 }
 
 /// A reason to distrust the annual figures of a user group or feature.

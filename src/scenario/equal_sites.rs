@@ -22,11 +22,13 @@ const OWN_SITE: &str = "\0";
 pub(crate) const SAMPLE_SIZE: usize = 4;
 
 /// The sites that places with a `count` have made. It is empty for a scenario without any.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct RepeatedSites {
     /// The sites of each place, in order.
     pub places: BTreeMap<String, Vec<String>>,
     pub equal: Vec<EqualSites>,
+    /// The sites that are equal but for their turn in a round of maintenance.
+    pub staggered: Vec<EqualSites>,
     /// The sites, their zones and the witnesses of their services.
     words: BTreeMap<String, Word>,
     /// The sites that services or users elsewhere can call.
@@ -42,6 +44,7 @@ pub(crate) struct EqualSites {
 }
 
 /// A name, or a part of a reference, that belongs to one site.
+#[derive(Clone)]
 struct Word {
     site: String,
     /// The form of the word that is the same in every site.
@@ -58,6 +61,8 @@ struct Survey {
     called: BTreeSet<String>,
     /// The sites in which file order can matter.
     ordered: BTreeSet<String>,
+    /// The sites with a service that has maintenance.
+    maintained: BTreeSet<String>,
 }
 
 impl RepeatedSites {
@@ -72,7 +77,8 @@ impl RepeatedSites {
         }
         repeated.words = words_of(repeated.places.values().flatten(), scenario);
         let survey = repeated.survey(scenario);
-        repeated.equal = repeated.places.values().flat_map(|sites| survey.equal(sites, scenario)).collect();
+        let alike = repeated.places.values().flat_map(|sites| survey.equal(sites, scenario));
+        (repeated.staggered, repeated.equal) = alike.partition(|equal| survey.maintained.contains(&equal.sites[0]));
         repeated.called = survey.called;
         repeated
     }
@@ -87,6 +93,20 @@ impl RepeatedSites {
         let neutral =
             |word| self.words.get(word).filter(|local| local.site == site).map_or(word, |local| &*local.neutral);
         name_parts(text).flat_map(|(word, separator)| [neutral(word), separator]).collect()
+    }
+
+    /// Gives the counterpart of a name if two equal sites trade places.
+    pub fn swapper(&self) -> impl Fn(&str, [&str; 2]) -> String {
+        let by_site: BTreeMap<(&str, &str), &str> =
+            self.words.iter().map(|(name, word)| ((&*word.site, &*word.neutral), &**name)).collect_tree();
+        move |text, sites| {
+            let swapped = |name| {
+                let word = self.words.get(name)?;
+                let other = sites[1 - sites.iter().position(|site| *site == word.site)?];
+                by_site.get(&(other, &*word.neutral)).copied()
+            };
+            name_parts(text).flat_map(|(name, separator)| [swapped(name).unwrap_or(name), separator]).collect()
+        }
     }
 
     /// Whether two sites are both repeated and never call each other, so that no link between them is implied.
@@ -166,12 +186,16 @@ impl RepeatedSites {
             self.note_names("incidents", None, &orders, scenario, &mut survey);
         }
 
-        // Rollouts go through the services of all sites in turn.
-        let rollouts =
-            scenario.bad_releases.values().filter(|release| release.rollout.is_some()).map(|release| &release.of);
-        for names in scenario.maintenance.values().map(|round| &round.of).chain(rollouts) {
-            let services = callers(scenario, names).into_iter();
-            survey.ordered.extend(services.filter_map(|name| self.site_of(name)).map(String::from));
+        // Rollouts and rounds go through the services of all sites in turn. A runbook can begin a round after a failure.
+        let sites_of =
+            |names| callers(scenario, names).into_iter().filter_map(|name| self.site_of(name)).map(String::from);
+        for release in scenario.bad_releases.values().filter(|release| release.rollout.is_some()) {
+            survey.ordered.extend(sites_of(&release.of));
+        }
+        let runbooks = json_value(&scenario.runbooks);
+        for (name, round) in &scenario.maintenance {
+            let is_ordered = texts(&runbooks).contains(&name.as_str());
+            if is_ordered { &mut survey.ordered } else { &mut survey.maintained }.extend(sites_of(&round.of));
         }
         survey
     }

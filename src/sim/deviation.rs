@@ -27,12 +27,14 @@ pub(crate) struct Deviation {
     pub quantile: Option<f64>,
     /// The only attempts that fail. Without it, each has its likelier outcome.
     pub failed: Option<AttemptSet>,
+    /// Demand keeps the level that it has at this time of the week, in seconds.
+    pub demand_at: Option<f64>,
 }
 
 impl Deviation {
     /// `tail` is the probability of a longer duration.
     pub fn at_tail(tail: f64, failed: Option<AttemptSet>) -> Self {
-        Self { quantile: Some(1.0 - tail), failed }
+        Self { quantile: Some(1.0 - tail), failed, demand_at: None }
     }
 }
 

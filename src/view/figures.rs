@@ -14,7 +14,7 @@ pub(super) fn tables(report: &Report) -> Vec<Table> {
         rows.entry(&row.when).or_default().push(row);
     }
     let failures = report.losses.iter().filter_map(|failure| rows.remove_entry(&*failure.name)).collect::<Vec<_>>();
-    let counterparts = report.repeated().counterparts();
+    let counterparts = report.repeated().annual_counterparts();
     let table = |(when, rows): (&str, Vec<&Row>)| {
         let trials = rows.iter().filter_map(|row| row.drawn).map(|drawn| drawn.trials).max().unwrap_or(0);
         let worst = format!("worst of {trials}");

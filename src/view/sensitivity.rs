@@ -4,7 +4,7 @@ use super::block::{Block, Detail, Picture, REST};
 use super::objectives::result;
 use super::table::{Cell, Ink, Table};
 use super::terms;
-use crate::phrase::some_of;
+use crate::phrase::{plural, some_of};
 use crate::results::amount::{time, time_in};
 use crate::results::sensitivity::{Sensitivity, Swing};
 use crate::results::series::{Point, Series};
@@ -59,6 +59,12 @@ pub(super) fn blocks(report: &Report, study: &Sensitivity, detail: Detail) -> Ve
             let rest = if weak.len() > named { format!(": {REST}") } else { String::new() };
             blocks.push(Block::Paragraph(Ink::Plain, format!("{conclusion}: {}{rest}", some_of(weak, named))));
         }
+    }
+    let screened = report.sampling.iter().filter(|summary| summary.screened_after.is_some()).count();
+    if screened > 0 {
+        let changes = plural(screened, "change");
+        let note = format!("{changes} moved no annual figure in the first trials, and kept those of the baseline.");
+        blocks.push(Block::Paragraph(Ink::Plain, note));
     }
     blocks
 }

@@ -17,6 +17,7 @@ mod optimize;
 mod reference;
 mod repeated;
 mod sampling;
+mod shortcuts;
 mod stress;
 mod tiers;
 mod winner;

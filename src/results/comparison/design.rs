@@ -75,7 +75,7 @@ impl<'a> DesignRows<'a> {
 
     /// The user groups and services for which no equal site stands, or that some failure hits harder than that one.
     fn distinct_subjects(&self) -> BTreeSet<&'a str> {
-        let counterparts = self.report.repeated().counterparts();
+        let counterparts = self.report.repeated().annual_counterparts();
         let mut distinct = BTreeSet::new();
         for (&(when, (of, feature, metric)), row) in &self.rows {
             let first = counterparts.first(of);
@@ -92,7 +92,7 @@ impl<'a> DesignRows<'a> {
     /// Compares just these. One that is distinct only in another design has the annual figures of its first site.
     fn keep_subjects(&mut self, subjects: &BTreeSet<&'a str>) {
         self.rows.retain(|(_, (of, _, _)), _| subjects.contains(of));
-        let counterparts = self.report.repeated().counterparts();
+        let counterparts = self.report.repeated().annual_counterparts();
         for &of in subjects.iter().filter(|of| counterparts.is_follower(of)) {
             let first = counterparts.first(of);
             let annual = self.annual.iter().filter(|((group, _), _)| *group == first);
@@ -231,7 +231,7 @@ impl<'a> DesignRows<'a> {
     /// The failures of the first of some equal sites, as they would affect `subject` in another of them.
     fn rows_of_first_site(&self, &(of, feature, metric): &Subject) -> Vec<Row> {
         let repeated = self.report.repeated();
-        let first = repeated.counterparts().first(of);
+        let first = repeated.annual_counterparts().first(of);
         if first == of {
             return Vec::new();
         }
@@ -364,8 +364,9 @@ impl<'a> DesignRows<'a> {
         let contribution = |cause: &str| sign * (now.get(cause).unwrap_or(&0.0) - before.get(cause).unwrap_or(&0.0));
         let cause = before.keys().chain(now.keys()).max_by(|a, b| contribution(a).total_cmp(&contribution(b)));
         // A site for which another stands has no causes to compare.
-        let has_causes =
-            [first, self].iter().all(|design| !design.report.repeated().counterparts().is_follower(&largest.row.of));
+        let has_causes = [first, self]
+            .iter()
+            .all(|design| !design.report.repeated().annual_counterparts().is_follower(&largest.row.of));
         if let Some(cause) = cause.filter(|cause| has_causes && contribution(cause) > 0.0) {
             let owner = if now.contains_key(cause) { self.report } else { first.report };
             return format!(", due to {}", owner.cause_label(cause));

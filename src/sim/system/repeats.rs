@@ -92,6 +92,8 @@ pub(crate) struct Repeats {
     pub services: Standings,
     pub groups: Standings,
     pub users: Vec<RepeatedUsers>,
+    /// See `in_failures`. None if no sites are staggered.
+    with_staggered: Option<Box<Repeats>>,
 }
 
 impl Repeats {
@@ -109,7 +111,13 @@ impl Repeats {
                 users.push(RepeatedUsers { name: name.into(), place: place.clone(), groups });
             }
         }
+        let with_staggered = (!sites.staggered.is_empty()).then(|| {
+            let mut all = sites.clone();
+            all.equal.append(&mut all.staggered);
+            Box::new(Self::new(all, system))
+        });
         Self {
+            with_staggered,
             places: Standings::new(system.places.iter().map(|place| &place.name), &sites),
             links: Standings::new(system.links.iter().map(|link| &link.name), &sites),
             services: Standings::new(system.services.iter().map(|service| &service.name), &sites),
@@ -117,6 +125,11 @@ impl Repeats {
             users,
             sites,
         }
+    }
+
+    /// For the trials of failures. No round of maintenance falls due in those, so its order tells no sites apart.
+    pub fn in_failures(&self) -> &Self {
+        self.with_staggered.as_deref().unwrap_or(self)
     }
 
     pub fn standing(&self, component: Component, system: &System) -> Standing {

@@ -1,7 +1,7 @@
 //! Backlogs before the start of a trial and after its end. What a consumer can take depends on its other users, its
 //! dependencies and its autoscaler, so both are simulated in full, by a trial that nobody observes.
 
-use super::{Observer, Trial, TrialSetup};
+use super::{Observer, Trial, TrialSetup, Unobserved};
 use crate::seconds::WEEK;
 use crate::sim::autoscale::ScalingState;
 use crate::sim::engine::TICK;
@@ -86,14 +86,6 @@ impl Observer for UsualWeek {
         let scaling = trial.autoscaling.of_consumers(trial.system, &trial.health);
         self.snapshots.push(Snapshot { time: trial.at.now, backlogs: trial.traffic.backlogs().to_vec(), scaling });
     }
-}
-
-struct Unobserved;
-
-impl Observer for Unobserved {
-    fn before(&mut self, _: &Trial) {}
-
-    fn after(&mut self, _: &Trial) {}
 }
 
 impl Trial<'_> {

@@ -47,6 +47,14 @@ pub trait Observer {
     }
 }
 
+/// For a trial of which only the final state counts.
+pub(crate) struct Unobserved;
+
+impl Observer for Unobserved {
+    fn before(&mut self, _: &Trial) {}
+    fn after(&mut self, _: &Trial) {}
+}
+
 /// The limit on passes in one instant, and on consecutive instants at the same time. It stops livelocks.
 const MAX_PASSES: u32 = 64;
 const PASSES_PER_RUNBOOK: usize = 8;
@@ -82,7 +90,7 @@ pub struct Trial<'s> {
 
 /// The routed traffic at the start of a trial.
 struct Settled {
-    /// The demand window and the start time; none if demand is constant.
+    /// The opening of the demand window, and the start time; none if demand is constant.
     demand: Option<(Window, f64)>,
     traffic: Traffic,
 }
@@ -322,7 +330,10 @@ impl<'s> Trial<'s> {
 
     /// Puts all stages into their initial state, and schedules the script. Returns whether that state is stable.
     fn reset(&mut self, options: &TrialSetup) -> bool {
-        let window = options.demand_window(self.at.follows_demand_until, self.system);
+        let window = match self.at.deviation.demand_at {
+            Some(time) => Window::Between(time, time),
+            None => options.demand_window(self.at.follows_demand_until, self.system),
+        };
         let past = self.past(window, options);
         self.reset_to(options, window, past.as_ref())
     }
@@ -369,10 +380,14 @@ impl<'s> Trial<'s> {
     fn start_traffic(&mut self, window: Window, past: Option<&Past>) {
         let at = &mut self.at;
         let system = self.system;
-        let demand = (!system.graph.profiled.is_empty()).then_some((window, at.now));
+        let opening = match window {
+            Window::Between(start, _) if at.now <= start => Window::Between(start, start),
+            _ => window,
+        };
+        let demand = (!system.graph.profiled.is_empty()).then_some((opening, at.now));
         if let Some(settled) = self.settled.as_deref().filter(|settled| settled.demand == demand) {
             self.traffic.clone_from(&settled.traffic);
-            return self.traffic.set_window(window);
+            return self.traffic.resize_window(window, at.now, &system.graph);
         }
         self.traffic.set_window(window);
         // Autoscaled pools begin at the size that their demand calls for, one tier after the other.

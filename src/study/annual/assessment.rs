@@ -90,6 +90,7 @@ pub(super) fn assess(total: &mut Block, sampler: Sampler, strategy: &Strategy, t
         precision: finite(precision),
         trials_needed: (growth > 0.0).then_some((f64::from(estimates.trials) * growth * MARGIN).ceil() as u32),
         caveats: gravest(caveats),
+        screened_after: None,
     }
 }
 

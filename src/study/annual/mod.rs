@@ -29,6 +29,7 @@ mod rises;
 mod rounds;
 mod sampler;
 mod schedule;
+mod screening;
 mod shape;
 mod strategy;
 mod survey;
@@ -49,6 +50,8 @@ use crate::study::execution::progress::{Phase, Progress};
 use classes::Classes;
 use rounds::Rounds;
 use sampler::Sampler;
+use screening::Screening;
+use std::sync::Arc;
 use strategy::Strategy;
 
 /// Separates these random numbers from those of the single failures.
@@ -60,6 +63,13 @@ const STREAM: u64 = 0x5945_4152;
 pub(super) struct Baseline {
     strategy: Strategy,
     trials: u32,
+    screening: Option<Arc<Screening>>,
+}
+
+impl Baseline {
+    pub fn without_screening(self) -> Self {
+        Self { screening: None, ..self }
+    }
 }
 
 #[derive(Clone)]
@@ -69,12 +79,14 @@ pub(super) struct Annual {
     pub baseline: Baseline,
 }
 
-/// Plans the sampling, and runs the trials.
+/// Plans the sampling, and runs the trials. If other designs are to be screened against this one, a change of its
+/// downtime `matters` from so many seconds a year.
 pub(super) fn run(
     context: &Context,
     settings: &Year,
     losses: &LossMeasures,
     baseline: Option<&Baseline>,
+    matters: Option<f64>,
 ) -> Option<Annual> {
     let system = context.system;
     let has_no_figures = system.kinds.is_empty() && !losses.all.iter().any(|measure| measure.is_demanded);
@@ -103,9 +115,11 @@ pub(super) fn run(
             Strategy::new(Sampler { context, ..sampler }, settings.sampling)
         })?,
     };
-    let (trials, result) =
-        Rounds { sampler, strategy: &strategy, settings }.run(baseline.map(|baseline| baseline.trials));
-    Some(Annual { result, baseline: Baseline { strategy, trials } })
+    let rounds = Rounds { sampler, strategy: &strategy, settings };
+    let (trials, result) = rounds
+        .run(baseline.map(|baseline| baseline.trials), baseline.and_then(|baseline| baseline.screening.as_deref()));
+    let screening = result.as_ref().zip(matters).and_then(|(result, matters)| rounds.screening(result, matters));
+    Some(Annual { result, baseline: Baseline { strategy, trials, screening: screening.map(Arc::new) } })
 }
 
 /// A horizon of `365 days` means a year, although a mean year is 0.07 % longer. Only complete years have quantiles.

@@ -2,12 +2,14 @@
 
 use super::assessment::assess;
 use super::sampler::{Block, MIN_TRIALS, MIN_WORK, Sampler};
+use super::screening::{PARTS, Screening};
 use super::strategy::Strategy;
 use crate::checkpoint::{Unit, digest};
 use crate::record::annual::{Estimate, Estimates};
 use crate::results::SamplingSummary;
 use crate::scenario::model::Year;
 use crate::study::execution::context::Context;
+use crate::study::execution::options::Extent;
 use crate::study::execution::progress::{Phase, Progress};
 use std::ops::Range;
 
@@ -15,6 +17,8 @@ use std::ops::Range;
 const MIN_LARGE_TRIALS: u32 = 8;
 /// The work after which a design gives up on ±10%. It grows with a tighter precision, down to ±2%.
 const MAX_WORK: f64 = 10_000_000.0;
+/// The factor on an interval of few trials, which can be too narrow, before it may end the estimate.
+const WIDE_MARGIN: f64 = 3.0;
 
 #[derive(Clone, Copy)]
 pub(super) struct Rounds<'a> {
@@ -26,7 +30,11 @@ pub(super) struct Rounds<'a> {
 impl Rounds<'_> {
     /// Returns the number of trials, and their result if this process has all of them. `initial_trials` replaces the
     /// default size of the first round.
-    pub fn run(self, initial_trials: Option<u32>) -> (u32, Option<(Estimates, SamplingSummary)>) {
+    pub fn run(
+        self,
+        initial_trials: Option<u32>,
+        screening: Option<&Screening>,
+    ) -> (u32, Option<(Estimates, SamplingSummary)>) {
         let Self { sampler: sampler @ Sampler { context, .. }, strategy, settings } = self;
         let mut goal =
             settings.trials.unwrap_or_else(|| strategy.whole_blocks(initial_trials.unwrap_or(self.first_round())));
@@ -38,6 +46,14 @@ impl Rounds<'_> {
         let mut total = Block::empty(sampler.measures);
         let mut expected = goal;
         context.report(Progress::new(Phase::Annual, 0, goal.into()));
+        if let Some(screening) = screening.filter(|_| !context.is_stripe()) {
+            if !self.extend(&mut total, screening.early.trials, expected) {
+                return (goal, None);
+            }
+            if let Some(result) = screening.result_for(&total.estimates).filter(|_| !context.is_stopped()) {
+                return (goal, Some(result));
+            }
+        }
         loop {
             let trials = limit.map_or(goal, |limit| if context.is_stripe() { limit } else { goal.min(limit) });
             let is_whole = self.extend(&mut total, trials, expected);
@@ -54,12 +70,46 @@ impl Rounds<'_> {
                 // A margin on the forecast is cheaper than one more round of jobs.
                 checkpoint.request_round(goal.max(strategy.whole_blocks(expected + expected / 8)));
             }
-            if settings.trials.is_some() || context.is_stopped() || trials < goal || expected <= trials {
+            if settings.trials.is_some()
+                || context.is_stopped()
+                || trials < goal
+                || expected <= trials
+                || context.extent == Extent::UntilDecided && self.is_decided(&total.estimates)
+            {
                 return (trials, Some((total.estimates, summary)));
             }
             // One large value inflates the forecast, so it is renewed on the way.
             goal = strategy.whole_blocks(expected.min(trials + trials / 2));
         }
+    }
+
+    /// What other designs are screened against. None if the scenario states its trials, or if a few of them show too little.
+    pub fn screening(self, (whole, summary): &(Estimates, SamplingSummary), matters: f64) -> Option<Screening> {
+        let mut early = Block::empty(self.sampler.measures);
+        for part in PARTS {
+            let trials = self.strategy.whole_blocks(whole.trials.div_ceil(part));
+            if self.settings.trials.is_some() || trials > whole.trials / 2 || !self.extend(&mut early, trials, trials) {
+                return None;
+            }
+            let screening =
+                Screening { early: early.estimates.clone(), whole: whole.clone(), summary: summary.clone(), matters };
+            if screening.is_representative(self.sampler.measures.losses) {
+                return Some(screening);
+            }
+        }
+        None
+    }
+
+    /// Whether each annual objective would keep its verdict with a much wider interval.
+    fn is_decided(self, estimates: &Estimates) -> bool {
+        let Context { goals, system, .. } = self.sampler.context;
+        goals.iter().all(|goal| {
+            let mut verdict = goal.untested();
+            goal.judge_availability(&mut verdict, estimates, system);
+            goal.judge_losses(&mut verdict, &estimates.losses, self.sampler.measures.losses, system);
+            let widened = |bound: f64| verdict.value + WIDE_MARGIN * (bound - verdict.value);
+            verdict.interval.is_none_or(|(low, high)| !(widened(low)..=widened(high)).contains(&verdict.limit))
+        })
     }
 
     fn max_work(self) -> f64 {

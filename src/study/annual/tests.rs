@@ -54,6 +54,8 @@ fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler
         goals: &[],
         checkpoint: None,
         memo: None,
+        reference: None,
+        extent: Default::default(),
         seed: 1,
         threads: 1,
         stop: &stop,

@@ -1,7 +1,9 @@
 //! What all phases of a study share.
 
 use super::limits::Limit;
+use super::options::Extent;
 use super::progress::Progress;
+use super::reference::Reference;
 use super::reuse::Memo;
 use super::work;
 use crate::checkpoint::{Checkpoint, Role, Unit};
@@ -21,6 +23,8 @@ pub(in crate::study) struct Context<'a> {
     pub goals: &'a [Goal<'a>],
     pub checkpoint: Option<Checkpoint<'a>>,
     pub memo: Option<&'a Memo>,
+    pub reference: Option<&'a Reference>,
+    pub extent: Extent,
     pub seed: u64,
     pub threads: usize,
     pub stop: &'a AtomicBool,

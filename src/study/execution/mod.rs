@@ -4,5 +4,6 @@ pub(super) mod context;
 pub(super) mod limits;
 pub(super) mod options;
 pub(super) mod progress;
+pub(super) mod reference;
 pub(super) mod reuse;
 pub(super) mod work;

@@ -38,3 +38,14 @@ impl TrialCount {
         if is_stated || asked.trials.is_some() { Self::Stated } else { Self::AsNeeded }
     }
 }
+
+/// How much a study computes beyond its verdicts.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(crate) enum Extent {
+    #[default]
+    Whole,
+    /// A design that misses an objective after some failure gets no annual estimate, and its worst case may not be found.
+    UntilMissed,
+    /// As `UntilMissed`, and the annual estimate ends as soon as its verdicts are clear.
+    UntilDecided,
+}

@@ -241,6 +241,29 @@ impl Calendar {
         self.levels.len() > 1
     }
 
+    /// The times at which every user group has its lowest demand, and its highest. None if there are no such times, or if
+    /// anything but the present demand can make one start worse than another.
+    pub fn extremes_of_demand(&self) -> Option<[f64; 2]> {
+        if self.lags
+            || self.drifts
+            || self.periods.iter().any(|(_, situation)| situation.hours != self.periods[0].1.hours)
+        {
+            return None;
+        }
+        let mut lowest = *self.periods.first()?;
+        let mut highest = lowest;
+        for &period in &self.periods {
+            if self.exceeds(lowest.1, period.1) {
+                lowest = period;
+            } else if self.exceeds(period.1, highest.1) {
+                highest = period;
+            }
+        }
+        let is_between =
+            |&(_, other): &(f64, Situation)| self.is_at_least(highest.1, other) && self.is_at_least(other, lowest.1);
+        self.periods.iter().all(is_between).then_some([lowest.0, highest.0])
+    }
+
     fn situation(&self, time: f64) -> Situation {
         let (situation, _) = self.period(time);
         situation

@@ -3,7 +3,6 @@
 use super::kinds::{classes, is_permanent};
 use super::script::Action;
 use crate::ordering::SharedSort;
-use crate::record::TrialRecord;
 use crate::results::label::{MEAN_REPAIRS, at_time};
 use crate::results::{Disruption, Kind, Origin};
 use crate::scenario::model::Scenario;
@@ -11,7 +10,7 @@ use crate::scenario::value::WorkWindow;
 use crate::seconds::DAY;
 use crate::sim::engine::Chance;
 use crate::sim::system::{Command, Component, Part, Service, System};
-use crate::sim::{DataStage, Deviation, Injection, SchedulePhase, Trial, TrialSetup};
+use crate::sim::{DataStage, Deviation, Injection, SchedulePhase, Trial, TrialSetup, Unobserved};
 use std::borrow::Cow;
 use std::sync::atomic::AtomicBool;
 
@@ -238,7 +237,7 @@ impl Case {
         self.prepare(&mut trial);
         let stop = &AtomicBool::new(false);
         // A system that does not settle is reported when its failures are simulated.
-        _ = trial.run_from_start(&TrialSetup::mean_times(&self.script, stop), time, &mut TrialRecord::new(system, &[]));
+        _ = trial.run_from_start(&TrialSetup::mean_times(&self.script, stop), time, &mut Unobserved);
         trial
     }
 

@@ -228,6 +228,7 @@ pub(super) fn empty(scenario: &Scenario, system: &System) -> ReportBuilder {
     let repeats = &system.repeats;
     let repeated = &mut report.extension_mut().repeated;
     repeated.equal_sites = repeats.sites.equal.iter().map(|equal| equal.sites.clone()).collect();
+    repeated.staggered_sites = repeats.sites.staggered.iter().map(|equal| equal.sites.clone()).collect();
     for group in repeats.groups.firsts() {
         repeated.users.insert(system.kinds[group as usize].name.clone(), repeats.groups.of(group).weight());
     }
@@ -241,7 +242,8 @@ pub(super) fn empty(scenario: &Scenario, system: &System) -> ReportBuilder {
 fn count_equal_failures(cases: &[Case], system: &System, report: &mut ReportBuilder) {
     let repeated = &mut report.extension_mut().repeated;
     for case in cases {
-        let standing = case.single_component(system).map(|component| system.repeats.standing(component, system));
+        let standing =
+            case.single_component(system).map(|component| system.repeats.in_failures().standing(component, system));
         if let Some(Standing::First { count }) = standing {
             repeated.failures.insert(case.disruption.name.clone(), count);
         }

@@ -9,6 +9,7 @@ use crate::sim::Trial;
 use crate::sim::engine::Chance;
 use crate::study::execution::context::Context;
 use crate::study::execution::progress::{Phase, Progress};
+use crate::study::execution::reference::{KEPT_CASES, Slot};
 use crate::study::failures::case::Case;
 use crate::study::findings::transients::Limits;
 use crate::study::trial::failure_study::{Detail, FailureStudy};
@@ -151,9 +152,32 @@ impl Block<'_> {
         });
 
         study.context.reused(key, || {
-            let run = |&number: &u32| run_trial(case, number, number < self.reported, study, mean_times, trial);
-            numbers.iter().map_while(run).collect()
+            numbers.iter().map_while(|&number| self.run_or_reuse(number, study, mean_times, trial)).collect()
         })
+    }
+
+    /// A trial that serves only verdicts can be that of the baseline of a sensitivity study.
+    fn run_or_reuse(
+        &self,
+        number: u32,
+        study: &FailureStudy,
+        mean_times: &TrialRecord,
+        trial: &mut Trial,
+    ) -> Option<TrialResult> {
+        let case = &study.cases[self.case];
+        let is_reported = number < self.reported;
+        let reference = study.context.reference.filter(|_| !is_reported && self.case < KEPT_CASES);
+        if mean_times.is_as_baseline
+            && let Some(known) =
+                reference.and_then(|reference| reference.get(&case.disruption.name, Slot::Trial(number)))
+        {
+            return Some(TrialResult::clone(&known));
+        }
+        let result = run_trial(case, number, is_reported, study, mean_times, trial)?;
+        if let Some(reference) = reference.filter(|reference| reference.is_recording) {
+            reference.put(&case.disruption.name, Slot::Trial(number), result.clone());
+        }
+        Some(result)
     }
 
     /// Adds one of its trials to the sample of its case.

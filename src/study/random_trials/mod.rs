@@ -6,10 +6,12 @@ mod other_times;
 mod rounds;
 mod shared;
 mod stratified;
+mod unchanged;
 
+use crate::ordering::{CollectTree, SharedSort};
 use crate::record::{Key, Outcome};
 use crate::sim::system::Component;
-use crate::study::execution::options::{Asked, TrialCount};
+use crate::study::execution::options::{Asked, Extent, TrialCount};
 use crate::study::failures::case::Case;
 use crate::study::structure::independence::{Influence, Reach};
 use crate::study::trial::failure_study::FailureStudy;
@@ -43,6 +45,7 @@ pub(super) fn run(
         outcome.drawn.set_normal_loads(&outcome.history, context.system);
     }
 
+    unchanged::mark(study, outcomes);
     let interests = Interest::of_all(outcomes, asked);
     let wanted: Vec<u32> =
         interests.iter().zip(&*outcomes).map(|(interest, outcome)| interest.trials(study, outcome, asked)).collect();
@@ -71,6 +74,7 @@ pub(super) fn run(
         return BTreeSet::new();
     };
 
+    unchanged::record_checks(study);
     stratified::run(study, &stratified, outcomes);
     let mut unshared = vec![0; outcomes.len()];
     for index in sharing.copy_figures(outcomes) {
@@ -93,9 +97,10 @@ fn decide(
     let context = study.context;
     let mut refined = BTreeMap::new();
     let mut other_times = OtherTimes::hold_back(study, outcomes, reported, &mut rounds);
+    let mut deferred = if context.extent == Extent::Whole { BTreeSet::new() } else { milder_pairs(study, outcomes) };
     while run_round(study, &rounds, reported, outcomes, true) && !context.is_stopped() {
         let missed = Missed::new(study, outcomes);
-        for ((round, outcome), case) in rounds.iter_mut().zip(outcomes.iter()).zip(study.cases) {
+        for (index, (outcome, case)) in outcomes.iter().zip(study.cases).enumerate() {
             let decided = if case.has_random_repairs(context.system) { &missed.all } else { &missed.with_mean_repairs };
             let looks = outcome.drawn.tests.iter().filter_map(|(key, test)| {
                 // A case that may miss the objective by more than any other would give its value.
@@ -104,9 +109,12 @@ fn decide(
                 let for_verdict = if is_settled { None } else { test.next_look() };
                 Some((for_verdict.or_else(|| test.look_for_value())?, test))
             });
-            round.advance(looks);
+            rounds[index].advance(looks.filter(|_| !deferred.contains(&index)));
         }
         if other_times.release(outcomes, &mut rounds) {
+            continue;
+        }
+        if rounds.iter().all(Round::is_empty) && !std::mem::take(&mut deferred).is_empty() {
             continue;
         }
         if rounds.iter().all(Round::is_empty) {
@@ -129,6 +137,23 @@ fn decide(
         }
     }
     None
+}
+
+/// The indices of the pairs that are not among the worst of any objective with mean times. They need no trials if one of
+/// the worst misses it.
+fn milder_pairs(study: &FailureStudy, outcomes: &[Outcome]) -> BTreeSet<usize> {
+    const WORST: usize = 16;
+    let pairs = (0..outcomes.len()).filter(|&index| outcomes[index].disruption.is_sequence());
+    let mut milder: BTreeSet<usize> = pairs.clone().collect_tree();
+    for key in (0..study.context.goals.len() as u32).map(Key::objective) {
+        let mut tested: Vec<usize> =
+            pairs.clone().filter(|&index| outcomes[index].drawn.tests.contains_key(&key)).collect();
+        tested.shared_sort_by(|&a, &b| outcomes[b].expected[&key].total_cmp(&outcomes[a].expected[&key]));
+        for index in tested.iter().take(WORST) {
+            milder.remove(index);
+        }
+    }
+    milder
 }
 
 /// The index of the case with the highest value for an objective, unless that is known to a tenth. If the objective

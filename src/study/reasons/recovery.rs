@@ -6,7 +6,7 @@ use crate::record::critical_path::{Interruption, ObstacleProbe, Setting};
 use crate::record::{Goal, TrialRecord};
 use crate::results::Bottleneck;
 use crate::results::reason::{Arithmetic, CriticalPath, Reason};
-use crate::sim::{Observer, Trial, TrialSetup};
+use crate::sim::{Trial, TrialSetup, Unobserved};
 use crate::study::failures::case::Case;
 use crate::study::trial::failure_study::FailureStudy;
 
@@ -89,12 +89,4 @@ pub(super) fn setting<'a>(study: &FailureStudy<'a>, case: Option<&'a Case>) -> S
         incident: case.and_then(Case::incident),
         modes: case.map_or_else(Vec::new, |case| case.failure_modes(system)),
     }
-}
-
-pub(super) struct Unobserved;
-
-impl Observer for Unobserved {
-    fn before(&mut self, _: &Trial) {}
-
-    fn after(&mut self, _: &Trial) {}
 }

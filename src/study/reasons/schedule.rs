@@ -1,13 +1,14 @@
 //! When each service is back after a failure, and who does what until then.
 
 use super::deciding::DecidingTrial;
-use super::recovery::{Unobserved, setting};
+use super::recovery::setting;
 use crate::ordering::SharedSort;
 use crate::record::critical_path::{Interruption, ObstacleProbe};
 use crate::record::{Act, Goal, Outcome, TrialRecord};
 use crate::results::reason::{Wait, WaitKind};
 use crate::results::schedule::{Activity, Schedule, ScheduledTask, ServiceRecovery};
 use crate::results::{ReportBuilder, obstacle_label};
+use crate::sim::Unobserved;
 use crate::sim::journal::{Label, Task, TaskWait};
 use crate::sim::system::{Service, System};
 use crate::study::failures::case::Case;

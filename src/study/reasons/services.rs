@@ -68,7 +68,7 @@ fn of_list(study: &FailureStudy, outcomes: &[Outcome], number: usize, verdict: &
     let system = study.context.system;
     let positions: BTreeMap<Service, usize> = goal.watches().iter().copied().zip(0..).collect_tree();
     for (&service, &position) in &positions {
-        if let Some(&first) = positions.get(&system.repeats.first_service(service)) {
+        if let Some(&first) = positions.get(&system.repeats.in_failures().first_service(service)) {
             let ServiceFigure { value, verdict, .. } = figures[first];
             worsen(&mut figures[position], value, verdict);
         }

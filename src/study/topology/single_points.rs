@@ -6,6 +6,7 @@ use super::run;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::results::Kind;
 use crate::results::topology::SinglePoint;
+use crate::scenario::EqualSites;
 use crate::sim::engine::Chance;
 use crate::sim::system::{self, Component, Instance, System};
 use crate::sim::{EventLimit, Injection, Observer, Trial, TrialSetup};
@@ -65,7 +66,10 @@ pub(super) fn find(context: &Context, cases: &[Case]) -> Vec<SinglePoint> {
         return Vec::new();
     }
     let only_site = only_site(system).filter(|site| !tallies.contains_key(&(Kind::Site, &*site.of)));
-    tallies.into_iter().filter_map(|(subject, tally)| tally.point(subject, system)).chain(only_site).collect()
+    let mut points = tallies.into_iter().filter_map(|(subject, tally)| tally.point(subject, system)).collect();
+    add_equal_sites(&mut points, system);
+    points.extend(only_site);
+    points
 }
 
 /// Each place, link and class of instances, at each time at which a case fails it or its service.
@@ -76,8 +80,6 @@ fn removals<'a>(cases: &'a [Case], system: &'a System) -> Vec<Removal<'a>> {
         let at = if depends_on_time { case.at } else { 0.0 };
         let kind = SinglePoint::kind_of(case.disruption.kind());
         planned.push((at, (kind, &case.disruption.of)));
-        let followers = case.single_component(system).map(|component| followers(component, system));
-        planned.extend(followers.into_iter().flatten().map(|name| (at, (kind, name))));
     }
     planned.shared_sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
     planned.dedup();
@@ -96,22 +98,25 @@ fn removals<'a>(cases: &'a [Case], system: &'a System) -> Vec<Removal<'a>> {
     removals
 }
 
-/// The services, places or links in equal sites that a component stands for. A diagram marks each of them.
-fn followers(component: Component, system: &System) -> Vec<&str> {
-    let repeats = &system.repeats;
-    match component {
-        Component::Instance(instance) => {
-            let services = repeats.services.followers(system.service_of(instance));
-            services.map(|follower| &*system.services[follower as usize].name).collect()
+/// Adds the counterparts of each point in the sites that its own stands for, since a diagram marks each of them.
+fn add_equal_sites(points: &mut Vec<SinglePoint>, system: &System) {
+    let repeated = &system.repeats.in_failures().sites;
+    let swap = repeated.swapper();
+    for EqualSites { sites, .. } in &repeated.equal {
+        let own: Vec<SinglePoint> =
+            points.iter().filter(|point| repeated.site_of(&point.of) == Some(&sites[0])).cloned().collect();
+        for site in &sites[1..] {
+            let swapped = |name: &String| swap(name, [&sites[0], site]);
+            points.extend(own.iter().map(|point| SinglePoint {
+                of: swapped(&point.of),
+                instances: point.instances.iter().map(swapped).collect(),
+                users: point.users.iter().map(swapped).collect_tree(),
+                ..point.clone()
+            }));
         }
-        Component::Place(place) => {
-            repeats.places.followers(place).map(|follower| &*system.places[follower as usize].name).collect()
-        }
-        Component::Link(link) => {
-            repeats.links.followers(link).map(|follower| &*system.links[follower as usize].name).collect()
-        }
-        Component::Work(_) | Component::Release(_) => Vec::new(),
     }
+    points.shared_sort_by(|a, b| (a.kind, &a.of).cmp(&(b.kind, &b.of)));
+    points.dedup_by(|a, b| (a.kind, &a.of) == (b.kind, &b.of));
 }
 
 /// The components of a subject, in classes whose failures are equivalent.

@@ -56,7 +56,8 @@ fn run(mut trial: Trial, options: &TrialSetup, until: f64, context: &Context) ->
     let watched: Vec<Service> = context.goals.iter().flat_map(Goal::watches).copied().collect();
     let mut record = TrialRecord::new(context.system, &watched);
     record.keep_history();
-    record.is_brief = true;
+    record.skips_loads = true;
+    record.skips_reasons = true;
     trial.skips_loads = true;
     trial.run_from_start(options, until, &mut record).ok()?;
     Some(record.finish(&mut trial))

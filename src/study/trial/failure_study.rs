@@ -58,9 +58,9 @@ impl FailureStudy<'_> {
         self.simulate(&mut Trial::new(self.context.system), case, chance, Detail::Figures(None))
     }
 
-    /// The trial with mean times, without a timeline. `earlier` is of a case that starts at the same time.
+    /// The trial with mean times, without a timeline or wait reasons. `earlier` is of a case that starts at the same time.
     pub fn mean_times(&self, trial: &mut Trial, case: &Case, earlier: Option<&TrialRecord>) -> TrialRecord {
-        self.simulate(trial, case, Chance::Expected, Detail::Figures(earlier))
+        self.simulate(trial, case, Chance::Expected, Detail::Search(earlier))
     }
 
     pub fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, detail: Detail) -> TrialRecord {
@@ -77,7 +77,7 @@ impl FailureStudy<'_> {
         trial.at.ramps.is_enabled = !story && !needs_all_steps(trial, chance, reports_phases);
         case.prepare(trial);
 
-        let run = if self.has_week() {
+        let run = if self.has_week() && case.deviation.demand_at.is_none() {
             self.run_until_settled(trial, case, &options, detail, &mut effects)
         } else {
             self.run(trial, case, &options, detail, &mut effects, None)
@@ -98,7 +98,9 @@ impl FailureStudy<'_> {
         }
         if context.check_result(result, trial, &case.disruption.name) && !context.is_stopped() {
             effects.report(until, &mut record);
-            self.add_judged_loads(&mut record, &options, until, Some(case));
+            if !record.skips_loads {
+                self.add_judged_loads(&mut record, &options, until, Some(case));
+            }
         }
         record
     }
@@ -188,19 +190,22 @@ impl FailureStudy<'_> {
         record.start = Some(if case.has_maintenance() { case.last_failure() } else { case.at });
         record.last_failure = (case.disruption.sequence.len() > 1).then(|| case.last_failure());
         record.has_overlap = case.is_late.then_some(true);
-        record.is_brief = matches!(detail, Detail::Verdicts(_)) && !context.goals.iter().any(Goal::limits_load);
-        if let Detail::Verdicts(earlier) | Detail::Figures(Some(earlier)) = detail {
+        // The first failure of a pair is measured on its own too.
+        let needs_loads = |goal: &Goal| goal.limits_load() && (goal.covers_pairs() || goal.may_cover(&case.disruption));
+        record.skips_loads = matches!(detail, Detail::Verdicts(_)) && !context.goals.iter().any(needs_loads);
+        record.skips_reasons = matches!(detail, Detail::Verdicts(_) | Detail::Search(_));
+        if let Detail::Verdicts(earlier) | Detail::Search(Some(earlier)) | Detail::Figures(Some(earlier)) = detail {
             record.start_like(earlier);
         }
         let (recorder, tracer, other): (_, _, Option<&mut dyn Observer>) = match detail {
             Detail::Timeline(recorder, tracer) => (Some(recorder), tracer, None),
             Detail::Observed(observer) => (None, None, Some(observer)),
-            Detail::Verdicts(_) | Detail::Figures(_) => (None, None, None),
+            Detail::Verdicts(_) | Detail::Search(_) | Detail::Figures(_) => (None, None, None),
         };
 
         let mut until = case.end(options.script, self.scenario);
-        trial.people.marks_notices = !record.is_brief;
-        trial.skips_loads = record.is_brief;
+        trial.people.marks_notices = !record.skips_loads;
+        trial.skips_loads = record.skips_loads;
         let course = (options.chance == Chance::Expected).then(Course::default);
         let mut observers =
             Observers { record: &mut record, recorder, tracer, other, effects, settling, course, is_full: false };
@@ -316,6 +321,7 @@ fn needs_all_steps(trial: &Trial, chance: Chance, reports_phases: bool) -> bool 
 /// What a trial is run for. A record is that of an earlier trial of the same case.
 pub(in crate::study) enum Detail<'a> {
     Verdicts(&'a TrialRecord),
+    Search(Option<&'a TrialRecord>),
     Figures(Option<&'a TrialRecord>),
     Timeline(&'a mut Recorder, Option<&'a mut Tracer>),
     /// A logged trial for the caller's observer, which sees one run of it.
@@ -327,7 +333,8 @@ impl<'a> Detail<'a> {
         match *self {
             Self::Verdicts(earlier) => Self::Verdicts(earlier),
             Self::Figures(earlier) => Self::Figures(earlier),
-            Self::Timeline(..) | Self::Observed(_) => Self::Figures(None),
+            Self::Search(earlier) => Self::Search(earlier),
+            Self::Timeline(..) | Self::Observed(_) => Self::Search(None),
         }
     }
 }

@@ -1,6 +1,5 @@
 //! Words the figures, events and verdicts beside a replay. They are those of the report's tables.
 
-use crate::view::scope;
 use crate::ordering::{CollectTree, SharedSort};
 use crate::phrase::plural;
 use crate::results::amount::{beside, data, lasting, time};
@@ -16,6 +15,7 @@ use crate::view::backlog;
 use crate::view::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
 use crate::view::markup::Backticks;
 use crate::view::phases::phases;
+use crate::view::scope;
 use crate::view::topology::cards::utilization;
 use crate::view::{objectives, reason_lines, terms, title};
 use std::collections::BTreeMap;
@@ -78,7 +78,7 @@ pub(crate) fn captions(report: &Report, recording: &Recording) -> Captions {
         objectives: verdicts,
         failures,
         simulated: report.losses.len(),
-        equal_sites: report.repeated().equal_sites.clone(),
+        equal_sites: report.repeated().equal_in_failures().cloned().collect(),
     }
 }
 

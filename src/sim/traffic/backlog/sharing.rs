@@ -1,6 +1,9 @@
 //! Divides the spare capacity of consumers among the lanes of backlogs: max-min fairness by progressive filling
 //! (Bertsekas and Gallager, Data Networks), weighted by the peak rate of each.
 
+/// The relative rounding error between the levels of lanes that one limit holds back.
+const SAME_LEVEL: f64 = 1e-12;
+
 /// One class of instances of a consumer, or the `drain` of a backlog.
 pub(super) struct Limit {
     /// What other callers leave of the capacity of an instance.
@@ -19,7 +22,7 @@ pub(super) struct Claim {
 /// The rate of each lane. It is infinite if nothing limits it.
 pub(super) fn share(claims: &[Claim], limits: &[Limit]) -> Vec<f64> {
     let mut rates: Vec<Option<f64>> = vec![None; claims.len()];
-    for _ in claims {
+    while rates.contains(&None) {
         let mut ceilings: Vec<f64> = claims.iter().map(|claim| claim.wanted).collect();
         for limit in limits {
             let taken: f64 = limit.costs.iter().filter_map(|&(id, cost)| Some(cost * rates[id]?)).sum();
@@ -29,10 +32,15 @@ pub(super) fn share(claims: &[Claim], limits: &[Limit]) -> Vec<f64> {
                 ceilings[id] = ceilings[id].min((limit.spare - taken).max(0.0) * claims[id].weight / weight);
             }
         }
-        let level = |id: &usize| ceilings[*id] / claims[*id].weight;
-        let open = (0..claims.len()).filter(|&id| rates[id].is_none());
-        let lowest = open.min_by(|a, b| level(a).total_cmp(&level(b))).expect("each round settles one rate");
-        rates[lowest] = Some(ceilings[lowest]);
+        let level = |id: usize| ceilings[id] / claims[id].weight;
+        let open: Vec<usize> = (0..claims.len()).filter(|&id| rates[id].is_none()).collect();
+        let lowest = *open.iter().min_by(|&&a, &&b| level(a).total_cmp(&level(b))).expect("a rate is open");
+        for id in open {
+            // Ceilings only rise as others settle, so a lane that gets all it wants is settled too.
+            if id == lowest || level(id) <= level(lowest) * (1.0 + SAME_LEVEL) || ceilings[id] == claims[id].wanted {
+                rates[id] = Some(ceilings[id]);
+            }
+        }
     }
     rates.iter().flatten().copied().collect()
 }

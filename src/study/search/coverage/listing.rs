@@ -5,12 +5,13 @@ use crate::ordering::CollectTree;
 use crate::record::{Key, Of, TrialRecord, figures};
 use crate::results::{ALWAYS, Metric};
 use crate::sim::Trial;
+use crate::sim::engine::Chance;
 use crate::spelling::folded;
 use crate::study::failures::case::Case;
 use crate::study::failures::incident;
 use crate::study::failures::singles::{RowKey, Single, Singles};
 use crate::study::search::refine::exceeds;
-use crate::study::trial::failure_study::FailureStudy;
+use crate::study::trial::failure_study::{Detail, FailureStudy};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(in crate::study) struct Listing {
@@ -32,7 +33,7 @@ impl Listing {
     /// The first of equal sites fails for all, unless the name of a failure is `typed` with another of them.
     pub fn new(study: &FailureStudy, typed: Option<&str>) -> Self {
         let system = study.context.system;
-        let repeats = &system.repeats;
+        let repeats = system.repeats.in_failures();
         let is_typed = |component| {
             let name = system.name_of(component);
             typed.zip(repeats.sites.site_of(&name)).is_some_and(|(typed, site)| mentions(typed, site))
@@ -105,7 +106,7 @@ fn figures_of_rivals(singles: &[Single], study: &FailureStudy) -> BTreeMap<usize
     let rivals = singles.iter().enumerate().filter(|(_, single)| has_rival(single));
 
     let work = |study: &FailureStudy, trial: &mut Trial, (index, single): (usize, &Single)| {
-        let record = study.mean_times(trial, &single.case, None);
+        let record = study.simulate(trial, &single.case, Chance::Expected, Detail::Figures(None));
         let mut figures = figures(&record, system);
         figures.extend(backlog_figures(&record));
         (index, figures)

@@ -1,11 +1,13 @@
 //! The searches for the worst start of one case: with mean times, and with each deviation from them.
 
 use crate::record::TrialRecord;
+use crate::sim::system::System;
 use crate::sim::{Deviation, SchedulePhase, Trial};
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
 use crate::study::failures::schedules;
-use crate::study::search::line::Line;
+use crate::study::search::ceiling::Ceiling;
+use crate::study::search::line::{Line, Point};
 use crate::study::search::refine::Effort;
 use crate::study::trial::failure_study::FailureStudy;
 use std::cell::RefCell;
@@ -28,6 +30,8 @@ pub(super) struct Starts<'a, 's> {
     calendar: &'a Calendar,
     /// Whether the case can have another time, and that can matter.
     is_moved: bool,
+    /// None once the ceiling has exceeded a limit, since every start that may violate it is needed then.
+    ceiling: Option<Ceiling>,
     /// Finished searches, which objectives share.
     searches: Vec<(Deviation, Vec<Tried>)>,
     /// Where an attempt is likeliest to fail, with that probability. At other times, the repair may come before any.
@@ -43,7 +47,8 @@ impl<'a, 's> Starts<'a, 's> {
         trial: &'a mut Trial<'s>,
     ) -> Self {
         let riskiest = (Start { at: case.at, phase: case.phase }, 0.0);
-        Self { case, study, trial, calendar, is_moved, searches: Vec::new(), riskiest }
+        let ceiling = if is_moved { Ceiling::of(case, calendar, study) } else { None };
+        Self { case, study, trial, calendar, is_moved, ceiling, searches: Vec::new(), riskiest }
     }
 
     pub fn usual(&self) -> Start {
@@ -54,22 +59,17 @@ impl<'a, 's> Starts<'a, 's> {
         self.case_at(self.riskiest.0)
     }
 
-    /// Its name states only what differs from the usual case.
     pub fn case_at(&self, start: Start) -> Case {
-        let system = self.study.context.system;
-        let case = schedules::at_phase(self.case, start.phase, system);
-        let is_usual = start.at == case.at && !(self.is_moved && schedules::are_averaged(&case, system));
-        if is_usual { case } else { case.shifted(start.at) }
+        at_start(self.case, start, self.is_moved, self.study.context.system)
     }
 
     /// The tried starts that have a figure, each with its value. Round times come first.
     pub fn values(&mut self, deviation: Deviation, figure: usize) -> Vec<(Start, f64)> {
-        let position = self.searches.iter().position(|(known, _)| *known == deviation).unwrap_or(self.searches.len());
-        if position == self.searches.len() {
+        if self.searches.iter().all(|(known, _)| *known != deviation) {
             let tried = self.search(deviation);
             self.searches.push((deviation, tried));
         }
-        let (_, tried) = &self.searches[position];
+        let (_, tried) = self.searches.iter().find(|(known, _)| *known == deviation).expect("it has been searched");
         tried.iter().filter_map(|(start, values)| Some((*start, (*values.get(figure)?)?))).collect()
     }
 
@@ -107,7 +107,7 @@ impl<'a, 's> Starts<'a, 's> {
         while let Some(phase) = next {
             let case = schedules::at_phase(self.case, phase, system).with_deviation(deviation);
             let points = if self.is_moved {
-                line.shifts(&case, self.trial)
+                self.start_at_ceiling(&case, &line).map_or_else(|| line.shifts(&case, self.trial), |point| vec![point])
             } else {
                 line.between(&[case.at], &|_, _| Some(case.clone()), self.trial)
             };
@@ -119,6 +119,43 @@ impl<'a, 's> Starts<'a, 's> {
         self.riskiest = riskiest.into_inner();
         tried
     }
+
+    /// A start that no other can exceed, if the case meets its objectives even at constant peak demand.
+    fn start_at_ceiling(&mut self, case: &Case, line: &Line) -> Option<Point> {
+        let ceiling = self.ceiling?;
+        let study = self.study;
+        let at_peak = &ceiling.at_peak(case);
+        let record = study.mean_times(self.trial, at_peak, None);
+        let highest = (line.measure)(at_peak, &record, self.trial);
+        let goals = study.context.goals;
+        let mut covering = goals.iter().zip(&highest).filter_map(|(goal, value)| Some((goal, (*value)?)));
+        if covering.clone().any(|(goal, value)| value > goal.limit()) {
+            self.ceiling = None;
+            self.searches.clear();
+            return None;
+        }
+        let has_loads = highest.len() > goals.len() || covering.any(|(goal, _)| goal.limits_load());
+        if !Ceiling::holds(at_peak, &record, has_loads) {
+            return None;
+        }
+        ceiling.starts(case).into_iter().find_map(|at| {
+            let point = line.between(&[at], &|at, _| Some(case.shifted(at)), self.trial).pop()?;
+            highest.iter().zip(&point.values).all(|(&high, &value)| Ceiling::is_reached(high, value)).then_some(point)
+        })
+    }
+
+    /// Each trial of its searches.
+    pub fn tried(&self) -> Vec<(Start, Deviation)> {
+        let searches = self.searches.iter();
+        searches.flat_map(|(deviation, tried)| tried.iter().map(|(start, _)| (*start, *deviation))).collect()
+    }
+}
+
+/// A case at another start. Its name states only what differs from the usual case.
+pub(super) fn at_start(usual: &Case, start: Start, is_moved: bool, system: &System) -> Case {
+    let case = schedules::at_phase(usual, start.phase, system);
+    let is_usual = start.at == case.at && !(is_moved && schedules::are_averaged(&case, system));
+    if is_usual { case } else { case.shifted(start.at) }
 }
 
 /// The extreme phases of the schedules without `at` that a trial has depended on. An old backup loses most data. A new

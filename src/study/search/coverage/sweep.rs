@@ -1,15 +1,18 @@
 //! Chooses the starts at which a failure needs a verdict of its own.
 
 use super::deviations::Deviations;
-use super::starts::{Start, Starts};
+use super::starts::{Start, Starts, at_start};
 use super::{Variation, is_covered};
+use crate::sim::engine::Chance;
 use crate::sim::system::System;
 use crate::sim::{Deviation, Trial};
+use crate::study::execution::reference::{KEPT_CASES, Slot};
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
 use crate::study::failures::schedules;
 use crate::study::search::line::highest;
 use crate::study::structure::independence::Influence;
+use crate::study::trial::checks::Checks;
 use crate::study::trial::failure_study::FailureStudy;
 
 pub(super) struct Sweep {
@@ -19,6 +22,18 @@ pub(super) struct Sweep {
     influence: Option<Influence>,
     /// Whether the study has random trials.
     is_sampled: bool,
+}
+
+/// One trial of a search.
+type Tried = (Start, Deviation);
+
+/// The starts of a case that get a verdict.
+#[derive(Clone)]
+struct Choice {
+    chosen: Vec<Start>,
+    /// How many of them, from the first on, are the worst for some objective.
+    leading: usize,
+    timed_for_attempts: Vec<Start>,
 }
 
 impl Sweep {
@@ -51,26 +66,22 @@ impl Sweep {
         }
 
         let mut starts = Starts::new(case, is_moved, calendar, study, trial);
-        let goals = study.context.goals;
-        let mut chosen = vec![starts.usual()];
-        add_worst(0..goals.len(), &mut starts, &mut chosen);
-        let mut timed_for_attempts = Vec::new();
-        for (objective, goal) in goals.iter().enumerate() {
-            if self.is_sampled
-                && goal.may_cover(&case.disruption)
-                && let Some(test) = goal.test()
-            {
-                let search =
-                    Deviations { starts: &mut starts, objective, limit: goal.limit(), test, chosen: &mut chosen };
-                timed_for_attempts.extend(search.run());
-            }
-        }
-        let leading = chosen.len();
-        if is_single {
-            add_worst(goals.len()..goals.len() + system.services.len(), &mut starts, &mut chosen);
-            add_each_shift(calendar, &mut starts, &mut chosen);
+        let name = &case.disruption.name;
+        let reference = study.context.reference.filter(|_| origin < KEPT_CASES);
+        let trial_of = |(start, deviation): Tried| {
+            (at_start(case, start, is_moved, system).with_deviation(deviation), Chance::Expected)
+        };
+        let known = reference.and_then(|reference| reference.get::<(Choice, Checks<Tried>)>(name, Slot::Starts));
+        let choice = match known.as_deref() {
+            Some((choice, checks)) if checks.pass(&trial_of, study, starts.trial) => choice.clone(),
+            _ => self.choose(&mut starts, is_single, calendar),
+        };
+        if let Some(reference) = reference.filter(|reference| reference.is_recording) {
+            let checks = Checks::among(&starts.tried(), &trial_of, study, starts.trial);
+            reference.put(name, Slot::Starts, (choice.clone(), checks));
         }
 
+        let Choice { chosen, leading, timed_for_attempts } = choice;
         let mut variations = Vec::new();
         for (position, start) in chosen.into_iter().enumerate() {
             let mut varied = starts.case_at(start);
@@ -84,6 +95,29 @@ impl Sweep {
             }
         }
         variations
+    }
+
+    fn choose(&self, starts: &mut Starts, is_single: bool, calendar: &Calendar) -> Choice {
+        let context = starts.study.context;
+        let goals = context.goals;
+        let mut chosen = vec![starts.usual()];
+        add_worst(0..goals.len(), starts, &mut chosen);
+        let mut timed_for_attempts = Vec::new();
+        for (objective, goal) in goals.iter().enumerate() {
+            if self.is_sampled
+                && goal.may_cover(&starts.case.disruption)
+                && let Some(test) = goal.test()
+            {
+                let search = Deviations { starts, objective, limit: goal.limit(), test, chosen: &mut chosen };
+                timed_for_attempts.extend(search.run());
+            }
+        }
+        let leading = chosen.len();
+        if is_single {
+            add_worst(goals.len()..goals.len() + context.system.services.len(), starts, &mut chosen);
+            add_each_shift(calendar, starts, &mut chosen);
+        }
+        Choice { chosen, leading, timed_for_attempts }
     }
 
     fn calendar(&self, case: &Case, system: &System) -> &Calendar {

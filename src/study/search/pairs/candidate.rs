@@ -1,9 +1,11 @@
 //! The failures that can occur in a given state, and the cases that combine them.
 
+use crate::ordering::CollectTree;
 use crate::results::Kind;
 use crate::results::stress::{Step, timing};
 use crate::scenario::Scenario;
 use crate::sim::Trial;
+use crate::sim::system::repeats::Repeats;
 use crate::sim::system::{Component, Instance, Part, Service, System};
 use crate::study::failures::case::Case;
 use crate::study::failures::kinds::kind;
@@ -12,7 +14,7 @@ use crate::study::failures::schedules;
 use crate::study::failures::script::{Action, assumed_repair, usual_repair};
 use crate::study::failures::singles::{instance, other_components};
 use crate::study::structure::symmetry::{Role, Symmetry};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// One failure that stands for that of each component in a class of equivalent ones.
 #[derive(Clone, Copy)]
@@ -39,6 +41,8 @@ pub(super) struct Candidates<'a> {
     /// The failures of places, links and releases. Those of the only site hide any other failure, and are left out,
     /// except its destruction if maintenance has windows: no single failure then stands for one during a round.
     others: Vec<Failure>,
+    /// None if every site has candidates of its own, as a typed name needs.
+    pub repeats: Option<&'a Repeats>,
 }
 
 impl<'a> Candidates<'a> {
@@ -51,7 +55,39 @@ impl<'a> Candidates<'a> {
         let failures = other_components(system).flat_map(|component| Failure::all(component, system));
         let others = failures.filter(is_combined).collect();
         let symmetry = Symmetry::new(system).with_maintenance_order(system);
-        Self { scenario, system, symmetry, others }
+        Self { scenario, system, symmetry, others, repeats: None }
+    }
+
+    /// Lets one of several equal sites stand for the others.
+    pub fn with_equal_sites(self) -> Self {
+        Self {
+            repeats: Some(self.system.repeats.in_failures()).filter(|repeats| !repeats.sites.equal.is_empty()),
+            ..self
+        }
+    }
+
+    /// Gives the first of equal sites the failure rates of all, and drops the others. The sites of the `distinct`
+    /// components keep their own candidates.
+    pub fn fold_sites(&self, all: Vec<Candidate>, distinct: impl Iterator<Item = Component>) -> Vec<Candidate> {
+        let Some(repeats) = self.repeats else { return all };
+        let system = self.system;
+        let site_of = |component| repeats.sites.site_of(&system.name_of(component));
+        let distinct: BTreeSet<&str> = distinct.filter_map(site_of).collect_tree();
+        let mut folded: Vec<Candidate> = Vec::new();
+        let mut positions = BTreeMap::new();
+        for candidate in all {
+            let Failure { component, effect, part, .. } = candidate.failure;
+            let is_distinct = site_of(component).is_none_or(|site| distinct.contains(site));
+            let class = if is_distinct { component } else { repeats.first_component(component, system) };
+            let mode = part.map(|part| part - system.modes_of(component).start);
+            let position =
+                *positions.entry((is_distinct, class, effect, mode, candidate.is_primary)).or_insert(folded.len());
+            match folded.get_mut(position) {
+                Some(first) => first.rate += candidate.rate,
+                None => folded.push(candidate),
+            }
+        }
+        folded
     }
 
     /// Each failure mode of the places, links, releases and classes of instances that are up.

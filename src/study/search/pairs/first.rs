@@ -66,7 +66,10 @@ impl Firsts {
         let system = context.system;
         let peaks = Peaks::new(system);
         let (healthy, _) = peaks::simulate(system, &[], 0.0);
-        let failures = candidates.all(&BTreeSet::new(), &healthy);
+        let all = candidates.all(&BTreeSet::new(), &healthy);
+        // The first of equal sites begins the pairs of all. The second only gives the figures of its failures alone.
+        let is_first = |&component: &Component| !system.repeats.in_failures().standing(component, system).is_follower();
+        let failures = candidates.fold_sites(all.clone(), all.iter().map(|one| one.failure.component).filter(is_first));
         let positions = class_positions(&failures, candidates, &healthy);
 
         let mut planned = at_peaks(&failures, candidates, &peaks, system);
@@ -226,7 +229,8 @@ impl First {
 
     /// For how many equal sites its pairs stand; 0 if those of another site stand for them.
     pub fn sites(&self, system: &System) -> u32 {
-        self.candidate.map_or(1, |candidate| system.repeats.standing(candidate.failure.component, system).weight())
+        self.candidate
+            .map_or(1, |candidate| system.repeats.in_failures().standing(candidate.failure.component, system).weight())
     }
 
     /// The share of the time in which one of its windows is open.

@@ -27,6 +27,7 @@ use crate::results::note::Note;
 use crate::results::stress::{Step, Stress};
 use crate::results::{Held, Verdict};
 use crate::sim::system::Service;
+use crate::study::execution::options::Extent;
 use crate::study::failures::case::Case;
 use crate::study::trial::failure_study::FailureStudy;
 use candidate::Candidates;
@@ -62,6 +63,11 @@ pub(crate) struct Request {
     pub covers_all: bool,
     /// The only pairs to try.
     pub focus: Option<Focus>,
+    /// Whether it tries no pairs, which leaves their objectives untested.
+    pub skips_pairs: bool,
+    /// Always `Whole` with a work directory.
+    #[serde(skip)]
+    pub extent: Extent,
 }
 
 /// The case that a name describes; none if it is not a sequence of failures.
@@ -100,7 +106,12 @@ impl Pairs {
         if !request.is_stress && !context.goals.iter().any(Goal::covers_pairs) {
             return pairs;
         }
-        let candidates = &Candidates::new(study.scenario, context.system);
+        if request.skips_pairs && !request.is_stress {
+            let of_pairs = context.goals.iter().enumerate().filter(|(_, goal)| goal.covers_pairs());
+            pairs.coverage.extend(of_pairs.map(|(number, _)| (number, Coverage::NoPairs)));
+            return pairs;
+        }
+        let candidates = &Candidates::new(study.scenario, context.system).with_equal_sites();
         let search = Search::run(study, candidates, request, is_sampled);
         // A shard has seen only its own blocks.
         if request.is_stress && context.is_stripe() {

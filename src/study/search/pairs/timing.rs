@@ -13,6 +13,7 @@ use crate::sim::{SchedulePhase, Trial};
 use crate::study::failures::calendar::Calendar;
 use crate::study::failures::case::Case;
 use crate::study::failures::schedules;
+use crate::study::search::ceiling::Ceiling;
 use crate::study::search::line::{Line, highest};
 use crate::study::search::refine::{Effort, exceeds};
 use crate::study::trial::failure_study::FailureStudy;
@@ -134,13 +135,22 @@ impl TimingSearch<'_> {
             let delay = (self.recovery(record)? - first.last_failure()).round() - 1.0;
             (delay.is_finite() && delay > 0.0).then_some(delay)
         };
+        let delay_of = |first: &Case, trial: &mut Trial| delay_in(first, &self.study.mean_times(trial, first, None));
+        if let Some(ceiling) = Ceiling::of(first, self.calendar, self.study) {
+            let at_peak = &ceiling.at_peak(first);
+            let record = self.study.mean_times(trial, at_peak, None);
+            if Ceiling::holds(at_peak, &record, false) {
+                let longest = delay_in(at_peak, &record)?;
+                let varies = delay_of(&ceiling.at_trough(first), trial) != Some(longest);
+                return if varies { self.over_starts(first, longest, &delay_of, trial) } else { None };
+            }
+        }
         let measure = |first: &Case, record: &TrialRecord, _: &Trial| vec![delay_in(first, record).or(Some(0.0))];
         let line = Line { study: self.study, calendar: self.calendar, measure: &measure, effort: Effort::DELAY };
         let points = line.shifts(first, trial);
         if points.iter().all(|point| point.values == points[0].values) {
             return None;
         }
-        let delay_of = |first: &Case, trial: &mut Trial| delay_in(first, &self.study.mean_times(trial, first, None));
         let (_, longest) = highest(&points, |point| point.values[0])?;
         self.over_starts(first, longest, &delay_of, trial)
     }
@@ -163,6 +173,9 @@ impl TimingSearch<'_> {
         delay_of: &dyn Fn(&Case, &mut Trial) -> Option<f64>,
         trial: &mut Trial,
     ) -> Option<Timed> {
+        if let Some(worst) = self.start_at_ceiling(first, delay_of, trial) {
+            return Some(worst);
+        }
         let delay = Cell::new(usual_delay);
         let pair_at = |at: f64, trial: &mut Trial| {
             let first = first.shifted(at);
@@ -186,6 +199,30 @@ impl TimingSearch<'_> {
         let (point, value) = highest(points, |point| point.values[0])?;
         let first = first.shifted(point.at);
         Some(Timed { delay: delay_of(&first, trial)?, first, value })
+    }
+
+    /// A start that no other can exceed for an objective, if one is found at once.
+    fn start_at_ceiling(
+        &self,
+        first: &Case,
+        delay_of: &dyn Fn(&Case, &mut Trial) -> Option<f64>,
+        trial: &mut Trial,
+    ) -> Option<Timed> {
+        let has_loads = self.goal()?.limits_load();
+        let ceiling = Ceiling::of(&self.candidates.extend(first, self.second, 0.0), self.calendar, self.study)?;
+        let at_peak = &ceiling.at_peak(first);
+        let pair = &self.possible(at_peak, delay_of(at_peak, trial)?)?;
+        let record = self.study.mean_times(trial, pair, None);
+        if !Ceiling::holds(pair, &record, has_loads) {
+            return None;
+        }
+        let highest = self.measure(pair, &record);
+        ceiling.starts(pair).into_iter().find_map(|at| {
+            let first = first.shifted(at);
+            let delay = delay_of(&first, trial)?;
+            self.possible(&first, delay)?;
+            self.timed(first, delay, trial).filter(|timed| Ceiling::is_reached(highest, Some(timed.value)))
+        })
     }
 
     /// Moves the second failure through each window of the first.

@@ -2,10 +2,12 @@
 
 use super::candidate::{Candidate, Candidates};
 use crate::ordering::SharedSort;
+use crate::record::Goal;
 use crate::results::stress::Phase;
 use crate::scenario::Scenario;
 use crate::seconds::{HOUR, WEEK};
-use crate::sim::system::{Command, Group, Instance};
+use crate::sim::system::repeats::Standing;
+use crate::sim::system::{Command, Component, Group, Instance};
 use crate::sim::{Deviation, Injection, Observer, Trial, TrialSetup};
 use crate::study::execution::context::Context;
 use crate::study::failures::calendar::Calendar;
@@ -76,7 +78,7 @@ impl Windows {
         let calendar = case.window(context.system).map(|_| Calendar::new(context.system, context.goals, true));
         let calendar = calendar.as_ref().filter(|calendar| !calendar.is_constant());
         let mut trace = |needed| {
-            let mut tracer = Tracer::new(case, candidates, calendar, needed);
+            let mut tracer = Tracer::new(case, candidates, calendar, needed, context);
             trial.at.ramps.is_enabled = false;
             case.prepare(trial);
             let result = trial.run_from_start(&options, end, &mut tracer);
@@ -151,9 +153,21 @@ struct State {
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Subject {
     /// The instances that changed last.
-    instances: Vec<Vec<Shape>>,
+    instances: Vec<Turn>,
     /// How many windows have passed since then.
     windows: u32,
+}
+
+/// An instance that a round has just changed.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Turn {
+    Own(Vec<Shape>),
+    /// Its counterpart in the first of equal sites stands for it.
+    Repeated {
+        first: Component,
+        is_up: bool,
+        is_drained: bool,
+    },
 }
 
 struct Open {
@@ -182,6 +196,11 @@ struct Tracer<'a> {
     /// What can fail before a round of maintenance. If it does so in the same instant, its turn comes after its repair.
     before_round: Vec<Candidate>,
     changed: BTreeSet<Instance>,
+    /// What the case fails, and the instances that its round has changed last. Their sites are unlike any other.
+    failed: Vec<Component>,
+    in_turn: Vec<Instance>,
+    /// Whether the turn of one site stands for those of equal sites.
+    folds_turns: bool,
     subject: Subject,
     /// The length of the timeline so far.
     lines: usize,
@@ -202,6 +221,7 @@ impl<'a> Tracer<'a> {
         candidates: &'a Candidates<'a>,
         calendar: Option<&'a Calendar>,
         needed: BTreeSet<usize>,
+        context: &Context,
     ) -> Self {
         Self {
             candidates,
@@ -211,6 +231,10 @@ impl<'a> Tracer<'a> {
             calendar,
             before_round: Vec::new(),
             changed: BTreeSet::new(),
+            failed: case.failures(context.system).map(|(_, component)| component).collect(),
+            in_turn: Vec::new(),
+            // A verdict needs each site at its own time of the week.
+            folds_turns: calendar.is_none() || !context.goals.iter().any(Goal::covers_pairs),
             subject: Subject::default(),
             lines: 0,
             open: None,
@@ -320,21 +344,45 @@ impl<'a> Tracer<'a> {
         }
     }
 
+    fn turn(&self, instance: Instance, trial: &Trial) -> Turn {
+        let component = Component::Instance(instance);
+        match self.candidates.repeats {
+            Some(repeats) if self.folds_turns && repeats.standing(component, trial.system) != Standing::Alone => {
+                Turn::Repeated {
+                    first: repeats.first_component(component, trial.system),
+                    is_up: trial.health.up(instance),
+                    is_drained: trial.health.drains(instance),
+                }
+            }
+            _ => Turn::Own(self.candidates.symmetry.stack(instance, &BTreeSet::new(), trial)),
+        }
+    }
+
+    fn present_candidates(&self, trial: &Trial) -> Vec<Candidate> {
+        let is_away = |&&instance: &&Instance| {
+            self.is_maintenance && (!trial.health.up(instance) || trial.health.drains(instance))
+        };
+        let maintained = self.changed.iter().filter(is_away).chain(&self.in_turn).copied().map(Component::Instance);
+        self.candidates
+            .fold_sites(self.candidates.all(&self.changed, trial), maintained.chain(self.failed.iter().copied()))
+    }
+
     /// Opens a window at the current instant, in place of the open one.
     fn begin_window(&mut self, state: State, trial: &Trial) {
         let now = trial.at.now;
         let changed = trial.health.changed();
         self.subject.windows += 1;
         if self.is_maintenance && !changed.is_empty() {
-            let describe = |&instance: &Instance| self.candidates.symmetry.stack(instance, &BTreeSet::new(), trial);
-            self.subject = Subject { instances: changed.iter().map(describe).collect(), windows: 0 };
+            self.subject =
+                Subject { instances: changed.iter().map(|&instance| self.turn(instance, trial)).collect(), windows: 0 };
+            self.in_turn = changed.into();
         }
 
         self.opened += 1;
         let number = self.opened;
         let is_first_turn = self.is_maintenance && self.seen.insert(self.subject.clone());
         let is_new = !self.is_maintenance || is_first_turn || self.needed.contains(&number);
-        let candidates = is_new.then(|| self.candidates.all(&self.changed, trial));
+        let candidates = is_new.then(|| self.present_candidates(trial));
         let follows_outage = match &self.open {
             None => {
                 debug_assert!(self.windows.all.is_empty());
@@ -375,7 +423,7 @@ impl Observer for Tracer<'_> {
         // The first observation precedes all events.
         if trial.events.total == 0 {
             if self.is_maintenance {
-                self.before_round = self.candidates.all(&BTreeSet::new(), trial);
+                self.before_round = self.present_candidates(trial);
             }
             return;
         }

@@ -1,0 +1,53 @@
+//! What the baseline of a sensitivity study keeps of its failures, for the designs whose input does not change them.
+
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Only so many cases are kept, which bounds memory.
+pub(in crate::study) const KEPT_CASES: usize = 1_000;
+
+/// One result of a case.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::study) enum Slot {
+    /// The search for its worst starts.
+    Starts,
+    /// The checks of its random trials.
+    Checks,
+    /// The random trial with this number, from 0.
+    Trial(u32),
+}
+
+/// By the name of the case.
+type Results = BTreeMap<String, BTreeMap<Slot, Arc<dyn Any + Send + Sync>>>;
+
+/// The baseline records all of it before another design reads any, so results do not depend on the order of the designs.
+pub(in crate::study) struct Reference {
+    pub is_recording: bool,
+    results: Mutex<Results>,
+}
+
+impl Reference {
+    pub fn recording() -> Self {
+        Self { is_recording: true, results: Mutex::default() }
+    }
+
+    pub fn put<T: Any + Send + Sync>(&self, case: &str, slot: Slot, result: T) {
+        assert!(self.is_recording, "only the baseline writes");
+        self.results().entry(case.into()).or_default().insert(slot, Arc::new(result));
+    }
+
+    pub fn get<T: Any + Send + Sync>(&self, case: &str, slot: Slot) -> Option<Arc<T>> {
+        Arc::clone(self.results().get(case)?.get(&slot)?).downcast().ok()
+    }
+
+    /// The numbers of the recorded trials of a case, in order.
+    pub fn trials(&self, case: &str) -> Vec<u32> {
+        let number = |slot: &Slot| if let Slot::Trial(number) = slot { Some(*number) } else { None };
+        self.results().get(case).into_iter().flat_map(BTreeMap::keys).filter_map(number).collect()
+    }
+
+    fn results(&self) -> MutexGuard<'_, Results> {
+        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

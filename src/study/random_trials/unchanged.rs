@@ -1,0 +1,35 @@
+//! Finds the cases of a sensitivity study whose random trials are those of the baseline.
+
+use crate::record::Outcome;
+use crate::sim::Trial;
+use crate::sim::engine::Chance;
+use crate::study::execution::reference::Slot;
+use crate::study::failures::case::Case;
+use crate::study::trial::checks::Checks;
+use crate::study::trial::failure_study::FailureStudy;
+
+/// Follows the trials of the baseline.
+pub(super) fn record_checks(study: &FailureStudy) {
+    let Some(reference) = study.context.reference.filter(|reference| reference.is_recording) else { return };
+    let work = |study: &FailureStudy, trial: &mut Trial, case: &Case| {
+        let name = &case.disruption.name;
+        let checks = Checks::among(&reference.trials(name), &|number| trial_of(case, number, study), study, trial);
+        reference.put(name, Slot::Checks, checks);
+    };
+    study.map_trials(study.cases.iter(), work, |()| {});
+}
+
+/// Precedes the trials of another design.
+pub(super) fn mark(study: &FailureStudy, outcomes: &mut [Outcome]) {
+    let Some(reference) = study.context.reference else { return };
+    let work = |study: &FailureStudy, trial: &mut Trial, (case, outcome): (&Case, &mut Outcome)| {
+        let checks = reference.get::<Checks<u32>>(&case.disruption.name, Slot::Checks);
+        outcome.history.is_as_baseline =
+            checks.is_some_and(|checks| checks.pass(&|number| trial_of(case, number, study), study, trial));
+    };
+    study.map_trials(study.cases.iter().zip(outcomes), work, |()| {});
+}
+
+fn trial_of(case: &Case, number: u32, study: &FailureStudy) -> (Case, Chance) {
+    (case.clone(), Chance::trial(study.context.seed, number + 1))
+}

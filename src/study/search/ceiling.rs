@@ -1,0 +1,72 @@
+//! Ends the search of a demand profile as soon as a start is as bad as constant peak demand.
+//!
+//! If demand only sets the load and the number of sign-ins, more of it is never better. The trial at constant peak demand
+//! is then a *ceiling* on all starts. It gives no figure itself: a start that reaches it is the worst.
+
+use super::refine::exceeds;
+use crate::record::TrialRecord;
+use crate::sim::{Deviation, Injection};
+use crate::study::failures::calendar::{Calendar, within_week};
+use crate::study::failures::case::Case;
+use crate::study::trial::failure_study::FailureStudy;
+
+/// The times of the week with the lowest and the highest demand, in seconds.
+#[derive(Clone, Copy)]
+pub(super) struct Ceiling {
+    trough: f64,
+    peak: f64,
+}
+
+impl Ceiling {
+    /// None if demand can change the course of the case: by autoscaling, backlogs, refusals, crashes, spill-over or a
+    /// saturated link. An autoscaled pool, for one, is smallest just before a peak.
+    pub fn of(case: &Case, calendar: &Calendar, study: &FailureStudy) -> Option<Self> {
+        let system = study.context.system;
+        let changes_course = study.scenario.has_overload_limits()
+            || system.has_bandwidths
+            || system.graph.pools.iter().any(|pool| pool.spill_over.is_some());
+        if changes_course || study.baseline.is_some() || case.damages_data(system) || case.window(system).is_some() {
+            return None;
+        }
+        let [trough, peak] = calendar.extremes_of_demand()?;
+        Some(Self { trough, peak })
+    }
+
+    pub fn at_peak(self, case: &Case) -> Case {
+        with_demand_at(self.peak, case)
+    }
+
+    pub fn at_trough(self, case: &Case) -> Case {
+        with_demand_at(self.trough, case)
+    }
+
+    /// The starts that are likely to reach it: the case's own, and those with its last or its first failure at the peak.
+    pub fn starts(self, case: &Case) -> [f64; 3] {
+        [case.at, within_week(self.peak - (case.last_failure() - case.at).floor()), within_week(self.peak)]
+    }
+
+    /// Whether the `record` of a case at constant peak demand is a ceiling, on its loads too if the search `has_loads`.
+    pub fn holds(case: &Case, record: &TrialRecord, has_loads: bool) -> bool {
+        // A step that takes longer for more users can let a repair come first.
+        if !record.works.is_empty() || !record.decisions.is_empty() {
+            return false;
+        }
+        // Fewer users would all have signed in before the repair, and a later rise would then give a higher load.
+        let scripted = case.script.iter().filter(|(_, action)| matches!(action, Injection::Repair(_)));
+        let repairs = scripted.map(|(time, _)| *time).chain(record.repaired.iter().map(|(_, time)| *time));
+        let spans_repair = |(start, end): (f64, f64)| repairs.clone().any(|time| start < time && time <= end);
+        !has_loads || !case.has_maintenance() && !record.user_outages().flatten().any(spans_repair)
+    }
+
+    /// A figure above the ceiling refutes it, so only an equal one ends the search.
+    pub fn is_reached(ceiling: Option<f64>, figure: Option<f64>) -> bool {
+        match (ceiling, figure) {
+            (Some(a), Some(b)) => !exceeds(a, b) && !exceeds(b, a),
+            (a, b) => a == b,
+        }
+    }
+}
+
+fn with_demand_at(time: f64, case: &Case) -> Case {
+    case.clone().with_deviation(Deviation { demand_at: Some(time), ..case.deviation })
+}

@@ -1,0 +1,79 @@
+//! A few trials of the baseline that show whether a changed input affects any of many.
+//!
+//! Equal mean times do not show that: an input can matter only after a failed attempt, or only if one duration is long
+//! and another is short. So the checks include a trial with each kind of wait that occurs in any of the many, and the
+//! worst trial of each objective. They compare every timer, the probability of a failed attempt, loads and data loss.
+
+use super::failure_study::{Detail, FailureStudy};
+use crate::record::TrialRecord;
+use crate::sim::engine::Chance;
+use crate::sim::{Trial, Unobserved};
+use crate::study::failures::case::Case;
+use std::hash::{DefaultHasher, Hasher};
+
+/// Makes the trial that a `T` identifies, in the design at hand.
+pub(in crate::study) type TrialOf<'a, T> = &'a dyn Fn(T) -> (Case, Chance);
+
+/// Each trial with its digest.
+pub(in crate::study) struct Checks<T>(Vec<(T, u64)>);
+
+impl<T: Copy + PartialEq> Checks<T> {
+    pub fn among(all: &[T], trial_of: TrialOf<T>, study: &FailureStudy, trial: &mut Trial) -> Self {
+        let mut checks = Vec::new();
+        let mut waits = Vec::new();
+        let mut worst = vec![(0.0, None); study.context.goals.len()];
+        for &id in all.iter().take_while(|_| !study.context.is_stopped()) {
+            let (case, chance) = trial_of(id);
+            let record = study.simulate(trial, &case, chance, Detail::Observed(&mut Unobserved));
+            let check = (id, digest(&case, &record, study));
+            let known = waits.len();
+            for &(_, wait) in record.journal.timers.iter().flat_map(|timer| &timer.parts) {
+                if !waits.contains(&wait) {
+                    waits.push(wait);
+                }
+            }
+            if waits.len() > known || checks.is_empty() {
+                checks.push(check);
+            }
+            for (objective, worst) in worst.iter_mut().enumerate() {
+                if let Some(value) = study.objective_value(objective, &case, &record).filter(|value| *value > worst.0) {
+                    *worst = (value, Some(check));
+                }
+            }
+        }
+        for check in worst.into_iter().filter_map(|(_, check)| check) {
+            if !checks.contains(&check) {
+                checks.push(check);
+            }
+        }
+        Self(checks)
+    }
+
+    /// Whether they all take the same course in the design of `study`.
+    pub fn pass(&self, trial_of: TrialOf<T>, study: &FailureStudy, trial: &mut Trial) -> bool {
+        self.0.iter().all(|&(id, expected)| {
+            let (case, chance) = trial_of(id);
+            digest(&case, &study.simulate(trial, &case, chance, Detail::Observed(&mut Unobserved)), study) == expected
+        })
+    }
+}
+
+fn digest(case: &Case, record: &TrialRecord, study: &FailureStudy) -> u64 {
+    let system = study.context.system;
+    let mut numbers = vec![record.attempt_risk, record.severity()];
+    numbers.extend(record.journal.timers.iter().flat_map(|timer| [timer.start, timer.due]));
+    numbers.extend(record.data.iter().flat_map(|&(missing, lost, split_brain)| [missing, lost, split_brain]));
+    numbers.extend(study.objective_values(case, record).map(|(_, value)| value));
+    numbers.extend(&record.peaks);
+    // A limit can matter in one trial, and leave no trace in another.
+    numbers.extend(system.groups.iter().map(|group| group.max_lag));
+    numbers.extend(system.graph.backlogs.iter().map(|backlog| backlog.limit));
+    if study.scenario.has_overload_limits() || study.context.goals.iter().any(|goal| goal.limits_load()) {
+        numbers.extend(system.services.iter().map(|pool| pool.capacity));
+    }
+    let mut hasher = DefaultHasher::new();
+    for number in numbers {
+        hasher.write_u64(number.to_bits());
+    }
+    hasher.finish()
+}
