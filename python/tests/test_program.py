@@ -51,3 +51,11 @@ def test_serve_opens_the_preferred_browser(directory: Path, browser: str, prefix
         finally:
             server.terminate()
     assert opened.read_text() == prefix + address
+
+
+def test_the_uninstalled_sources_import_and_ask_for_the_wheel() -> None:
+    # `-S` hides the installed wheel.
+    line = [sys.executable, "-BSc", "import hadr; hadr.load('shop.yaml').run()"]
+    environment = {"PYTHONPATH": str(ROOT / "python/src")}
+    found = subprocess.run(line, env=environment, capture_output=True, text=True, check=False)
+    assert "install the wheel" in found.stderr

@@ -163,3 +163,8 @@ def test_the_page_stays_inside_its_frame(shop: hadr.Scenario) -> None:
     escaped, rest = source.split('"')
     assert html.unescape(escaped).endswith(page)
     assert rest == "></iframe>"
+
+
+def test_a_duration_is_titled_in_its_largest_unit(shop: hadr.Scenario) -> None:
+    report = hadr.compare(shop, shop.set("services.web.mttr", timedelta(hours=6)), trials=1)
+    assert "6 h" in report.designs[1]["title"]

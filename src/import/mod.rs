@@ -13,6 +13,7 @@ mod attributes;
 mod document;
 mod entry;
 mod graph;
+mod images;
 mod kubernetes;
 mod links;
 mod parse;

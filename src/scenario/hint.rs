@@ -74,6 +74,7 @@ fn advice(object: &Object, owner: &Node<'_>, entry: &Entry<'_>) -> Option<String
             format!("remove it: the first instance is the primary, so name `{value}` first in `in` or `instances`")
         }
         ("when" | "step", "at") => "move it to the runbook, beside `when` and `steps`".into(),
+        (_, "when") if object.field("at_most").and(object.field("after")).is_some() => AFTER.into(),
         ("service", "managed") => "remove it: a service with an `sla` is a managed one".into(),
         ("service", "backup") => "write it like `backups: {nightly: {every: 1 day}}`".into(),
         ("service", "paired_with") => format!(
@@ -140,6 +141,7 @@ fn advice(object: &Object, owner: &Node<'_>, entry: &Entry<'_>) -> Option<String
     })
 }
 
+pub const AFTER: &str = "did you mean `after`? It takes a kind of failure, without a place, as in `after: disaster`";
 const LATENCY: [&str; 4] = ["latency", "response_time", "p95", "p99"];
 const NO_LATENCY: &str = "remove it: response times are not modeled; an objective can limit `utilization` instead";
 const WITHOUT_DEPENDENCY: &str = "a caller that works without a dependency is degraded";
@@ -388,7 +390,10 @@ fn quantity(of: &Text, text: &str) -> Option<String> {
     {
         return Some(format!("the unit may mean minutes or months: write {list}"));
     }
-    if let Some(list) = valid(&["bit/", "B/"].map(|unit| text.replace("b/", unit))) {
+    if let Some(list) = valid(
+        &["bit/", "B/"]
+            .map(|unit| text.replace("mb/", "Mb/").replace("gb/", "Gb/").replace("tb/", "Tb/").replace("b/", unit)),
+    ) {
         return Some(format!("`b` may mean bits or bytes: write {list}"));
     }
     if let Some(respelled) = valid(&value::readings(&of.name, text)) {
@@ -401,6 +406,11 @@ fn quantity(of: &Text, text: &str) -> Option<String> {
             .is_some_and(|(from, to)| [from, to].iter().all(|end| Moment::of_week(end.trim()).is_some()))
     {
         return Some("a period lasts at most 24 h; for one on each of several days, name the days first, as in `Sat-Sun 00:00-24:00`".into());
+    }
+    if ["Hours", "WorkWindow", "Moment"].contains(&&*of.name)
+        && let Some(help) = after_time(&of.name, text)
+    {
+        return Some(help);
     }
     if of.name == "Span"
         && let Some(ends) = value::range(text)
@@ -430,6 +440,22 @@ fn quantity(of: &Text, text: &str) -> Option<String> {
         help += &format!(", or {spread} for a purchase that lasts so long");
     }
     Some(help)
+}
+
+/// Help for a time or a range of hours that is followed by a time zone, or by a second one.
+fn after_time(kind: &str, text: &str) -> Option<String> {
+    let is_time = |part: &str| value::is_good(kind, part) || value::is_good(kind, &value::respell(kind, part));
+    let mut splits = [",", ";", "&", " and "].into_iter().flat_map(|separator| text.match_indices(separator));
+    if splits.any(|(at, separator)| is_time(&text[..at]) && is_time(&text[at + separator.len()..])) {
+        return Some("this takes only one time or range of hours, so a second one is not supported".into());
+    }
+    let (time, zone) = text.rsplit_once(' ')?;
+    let name = zone.trim_matches(['(', ')']).split(['+', '-']).next()?;
+    let is_abbreviation = name.ends_with('T') && name != "SAT" && name.chars().all(|c| c.is_ascii_uppercase());
+    let is_region = name.split_once('/').is_some_and(|(continent, _)| continent.len() > 3);
+    let is_zone = is_abbreviation || is_region || name.eq_ignore_ascii_case("utc") || zone.starts_with('+');
+    let help = format!("time zones are not supported: remove {}, and give all times in the same zone", quote(zone));
+    (is_zone && is_time(time)).then_some(help)
 }
 
 /// The known name of which a new one is probably a misspelling. `web2` is none of `web1`, nor `wan-2` of `wan`.

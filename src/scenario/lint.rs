@@ -21,7 +21,8 @@ pub fn value(node: &Node<'_>, of: &Text, problems: &mut Problems) {
     match &*of.name {
         "Hours" | "WorkWindow" => {
             if let Some((lasts, readings)) = Hours::ambiguity(text.trim()) {
-                let message = format!("{} is read as {lasts} a day", quote(text));
+                let hours = (lasts.0 / HOUR * 100.0).round() / 100.0;
+                let message = format!("{} is read as {hours} h a day", quote(text));
                 problems.warn(node.place, message, format!("write {}", either(readings)));
             }
         }

@@ -68,7 +68,9 @@ pub fn for_each_kind<'t>(objective: &Node<'t>, option: &'t str, value: &Node<'t>
 fn help<'o>(key: &str, options: impl Iterator<Item = &'o str>, choice: &Object) -> String {
     let owners = choice.fields.iter().filter(|kind| of_kind(kind).any(|field| field.name == key));
     let owners: Vec<&str> = owners.map(|kind| &*kind.name).collect();
-    match nearest(key, options) {
+    let options = Vec::from_iter(options);
+    match nearest(key, options.iter().copied()) {
+        _ if key == "when" && options.contains(&"after") => hint::AFTER.into(),
         _ if !owners.is_empty() => format!("remove it: it is an option of {}", all(owners)),
         Some(meant) => format!("did you mean {}?", quote(meant)),
         None => hint::alternatives(choice, key),

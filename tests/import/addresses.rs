@@ -184,3 +184,55 @@ fn an_unknown_host_in_a_connection_string_gives_a_warning() {
         assert_eq!(warns(&connecting(setting), "matches no workload"), is_unknown, "{setting}");
     }
 }
+
+#[test]
+fn only_the_host_of_a_setting_is_a_dependency() {
+    for setting in [
+        "host=db dbname=other",
+        "Server=tcp:db,1433;Database=other",
+        "amqp://other:$(PW)@db.default:5672/",
+        "amqp://u:$(PW)@db:5672/",
+        "http://$(DB_SERVICE_HOST):9000",
+        "contact-points: db",
+        "servers:\n- db\nnames:\n- other",
+    ] {
+        let imported = connecting(setting);
+        assert_entry(&imported, "app", &["needs: db"]);
+        assert!(!warns(&imported, "hold an address"), "{setting}");
+    }
+}
+
+#[test]
+fn an_external_name_leads_to_a_service_in_the_cluster() {
+    let alias =
+        object("Service", "sql", json!({"type": "ExternalName", "externalName": "db.default.svc.cluster.local"}));
+    let app = workload("Deployment", "app", 1, calling("DB_HOST", "sql"));
+    let imported = cluster(&[], &[alias, app, set("db", 1, "mariadb", &[]), service("db", "ClusterIP")]);
+    assert_entry(&imported, "app", &["needs: db"]);
+}
+
+#[test]
+fn a_task_needs_the_address_in_its_secret() {
+    let arn = "arn:aws:secretsmanager:eu-north-1:1:secret:login";
+    let reading = |source: &str| {
+        let containers = json!([{"secrets": [{"name": "DB", "valueFrom": source}]}]).to_string();
+        from_resources(&[
+            resource("ecs_task_definition", "task", json!({"container_definitions": containers})),
+            resource("ecs_service", "app", json!({"task_definition": "task"})),
+            resource("db_instance", "orders", json!({"address": HOST})),
+            resource("ssm_parameter", "host", json!({"name": "/db", "value": HOST})),
+            resource("secretsmanager_secret_version", "login", json!({"secret_id": arn, "secret_string": HOST})),
+        ])
+    };
+    for source in ["/db", arn, &format!("{arn}:host::")] {
+        assert_entry(&reading(source), "app", &["needs: orders-db"]);
+    }
+    assert_warns(&reading("/other"), "whose value is not in the input");
+}
+
+#[test]
+fn a_name_for_service_discovery_gives_a_warning() {
+    for values in [json!({"service_registries": [{}]}), json!({"service_connect_configuration": [{"service": [{}]}]})] {
+        assert_warns(&from_resources(&[resource("ecs_service", "app", values)]), "to the `needs` of its clients");
+    }
+}

@@ -2,7 +2,7 @@
 
 use super::quorums::set;
 use super::scheduling::{MOVE, cluster, nodes, outage, stateful};
-use super::support::{assert_entry, assert_warns, calling, from_resources, object, resource, service, study, workload};
+use super::support::{assert_warns, calling, from_resources, object, resource, service, study, workload};
 use hadr::import::Imported;
 use hadr::results::Held;
 use serde_json::json;
@@ -42,11 +42,54 @@ fn an_aws_database_or_volume_loses_data_with_its_zone() {
 }
 
 #[test]
-fn a_deployment_with_data_and_no_volume_still_moves() {
-    let cache = workload("Deployment", "app", 1, json!({"containers": [{"image": "redis"}]}));
-    let imported = cluster(&nodes("xyz"), &[cache]);
-    assert_entry(&imported, "app", &["stateful: true"]);
-    assert_eq!(outage(&imported, "zone x"), MOVE);
+fn a_database_without_a_volume_loses_data_with_its_node() {
+    let database = workload("Deployment", "app", 1, json!({"containers": [{"image": "postgis/postgis"}]}));
+    let imported = cluster(&nodes("xyz"), &[database]);
+    assert_warns(&imported, "no persistent volume");
+    assert!(loses_data(&imported, "node/1"));
+}
+
+#[test]
+fn a_writable_host_path_binds_a_pod_and_its_data_to_the_node() {
+    let with = |path: &str, is_read_only: bool| {
+        let container = json!({"volumeMounts": [{"name": "v", "readOnly": is_read_only}]});
+        let pod = json!({"containers": [container], "volumes": [{"name": "v", "hostPath": {"path": path}}]});
+        cluster(&nodes("xyz"), &[workload("Deployment", "app", 1, pod)])
+    };
+    let uploads = with("/srv/uploads", false);
+    assert_warns(&uploads, "data on a `hostPath`");
+    assert!(loses_data(&uploads, "node/1"));
+    for other in [with("/srv/uploads", true), with("/var/log", false)] {
+        assert_eq!(outage(&other, "zone x"), MOVE);
+    }
+}
+
+#[test]
+fn a_task_with_a_database_or_a_volume_holds_data() {
+    let efs = json!([{"efs_volume_configuration": [{"file_system_id": "fs-1"}]}]);
+    let ebs = json!([{"managed_ebs_volume": [{"size_in_gb": 100}]}]);
+    for (image, share, disk) in [("rabbitmq:3", None, None), ("shop", Some(efs), None), ("shop", None, Some(ebs))] {
+        let containers = json!([{"image": image}]).to_string();
+        let imported = from_resources(&[
+            resource("ecs_task_definition", "task", json!({"container_definitions": containers, "volume": share})),
+            resource("ecs_service", "app", json!({"task_definition": "task", "volume_configuration": disk})),
+        ]);
+        assert!(loses_data(&imported, "eu-north-1"), "{}", imported.scenario);
+    }
+}
+
+#[test]
+fn a_server_that_installs_a_database_holds_data() {
+    for (script, holds_data) in [
+        ("yum install -y mongodb-org", true),
+        ("sudo dnf install \\\n postgresql15-server", true),
+        ("docker run -d mysql:8.4", true),
+        ("apt-get install mysql-client && pip install redis", false),
+        ("# yum install redis", false),
+    ] {
+        let imported = from_resources(&[resource("instance", "app", json!({"user_data": script}))]);
+        assert_eq!(imported.scenario.contains("stateful: true"), holds_data, "{script}");
+    }
 }
 
 #[test]

@@ -15,7 +15,10 @@ from ._explanation import Explanation
 from ._report import Report, load_report
 from ._scenario import Scenario, compare, load, parse
 
-__version__ = _metadata.version("hadr")
+try:
+    __version__ = _metadata.version("hadr")
+except _metadata.PackageNotFoundError:
+    __version__ = "0+unknown"
 
 __all__ = [
     "Document",

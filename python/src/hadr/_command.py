@@ -64,7 +64,10 @@ def execute(
 @cache
 def program() -> Path:
     """The program of this wheel. One on the PATH could be another version, and a notebook's PATH may have none."""
-    distribution = metadata.distribution("hadr")
+    try:
+        distribution = metadata.distribution("hadr")
+    except metadata.PackageNotFoundError:
+        raise Error("the hadr program is missing: install the wheel, since the sources have no program") from None
     name = "hadr.exe" if os.name == "nt" else "hadr"
     recorded = [Path(str(file.locate())) for file in distribution.files or [] if file.name == name]
     # `pip install --target` moves the program after it has recorded its path.

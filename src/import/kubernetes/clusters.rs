@@ -1,8 +1,8 @@
 //! Clusters that consist of several workloads. Whichever node takes a request, it needs the quorum and all the data.
 
-use super::images::Family;
 use super::roles::Roles;
 use super::services::Service;
+use crate::import::images::Family;
 use crate::import::topology::{MAX_NEEDS, Origin, Role, ServiceId, Topology};
 use crate::ordering::SharedSort;
 use serde_json::Value;

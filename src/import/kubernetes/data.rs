@@ -1,20 +1,36 @@
 //! Which workloads hold data: those with a persistent volume or a database engine.
 
-use super::images::Product;
 use super::roles::Roles;
 use super::services::Service;
 use super::volumes::Storage;
+use crate::import::images::Product;
 use crate::import::topology::{Origin, ServiceId, Topology};
-use serde_json::json;
+use serde_json::{Value, json};
+
+const NO_VOLUME: &str = "these databases have no persistent volume, so a pod that restarts or moves loses its data; \
+    they are taken to wait for their node and keep it; to simulate the loss, add \
+    `failures: {restart: {mtbf: 1 year, mttr: 1 min, destroys: true}}`; for a cache, write `stateful: false` and \
+    remove `reschedule: never`";
+const HOST_PATH: &str = "these are taken to keep data on a `hostPath`, and to wait for their node, because a pod that \
+    moves starts empty; if that does no harm, remove `stateful` and `reschedule: never`";
 
 pub(super) fn import((id, workload): Service, roles: &Roles, storage: &Storage, topology: &mut Topology) {
     if workload.is_hook || roles.is_arbiter || roles.only_relays() {
         return;
     }
-    let is_store = matches!(workload.product, Some(Product::Quorum(_) | Product::Majority(_) | Product::Store));
+    if storage.has_host_path {
+        topology.warn_about(HOST_PATH, id);
+    }
     if storage.has_disk {
         hold(id, Origin::Read("its persistent volume"), topology);
-    } else if is_store && storage.shares.is_empty() {
+    } else if workload.product.is_some_and(Product::holds_data) && storage.shares.is_empty() {
+        topology.warn_about(NO_VOLUME, id);
+        if workload.replicas.is_some() {
+            let mut placement = topology[id].get("placement").cloned().unwrap_or_default();
+            placement["reschedule"] = "never".into();
+            placement["evict_after"] = Value::Null;
+            topology[id].replace("placement", placement, Origin::Guessed("its data cannot leave its node"));
+        }
         hold(id, Origin::Guessed("a database by its image; write `false` if it can start empty"), topology);
     }
 }

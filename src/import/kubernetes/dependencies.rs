@@ -3,18 +3,33 @@
 //! Values are only compared with known names. They may be secret, so warnings name the variable instead.
 
 use super::endpoints::{Endpoints, Target};
-use super::images::Product;
 use super::objects::{Kind, Name, Objects};
 use super::pods::Pods;
 use super::services::Service;
 use super::settings::{Configuration, Environment, configurations};
 use super::write_concern;
 use crate::import::document::Json;
+use crate::import::images::Product;
 use crate::import::telemetry;
 use crate::import::topology::{Origin, Role, ServiceId, Topology};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-const HOST_WORDS: [&str; 8] = ["host", "addr", "url", "uri", "server", "endpoint", "broker", "upstream"];
+const HOST_WORDS: [&str; 11] = [
+    "host",
+    "addr",
+    "url",
+    "uri",
+    "server",
+    "endpoint",
+    "broker",
+    "upstream",
+    "contact-point",
+    "contact_point",
+    "seeds",
+];
+/// The keys of a connection string whose values are names within a server.
+const NAME_KEYS: [&str; 9] =
+    ["dbname", "database", "catalog", "schema", "user", "username", "id", "password", "application_name"];
 const SECRET_WORDS: [&str; 5] = ["user", "pass", "secret", "token", "key"];
 
 pub(super) fn import<'a>(
@@ -106,9 +121,12 @@ impl Scan<'_, '_> {
     fn value(&mut self, key: &str, value: &str, topology: &mut Topology) {
         let names_host = has(key, &HOST_WORDS);
         let is_secret = has(key, &SECRET_WORDS);
+        let mut is_about_hosts = false;
         for line in value.lines().filter(|line| !line.trim_start().starts_with('#')) {
             self.write_concerns(key, line, topology);
-            let is_about_hosts = names_host || has(line, &HOST_WORDS);
+            // The items of a YAML list belong to the key above them.
+            let is_item = line.trim_start().starts_with("- ") && !line.contains(": ");
+            is_about_hosts = names_host || has(line, &HOST_WORDS) || is_item && is_about_hosts;
             for (label, word, is_address) in words(line) {
                 let is_bare = word == value && !is_secret && key != "command";
                 let resolve = || self.endpoints.resolve(self.owner.namespace, word);
@@ -173,10 +191,13 @@ fn words(line: &str) -> impl Iterator<Item = (&str, &str, bool)> {
     let is_separator = |c: char| c.is_whitespace() || "\"',;=()[]{}<>".contains(c);
     let mut previous = "";
     let mut expects_host = false;
+    let mut expects_name = false;
+    let mut unread = line;
     // A variable among the credentials splits a URL into several tokens.
     let mut is_in_url = false;
     line.split_inclusive(is_separator).filter_map(move |piece| {
         let (token, separator) = piece.split_at(piece.trim_end_matches(is_separator).len());
+        unread = &unread[piece.len()..];
         let url = token.split_once("://").map(|(_, rest)| rest);
         let follows_credentials = is_in_url && token.contains('@');
         let has_path = url.unwrap_or(token).contains(['/', '?']);
@@ -189,7 +210,18 @@ fn words(line: &str) -> impl Iterator<Item = (&str, &str, bool)> {
         }
 
         let label = std::mem::take(&mut previous);
-        let authority = url.unwrap_or(token).rsplit('@').next()?.split(['/', '?']).next()?;
+        let is_name = expects_name || separator == "=";
+        expects_name = separator == "=" && NAME_KEYS.iter().any(|key| key.eq_ignore_ascii_case(token));
+        if url.is_some()
+            && !has_path
+            && token.ends_with('$')
+            && unread.matches(['@', '/', ' ', ',']).next() == Some("@")
+        {
+            return None;
+        }
+        // SQL Server's clients write `tcp:HOST,PORT`.
+        let authority =
+            url.or(token.strip_prefix("tcp:")).unwrap_or(token).rsplit('@').next()?.split(['/', '?']).next()?;
         // Lists of backends may number their entries, as in `0:HOST:5432:WEIGHT`.
         let mut fields = authority.split(':').skip_while(|field| field.parse::<u16>().is_ok());
         let host = fields.next().unwrap_or_default();
@@ -200,7 +232,7 @@ fn words(line: &str) -> impl Iterator<Item = (&str, &str, bool)> {
         expects_host = if is_announced { separator == "," && !has_path } else { is_key && is_host_key(token) };
         previous = if is_address { "" } else { token };
         // `name:` is a key.
-        (!host.is_empty() && (is_address || !token.ends_with(':'))).then_some((label, host, is_address))
+        (!host.is_empty() && (is_address || !is_name && !token.ends_with(':'))).then_some((label, host, is_address))
     })
 }
 

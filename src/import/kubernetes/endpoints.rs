@@ -81,6 +81,12 @@ impl<'a> Endpoints<'a> {
             let names = vec![name.name.into(), format!("{}/{}", name.namespace, name.name), name.label()];
             topology.addresses.push(Address { names, service: target.service, balancer: None });
         }
+        for (name, alias) in objects.all(Kind::Alias) {
+            match alias.at("spec.externalName").text().and_then(|host| endpoints.resolve(name.namespace, host)) {
+                Some(target) => _ = endpoints.hosts.insert(format!("{}.{}", name.name, name.namespace), target),
+                None => topology.warn("these select no workload in the input", &name.label()),
+            }
+        }
         endpoints
     }
 
@@ -114,8 +120,11 @@ impl<'a> Endpoints<'a> {
     }
 
     /// Resolves `[pod.]service[.namespace[.svc...]]` as the cluster's DNS does from a namespace, or the IP
-    /// address of a Service.
+    /// address of a Service, or the variable `NAME_SERVICE_HOST` in which Kubernetes passes that address.
     pub fn resolve(&self, namespace: &str, host: &str) -> Option<Target> {
+        if let Some(name) = host.trim_start_matches('$').strip_suffix("_SERVICE_HOST") {
+            return self.resolve(namespace, &name.to_lowercase().replace('_', "-"));
+        }
         let get = |name, namespace| self.hosts.get(&format!("{name}.{namespace}")).copied();
         // The headless Service of a StatefulSet is often left out of the input.
         let member = |pod, name, namespace| self.pod(pod, namespace).or_else(|| get(name, namespace));

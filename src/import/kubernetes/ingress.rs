@@ -1,12 +1,12 @@
 //! Where users enter a cluster: public Services, and Ingresses and routes with their controllers.
 
 use super::endpoints::{Endpoints, Target};
-use super::images::Product;
 use super::objects::{Kind, Name, Objects};
 use super::pods::Pods;
 use super::services::Service;
 use super::workloads::Workload;
 use crate::import::document::Json;
+use crate::import::images::Product;
 use crate::import::topology::{Origin, Role, ServiceId, Topology};
 use crate::ordering::CollectTree;
 use std::collections::{BTreeMap, HashMap, HashSet};

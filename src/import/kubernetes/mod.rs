@@ -7,7 +7,6 @@ mod data;
 mod dependencies;
 mod drivers;
 mod endpoints;
-mod images;
 mod ingress;
 mod kafka;
 mod nodes;

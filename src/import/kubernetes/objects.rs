@@ -12,6 +12,8 @@ pub(super) enum Kind {
     Pod,
     Node,
     Service,
+    /// A Service of type ExternalName that names another Service.
+    Alias,
     /// An Ingress, or a route of the Gateway API.
     Ingress,
     /// An IngressClass, or a Gateway.
@@ -50,6 +52,9 @@ impl Kind {
             (None, "Pod") => Self::Pod,
             (None, "Node") => Self::Node,
             (None, "Service") if object.at("spec.type").text() != Some("ExternalName") => Self::Service,
+            (None, "Service") if object.at("spec.externalName").strings().any(|host| host.contains(".svc")) => {
+                Self::Alias
+            }
             (None, "Ingress" | "HTTPRoute" | "GRPCRoute") => Self::Ingress,
             (None, "IngressClass") => Self::Class,
             (None, "Gateway") if version.starts_with("gateway.") => Self::Class,

@@ -1,12 +1,12 @@
 //! How many pods of a StatefulSet must work. Its image tells the product, and its settings tell which pods vote.
 
-use super::images::{Family, Product};
 use super::kafka;
 use super::objects::Objects;
 use super::roles::{MONGODB, Roles};
 use super::services::Service;
 use super::settings::Settings;
 use super::workloads::{MAX_MEMBERS, MAX_VOTERS};
+use crate::import::images::{Family, Product};
 use crate::import::topology::{Origin, ServiceId, Topology};
 use serde_json::json;
 use std::collections::HashMap;

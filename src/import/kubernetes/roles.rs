@@ -1,9 +1,9 @@
 //! What the pods of a workload do in a product that has several kinds of nodes: vote, hold data, or only relay.
 
-use super::images::{Family, Product};
 use super::objects::{Kind, Objects};
 use super::settings::{Settings, arguments, configurations};
 use super::workloads::Workload;
+use crate::import::images::{Family, Product};
 
 pub(super) const MONGODB: Option<Product> = Some(Product::Quorum("mongodb"));
 /// The roles of Elasticsearch that hold data: the general one, and the five tiers.

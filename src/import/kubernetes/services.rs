@@ -1,11 +1,11 @@
 //! Turns workloads into services: size, probes and backups.
 
-use super::images::Product;
 use super::nodes::Nodes;
 use super::placement::Placer;
 use super::scheduler::Assignment;
 use super::workloads::{CONTROLLERS, Workload};
 use crate::import::document::Json;
+use crate::import::images::Product;
 use crate::import::topology::{Origin, Role, ServiceId, Topology};
 use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};

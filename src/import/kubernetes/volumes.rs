@@ -5,10 +5,14 @@ use super::objects::{Kind, Name, Objects};
 use super::rules::Domain;
 use super::workloads::{ClaimTemplate, Workload};
 use crate::import::document::Json;
+use crate::import::images::Product;
 use std::collections::{BTreeMap, HashMap};
 
 /// Bounds the claims that are looked up for one workload.
 const MAX_PODS: usize = 1000;
+/// The directories in which a node has its own files, and no application's data.
+const SYSTEM_PATHS: &str = "/dev/ /etc/ /lib/ /proc/ /run/ /sys/ /usr/bin/ /usr/lib/ /usr/share/ /var/log/ /var/run/ \
+    /var/lib/containerd/ /var/lib/docker/ /var/lib/kubelet/";
 
 /// The volumes of a workload.
 #[derive(Default)]
@@ -27,6 +31,7 @@ pub(super) struct Storage<'a> {
     pub has_unknown_disk: bool,
     /// Whether one is not among `shares`.
     pub has_disk: bool,
+    pub has_host_path: bool,
     /// The file systems that its pods mount, by the name of the claim.
     pub shares: BTreeMap<String, Share<'a>>,
 }
@@ -68,7 +73,12 @@ impl<'o, 'a> Volumes<'o, 'a> {
     pub fn of(&self, workload: &Workload<'a>) -> Storage<'a> {
         let namespace = workload.id.namespace;
         let mut storage = Storage::default();
-        for volume in workload.pod.at("spec.volumes").items().iter().filter(|volume| is_inline(volume)) {
+        for volume in workload.pod.at("spec.volumes").items() {
+            if is_data_on_host(volume, workload) {
+                storage.has_host_path = true;
+            } else if !is_inline(volume) {
+                continue;
+            }
             let name = &format!("{}-{}", workload.id.name, volume.get("name").text().unwrap_or_default());
             let claim = ClaimTemplate::of(&Json::Null);
             storage.add(&Mount { name, volume, class: &Json::Null, claim, pod: None, is_own: false });
@@ -173,6 +183,17 @@ impl<'a> Storage<'a> {
             self.terms.push(terms);
         }
     }
+}
+
+/// Whether a volume is a `hostPath` in which a database or an application can write its own files.
+fn is_data_on_host(volume: &Json, workload: &Workload) -> bool {
+    let Some(path) = volume.at("hostPath.path").text() else { return false };
+    let is_system = path == "/" || SYSTEM_PATHS.split(' ').any(|system| format!("{path}/").starts_with(system));
+    let mounts = workload.pod.each("spec.containers.volumeMounts").into_iter().flat_map(Json::items);
+    let mut mounts = mounts.filter(|mount| mount.get("name") == volume.get("name")).peekable();
+    let is_read_only = mounts.peek().is_some() && mounts.all(|mount| mount.get("readOnly").is_true());
+    let is_agent = workload.id.kind == "DaemonSet" || workload.id.namespace == "kube-system";
+    !is_system && !is_read_only && (!is_agent || workload.product.is_some_and(Product::holds_data))
 }
 
 fn claims<'a>(pod: &'a Json<'a>) -> impl Iterator<Item = &'a str> {

@@ -1,10 +1,10 @@
 //! Sets of equal pods: from their controllers, or else from the pods themselves.
 
-use super::images::{Product, product};
 use super::objects::{Kind, Name, Objects, hook};
 use super::rules::Rules;
 use crate::import::attributes;
 use crate::import::document::Json;
+use crate::import::images::{Product, product};
 use crate::import::topology::{Origin, Topology};
 use crate::ordering::SharedSort;
 use serde_json::Value;

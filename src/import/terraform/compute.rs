@@ -82,19 +82,6 @@ pub(super) fn instances<'a>(builder: &mut Builder<'a, '_>, attachments: &Attachm
     servers
 }
 
-/// An instance holds data if it has an EBS volume besides its root volume.
-pub(super) fn mark_volumes(builder: &mut Builder) {
-    let plan = builder.plan;
-    let mut instances =
-        Vec::from_iter(plan.all(Kind::Instance).filter(|one| one.values.get("ebs_block_device").is_set()));
-    for attachment in plan.all(Kind::VolumeAttachment) {
-        instances.extend(builder.links.find(attachment, &["instance_id"], Kind::Instance));
-    }
-    for service in instances.iter().filter_map(|instance| builder.services.get(&instance.id)) {
-        builder.topology[*service].set("stateful", true, Origin::Guessed("its EBS volume is assumed to hold data"));
-    }
-}
-
 fn add_pool<'a>(
     builder: &mut Builder<'a, '_>,
     pool: &[&'a Resource<'a>],

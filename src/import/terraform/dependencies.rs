@@ -5,9 +5,9 @@ use super::compute::Servers;
 use super::databases::replica_endpoint;
 use super::dns;
 use super::kind::Kind;
-use super::plan::{Resource, ResourceId};
+use super::plan::{Plan, Resource, ResourceId};
 use super::proxies;
-use super::templates::{CONFIGURATION, configuration, is_unreadable, security_groups, with_template};
+use super::templates::{CONFIGURATION, configuration, is_unreadable, security_groups, values_of, with_template};
 use crate::import::document::Json;
 use crate::import::telemetry;
 use crate::import::topology::{MAX_NEEDS, Origin, Readers, ServiceId};
@@ -24,11 +24,16 @@ const REGIONAL_ENDPOINT: &str = "a client names the primary region's endpoint of
     `aws_rds_global_cluster.endpoint`";
 const UNREADABLE: &str = "the user data of these was not read, because it is only a hash, is damaged, or expands to \
     over 1 MiB; add what it names to `needs`";
+const UNKNOWN_SECRET: &str = "these read a secret or parameter whose value is not in the input; if it holds an \
+    address, add that service to `needs`";
 
+/// The values of SSM parameters and secrets, by ARN and by name.
+type Secrets<'a> = HashMap<&'a str, &'a str>;
 type Services = BTreeSet<ServiceId>;
 
 pub(super) fn import<'a>(builder: &mut Builder<'a, '_>, servers: &[Servers<'a>]) {
     let admitting = admitting(builder);
+    let secrets = secrets(builder.plan);
     let mut named = HashMap::new();
     for Servers { service, resources } in servers {
         for (number, resource) in resources.iter().enumerate() {
@@ -36,7 +41,7 @@ pub(super) fn import<'a>(builder: &mut Builder<'a, '_>, servers: &[Servers<'a>])
                 // All instances of a block have the same references.
                 let with_references = number == 0 || part.id != resource.id;
                 let needs: &Services =
-                    named.entry(part.id).or_insert_with(|| endpoints(builder, part, with_references));
+                    named.entry(part.id).or_insert_with(|| endpoints(builder, part, &secrets, with_references));
                 builder.topology.need(
                     *service,
                     needs.iter().copied(),
@@ -51,12 +56,28 @@ pub(super) fn import<'a>(builder: &mut Builder<'a, '_>, servers: &[Servers<'a>])
     }
 }
 
+fn secrets<'a>(plan: &Plan<'a>) -> Secrets<'a> {
+    let mut secrets = Secrets::new();
+    for &Resource { type_name, values, .. } in &plan.resources {
+        if matches!(type_name, "aws_ssm_parameter" | "aws_secretsmanager_secret_version") {
+            let value = ["value", "insecure_value", "secret_string"].iter().find_map(|key| values.get(key).text());
+            secrets.extend(["arn", "name", "secret_id"].iter().filter_map(|key| values.get(key).text().zip(value)));
+        }
+    }
+    secrets
+}
+
 /// What a client of a resource depends on: its service and, for a load balancer, the backends.
 fn behind(builder: &Builder, resource: ResourceId) -> impl Iterator<Item = ServiceId> {
     builder.services.get(&resource).into_iter().chain(builder.backends.get(&resource).into_iter().flatten()).copied()
 }
 
-fn endpoints<'a>(builder: &mut Builder<'a, '_>, resource: &'a Resource<'a>, with_references: bool) -> Services {
+fn endpoints<'a>(
+    builder: &mut Builder<'a, '_>,
+    resource: &'a Resource<'a>,
+    secrets: &Secrets,
+    with_references: bool,
+) -> Services {
     let mut targets = Vec::new();
     let mut needed = Vec::new();
     if with_references {
@@ -72,6 +93,13 @@ fn endpoints<'a>(builder: &mut Builder<'a, '_>, resource: &'a Resource<'a>, with
         for setting in text.split(['\n', '}']) {
             let name = setting.split("\"value\"").next().and_then(|name| name.split('=').next());
             let name = name.and_then(|name| name.rsplit('{').next()).filter(|name| !setting.ends_with(name));
+            // The seven fields of a secret's ARN may be followed by a JSON key and a version.
+            let secret =
+                values_of("valueFrom", setting).next().map(|arn| Vec::from_iter(arn.split(':').take(7)).join(":"));
+            let Some(setting) = secret.map_or(Some(setting), |arn| secrets.get(&*arn).copied()) else {
+                builder.topology.warn(UNKNOWN_SECRET, &resource.address);
+                continue;
+            };
             let addressed = builder.addresses.find(setting);
             let is_unknown = builder.addresses.has_unknown(setting);
             if (is_unknown || !addressed.is_empty()) && name.is_some_and(telemetry::is_setting) {

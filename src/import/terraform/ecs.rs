@@ -15,6 +15,8 @@ use std::collections::{BTreeSet, HashMap};
 
 const STRATEGY: &str = "capacity_provider_strategy";
 const DEFAULT_STRATEGY: &str = "default_capacity_provider_strategy";
+const DISCOVERED: &str = "clients find these by a Cloud Map or Service Connect name, which is not resolved; add each \
+    to the `needs` of its clients, or the results are too optimistic";
 
 pub(super) fn services<'a>(builder: &mut Builder<'a, '_>, ranges: &Ranges) -> Vec<Servers<'a>> {
     let plan = builder.plan;
@@ -65,6 +67,10 @@ pub(super) fn place<'a>(builder: &mut Builder<'a, '_>, servers: &[Servers<'a>]) 
             builder.topology[service].set("replaced_after", "2 min", Origin::Guessed("time to launch a replacement"));
         } else {
             run_on(builder, resource, hosts);
+        }
+        let names = ["service_registries", "service_connect_configuration.service"];
+        if names.iter().any(|path| !resource.values.at(path).items().is_empty()) {
+            builder.topology.warn_about(DISCOVERED, service);
         }
         let mut definitions = with_template(builder, resource).into_iter().flat_map(configuration);
         if definitions.any(|text| text.contains("\"healthCheck\"")) {

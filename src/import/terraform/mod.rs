@@ -7,6 +7,7 @@ mod balancers;
 mod builder;
 mod caches;
 mod compute;
+mod data;
 mod databases;
 mod dependencies;
 mod dns;
@@ -56,8 +57,8 @@ pub(super) fn import<'a>(documents: &[&'a Json<'a>], topology: &mut Topology) {
     let mut servers = compute::groups(&mut builder);
     servers.extend(ecs::services(&mut builder, &ranges));
     servers.extend(compute::instances(&mut builder, &attachments));
-    compute::mark_volumes(&mut builder);
     ecs::place(&mut builder, &servers);
+    data::import(&mut builder, &servers);
     databases::import(&mut builder);
     aurora::import(&mut builder, &ranges);
     proxies::import(&mut builder);

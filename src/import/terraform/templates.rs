@@ -32,6 +32,11 @@ pub(super) fn configuration<'a>(resource: &Resource<'a>) -> impl Iterator<Item =
     texts.map(|text| decode(text).map_or(text.into(), Cow::from))
 }
 
+/// The texts that a key has in the JSON of container definitions.
+pub(super) fn values_of<'t>(key: &str, json: &'t str) -> impl Iterator<Item = &'t str> {
+    json.split(key).skip(1).filter_map(|rest| rest.strip_prefix('"')?.trim_start().strip_prefix(':')?.split('"').nth(1))
+}
+
 /// Whether user data is compressed and cannot be expanded, or is only its SHA-1 hash, as older providers store it.
 pub(super) fn is_unreadable(resource: &Resource) -> bool {
     let is_hash = |text: &str| text.len() == 40 && text.bytes().all(|byte| byte.is_ascii_hexdigit());

@@ -3,6 +3,7 @@
 use super::amount::{Amount, COUNTED};
 use super::days;
 use super::duration::{Span, adverb};
+use super::frequency::FailureRate;
 use super::number::{number, split_word, with_millions};
 use super::week::Hours;
 use crate::phrase::nearest;
@@ -55,7 +56,7 @@ pub(in crate::scenario) fn respell(kind: &str, text: &str) -> String {
     }
     let text = with_digits(unqualified(text.trim()));
     let respelled = match kind {
-        "Span" => duration(&text),
+        "Span" => duration(&text).or_else(|| interval(&text)),
         "Amount" => with_millions(&text).or_else(|| amount(&text)),
         "" | "Money" | "Price" | "QueueLimit" => with_millions(&text),
         "FailureRate" => complement(&nines(&text).unwrap_or_else(|| text.clone())),
@@ -79,8 +80,10 @@ pub(in crate::scenario) fn readings(kind: &str, text: &str) -> Vec<String> {
         && let (Some(begin), Some(_)) = (bare_hour(from), bare_hour(to))
         && let Some(later) = Hours::twelve_hours_later(&respelled)
     {
+        let long = Hours::until_evening(&respelled);
         // Planned work often begins before 6 in the morning, but duty and demand rarely do.
-        return if kind == "Hours" && begin < 6 { vec![later, respelled] } else { vec![respelled, later] };
+        let short = if kind == "Hours" && begin < 6 { [later, respelled] } else { [respelled, later] };
+        return short.into_iter().chain(long).collect();
     }
     vec![respelled]
 }
@@ -144,6 +147,11 @@ fn duration(text: &str) -> Option<String> {
     }
 }
 
+/// `12 h` for `twice a day`. A percentage is not a count of occurrences.
+fn interval(text: &str) -> Option<String> {
+    FailureRate::read(text).filter(|_| !text.contains('%')).map(|FailureRate(interval)| interval.to_string())
+}
+
 /// `5000 users` for `5000 usres`.
 fn amount(text: &str) -> Option<String> {
     if Amount::read(text).is_some() {
@@ -171,6 +179,9 @@ fn moment(text: &str) -> Option<String> {
 }
 
 fn hours(text: &str) -> Option<String> {
+    if text.replace(['X', '×', '/'], "x") == "24x5" {
+        return Some("Mon-Fri 00:00-24:00".into());
+    }
     let (range, times) = days::split(text)?;
     let (from, to) = split_range(times, &[])?;
     let range = day_names(range);

@@ -118,6 +118,13 @@ impl Hours {
         Some(twelve_hour_range(days::split(text)?.0, begin + NOON, begin + lasts + NOON))
     }
 
+    /// Hours of the morning with their end in the evening: `7am-9pm` for `07:00-09:00`.
+    pub(super) fn until_evening(text: &str) -> Option<String> {
+        let Self { begin, lasts, .. } = Self::read(text)?;
+        let days = days::split(text)?.0;
+        (begin + lasts <= NOON).then(|| twelve_hour_range(days, begin, begin + lasts + NOON))
+    }
+
     /// For hours such as `9:00-5:00`, in which a time may be meant as one of the afternoon: the daily duration as it is
     /// read, and unambiguous spellings of the shorter reading and of that one.
     pub(in crate::scenario) fn ambiguity(text: &str) -> Option<(Span, [String; 2])> {

@@ -135,6 +135,7 @@ fn a_durability_is_corrected_to_its_rate_of_loss() {
 fn doubtful_values_get_help_that_fits() {
     for (keys, expected) in [
         ("data: {size: 2 Tb, throughput: 1 Tb/h}", "Warning*as bytes*`2 TB` or `2 Tbit`*Warning*as bits*`1 TB/h`"),
+        ("data: {size: 2 TB, throughput: 200 mb/s}", "`200 Mbit/s` or `200 MB/s`"),
         ("data_loss_cost: 5m", "Error*: write `5M`\n"),
         ("afr: 99.9%", "Warning*`sla`"),
         ("mtbf: 99.9%", "Error*`sla`"),
@@ -147,4 +148,28 @@ fn doubtful_values_get_help_that_fits() {
     design(&stored("data: {size: 500 gb, throughput: 1 Gb/s}"), &[]);
     assert_matches(&problems("people: {p: {response: {uniform: [2 h, 4 h]}}}", &[]), "takes one duration");
     assert_matches(&problems(&patching("Fri 22:00-Mon 06:00"), &[]), "at most 24 h");
+}
+
+#[test]
+fn help_for_times_names_the_problem() {
+    for (hours, expected) in [
+        ("7-9", "`07:00-09:00`, `7pm-9pm` or `7am-9pm`"),
+        ("9:00-9:00", "as 24 h a day"),
+        ("9:00-5:30", "as 20.5 h a day"),
+        ("24x5", "write `Mon-Fri 00:00-24:00`"),
+        ("Mon-Fri 09:00-17:00 EST", "time zones*`EST`"),
+        ("9-17 Europe/Berlin", "time zones"),
+        ("Mon-Fri 8-12, 13-17", "a second one"),
+    ] {
+        assert_matches(&problems(&format!("people: {{p: {{hours: '{hours}'}}}}"), &[]), expected);
+    }
+    assert_matches(&problems(&patching("2am UTC"), &[]), "time zones*`UTC`");
+    assert_eq!(suggestion("services: {db: {backups: {b: {every: twice a day}}}}"), "12 h");
+}
+
+#[test]
+fn when_in_an_objective_is_corrected_to_after() {
+    for objective in ["rto: 4 h, rpo: 1 h, when: disaster east", "rto: {at_most: 4 h, when: disaster}"] {
+        assert_matches(&problems(&format!("objectives: {{o: {{{objective}}}}}"), &[]), "did you mean `after`");
+    }
 }

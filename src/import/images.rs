@@ -17,6 +17,12 @@ pub(super) enum Product {
     Ingress(&'static str),
 }
 
+impl Product {
+    pub fn holds_data(self) -> bool {
+        matches!(self, Self::Quorum(_) | Self::Majority(_) | Self::Store)
+    }
+}
+
 /// The products whose settings tell which pods vote.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Family {
@@ -46,7 +52,7 @@ static PRODUCTS: LazyLock<HashMap<&str, Product>> = LazyLock::new(|| {
     entries.collect()
 });
 
-fn of_image(image: &str) -> Option<Product> {
+pub(super) fn of_image(image: &str) -> Option<Product> {
     let image = image.split('@').next()?;
     let repository = image.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).map_or(image, |(name, _)| name);
     let mut starts = repository.rmatch_indices('/').map(|(at, _)| at + 1).chain([0]).take(2);
