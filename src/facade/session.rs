@@ -143,6 +143,7 @@ impl<'a> Session<'a> {
         let entry = &self.entries[design];
         (self.on_event)(Event::Design { title: &entry.title, number: design + 1, of: self.entries.len() });
         self.runner.checkpoint = self.checkpoint(design, role);
+        self.runner.changes_limit = entry.settings.iter().any(|setting| setting.is_limit(&entry.design.scenario));
         let mut report = self.runner.build(&entry.design, asked);
         self.runner.on_preview = None;
         if let Some(baseline) = self.baseline {

@@ -1,5 +1,6 @@
 //! The inputs of a sensitivity study, and how each is scaled.
 
+use super::Scenario;
 use super::setting::Setting;
 use super::tree::{Kind, Node};
 use super::value::{Amount, Law, Share, Span, ambiguous_separator, number};
@@ -35,6 +36,31 @@ impl Setting {
             _ => self.scaled_times(factor),
         };
         Some(Self { path: self.path.clone(), value: value? })
+    }
+
+    /// Whether a trial only compares it with something. Unlike a duration or a rate, it then leaves no trace in the trials
+    /// that stay on one side of it.
+    pub(crate) fn is_limit(&self, scenario: &Scenario) -> bool {
+        const LIMITS: [&str; 11] = [
+            "backlog",
+            "backups",
+            "bandwidth",
+            "count",
+            "data",
+            "delay",
+            "drop_after",
+            "max_failovers",
+            "max_lag",
+            "retries",
+            "autoscale",
+        ];
+        let acts_on_load = scenario.has_overload_limits()
+            || scenario.services.values().any(|service| {
+                service.spill_over.is_some() || service.autoscale.is_some() || service.runs_on.is_some()
+            });
+        self.path
+            .split('.')
+            .any(|key| LIMITS.contains(&key) || acts_on_load && ["capacity_each", "capacities"].contains(&key))
     }
 
     fn scaled_times(&self, factor: f64) -> Option<String> {

@@ -88,7 +88,11 @@ fn table_of(report: &Report, backlogs: &[&Backlog]) -> Option<Table> {
         columns.push("rejected");
     }
     let mut table = Table::text(&columns).keeping(1);
-    let are_alike = |one: &&Backlog, other: &&Backlog| **one == Backlog { of: one.of.clone(), ..(*other).clone() };
+    // Single precision hides the rounding errors of sharing a consumer.
+    let figures = |one: &Backlog| {
+        [one.peak_backlog, one.longest_delay, one.time_to_drain, one.rejected].map(|figure| figure as f32)
+    };
+    let are_alike = |one: &&Backlog, other: &&Backlog| one.when == other.when && figures(one) == figures(other);
     for (backlog, groups) in
         report.repeated().counterparts().fold(backlogs.iter().copied(), |backlog| &backlog.of, are_alike)
     {

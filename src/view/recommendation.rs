@@ -267,7 +267,8 @@ pub(super) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement
         let so_far = if report.interrupted { " (so far)" } else { "" };
         let others = search.candidates.iter().filter(|candidate| !std::ptr::eq(*candidate, best));
         let tied = tied(others.map(|candidate| (&candidate.title, &candidate.scorecard)));
-        let outcome = choice(&best.scorecard, &simulated, &describe(&best.title, &best.scorecard), &tied);
+        let all: Vec<&Scorecard> = search.candidates.iter().map(|candidate| &candidate.scorecard).collect();
+        let outcome = choice(&best.scorecard, &all, &describe(&best.title, &best.scorecard), &tied);
         statements.push((outcome + so_far).into());
         statements.extend(tradeoff(report).map(Statement::from));
         statements.push(next_cheaper(report, search, &best.scorecard));

@@ -288,7 +288,7 @@ impl<'a> Frame<'a> {
 fn a_back_end_has_no_more_users_than_its_only_caller() {
     let design = model(&read_text(FLAGSHIP)).without_variants();
     for seconds in [90, 150, 240, 330] {
-        let design = design.set("study.incidents.horizon", &format!("{seconds} s")).unwrap();
+        let design = design.set("study.incidents.horizon", format!("{seconds} s")).unwrap();
         let report = only(&design, "site lisbon");
         let peak = |pool: &str| {
             let is_wanted = |row: &&hadr::results::Row| {

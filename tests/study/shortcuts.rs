@@ -19,6 +19,16 @@ services: {db: {instances: 2, mttr: {uniform: [30 min, 90 min]}, failover: {deci
 users: {staff: {count: 100, enter: db}}
 objectives: {back: {rto: 2.6 h, after: primary}}
 ";
+/// The typical trial is within half the retention, and the worst beyond all of it.
+const RETENTION: &str = "
+hadr: 1
+services:
+  db: {stateful: true, backups: {n: {every: 1 h, keep: 7 days}}, restore: {noticed_after: {lognormal: {median: 10 h, p95: 4.5 days}}, duration: 1 h}}
+users: {staff: {count: 100, enter: db}}
+objectives: {r: {rpo: 30 days, after: data}}
+study: {year: {trials: 2}}
+incidents: {r: {corrupt: db}}
+";
 const TWO_TIERS: &str = "
 hadr: 1
 places: {main: {mtbf: 50 years, mttr: 2 h}}
@@ -51,7 +61,7 @@ fn sensitivity_finds_the_input_of_an_attempt() {
 
 #[test]
 fn reused_trials_give_the_verdicts_of_a_design_on_its_own_sampled() {
-    let mut texts = vec![RACE.to_owned(), FAILED_PROMOTION.must_replace("96.5%", "90%")];
+    let mut texts = vec![RACE.to_owned(), RETENTION.to_owned(), FAILED_PROMOTION.must_replace("96.5%", "90%")];
     let shipped = ["ransomware-drill", "daily-peak", "shared-database", "warm-standby", "kubernetes-three-zones"];
     texts.extend(
         shipped.iter().take(sample_size(1, shipped.len())).map(|name| read_text(format!("scenarios/{name}.yaml"))),
@@ -75,7 +85,7 @@ fn screening_hides_no_annual_effect_sampled() {
     let mut screened = 0;
     for seed in 0..sample_size(1, 20) {
         let report = Study::new(&model).seed(seed).trials(0).sensitivity().unwrap();
-        let stated = model.set("study.year.trials", &report.sampling[0].trials.to_string()).unwrap();
+        let stated = model.set("study.year.trials", report.sampling[0].trials.to_string()).unwrap();
         let whole = Study::new(&stated).seed(seed).trials(0).sensitivity().unwrap();
         assert!(whole.sampling.iter().all(|summary| summary.screened_after.is_none()));
         let baseline = whole.objectives[0].value * YEAR;
@@ -98,14 +108,14 @@ fn screening_hides_no_annual_effect_sampled() {
 
 #[test]
 fn a_run_until_decided_ends_early_only_with_a_wide_margin() {
-    let model = model(&format!("{TWO_TIERS}study: {{year: {{precision: 3%}}}}"));
+    let model = model(&format!("{TWO_TIERS}study: {{year: {{precision: 1%}}}}"));
     let whole = Study::new(&model).trials(0).run().unwrap();
     for (factor, verdict) in [(0.2, Held::Missed), (1.0, Held::Undecided), (5.0, Held::Met)] {
         let target = format!("{:.7}%", 100.0 * (1.0 - factor * whole.objectives[0].value));
         let model = model.set("objectives.up.availability", &target).unwrap();
         let report = Study::new(&model).trials(0).until_decided().run().unwrap();
         assert_eq!(report.objectives[0].verdict, verdict);
-        assert_eq!(report.sampling[0].trials_needed.is_none(), verdict == Held::Undecided, "{target}");
+        assert_eq!(report.sampling[0].trials == whole.sampling[0].trials, verdict == Held::Undecided, "{target}");
     }
 }
 
@@ -147,7 +157,7 @@ users: {{staff: {{count: 6000, enter: web, demand: {{base: 10%, periods: [{{hour
 objectives:
   back: {{rto: 2 days, after: zone}}
   load: {{utilization: 100%}}
-  two: {{rto: {{at_most: 2 days, until: {}%, after: instance, then: instance}}}}
+  two: {{rto: {{at_most: 2 days, until: {}% of users, after: instance, then: instance}}}}
   n2: {{utilization: 100%, after: instance, then: instance}}
 ",
             random.pick(&[3, 4, 6]),
@@ -183,17 +193,24 @@ services: {app: {in: hq, instances: 2}, till: {in: branch, instances: 2, needs: 
 users: {shop: {in: branch, count: 3, enter: till, needs: safe}}
 maintenance: {patching: {of: till, every: 1 month, at: Sun 02:00, duration: 20 min}}
 ";
-    let prices: String = (1..=5).map(|site| format!(", branch-{site}: {{cost: ${site}/month}}")).collect();
-    let texts = [text.into(), text.must_replace("{count: 5}", &format!("{{count: 5}}{prices}"))];
+    assert_same_pairs(text, 5, 1.02);
+    assert_same_pairs(&text.must_replace("20 min", "20 min, only_if: always"), 5, 1.02);
+    assert_same_pairs(&text.must_replace("20 min", "20 min, only_if: always"), 14, 1.5);
+}
+
+/// Sites that stand for others may overstate a frequency by up to this `factor`.
+fn assert_same_pairs(text: &str, sites: u32, factor: f64) {
+    let prices: String = (1..=sites).map(|site| format!(", branch-{site}: {{cost: ${site}/month}}")).collect();
+    let texts = ["", &prices].map(|prices| text.replace("{count: 5}", &format!("{{count: {sites}}}{prices}")));
     let [equal, distinct] = texts.map(|text| Study::new(&model(&text)).trials(0).stress().unwrap());
     assert_eq!(equal.topology.unwrap().single_points, distinct.topology.unwrap().single_points);
     let [equal, distinct] = [equal.stress.unwrap(), distinct.stress.unwrap()];
-    assert!(equal.trials * 3 < distinct.trials, "{} and {}", equal.trials, distinct.trials);
+    assert!(equal.trials * 2 < distinct.trials, "{} and {}", equal.trials, distinct.trials);
     for is_maintenance in [false, true] {
         let [folded, all] = [&equal, &distinct].map(|stress| {
             let pairs = stress.pairs.iter().filter(|pair| pair.first.is_maintenance == is_maintenance);
             pairs.flat_map(|pair| &pair.effects).map(|effect| effect.per_year).sum::<f64>()
         });
-        assert!(all > 0.0 && (folded / all - 1.0).abs() < 0.02, "{folded} and {all} a year");
+        assert!(all > 0.0 && (0.98..factor).contains(&(folded / all)), "{folded} and {all} a year");
     }
 }

@@ -316,13 +316,19 @@ hadr: 1
 places: [prod, dr, third]
 people: {manager: {notice: 0 s, decide: 1 h}}
 services:
-  san: {in: [prod, dr], failover: {decided_by: manager, promotion: 30 min}}
+  san: {in: [prod, dr], failover: {decided_by: manager, promotion: 30 min, replication: {asynchronous: {lag: 5 min}}}}
   esx: {in_each: [prod, dr], needs: san}
-  db: {in: [prod, dr], runs_on: esx, stored_on: local, failover: {witness: third, promotion: 1 h}}
+  db: {in: [prod, dr], runs_on: esx, stored_on: local, failover: {replication: {asynchronous: {lag: 1 min}}, witness: third, promotion: 1 h}}
 users: {staff: {count: 10, enter: db}}
 objectives: {back: {rto: 2 h, after: disaster, of: db}}
 ";
-    for text in [text.into(), text.must_replace("runs_on: esx, stored_on: local", "stored_on: san")] {
+    let stored = text
+        .must_replace("runs_on: esx, stored_on: local", "stored_on: san")
+        .must_replace("replication: {asynchronous: {lag: 1 min}}, ", "");
+    let without_copy =
+        study_mean_times(&model(&stored.must_replace(", replication: {asynchronous: {lag: 5 min}}", "")));
+    assert_says(&view::verdict(&without_copy, false), &["no copy of the data of san survives"]);
+    for text in [text.into(), stored] {
         let report = study_mean_times(&model(&text));
         assert!(report.unsettled.is_empty());
         assert_eq!((report.objectives[0].verdict, report.objectives[0].value), (Held::Missed, 2.5 * HOUR));
@@ -344,4 +350,5 @@ objectives: {back: {rto: 1 h, after: instance, of: erp}}
     let recovery = |text: &str| study_mean_times(&model(text)).objectives[0].value / HOUR;
     assert!((9.0..9.2).contains(&recovery(text)), "{}", recovery(text));
     assert!(recovery(&text.must_replace("600 GB", "500 GB")) < 0.2);
+    assert!(recovery(&text.must_replace("{like: erp}", "{like: erp, placement: {apart_from: erp}}")) < 0.2);
 }

@@ -185,19 +185,23 @@ impl<'a> DesignRows<'a> {
             title: self.title.to_owned(),
             says,
             missed,
-            single_points: self.single_points(),
+            single_points: self.single_points(designs),
             settings: Vec::new(),
             scorecard: Some(self.scorecard(&designs[0])),
         }
     }
 
-    /// The components whose failure keeps users down. An instance stands for those that share its row.
-    fn single_points(&self) -> Vec<String> {
+    /// The components whose failure keeps users down. An instance stands for those that share its row. A site that is
+    /// distinct in only some of the `designs` has its failures named there.
+    fn single_points(&self, designs: &[DesignRows]) -> Vec<String> {
         let Some(topology) = &self.report.topology else { return self.awaited_repairs() };
+        let counterparts = self.report.repeated().counterparts();
         let mut names = BTreeSet::new();
         for point in topology.single_points.iter().filter(|point| point.is_outage()) {
             if point.instances.is_empty() {
-                let failures = self.report.losses.iter().filter(|failure| point.concerns(failure));
+                let sources = if counterparts.is_follower(&point.of) { designs } else { std::slice::from_ref(self) };
+                let failures =
+                    sources.iter().flat_map(|design| &design.report.losses).filter(|failure| point.concerns(failure));
                 names.extend(failures.map(|failure| split_variation(failed_component(failure)).0));
             }
             names.extend(point.instances.iter().map(String::as_str));
@@ -231,7 +235,7 @@ impl<'a> DesignRows<'a> {
     /// The failures of the first of some equal sites, as they would affect `subject` in another of them.
     fn rows_of_first_site(&self, &(of, feature, metric): &Subject) -> Vec<Row> {
         let repeated = self.report.repeated();
-        let first = repeated.annual_counterparts().first(of);
+        let first = repeated.counterparts().first(of);
         if first == of {
             return Vec::new();
         }

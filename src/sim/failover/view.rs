@@ -33,6 +33,12 @@ impl<'a> PartitionView<'a> {
         self.nodes.ready()
     }
 
+    /// Whether members are running, but none has the storage that a promotion needs.
+    pub fn awaits_storage(self) -> bool {
+        let running = self.up() & self.spec.members;
+        !running.is_empty() && self.nodes.without_storage().includes(running)
+    }
+
     /// The nodes whose process is dead on a running server.
     pub fn refusing(self) -> NodeSet {
         self.nodes.refusing()

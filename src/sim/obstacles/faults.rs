@@ -8,6 +8,7 @@ use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Component, Group, Instance, Level, Service, Site, Who};
 use crate::sim::traffic::PoolLoad;
 use crate::sim::trial::Trial;
+use crate::sim::watch::Hosts;
 
 /// Lists of components are sorted and without repetitions.
 #[derive(Clone, PartialEq)]
@@ -103,7 +104,8 @@ pub(super) fn of(service: Service, from: Site, required: Level, trial: &Trial) -
         return Some(Fault::AwaitsRestore);
     }
     if let Some(group) = failed_partition {
-        return Some(without_writer(group, from, trial));
+        // The storage is a dependency, and has a fault of its own.
+        return (!serve.partition(group).awaits_storage()).then(|| without_writer(group, from, trial));
     }
     if required == Level::Full
         && servers
@@ -190,7 +192,9 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
         scheduler.needs.iter().map(|&need| serve.target(need)).chain(of_hosts.flat_map(|need| serve.options(need)));
     let missing = needs.find(|&need| serve.level(need, placement.site, system, health) == Level::Nothing);
     let is_allowed = |host: &Instance| {
-        system.spot_on(guest, health.spot_of(*host, system)).is_some_and(|spot| health.may_move(guest, spot, system))
+        system
+            .spot_on(guest, health.spot_of(*host, system))
+            .is_some_and(|spot| Hosts::may_send(guest, spot, system, health, serve))
     };
     let allowed: Vec<Instance> = running.iter().copied().filter(is_allowed).collect();
     let used = |&host: &Instance| system.slots_taken(health.guests_of(host), host);
@@ -208,8 +212,9 @@ fn missing_host(guest: Instance, trial: &Trial) -> Option<Fault> {
         let evicted = hosts.flat_map(|host| health.guests_of(host)).filter(|&&other| eviction(other).is_some());
         // A guest that is bound to its own place asks for no room here.
         let to = health.spot_of(allowed[0], system);
-        let may_come =
-            |&other: &Instance| system.spot_on(other, to).is_some_and(|spot| health.may_move(other, spot, system));
+        let may_come = |&other: &Instance| {
+            system.spot_on(other, to).is_some_and(|spot| Hosts::may_send(other, spot, system, health, serve))
+        };
         let waiting: Vec<Instance> = evicted.copied().filter(may_come).collect();
         HostShortage::Full {
             slots,

@@ -74,7 +74,7 @@ impl Rounds<'_> {
                 || context.is_stopped()
                 || trials < goal
                 || expected <= trials
-                || context.extent == Extent::UntilDecided && self.is_decided(&total.estimates)
+                || context.extent == Extent::UntilDecided && self.are_verdicts_clear(&total.estimates)
             {
                 return (trials, Some((total.estimates, summary)));
             }
@@ -83,12 +83,16 @@ impl Rounds<'_> {
         }
     }
 
-    /// What other designs are screened against. None if the scenario states its trials, or if a few of them show too little.
+    /// What other designs are screened against. None if the scenario states its trials, if a small change could turn a
+    /// verdict, or if a few trials show too little.
     pub fn screening(self, (whole, summary): &(Estimates, SamplingSummary), matters: f64) -> Option<Screening> {
+        if self.settings.trials.is_some() || !self.are_verdicts_clear(whole) {
+            return None;
+        }
         let mut early = Block::empty(self.sampler.measures);
         for part in PARTS {
             let trials = self.strategy.whole_blocks(whole.trials.div_ceil(part));
-            if self.settings.trials.is_some() || trials > whole.trials / 2 || !self.extend(&mut early, trials, trials) {
+            if trials > whole.trials / 2 || !self.extend(&mut early, trials, trials) {
                 return None;
             }
             let screening =
@@ -101,7 +105,7 @@ impl Rounds<'_> {
     }
 
     /// Whether each annual objective would keep its verdict with a much wider interval.
-    fn is_decided(self, estimates: &Estimates) -> bool {
+    fn are_verdicts_clear(self, estimates: &Estimates) -> bool {
         let Context { goals, system, .. } = self.sampler.context;
         goals.iter().all(|goal| {
             let mut verdict = goal.untested();

@@ -3,6 +3,7 @@
 //! Equal mean times do not show that: an input can matter only after a failed attempt, or only if one duration is long
 //! and another is short. So the checks include a trial with each kind of wait that occurs in any of the many, and the
 //! worst trial of each objective. They compare every timer, the probability of a failed attempt, loads and data loss.
+//! They cannot show the effect of a limit: see `Setting::is_limit`.
 
 use super::failure_study::{Detail, FailureStudy};
 use crate::record::TrialRecord;
@@ -65,10 +66,7 @@ fn digest(case: &Case, record: &TrialRecord, study: &FailureStudy) -> u64 {
     numbers.extend(record.data.iter().flat_map(|&(missing, lost, split_brain)| [missing, lost, split_brain]));
     numbers.extend(study.objective_values(case, record).map(|(_, value)| value));
     numbers.extend(&record.peaks);
-    // A limit can matter in one trial, and leave no trace in another.
-    numbers.extend(system.groups.iter().map(|group| group.max_lag));
-    numbers.extend(system.graph.backlogs.iter().map(|backlog| backlog.limit));
-    if study.scenario.has_overload_limits() || study.context.goals.iter().any(|goal| goal.limits_load()) {
+    if study.context.goals.iter().any(|goal| goal.limits_load()) {
         numbers.extend(system.services.iter().map(|pool| pool.capacity));
     }
     let mut hasher = DefaultHasher::new();

@@ -9,10 +9,11 @@ use crate::sim::traffic::pool::Cell;
 use smallvec::smallvec;
 
 impl Traffic {
-    /// The capacity of each class of consumers and each `drain`, and what each lane takes of it on its present routes.
-    pub(super) fn limits(&self, cx: &Context) -> Vec<Limit> {
+    /// The capacity of each class of consumers and each `drain`, and what each lane of the `active` backlogs takes of it
+    /// on its present routes.
+    pub(super) fn limits(&self, active: &[BacklogId], cx: &Context) -> Vec<Limit> {
         let graph = cx.graph;
-        let backlogs = graph.backlogs.ids().zip(&self.backlogs);
+        let backlogs = active.iter().map(|&id| (id, &self.backlogs[id.index()]));
         let lanes =
             backlogs.flat_map(|(id, backlog)| backlog.queue.lanes.iter().map(move |lane| (id, lane))).enumerate();
         let asked =
@@ -21,7 +22,7 @@ impl Traffic {
         for &id in graph.consumers.iter().filter(|&&id| graph.pools[id].capacity.is_finite()) {
             let pool = &graph.pools[id];
             let first = limits.len();
-            for (spec, load) in pool.classes.iter().zip(self.other_loads(id, asked, graph)) {
+            for (spec, load) in pool.classes.iter().zip(self.other_loads(id, active.iter().copied(), asked, graph)) {
                 limits.push(Limit { spare: pool.capacity * spec.size - load, costs: Vec::new() });
             }
             for (index, (backlog, lane)) in lanes.clone() {
@@ -32,9 +33,13 @@ impl Traffic {
                 }
             }
         }
-        for id in graph.backlogs.ids().filter(|&id| graph.backlogs[id].drain.is_finite()) {
-            let costs = lanes.clone().filter(|(_, (backlog, _))| *backlog == id).map(|(index, _)| (index, 1.0));
-            limits.push(Limit { spare: graph.backlogs[id].drain, costs: costs.collect() });
+        let mut first = 0;
+        for &id in active {
+            let own = first..first + self.backlogs[id.index()].queue.lanes.len();
+            first = own.end;
+            if graph.backlogs[id].drain.is_finite() {
+                limits.push(Limit { spare: graph.backlogs[id].drain, costs: own.map(|index| (index, 1.0)).collect() });
+            }
         }
         limits
     }
@@ -43,7 +48,7 @@ impl Traffic {
     pub(in crate::sim::traffic) fn offered_to_consumer(&self, id: PoolId, cx: &Context) -> f64 {
         let graph = cx.graph;
         let sessions = |_, cell: &Cell| cell.sessions;
-        let mut loads = self.other_loads(id, sessions, graph);
+        let mut loads = self.other_loads(id, graph.backlogs.ids(), sessions, graph);
         for (backlog, spec) in graph.backlogs.ids().zip(graph.backlogs.iter()) {
             let rate = self.backlogs[backlog.index()].queue.arrival().min(spec.drain);
             let mix = Mix::even(graph.groups[spec.group].writes);
@@ -54,10 +59,23 @@ impl Traffic {
         loads.iter().zip(&graph.pools[id].classes).map(|(load, class)| load / class.size).fold(0.0, f64::max)
     }
 
-    /// By class: the load on an instance that comes from no backlog.
-    fn other_loads(&self, id: PoolId, users: impl Fn(FlowId, &Cell) -> f64, graph: &Graph) -> ByNode {
+    /// By class: the load on an instance that comes from none of these backlogs.
+    fn other_loads(
+        &self,
+        id: PoolId,
+        backlogs: impl Iterator<Item = BacklogId>,
+        users: impl Fn(FlowId, &Cell) -> f64,
+        graph: &Graph,
+    ) -> ByNode {
         let pool = &graph.pools[id];
-        let others = |flow, cell: &Cell| if source(flow, graph).is_none() { users(flow, cell) } else { 0.0 };
+        let position = |flow: FlowId| flow.index() - pool.flows.range().start;
+        let mut is_other = vec![true; pool.flows.len()];
+        for &flow in backlogs.flat_map(|backlog| &graph.backlogs[backlog].consumers) {
+            if graph.flows[flow].pool == id {
+                is_other[position(flow)] = false;
+            }
+        }
+        let others = |flow, cell: &Cell| if is_other[position(flow)] { users(flow, cell) } else { 0.0 };
         (0..pool.classes.len()).map(|class| self.pools.per_instance(pool, class, &self.views, graph, others)).collect()
     }
 
@@ -122,10 +140,4 @@ impl Traffic {
         let shares = mix.by_node(spec.view, &self.views, cx).into_iter().zip(pulled);
         shares.map(|(share, pulled)| if pulled > 0.0 { share / pulled } else { 0.0 }).collect()
     }
-}
-
-/// The backlog from which a flow takes its work.
-fn source(flow: FlowId, graph: &Graph) -> Option<BacklogId> {
-    let position = graph.backlogs.binary_search_by_key(&graph.flows[flow].group, |spec| spec.group).ok()?;
-    Some(BacklogId::new(position)).filter(|&id| graph.backlogs[id].consumers.contains(&flow))
 }

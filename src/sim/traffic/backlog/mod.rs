@@ -84,13 +84,24 @@ impl Traffic {
     /// Corrects each pull for the `round`th time in a pass. Returns whether any has changed.
     pub(super) fn follow_backlogs(&mut self, round: u32, cx: &Context) -> bool {
         let graph = cx.graph;
-        let mut claims = Vec::new();
+        // Backlogs at rest count as other load, unless the others would then get less than their fair share.
+        let mut active = Vec::new();
+        let mut resting_level = None;
         for id in graph.backlogs.ids() {
-            self.claim(id, round, &mut claims, cx);
+            if self.is_at_rest(id, graph) {
+                resting_level = Some(self.demand.level(graph.backlogs[id].group).max(resting_level.unwrap_or(0.0)));
+            } else {
+                active.push(id);
+            }
         }
-        let mut grants = sharing::share(&claims, &self.limits(cx)).into_iter().zip(claims);
+        let grants = self.grants(&active, resting_level, round, cx).or_else(|| {
+            active = graph.backlogs.ids().collect();
+            self.grants(&active, None, round, cx)
+        });
+        let mut grants = grants.expect("no backlog is left out").into_iter();
         let mut changed = false;
-        for (id, spec) in graph.backlogs.ids().zip(graph.backlogs.iter()) {
+        for id in active {
+            let spec = &graph.backlogs[id];
             // A token pull shows whether the consumer works.
             let peak = graph.groups[spec.group].peak;
             let token = (MIN_LEVEL * peak).max(peak.min(10.0 * NEGLIGIBLE));
@@ -110,6 +121,41 @@ impl Traffic {
             changed |= self.pull(id, cx);
         }
         changed
+    }
+
+    /// Whether a backlog is empty, and all its work is done as it arrives.
+    #[inline]
+    fn is_at_rest(&self, id: BacklogId, graph: &Graph) -> bool {
+        let group = graph.backlogs[id].group;
+        let Backlog { queue, state, .. } = &self.backlogs[id.index()];
+        let [lane] = &queue.lanes[..] else { return false };
+        let arrival = graph.groups[group].peak * self.demand.level(group);
+        let keeps_pace =
+            lane.rates.arrival == arrival && lane.rates.service == arrival && self.demand.pulled(group) == arrival;
+        let is_healthy = lane.success == 1.0 && self.impairments.count(group) == 0 && !self.demand.place_is_down(group);
+        keeps_pace && is_healthy && *state == BacklogState::Empty && !lane.is_behind && !lane.is_limited
+    }
+
+    /// The rate of each lane of the `active` backlogs. None if the others, which take up to `resting_level` times their
+    /// peak rate, have to give way.
+    fn grants(
+        &mut self,
+        active: &[BacklogId],
+        resting_level: Option<f64>,
+        round: u32,
+        cx: &Context,
+    ) -> Option<Vec<(f64, Claim)>> {
+        let mut claims = Vec::with_capacity(active.len());
+        for &id in active {
+            self.claim(id, round, &mut claims, cx);
+        }
+        let limits = self.limits(active, cx);
+        let grants: Vec<(f64, Claim)> = sharing::share(&claims, &limits).into_iter().zip(claims).collect();
+        let is_fair = |level: f64| {
+            limits.iter().all(|limit| limit.spare >= 0.0)
+                && grants.iter().all(|(rate, claim)| *rate >= claim.wanted.min(level * claim.weight))
+        };
+        resting_level.is_none_or(is_fair).then_some(grants)
     }
 
     /// Measures what arrives and what succeeds, and adds what each lane asks the consumer to take.
@@ -139,6 +185,9 @@ impl Traffic {
     /// Ends a pass: reports what the settled rates mean for users, and schedules the next change of each queue.
     pub(super) fn finish_backlogs(&mut self, at: &mut Moment, cx: &Context) {
         for (index, spec) in cx.graph.backlogs.iter().enumerate() {
+            if self.is_at_rest(BacklogId::new(index), cx.graph) {
+                continue;
+            }
             let backlog = &mut self.backlogs[index];
             let state = backlog.next_state();
             if std::mem::replace(&mut backlog.state, state) != state && backlog.queue.time <= at.now && !self.starting {

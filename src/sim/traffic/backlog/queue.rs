@@ -109,6 +109,15 @@ impl Queue {
         if to < self.time {
             return;
         }
+        // Most queues are empty, and stay so.
+        if let [lane] = &mut self.lanes[..]
+            && lane.amount == 0.0
+            && lane.excess() == 0.0
+        {
+            self.offered += lane.rates.arrival * (to - self.time);
+            lane.flow(std::mem::replace(&mut self.time, to), to, 1.0, &mut self.figures.longest);
+            return self.set_amount(0.0);
+        }
         loop {
             let (to_bound, emptied) = self.time_to_bound();
             if to_bound.is_infinite() || to_bound > to - self.time + 4.0 * resolution(to) {

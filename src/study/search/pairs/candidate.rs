@@ -67,8 +67,13 @@ impl<'a> Candidates<'a> {
     }
 
     /// Gives the first of equal sites the failure rates of all, and drops the others. The sites of the `distinct`
-    /// components keep their own candidates.
-    pub fn fold_sites(&self, all: Vec<Candidate>, distinct: impl Iterator<Item = Component>) -> Vec<Candidate> {
+    /// components keep their own candidates, and sites with another `class_of` stand only for each other.
+    pub fn fold_sites(
+        &self,
+        all: Vec<Candidate>,
+        distinct: impl Iterator<Item = Component>,
+        class_of: &dyn Fn(&str) -> usize,
+    ) -> Vec<Candidate> {
         let Some(repeats) = self.repeats else { return all };
         let system = self.system;
         let site_of = |component| repeats.sites.site_of(&system.name_of(component));
@@ -77,11 +82,10 @@ impl<'a> Candidates<'a> {
         let mut positions = BTreeMap::new();
         for candidate in all {
             let Failure { component, effect, part, .. } = candidate.failure;
-            let is_distinct = site_of(component).is_none_or(|site| distinct.contains(site));
-            let class = if is_distinct { component } else { repeats.first_component(component, system) };
+            let sites = site_of(component).filter(|site| !distinct.contains(site)).map(class_of);
+            let class = if sites.is_none() { component } else { repeats.first_component(component, system) };
             let mode = part.map(|part| part - system.modes_of(component).start);
-            let position =
-                *positions.entry((is_distinct, class, effect, mode, candidate.is_primary)).or_insert(folded.len());
+            let position = *positions.entry((sites, class, effect, mode, candidate.is_primary)).or_insert(folded.len());
             match folded.get_mut(position) {
                 Some(first) => first.rate += candidate.rate,
                 None => folded.push(candidate),

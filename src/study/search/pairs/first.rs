@@ -69,7 +69,8 @@ impl Firsts {
         let all = candidates.all(&BTreeSet::new(), &healthy);
         // The first of equal sites begins the pairs of all. The second only gives the figures of its failures alone.
         let is_first = |&component: &Component| !system.repeats.in_failures().standing(component, system).is_follower();
-        let failures = candidates.fold_sites(all.clone(), all.iter().map(|one| one.failure.component).filter(is_first));
+        let failures =
+            candidates.fold_sites(all.clone(), all.iter().map(|one| one.failure.component).filter(is_first), &|_| 0);
         let positions = class_positions(&failures, candidates, &healthy);
 
         let mut planned = at_peaks(&failures, candidates, &peaks, system);

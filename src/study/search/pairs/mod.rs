@@ -18,6 +18,7 @@ mod start_times;
 mod timing;
 mod tolerance;
 mod trials;
+mod turns;
 mod windows;
 
 use super::refine::exceeds;

@@ -1,6 +1,7 @@
 //! Divides the trial of a first failure into windows, within each of which the system stays in one state.
 
 use super::candidate::{Candidate, Candidates};
+use super::turns::Turns;
 use crate::ordering::SharedSort;
 use crate::record::Goal;
 use crate::results::stress::Phase;
@@ -162,9 +163,10 @@ struct Subject {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Turn {
     Own(Vec<Shape>),
-    /// Its counterpart in the first of equal sites stands for it.
+    /// It is like its counterparts in the equal sites of the same part of the round.
     Repeated {
         first: Component,
+        part: usize,
         is_up: bool,
         is_drained: bool,
     },
@@ -201,6 +203,7 @@ struct Tracer<'a> {
     in_turn: Vec<Instance>,
     /// Whether the turn of one site stands for those of equal sites.
     folds_turns: bool,
+    turns: Turns<'a>,
     subject: Subject,
     /// The length of the timeline so far.
     lines: usize,
@@ -233,6 +236,7 @@ impl<'a> Tracer<'a> {
             changed: BTreeSet::new(),
             failed: case.failures(context.system).map(|(_, component)| component).collect(),
             in_turn: Vec::new(),
+            turns: candidates.repeats.map(|repeats| Turns::new(case, repeats, context.system)).unwrap_or_default(),
             // A verdict needs each site at its own time of the week.
             folds_turns: calendar.is_none() || !context.goals.iter().any(Goal::covers_pairs),
             subject: Subject::default(),
@@ -346,10 +350,13 @@ impl<'a> Tracer<'a> {
 
     fn turn(&self, instance: Instance, trial: &Trial) -> Turn {
         let component = Component::Instance(instance);
-        match self.candidates.repeats {
-            Some(repeats) if self.folds_turns && repeats.standing(component, trial.system) != Standing::Alone => {
+        match self.candidates.repeats.zip(self.turns.part(instance)) {
+            Some((repeats, part))
+                if self.folds_turns && repeats.standing(component, trial.system) != Standing::Alone =>
+            {
                 Turn::Repeated {
                     first: repeats.first_component(component, trial.system),
+                    part,
                     is_up: trial.health.up(instance),
                     is_drained: trial.health.drains(instance),
                 }
@@ -363,8 +370,11 @@ impl<'a> Tracer<'a> {
             self.is_maintenance && (!trial.health.up(instance) || trial.health.drains(instance))
         };
         let maintained = self.changed.iter().filter(is_away).chain(&self.in_turn).copied().map(Component::Instance);
-        self.candidates
-            .fold_sites(self.candidates.all(&self.changed, trial), maintained.chain(self.failed.iter().copied()))
+        self.candidates.fold_sites(
+            self.candidates.all(&self.changed, trial),
+            maintained.chain(self.failed.iter().copied()),
+            &|site| self.turns.class(site, &self.in_turn),
+        )
     }
 
     /// Opens a window at the current instant, in place of the open one.

@@ -1,0 +1,56 @@
+//! The order in which a round of maintenance goes through equal sites, in classes that keep the search small.
+//!
+//! A failure in a site that awaits its turn can last until then, so the nearer that turn, the worse. The first site of a
+//! class stands for the others, which can overstate a frequency, but misses no worse case.
+
+use crate::sim::Injection;
+use crate::sim::system::repeats::Repeats;
+use crate::sim::system::{Command, Instance, System};
+use crate::study::failures::case::Case;
+use std::collections::BTreeMap;
+
+/// In a round of so few sites, each is a class of its own.
+const FEW_SITES: usize = 12;
+/// A longer round is divided into so many parts.
+const PARTS: usize = 4;
+/// The ratio of the longest to the shortest wait for their turn, among the sites of a class.
+const WAIT_RATIO: f64 = 1.5;
+
+/// Empty for a case without maintenance.
+#[derive(Default)]
+pub(super) struct Turns<'a> {
+    by_site: BTreeMap<&'a str, usize>,
+    by_instance: BTreeMap<Instance, usize>,
+}
+
+impl<'a> Turns<'a> {
+    pub fn new(case: &Case, repeats: &'a Repeats, system: &System) -> Self {
+        let mut turns = Self::default();
+        for &(_, action) in &case.script {
+            let Injection::Command(Command::Maintain(round)) = action else { continue };
+            for &instance in &system.maintenance[round as usize].instances {
+                if let Some(site) = repeats.sites.site_of(&system.services[system.service_of(instance) as usize].name) {
+                    let next = turns.by_site.len();
+                    turns.by_instance.insert(instance, *turns.by_site.entry(site).or_insert(next));
+                }
+            }
+        }
+        turns
+    }
+
+    /// The part of the round in which the site of an instance has its turn; none if it stands for no other.
+    pub fn part(&self, instance: Instance) -> Option<usize> {
+        let sites = self.by_site.len();
+        self.by_instance.get(&instance).filter(|_| sites > FEW_SITES).map(|turn| turn * PARTS / sites)
+    }
+
+    /// The class of a site while the round is at the `current` instances. It is 0 for all that have had their turn.
+    pub fn class(&self, site: &str, current: &[Instance]) -> usize {
+        let Some(&turn) = self.by_site.get(site) else { return 0 };
+        if self.by_site.len() <= FEW_SITES {
+            return 1 + turn;
+        }
+        let next = current.last().and_then(|instance| self.by_instance.get(instance)).map_or(0, |turn| turn + 1);
+        turn.checked_sub(next).map_or(0, |wait| 1 + (1.0 + wait as f64).log(WAIT_RATIO) as usize)
+    }
+}
