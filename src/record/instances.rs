@@ -98,12 +98,19 @@ pub(super) fn status(instance: Instance, class: &ClassLoad, trial: &Trial) -> St
     }
 }
 
+/// Requests still reach a service that awaits its restore, but it serves none, and so is shown without load.
+pub(super) fn awaits_restore(service: Service, trial: &Trial) -> bool {
+    let Trial { system, serve, health, .. } = trial;
+    matches!(serve.data_stage(service), DataStage::Found { .. } | DataStage::Replaced { .. })
+        && serve.level(service, system.anywhere(), system, health) == Level::Nothing
+}
+
 /// The load of a host is the number or the size of its guests.
 pub(super) fn load_and_capacity(instance: Instance, class: &ClassLoad, trial: &Trial) -> (f64, f64) {
     let system = trial.system;
     let health = &trial.health;
     if !system.hosts.contains_key(&system.service_of(instance)) {
-        return (class.load, class.capacity);
+        return (if awaits_restore(system.service_of(instance), trial) { 0.0 } else { class.load }, class.capacity);
     }
     [health.slots_in_use(instance, system), system.slots_of(instance)]
         .map(|slots| system.room_in_units(slots, system.service_of(instance)))

@@ -15,7 +15,7 @@ const UNBOUNDED: &str = "unbounded";
 
 /// The first `rows` of `table`.
 pub(super) fn print(report: &Report, rows: usize, color: bool) -> String {
-    let mut all = worst_first(report);
+    let mut all = folded(report, worst_first(report));
     let hidden = all.split_off(rows.min(all.len()));
     let Some(mut table) = table_of(report, &all) else { return String::new() };
     table.more(hidden.len(), "see --full");
@@ -24,12 +24,12 @@ pub(super) fn print(report: &Report, rows: usize, color: bool) -> String {
 
 /// None if no work ever waits.
 pub(super) fn table(report: &Report) -> Option<Table> {
-    table_of(report, &worst_first(report))
+    table_of(report, &folded(report, worst_first(report)))
 }
 
 /// The table of the backlogs that one failure causes.
 pub(super) fn of_failure(report: &Report, when: &str) -> Option<Table> {
-    table_of(report, &report.backlogs().iter().filter(|backlog| backlog.when == when).collect::<Vec<_>>())
+    table_of(report, &folded(report, report.backlogs().iter().filter(|backlog| backlog.when == when)))
 }
 
 /// The backlogs of one failure over time, from the events of its timeline. The longest delay comes first.
@@ -81,21 +81,24 @@ fn worst_first(report: &Report) -> Vec<&Backlog> {
     all
 }
 
-fn table_of(report: &Report, backlogs: &[&Backlog]) -> Option<Table> {
-    let rejects = backlogs.iter().any(|backlog| backlog.rejected > 0.0);
-    let mut columns = vec!["BACKLOG", "of", "peak", "longest delay", "time to drain"];
-    if rejects {
-        columns.push("rejected");
-    }
-    let mut table = Table::text(&columns).keeping(1);
+/// One for each set of equal sites, with their number.
+fn folded<'r>(report: &Report, backlogs: impl IntoIterator<Item = &'r Backlog>) -> Vec<(&'r Backlog, u32)> {
     // Single precision hides the rounding errors of sharing a consumer.
     let figures = |one: &Backlog| {
         [one.peak_backlog, one.longest_delay, one.time_to_drain, one.rejected].map(|figure| figure as f32)
     };
     let are_alike = |one: &&Backlog, other: &&Backlog| one.when == other.when && figures(one) == figures(other);
-    for (backlog, groups) in
-        report.repeated().counterparts().fold(backlogs.iter().copied(), |backlog| &backlog.of, are_alike)
-    {
+    report.repeated().counterparts().fold(backlogs, |backlog| &backlog.of, are_alike)
+}
+
+fn table_of(report: &Report, backlogs: &[(&Backlog, u32)]) -> Option<Table> {
+    let rejects = backlogs.iter().any(|(backlog, _)| backlog.rejected > 0.0);
+    let mut columns = vec!["BACKLOG", "of", "peak", "longest delay", "time to drain"];
+    if rejects {
+        columns.push("rejected");
+    }
+    let mut table = Table::text(&columns).keeping(1);
+    for &(backlog, groups) in backlogs {
         let when =
             if backlog.when == ALWAYS { "normal operation".into() } else { terms::failure(report, &backlog.when) };
         let mut cells = vec![

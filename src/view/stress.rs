@@ -7,6 +7,7 @@ use super::table::{Cell, Ink, Table, WIDTH, wrap};
 use crate::ordering::SharedSort;
 use crate::phrase::{cut, design_options, length, one_line, plural, shell_option};
 use crate::results::amount::{beside, count, lasting, percent, time};
+use crate::results::repeated::with_others;
 use crate::results::stress::{Effect, Equivalent, Phase, Shortfall, Stress, Tolerance, timing};
 use crate::results::{Metric, Report};
 use crate::scenario::without_place;
@@ -85,8 +86,9 @@ pub(super) fn conclusion(report: &Report) -> Vec<(Ink, String)> {
         lines.push((Ink::Doubtful, text));
     }
     // A pair is not listed merely because it includes a single point of failure, so those are named here.
-    let points =
-        report.topology.iter().flat_map(|topology| &topology.single_points).map(|point| &*point.of).collect::<Vec<_>>();
+    let points = report.topology.iter().flat_map(|topology| &topology.single_points);
+    let points = report.repeated().counterparts().fold(points, |point| &point.of, |one, other| one.kind == other.kind);
+    let points: Vec<String> = points.into_iter().map(|(point, sites)| with_others(&point.of, sites)).collect();
     if !points.is_empty() {
         let names = cut(&one_line(&points.join(", ")), 140);
         lines.push((Ink::Doubtful, format!("Single points of failure, which need no second: {names}.")));

@@ -409,3 +409,23 @@ what_if: {drill: {incidents: {drill: {fail_over: db@branch-2}}}}";
     let cost = |design: usize| designs[design]["scorecard"]["inventory"]["cost"]["downtime"].as_f64().expect("a cost");
     assert!((cost(1) / cost(0) - 1.0).abs() < 0.1, "{} against {}", cost(1), cost(0));
 }
+
+/// After 10 h, each of 12 branches has 36,000 orders, and gets 3 of the 36 a second: 5 h to drain.
+/// One branch alone gets the 25 that the others leave: 25 min.
+#[test]
+fn the_backlogs_of_equal_sites_share_their_consumer_and_their_row() {
+    let text = "
+hadr: 1
+places: {hq: {mtbf: 1 year, mttr: 10 h}, branch: {count: 12}}
+links: {line: {between: [hq, branch], mtbf: 1 year, mttr: 10 h}}
+services: {sync: {in: hq, capacity_each: 36 orders/s, failures: {}, health_check: {noticed_after: 0 s}}}
+users: {uploads: {in: branch, rate: 1 orders/s, enter: sync, backlog: unlimited}}
+";
+    let report = run_mean_times(baseline(text));
+    assert_eq!(report.backlogs().len(), 13);
+    for backlog in report.backlogs() {
+        let expected = if backlog.when == "site hq" { 18_000.0 } else { 1_500.0 };
+        assert!((backlog.time_to_drain - expected).abs() < 0.01, "{backlog:?}");
+    }
+    assert_says(&hadr::view::answer(&report, false), &["uploads@branch-1 (+11)"]);
+}

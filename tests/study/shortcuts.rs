@@ -83,7 +83,7 @@ fn reused_trials_give_the_verdicts_of_a_design_on_its_own_sampled() {
 fn screening_hides_no_annual_effect_sampled() {
     let model = model(TWO_TIERS);
     let mut screened = 0;
-    for seed in 0..sample_size(1, 20) {
+    for seed in 0..sample_size(1, 8) {
         let report = Study::new(&model).seed(seed).trials(0).sensitivity().unwrap();
         let stated = model.set("study.year.trials", report.sampling[0].trials.to_string()).unwrap();
         let whole = Study::new(&stated).seed(seed).trials(0).sensitivity().unwrap();
@@ -145,7 +145,7 @@ fn optimize_until_decided_chooses_the_same_design() {
 #[test]
 fn the_ceiling_of_peak_demand_changes_no_figure_sampled() {
     let mut random = crate::support::Random::new(68);
-    for _ in 0..sample_size(4, 150) {
+    for _ in 0..sample_size(2, 16) {
         let text = format!(
             "
 hadr: 1

@@ -2,10 +2,11 @@
 
 use super::guests::Guests;
 use crate::ordering::SharedSort;
+use crate::record::instances::awaits_restore;
 use crate::sim::system::graph::PoolId;
-use crate::sim::system::{Instance, Kind, KindIs, Level, Service, System};
+use crate::sim::system::{Instance, Kind, KindIs, Service, System};
 use crate::sim::traffic::{ClassLoad, InstanceSet, InstanceState, MIN_LEVEL, PoolLoad};
-use crate::sim::{DataStage, Observer, Phases, Trial, WaitReason};
+use crate::sim::{Observer, Phases, Trial, WaitReason};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -167,7 +168,14 @@ impl Observer for Recorder {
         for service in changed
             .into_iter()
             .chain(system.hosts.keys().copied())
-            .chain(trial.serve.changed().iter().copied().filter(|service| system.restores.contains_key(service)))
+            .chain(
+                trial
+                    .serve
+                    .changed()
+                    .iter()
+                    .copied()
+                    .filter(|service| system.services[*service as usize].data.is_some()),
+            )
             .filter(|&service| system.services[service as usize].members.is_empty())
         {
             let pool = PoolId(service);
@@ -190,11 +198,8 @@ impl Observer for Recorder {
 fn snapshot(service: Service, exceptions: &[Instance], trial: &Trial) -> PoolLoad {
     let system = trial.system;
     let mut pool = trial.traffic.pool_load_with(service, exceptions, system, &trial.stages());
-    // Requests still reach a service that awaits its restore, but it serves none.
-    let lacks_data = matches!(trial.serve.data_stage(service), DataStage::Found { .. } | DataStage::Replaced { .. })
-        && trial.serve.level(service, system.anywhere(), system, &trial.health) == Level::Nothing;
     // A profile at zero is simulated with a token demand.
-    if lacks_data || pool.groups.iter().all(|&(group, _)| trial.traffic.is_idle(group, system)) {
+    if awaits_restore(service, trial) || pool.groups.iter().all(|&(group, _)| trial.traffic.is_idle(group, system)) {
         for class in &mut pool.classes {
             class.load = 0.0;
         }
