@@ -99,10 +99,15 @@ export class TrialPanel {
     const chosen = controls.filter(({ path }) => this.added.has(path) || values.has(path));
     const shown = [...new Set([...suggested, ...chosen])];
     const typed = [...values].filter(([path]) => !shown.some((control) => control.path === path));
+    // A result can arrive while a slider has the keyboard.
+    const focused = this.sliders.querySelector("input:focus")?.ariaLabel;
     this.sliders.replaceChildren(
       ...shown.map((control) => this.slider(control)),
       ...typed.map((setting) => this.typed(setting)),
     );
+    for (const input of this.sliders.querySelectorAll("input")) {
+      if (input.ariaLabel === focused) input.focus();
+    }
     this.reset.hidden = values.size === 0;
 
     const groups = [...new Set(controls.map(({ group }) => group))].map((label) => {
