@@ -16,7 +16,7 @@ impl Traffic {
         self.advance_backlogs(at.now, cx.graph);
         for round in 0..MAX_ROUNDS {
             let has_missed = self.follow_misses(cx);
-            let has_pulled = self.follow_backlogs(round, cx);
+            let has_pulled = self.follow_backlogs(at.now, round, cx);
             if !has_missed && !has_pulled {
                 break;
             }

@@ -40,7 +40,6 @@ pub(super) fn add(graph: &mut Graph, scenario: &Scenario, system: &System) {
         }
         let limit = backlog.limit.as_ref().and_then(|limit| limit.most).unwrap_or(f64::INFINITY);
         let drain = backlog.drain.as_ref().map_or(f64::INFINITY, |drain| drain.value);
-        graph.groups[group].has_backlog = true;
         let spec = BacklogSpec {
             group,
             limit,
@@ -51,6 +50,7 @@ pub(super) fn add(graph: &mut Graph, scenario: &Scenario, system: &System) {
             smallest_part: 1.0,
         };
         let id = graph.backlogs.push(spec);
+        graph.groups[group].backlog = Some(id);
         add_parts(id, graph, system);
     }
     graph.load_dependent.extend(&graph.consumers);

@@ -113,13 +113,15 @@ pub(crate) struct UserGroupSpec {
     pub profile: Option<Profile>,
     /// Whether a profile or an incident changes its demand.
     pub varies: bool,
-    pub has_backlog: bool,
+    pub backlog: Option<BacklogId>,
     /// The entry point, then the dependencies of the users themselves.
     pub entries: Ids<EntryId>,
     /// When users follow a change of entry.
     pub migration: Schedule,
     pub features: Vec<FeatureSpec>,
     pub flows: Vec<FlowId>,
+    /// The placements of the flows that locate its users, each with its place.
+    pub locations: Vec<(BranchId, Place)>,
     /// What its users need only to sign in. These dependencies carry no load, and so have no flows.
     pub sign_in_needs: Vec<NeedSpec>,
     /// The flows in which its users sign in: those to its entry points, and on to their members. Empty without

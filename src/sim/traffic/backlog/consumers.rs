@@ -35,10 +35,13 @@ impl Traffic {
         }
         let mut first = 0;
         for &id in active {
-            let own = first..first + self.backlogs[id.index()].queue.lanes.len();
-            first = own.end;
+            let positions = first..first + self.backlogs[id.index()].queue.lanes.len();
+            first = positions.end;
             if graph.backlogs[id].drain.is_finite() {
-                limits.push(Limit { spare: graph.backlogs[id].drain, costs: own.map(|index| (index, 1.0)).collect() });
+                limits.push(Limit {
+                    spare: graph.backlogs[id].drain,
+                    costs: positions.map(|index| (index, 1.0)).collect(),
+                });
             }
         }
         limits

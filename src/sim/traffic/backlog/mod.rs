@@ -7,6 +7,7 @@
 //! Work that only some servers can do, such as that of one partition, waits in a lane of its own. Each lane has its
 //! pull, and their sum is routed with the mix of work that results.
 
+mod active;
 mod consumers;
 mod division;
 mod lane;
@@ -20,8 +21,10 @@ use super::{MIN_LEVEL, Traffic, Window};
 use crate::event::{BacklogState, EventKind, Subject};
 use crate::sim::journal::{Label, UsersWait};
 use crate::sim::order::{Event, Moment};
-use crate::sim::system::graph::{BacklogId, Graph, Id};
+use crate::sim::refill::clone_in_place;
+use crate::sim::system::graph::{BacklogId, Graph, Id, UserGroupId};
 use crate::sim::system::{Kind, System};
+pub(super) use active::ActiveBacklogs;
 use lane::{Lane, ROUNDING};
 pub(crate) use queue::BacklogFigures;
 pub(in crate::sim) use queue::Queue;
@@ -31,19 +34,23 @@ use sharing::Claim;
 /// A consumer that has not kept up after so many corrections of its pull is behind.
 const RETRY_ROUNDS: u32 = 8;
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(in crate::sim) struct Backlog {
+    /// That of a backlog at rest stays at the time when it came to rest.
     queue: Queue,
     state: BacklogState,
     /// The time of the event at which a lane becomes empty, or the queue full.
     due: f64,
 }
 
+clone_in_place!(Backlog { queue, state, due });
+
 impl Traffic {
     /// Starts each queue empty. It rests until demand begins to follow its profile.
     pub(super) fn start_backlogs(&mut self, now: f64, cx: &Context) {
         let start = if let Window::Between(start, _) = self.demand.window { start.max(now) } else { now };
         self.backlogs.clear();
+        self.active_backlogs = ActiveBacklogs::all(cx.graph);
         for spec in cx.graph.backlogs.iter() {
             let queue = Queue::new(start, spec.limit, cx.graph.groups[spec.group].writes);
             self.backlogs.push(Backlog { queue, ..Backlog::default() });
@@ -62,14 +69,17 @@ impl Traffic {
         for (backlog, queue) in self.backlogs.iter_mut().zip(queues) {
             backlog.queue.clone_from(queue);
         }
+        self.active_backlogs = ActiveBacklogs::all(&system.graph);
         self.starting = true;
         self.settle_feedback(at, &Context::new(system, stages));
         self.starting = false;
     }
 
-    /// Brings the queues up to this instant, at the rates of the last one.
+    /// Brings the active queues up to this instant, at the rates of the last one.
     pub(super) fn advance_backlogs(&mut self, now: f64, graph: &Graph) {
-        for (Backlog { queue, .. }, spec) in self.backlogs.iter_mut().zip(graph.backlogs.iter()) {
+        for &id in &self.active_backlogs.ids {
+            let spec = &graph.backlogs[id];
+            let queue = &mut self.backlogs[id.index()].queue;
             queue.advance(now);
             if queue.amount == 0.0 && queue.lanes.len() > 1 {
                 queue.lanes = vec![Lane::whole(graph.groups[spec.group].writes, queue.time)];
@@ -82,25 +92,18 @@ impl Traffic {
     }
 
     /// Corrects each pull for the `round`th time in a pass. Returns whether any has changed.
-    pub(super) fn follow_backlogs(&mut self, round: u32, cx: &Context) -> bool {
+    pub(super) fn follow_backlogs(&mut self, now: f64, round: u32, cx: &Context) -> bool {
         let graph = cx.graph;
+        let mut active = std::mem::take(&mut self.active_backlogs);
+        self.update_active_backlogs(&mut active, graph);
         // Backlogs at rest count as other load, unless the others would then get less than their fair share.
-        let mut active = Vec::new();
-        let mut resting_level = None;
-        for id in graph.backlogs.ids() {
-            if self.is_at_rest(id, graph) {
-                resting_level = Some(self.demand.level(graph.backlogs[id].group).max(resting_level.unwrap_or(0.0)));
-            } else {
-                active.push(id);
-            }
-        }
-        let grants = self.grants(&active, resting_level, round, cx).or_else(|| {
-            active = graph.backlogs.ids().collect();
-            self.grants(&active, None, round, cx)
+        let grants = self.grants(&active, now, round, cx).or_else(|| {
+            active = ActiveBacklogs::all(graph);
+            self.grants(&active, now, round, cx)
         });
         let mut grants = grants.expect("no backlog is left out").into_iter();
         let mut changed = false;
-        for id in active {
+        for &id in &active.ids {
             let spec = &graph.backlogs[id];
             // A token pull shows whether the consumer works.
             let peak = graph.groups[spec.group].peak;
@@ -120,42 +123,27 @@ impl Traffic {
             }
             changed |= self.pull(id, cx);
         }
+        self.active_backlogs = active;
         changed
     }
 
-    /// Whether a backlog is empty, and all its work is done as it arrives.
-    #[inline]
-    fn is_at_rest(&self, id: BacklogId, graph: &Graph) -> bool {
-        let group = graph.backlogs[id].group;
-        let Backlog { queue, state, .. } = &self.backlogs[id.index()];
-        let [lane] = &queue.lanes[..] else { return false };
-        let arrival = graph.groups[group].peak * self.demand.level(group);
-        let keeps_pace =
-            lane.rates.arrival == arrival && lane.rates.service == arrival && self.demand.pulled(group) == arrival;
-        let is_healthy = lane.success == 1.0 && self.impairments.count(group) == 0 && !self.demand.place_is_down(group);
-        keeps_pace && is_healthy && *state == BacklogState::Empty && !lane.is_behind && !lane.is_limited
-    }
-
-    /// The rate of each lane of the `active` backlogs. None if the others, which take up to `resting_level` times their
-    /// peak rate, have to give way.
-    fn grants(
-        &mut self,
-        active: &[BacklogId],
-        resting_level: Option<f64>,
-        round: u32,
-        cx: &Context,
-    ) -> Option<Vec<(f64, Claim)>> {
-        let mut claims = Vec::with_capacity(active.len());
-        for &id in active {
+    /// The rate of each lane of the `active` backlogs. None if those at rest have to give way.
+    fn grants(&mut self, active: &ActiveBacklogs, now: f64, round: u32, cx: &Context) -> Option<Vec<(f64, Claim)>> {
+        let mut claims = Vec::with_capacity(active.ids.len());
+        for &id in &active.ids {
+            let queue = &mut self.backlogs[id.index()].queue;
+            if queue.time < now {
+                queue.advance(now);
+            }
             self.claim(id, round, &mut claims, cx);
         }
-        let limits = self.limits(active, cx);
+        let limits = self.limits(&active.ids, cx);
         let grants: Vec<(f64, Claim)> = sharing::share(&claims, &limits).into_iter().zip(claims).collect();
         let is_fair = |level: f64| {
             limits.iter().all(|limit| limit.spare >= 0.0)
                 && grants.iter().all(|(rate, claim)| *rate >= claim.wanted.min(level * claim.weight))
         };
-        resting_level.is_none_or(is_fair).then_some(grants)
+        active.resting_level.is_none_or(is_fair).then_some(grants)
     }
 
     /// Measures what arrives and what succeeds, and adds what each lane asks the consumer to take.
@@ -184,11 +172,10 @@ impl Traffic {
 
     /// Ends a pass: reports what the settled rates mean for users, and schedules the next change of each queue.
     pub(super) fn finish_backlogs(&mut self, at: &mut Moment, cx: &Context) {
-        for (index, spec) in cx.graph.backlogs.iter().enumerate() {
-            if self.is_at_rest(BacklogId::new(index), cx.graph) {
-                continue;
-            }
-            let backlog = &mut self.backlogs[index];
+        for position in 0..self.active_backlogs.ids.len() {
+            let id = self.active_backlogs.ids[position];
+            let spec = &cx.graph.backlogs[id];
+            let backlog = &mut self.backlogs[id.index()];
             let state = backlog.next_state();
             if std::mem::replace(&mut backlog.state, state) != state && backlog.queue.time <= at.now && !self.starting {
                 let users = &cx.system.kinds[spec.group.index()];
@@ -202,7 +189,7 @@ impl Traffic {
             }
 
             let share = backlog.queued_share();
-            self.rejected[BacklogId::new(index)] = if share < 1.0 { backlog.rejected_mix() } else { None };
+            self.rejected[id] = if share < 1.0 { backlog.rejected_mix() } else { None };
             let before = self.groups[spec.group].queued_share.replace(share).unwrap_or(1.0);
             if share != before {
                 self.impairments.note_overflow(spec.group, before < 1.0, share < 1.0);
@@ -211,7 +198,8 @@ impl Traffic {
         }
         // What is offered to a consumer can change while its pull does not.
         self.changed_pools.extend(&cx.graph.consumers);
-        let is_waiting = self.backlogs.iter().any(|backlog| backlog.state != BacklogState::Empty);
+        let is_waiting =
+            self.active_backlogs.ids.iter().any(|id| self.backlogs[id.index()].state != BacklogState::Empty);
         // A queue may drain only when demand falls, and a failure may fill it only when demand rises.
         let may_fill = || !self.backlogs.is_empty() && !cx.graph.profiled.is_empty() && cx.health.has_failure();
         let is_open = is_waiting || may_fill();
@@ -228,9 +216,9 @@ impl Traffic {
 
     /// Whether a user group has neither demand nor waiting work.
     pub(crate) fn is_idle(&self, group: Kind, system: &System) -> bool {
-        let mut backlogs = self.backlogs.iter().zip(system.graph.backlogs.iter());
+        let backlog = system.graph.groups[UserGroupId(group)].backlog;
         self.active_users(group, system) == 0.0
-            && !backlogs.any(|(backlog, spec)| spec.group.0 == group && backlog.state != BacklogState::Empty)
+            && backlog.is_none_or(|id| self.backlogs[id.index()].state == BacklogState::Empty)
     }
 
     /// Whether a profile, an autoscaler or another lane can still change what a queue of a scripted trial comes to.

@@ -3,6 +3,7 @@
 
 use super::lane::{Delay, Lane, ROUNDING, Rates};
 use crate::sim::engine::TICK;
+use crate::sim::refill::clone_in_place;
 
 /// Queues whose amounts differ by less than the arrivals of so many seconds are equal. Event times are rounded.
 const SLACK: f64 = 1e-3;
@@ -18,7 +19,7 @@ pub(crate) struct BacklogFigures {
     pub rejected: f64,
 }
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(in crate::sim) struct Queue {
     /// Nothing happens before this time.
     pub time: f64,
@@ -32,6 +33,8 @@ pub(in crate::sim) struct Queue {
     offered: f64,
     pub figures: BacklogFigures,
 }
+
+clone_in_place!(Queue { time, amount, limit, lanes, crest, crest_at, offered, figures });
 
 impl Queue {
     pub fn new(time: f64, limit: f64, writes: f64) -> Self {

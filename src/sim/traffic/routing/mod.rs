@@ -20,7 +20,7 @@ pub(super) struct Route {
     /// Of the demand on its edge or, for a branch, of the users that its flow serves.
     pub share: f64,
     pub amount: f64,
-    /// The share of `amount` that are users whom the calling pool also serves directly, and sends on another route.
+    /// The share of `amount` that are users that the calling pool also serves directly, and sends on another route.
     pub repeated: f64,
 }
 

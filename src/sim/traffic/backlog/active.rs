@@ -1,0 +1,65 @@
+//! The backlogs that need work in each pass. The others are *at rest*: empty, with all work done as it arrives.
+//!
+//! Only a change of its user group, or a consumer without spare capacity, can end that. So the cost of an event does not
+//! depend on how many backlogs it leaves alone.
+
+use super::Backlog;
+use crate::event::BacklogState;
+use crate::sim::refill::clone_in_place;
+use crate::sim::system::graph::{BacklogId, Graph, Id, UserGroupId};
+use crate::sim::traffic::Traffic;
+
+#[derive(Default)]
+pub(in crate::sim::traffic) struct ActiveBacklogs {
+    /// In ascending order.
+    pub(super) ids: Vec<BacklogId>,
+    /// No backlog at rest has a higher level of demand. None if all are active.
+    pub(super) resting_level: Option<f64>,
+}
+
+clone_in_place!(ActiveBacklogs { ids, resting_level });
+
+impl ActiveBacklogs {
+    pub(super) fn all(graph: &Graph) -> Self {
+        Self { ids: graph.backlogs.ids().collect(), resting_level: None }
+    }
+}
+
+impl Traffic {
+    /// Adds the backlogs whose user group has changed, and removes those that have come to rest.
+    pub(super) fn update_active_backlogs(&self, active: &mut ActiveBacklogs, graph: &Graph) {
+        for &group in &self.changed_groups {
+            if let Some(id) = graph.groups[UserGroupId(group)].backlog
+                && let Err(position) = active.ids.binary_search(&id)
+            {
+                active.ids.insert(position, id);
+            }
+        }
+        if active.ids.len() == graph.backlogs.len() {
+            active.resting_level = None;
+        }
+        for id in active.ids.extract_if(.., |id| self.is_at_rest(*id, graph)) {
+            let level = self.demand.level(graph.backlogs[id].group);
+            active.resting_level = Some(level.max(active.resting_level.unwrap_or(0.0)));
+        }
+        debug_assert!(
+            graph.backlogs.ids().all(|id| active.ids.binary_search(&id).is_ok() || self.keeps_pace(id, graph)),
+            "a change of demand marks its user group as changed"
+        );
+    }
+
+    fn is_at_rest(&self, id: BacklogId, graph: &Graph) -> bool {
+        self.keeps_pace(id, graph) && self.impairments.count(graph.backlogs[id].group) == 0
+    }
+
+    /// Whether a backlog is empty, and its rates are those of the present demand.
+    fn keeps_pace(&self, id: BacklogId, graph: &Graph) -> bool {
+        let group = graph.backlogs[id].group;
+        let Backlog { queue, state, .. } = &self.backlogs[id.index()];
+        let [lane] = &queue.lanes[..] else { return false };
+        let arrival = graph.groups[group].peak * self.demand.level(group);
+        let has_equal_rates = [lane.rates.arrival, lane.rates.service, self.demand.pulled(group)] == [arrival; 3];
+        let is_healthy = lane.success == 1.0 && !self.demand.place_is_down(group);
+        has_equal_rates && is_healthy && *state == BacklogState::Empty && !lane.is_behind && !lane.is_limited
+    }
+}
