@@ -38,29 +38,26 @@ impl Setting {
         Some(Self { path: self.path.clone(), value: value? })
     }
 
-    /// Whether a trial only compares it with something. Unlike a duration or a rate, it then leaves no trace in the trials
-    /// that stay on one side of it.
+    /// Whether a trial may only compare it with something. Unlike a duration or a rate, it then leaves no trace in the
+    /// trials that stay on one side of it. That is assumed of any key that is not known to leave one.
     pub(crate) fn is_limit(&self, scenario: &Scenario) -> bool {
-        const LIMITS: [&str; 11] = [
-            "backlog",
-            "backups",
-            "bandwidth",
-            "count",
-            "data",
-            "delay",
-            "drop_after",
-            "max_failovers",
-            "max_lag",
-            "retries",
-            "autoscale",
-        ];
+        const RATES: [&str; 7] = ["mtbf", "sla", "beta", "success", "fails", "fails_to_start", "sign_in_rate_each"];
+        const CHECKS: [&str; 7] = ["noticed_after", "interval", "timeout", "poll", "renew", "ttl", "retry"];
+        const THRESHOLDS: [&str; 2] = ["healthy_threshold", "unhealthy_threshold"];
+        const PEOPLE: [&str; 7] = ["notice", "decide", "act", "call_in", "response", "base", "per_1000_users"];
+        const RECOVERY: [&str; 7] = ["mttr", "duration", "promotion", "else", "start", "restart", "resync_per_hour"];
         let acts_on_load = scenario.has_overload_limits()
             || scenario.services.values().any(|service| {
                 service.spill_over.is_some() || service.autoscale.is_some() || service.runs_on.is_some()
             });
-        self.path
-            .split('.')
-            .any(|key| LIMITS.contains(&key) || acts_on_load && ["capacity_each", "capacities"].contains(&key))
+        let (owner, key) = self.path.rsplit_once('.').unwrap_or_default();
+        if key == "capacity_each" {
+            return acts_on_load;
+        }
+        let leaves_trace =
+            [&RATES[..], &CHECKS, &THRESHOLDS, &PEOPLE, &RECOVERY].iter().any(|keys| keys.contains(&key));
+        // The duration of a backup decides which one is complete.
+        !leaves_trace || owner.split('.').any(|key| key == "backups")
     }
 
     fn scaled_times(&self, factor: f64) -> Option<String> {
