@@ -94,17 +94,23 @@ fn evaluate(session: &mut Session, design: usize, is_charted: bool) -> Option<(E
         let skips_year = std::mem::replace(&mut session.runner.skips_year, true);
         let screened = screen(session, design);
         session.runner.skips_year = skips_year;
-        if let Some(rejected) = screened? {
-            return Some((Evaluation::Failures, rejected));
+        if let Screened::Rejected(report) = screened? {
+            return Some((Evaluation::Failures, *report));
         }
     }
     let report = session.simulate(design, role, &session.asked.clone())?;
     Some((if session.runner.ends_after_failures(&report) { Evaluation::Failures } else { Evaluation::Full }, report))
 }
 
-/// Simulates single failures and incidents, the cheapest test first, until one rejects the design. The inner value is
-/// the report of that test. The outer one is none if some of the work is absent.
-fn screen(session: &mut Session, design: usize) -> Option<Option<ReportBuilder>> {
+enum Screened {
+    /// With the report of the test that has rejected it.
+    Rejected(Box<ReportBuilder>),
+    MayPass,
+}
+
+/// Simulates single failures and incidents, the cheapest test first, until one rejects the design. None if some of the
+/// work is absent.
+fn screen(session: &mut Session, design: usize) -> Option<Screened> {
     let ends_when_missed = session.runner.request.extent != Extent::Whole;
     let mut simulate = |trials: u32, only: Option<String>| {
         let asked = Asked { trials: Some(trials), only, verdicts_only: true, ..session.asked.clone() };
@@ -112,18 +118,19 @@ fn screen(session: &mut Session, design: usize) -> Option<Option<ReportBuilder>>
     };
     let mean_times = simulate(0, None)?;
     if is_blocked(&mean_times, |_| false) {
-        return Some(Some(mean_times));
+        return Some(Screened::Rejected(mean_times.into()));
     }
     // A skewed distribution can meet an objective although its mean does not, so random trials must confirm a miss.
     if let Some(missed) = mean_times.objectives.iter().find(|objective| objective.verdict == Held::Missed)
         && is_blocked(&simulate(1, missed.when.clone())?.finish(), |held| held == Held::Missed)
     {
-        return Some(Some(mean_times));
+        return Some(Screened::Rejected(mean_times.into()));
     }
     if ends_when_missed {
-        return Some(None);
+        return Some(Screened::MayPass);
     }
-    Some(Some(simulate(1, None)?).filter(|report| is_blocked(report, |_| true)))
+    let sampled = simulate(1, None)?;
+    Some(if is_blocked(&sampled, |_| true) { Screened::Rejected(sampled.into()) } else { Screened::MayPass })
 }
 
 /// Whether an overload, or an unmet objective with a verdict that `counts`, rules a design out in any year.

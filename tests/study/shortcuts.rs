@@ -214,3 +214,30 @@ fn assert_same_pairs(text: &str, sites: u32, factor: f64) {
         assert!(all > 0.0 && (0.98..factor).contains(&(folded / all)), "{folded} and {all} a year");
     }
 }
+
+/// A promotion of 1 min meets the RTO, and one of 30 min does not. Only the annual estimate finds the miss.
+#[test]
+fn a_miss_that_depends_on_an_uncertain_input_decides_no_run() {
+    let text = FAILED_PROMOTION
+        .must_replace("{duration: 1 min, success: 96.5%, else: 1 h}", "{between: [1 min, 30 min]}")
+        .must_replace("{back:", "{up: {availability: 99.9999%}, back:");
+    let report = Study::new(&model(&text)).trials(1).until_decided().run().unwrap();
+    let verdicts: Vec<_> = report.objectives.iter().map(|verdict| (&*verdict.name, verdict.verdict)).collect();
+    assert_eq!(verdicts, [("back", Held::Undecided), ("up", Held::Missed)]);
+}
+
+/// With a price, a site gets failures of its own. They are those of the site that stood for it.
+#[test]
+fn a_site_that_leaves_its_equals_under_maintenance_changes_no_figure() {
+    let text = "
+hadr: 1
+places: {hq: {failures: {}}, branch: {count: 3, failures: {}}}
+links: {dsl: {between: [hq, branch], failures: {}}}
+services: {app: {in: hq, instances: 2}, till: {in: branch, mttr: 8 h, needs: app}}
+users: {shop: {in: branch, count: 3, enter: till}}
+maintenance: {patching: {of: till, every: 1 month, at: Sun 02:00, duration: 20 min}}
+what_if: {priced: {places: {branch-2: {cost: $1/month}}}}
+";
+    let report = Study::new(&model(text)).trials(1).run().unwrap();
+    assert_says(&view::full(&report, false), &["priced: no significant difference"]);
+}

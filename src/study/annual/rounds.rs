@@ -46,11 +46,15 @@ impl Rounds<'_> {
         let mut total = Block::empty(sampler.measures);
         let mut expected = goal;
         context.report(Progress::new(Phase::Annual, 0, goal.into()));
-        if let Some(screening) = screening.filter(|_| !context.is_stripe()) {
+        if let Some(screening) = screening
+            && !context.is_stripe()
+        {
             if !self.extend(&mut total, screening.early.trials, expected) {
                 return (goal, None);
             }
-            if let Some(result) = screening.result_for(&total.estimates).filter(|_| !context.is_stopped()) {
+            if let Some(result) = screening.result_for(&total.estimates)
+                && !context.is_stopped()
+            {
                 return (goal, Some(result));
             }
         }
