@@ -611,3 +611,44 @@ fn the_rejected_work_of_a_shard_is_annual_downtime() {
     // Over 1,000 failures: the standard error is at most 3%.
     assert!((total.value * 1001.0 / 0.5 - 1.0).abs() < 0.1, "{total:?}");
 }
+
+const TWO_SENDERS: &str = "
+hadr: 1
+assume: {health_check: {noticed_after: 0 s}}
+places: [hq, north, south]
+services: {ingest: {in: hq, instances: 2, capacity_each: 20 messages/s}}
+links: {n: {between: [hq, north]}, s: {between: [hq, south]}}
+users:
+  first:  {in: north, rate: 10 messages/s, enter: ingest, backlog: unlimited}
+  second: {in: south, rate: 20 messages/s, enter: ingest, backlog: unlimited}
+incidents:
+  in turn: [{cut: n, for: 100 s}, {at: 1 h, cut: s, for: 200 s}]
+  both: [{cut: n, for: 10 s}, {at: 1 h, crash: ingest/1, for: 300 s}]
+";
+
+/// The consumer has 10 messages/s to spare. With one server it lacks as many, in the ratio of the two rates.
+#[test]
+fn a_backlog_that_was_at_rest_grows_only_from_its_own_failure_on() {
+    let report = run_text(TWO_SENDERS, &[]);
+    assert_close(figures(&report, "in turn", "first"), [1000.0, 100.0, 100.0, 0.0]);
+    assert_close(figures(&report, "in turn", "second"), [4000.0, 200.0, 400.0, 0.0]);
+    assert_close(figures(&report, "both", "first"), [1000.0, 100.0, 300.0, 0.0]);
+    assert_close(figures(&report, "both", "second"), [2000.0, 100.0, 300.0, 0.0]);
+}
+
+/// The first server to pass its health check is offered 150% of its capacity, but takes only what it can.
+#[test]
+fn a_consumer_has_no_brief_peak() {
+    let text = "
+hadr: 1
+places: {hq: {}, branch: {}}
+services: {ingest: {in: hq, instances: 2, capacity_each: 20 messages/s}}
+users: {sales: {in: branch, rate: 30 messages/s, enter: ingest, backlog: unlimited}}
+";
+    let has_finding = |text: &str| {
+        let report = Study::new(&model(text)).without_annual_estimate().run().unwrap();
+        view::full(&report, false).contains("ingest peaks at 150%")
+    };
+    assert!(!has_finding(text));
+    assert!(has_finding(&text.must_replace(", backlog: unlimited", "")));
+}

@@ -168,6 +168,10 @@ fn name(pool: PoolId, system: &System) -> &str {
 /// Marks the peaks that are above the `sustained` ones, which are by service, because of a transient.
 pub(crate) fn mark_transients(load: &mut Redistribution, transients: &Transients, sustained: &[f64], system: &System) {
     for service in transients.pools() {
+        // A consumer stays full for as long as its backlog drains.
+        if system.graph.is_consumer(PoolId(service)) {
+            continue;
+        }
         let spec = &system.services[service as usize];
         let Some(pool) = load.pools.iter_mut().find(|pool| pool.pool == spec.name) else { continue };
         let [lowest, highest] = [sustained[service as usize], transients.peak(service)].map(|users| {

@@ -7,6 +7,7 @@ use crate::record::{Goal, Outcome, TrialRecord};
 use crate::results::Disruption;
 use crate::results::overload::FULL;
 use crate::results::weakness::{Weakness, WeaknessKind};
+use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Service, System};
 
 /// The limits on utilization.
@@ -26,7 +27,16 @@ impl Limits<'_> {
             let seconds = record.transients.time_above(pool, limit * FULL * capacity);
             (seconds > 0.0).then_some(Transient { pool, peak, limit, seconds, trial })
         };
-        record.transients.pools().into_iter().filter_map(transient).collect()
+        record.transients.pools().into_iter().filter(|&pool| !self.only_pulls(pool)).filter_map(transient).collect()
+    }
+
+    /// Whether all load of a pool comes from backlogs, in which any excess waits.
+    fn only_pulls(&self, pool: Service) -> bool {
+        let graph = &self.system.graph;
+        graph.pools[PoolId(pool)].flows.iter().all(|flow| {
+            let backlog = graph.groups[graph.flows[flow].group].backlog;
+            backlog.is_some_and(|id| graph.backlogs[id].consumers.contains(&flow))
+        })
     }
 
     /// The limits of the objectives that cover a pool.
