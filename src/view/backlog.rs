@@ -32,27 +32,44 @@ pub(super) fn of_failure(report: &Report, when: &str) -> Option<Table> {
     table_of(report, &folded(report, report.backlogs().iter().filter(|backlog| backlog.when == when)))
 }
 
-/// The backlogs of one failure over time, from the events of its timeline. The longest delay comes first.
+/// The backlogs of one failure over time. The longest delay comes first.
 pub(super) fn curves(report: &Report, when: &str) -> Vec<BacklogCurve> {
-    let mut curves = Vec::new();
-    for Backlog { of, unit, peak_backlog, .. } in worst_first(report).into_iter().filter(|backlog| backlog.when == when)
-    {
-        let timelines = report.timelines.iter().filter(|timeline| timeline.when == when);
-        let mut points = Vec::new();
-        let mut keeps_growing = false;
-        for entry in timelines.flat_map(|timeline| report.events(timeline)).filter(|entry| entry.subject() == of) {
-            if let Some((amount, grows)) = entry.backlog() {
-                points.push((rounded_time(entry.at), amount));
-                keeps_growing = grows;
-            }
-        }
-        let label = match *peak_backlog {
-            f64::INFINITY => format!("{of}: the backlog grows without bound"),
-            peak => format!("{of}: up to {} {unit} wait", count(peak)),
-        };
-        curves.push(BacklogCurve { of: of.clone(), unit: unit.clone(), label, points, keeps_growing });
+    let backlogs = worst_first(report).into_iter().filter(|backlog| backlog.when == when);
+    backlogs.map(|backlog| curve(report, backlog, 1)).collect()
+}
+
+/// The first of `curves`, for all equal sites. Its label has the time to drain, which can end beyond a chart's axis.
+#[cfg(feature = "charts")]
+pub(super) fn worst_curve(report: &Report, when: &str) -> Option<BacklogCurve> {
+    let backlogs = worst_first(report).into_iter().filter(|backlog| backlog.when == when);
+    let &(backlog, groups) = folded(report, backlogs).first()?;
+    let mut curve = curve(report, backlog, groups);
+    if backlog.time_to_drain.is_finite() {
+        curve.label += &format!("; time to drain {}", time(backlog.time_to_drain));
+    } else if backlog.peak_backlog.is_finite() {
+        curve.label += "; the backlog never drains";
     }
-    curves
+    Some(curve)
+}
+
+/// From the events of the failure's timeline. It stands for so many user groups.
+fn curve(report: &Report, backlog: &Backlog, groups: u32) -> BacklogCurve {
+    let Backlog { when, of, unit, .. } = backlog;
+    let timelines = report.timelines.iter().filter(|timeline| timeline.when == *when);
+    let mut points = Vec::new();
+    let mut keeps_growing = false;
+    for entry in timelines.flat_map(|timeline| report.events(timeline)).filter(|entry| entry.subject() == of) {
+        if let Some((amount, grows)) = entry.backlog() {
+            points.push((rounded_time(entry.at), amount));
+            keeps_growing = grows;
+        }
+    }
+    let name = with_others(of, groups);
+    let label = match backlog.peak_backlog {
+        f64::INFINITY => format!("{name}: the backlog grows without bound"),
+        peak => format!("{name}: up to {} {unit} wait", count(peak)),
+    };
+    BacklogCurve { of: of.clone(), unit: unit.clone(), label, points, keeps_growing }
 }
 
 /// For CSV: each figure, with the name that replaces the row's metric.

@@ -57,3 +57,11 @@ pub fn compared(designs: Vec<Design>) -> Report {
     }
     Report { comparison: Some(comparison), ..reports.swap_remove(0).1 }
 }
+
+/// While hq is down for 10 h, each backlog is full after 9 h. It then drains at 3 − 1 orders/s, in 4.5 h.
+pub const BRANCHES: &str = "
+hadr: 1
+places: {hq: {mtbf: 1 year, mttr: 10 h}, branch: {count: 6}}
+services: {sync: {in: hq, capacity_each: 18 orders/s, failures: {}, health_check: {noticed_after: 0 s}}}
+users: {uploads: {in: branch, rate: 1 orders/s, enter: sync, backlog: {limit: 32400 orders}}}
+";

@@ -1,5 +1,6 @@
 //! What the `load` and `timeline` charts choose to show.
 
+use super::examples::{BRANCHES, mean_times};
 use super::svg::Svg;
 use crate::support::{assert_says, read, run_failures, run_mean_times};
 use hadr::results::Report;
@@ -131,7 +132,7 @@ fn an_outage_that_begins_later_has_the_title_and_the_rto() {
         objectives: {back: {rto: 5 min}}";
     let report = run_mean_times(read(text, &[]).designs.remove(0));
     let svg = Svg::new(chart::load(&report, Some("early"), Format::Svg));
-    assert_says(&svg.texts()[0].content, &["early: down for 3 h"]);
+    assert_says(&svg.texts()[0].content, &["early: users are later down for 3 h"]);
     let label = svg.text("back · RTO 5 min: FAIL, 3 h");
     let bars = svg.shapes("fill=\"#D55E00\"");
     let bar = bars.iter().find(|bar| (label.y..label.y + 20.0).contains(&bar[1])).unwrap();
@@ -159,5 +160,23 @@ fn the_timeline_draws_a_backlog() {
         incidents: {pause: {crash: worker, for: 200 s}}";
     let report = run_mean_times(read(scenario, &[]).designs.remove(0));
     let texts = Svg::new(chart::timeline(&report, Some("pause"), Format::Svg)).texts();
-    assert!(texts.iter().any(|text| text.content == "orders: up to 10,000 messages wait"));
+    assert!(texts.iter().any(|text| text.content == "orders: up to 10,000 messages wait; time to drain 67 s"));
+}
+
+#[test]
+fn the_timeline_tells_a_full_backlog_from_the_failure_that_fills_it() {
+    let svg = Svg::new(chart::timeline(&mean_times(BRANCHES), Some("site hq"), Format::Svg));
+    assert_says(&svg.texts()[0].content, &["site hq fails: a full backlog rejects work for 1 h"]);
+    svg.text("uploads@branch-1 (+5): 1 of 1 affected");
+    svg.text("uploads@branch-1 (+5): up to 32,400 orders wait; time to drain 4.5 h");
+    assert!((svg.text("8").x..svg.text("10").x).contains(&svg.text("up to 6 orders/s down").x));
+}
+
+/// The rows of user groups leave little height. `Svg` checks that no texts overlap.
+#[test]
+fn low_panels_have_short_axis_titles() {
+    let users = ["a", "b", "c"].map(|name| format!("users.{name}={{rate: 1 orders/s, enter: sync}}"));
+    let settings = [&*users[0], &users[1], &users[2], "objectives.back.rto=2 h"];
+    let report = run_mean_times(read(BRANCHES, &settings).designs.remove(0));
+    Svg::new(chart::timeline(&report, Some("site hq"), Format::Svg)).text("Served (%)");
 }

@@ -2,8 +2,9 @@
 
 use crate::ordering::SharedSort;
 use crate::phrase::{cut, some_of};
-use crate::results::Course;
 use crate::results::amount::{count, lasting};
+use crate::results::repeated::with_others;
+use crate::results::{Course, Curve, Report};
 use crate::view::alike::together;
 use crate::view::chart::palette::{AMBER, RED, SLATE};
 use plotters::style::RGBColor;
@@ -18,9 +19,9 @@ pub(super) struct Track {
 }
 
 /// `is_permanent`: some component is never repaired.
-pub(super) fn tracks(course: &Course, unrepaired: &[String], is_permanent: bool) -> Vec<Track> {
+pub(super) fn tracks(report: &Report, course: &Course, unrepaired: &[String], is_permanent: bool) -> Vec<Track> {
     // A single group is already the curve of users served.
-    let groups = if course.users.len() > 1 { user_groups(course) } else { Vec::new() };
+    let groups = if course.users.len() > 1 { user_groups(report, course) } else { Vec::new() };
     [components(course, unrepaired, is_permanent), groups].into_iter().flat_map(shortened).collect()
 }
 
@@ -51,9 +52,13 @@ fn components(course: &Course, unrepaired: &[String], is_permanent: bool) -> Vec
     together(outages, |a, b| (a.1, a.2) == (b.1, b.2)).into_iter().map(track).collect()
 }
 
-fn user_groups(course: &Course) -> Vec<Track> {
+/// Equal sites that are affected alike share a row.
+fn user_groups(report: &Report, course: &Course) -> Vec<Track> {
+    // Single precision hides the rounding errors of sharing a pool.
+    let rounded = |point: &[f64; 3]| point.map(|value| value as f32);
+    let are_alike = |one: &&Curve, other: &&Curve| one.points.iter().map(rounded).eq(other.points.iter().map(rounded));
     let mut tracks = Vec::new();
-    for curve in &course.users {
+    for (curve, groups) in report.repeated().counterparts().fold(&course.users, |curve| &curve.of, are_alike) {
         let most = curve.points.iter().map(|point| point[1] + point[2]).fold(0.0, f64::max);
         let spans = [(2, AMBER), (1, RED)].into_iter().flat_map(|(column, color)| {
             let runs = curve.points.chunk_by(move |a, b| a[column] + b[column] > 0.0).filter(|run| run.len() > 1);
@@ -61,7 +66,8 @@ fn user_groups(course: &Course) -> Vec<Track> {
                 curve.points.last().filter(|last| last[column] > 0.0).map(|last| (last[0], f64::INFINITY, color));
             runs.map(move |run| (run[0][0], run[run.len() - 1][0], color)).chain(open)
         });
-        let label = format!("{}: {} of {} affected", cut(&curve.of, 36), count(most), count(curve.all));
+        let name = with_others(&cut(&curve.of, 36), groups);
+        let label = format!("{name}: {} of {} affected", count(most), count(curve.all));
         tracks.push((most, Track { label, spans: spans.collect() }));
     }
     tracks.shared_sort_by(|a, b| b.0.total_cmp(&a.0));

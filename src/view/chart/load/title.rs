@@ -31,9 +31,17 @@ pub(super) fn titles(
     let feature = feature.map(|(name, seconds)| format!("no {} {}", cut(name, 24), lasting(seconds)));
     let mut delay = summary.delays_work().then(|| summary.delay_text());
     let without_outage = delay.take_if(|_| down == 0.0).unwrap_or_else(|| "no outage".into());
-    let outage = if down > 0.0 { format!("down for {}", time(down)) } else { without_outage };
-    let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
     let is_immediate = longest_outage.is_none_or(|[from, _]| !begins_later(from, down));
+    let outage = if down == 0.0 {
+        without_outage
+    } else if is_immediate {
+        format!("down for {}", time(down))
+    } else if are_backlogs_full(report, &load.when, curves) {
+        format!("a full backlog rejects work for {}", time(down))
+    } else {
+        format!("users are later down for {}", time(down))
+    };
+    let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
     let recovery = match &feature {
         Some(feature) => format!("{outage}, {feature}"),
         None if down.is_infinite() => "service does not return".into(),
@@ -65,6 +73,12 @@ pub(super) fn titles(
     };
     let facts = [basis, affected.map(|users| format!("{users} affected")), degraded, delay, data_loss, omitted];
     [title, facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")].map(|text| one_line(&text))
+}
+
+/// Whether each affected user group has a backlog that rejects work.
+fn are_backlogs_full(report: &Report, when: &str, curves: &[&Curve]) -> bool {
+    let full = report.backlogs().iter().filter(|backlog| backlog.when == when && backlog.rejected > 0.0);
+    curves.iter().all(|curve| full.clone().any(|backlog| backlog.of == curve.of))
 }
 
 /// `is_good`: the title so far is good news, which an overload qualifies.
