@@ -1,12 +1,13 @@
 //! A study as a command line describes it, ready to run here or to hand to a scheduler.
 
+use super::console::say;
 use super::end::{End, Failure};
 use super::options::Execution;
 use super::supervise::{analyze, run_shard};
 use super::target::{Screen, Sinks, Target};
-use hadr::results::Verdict;
+use hadr::results::{Held, Verdict};
 use hadr::study::Asked;
-use hadr::{Analysis, Model, Study};
+use hadr::{Analysis, Model, Report, Study};
 
 pub struct Job<'a> {
     pub sinks: Sinks,
@@ -47,6 +48,9 @@ impl Job<'_> {
         }
         let report = analyze(study, &self.analysis)?;
         self.sinks.write(&report, &self.analysis)?;
+        if matches!(self.sinks.screen, Screen::Timeline(_)) && self.sinks.prints() {
+            say_unmet(&report);
+        }
         Ok(match End::of(&report, &self.analysis) {
             End::Fine if super::old_flags::get().rejects(&report) => End::Missed,
             end => end,
@@ -74,6 +78,20 @@ impl Job<'_> {
         if !objectives.iter().any(Verdict::is_annual) {
             study = study.without_annual_estimate();
         }
-        Ok(End::of(&analyze(study, &self.analysis)?, &self.analysis))
+        let judged = analyze(study, &self.analysis)?;
+        say_unmet(&judged);
+        Ok(End::of(&judged, &self.analysis))
+    }
+}
+
+/// A timeline has no verdicts, so this explains its exit code. The study may have stopped at the first miss.
+fn say_unmet(report: &Report) {
+    let (verdicts, outcome): (&[Held], _) = match End::from(report) {
+        End::Missed => (&[Held::Missed], "misses"),
+        End::Undecided => (&[Held::Undecided, Held::Untested], "is not shown to meet"),
+        _ => return,
+    };
+    if let Some(objective) = report.objectives.iter().find(|objective| verdicts.contains(&objective.verdict)) {
+        say(&format!("note: the design {outcome} the objective `{}`: see `hadr run` for all verdicts", objective.name));
     }
 }

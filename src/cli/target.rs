@@ -98,6 +98,10 @@ impl Sinks {
         self.outputs.iter().any(|(output_format, _)| *output_format == format)
     }
 
+    pub fn prints(&self) -> bool {
+        self.outputs.iter().any(|(_, output)| !output.is_file())
+    }
+
     pub fn only_prints_text(&self) -> bool {
         matches!(&self.outputs[..], [(Format::Text, output)] if !output.is_file())
     }
@@ -123,7 +127,7 @@ impl Sinks {
         };
         let written = self.outputs.iter().map(write).collect::<Vec<_>>();
         let mut printed = self.outputs.iter().filter(|(_, output)| !output.is_file());
-        let says_verdict = printed.clone().next().is_none();
+        let says_verdict = !self.prints();
         if says_verdict {
             say_verdict(report, analysis);
         }

@@ -2,7 +2,7 @@
 
 use super::examples::{ERP, mean_times, with_year};
 use super::{line, simulate};
-use crate::support::{MustReplace, assert_says, hadr, model};
+use crate::support::{MustReplace, assert_says, hadr, hadr_in, model, temp_dir};
 use hadr::{Study, view};
 
 /// A peak while servers return, a miss in random trials only, an incident, and a service that nobody needs.
@@ -160,4 +160,26 @@ fn the_wait_for_an_operator_is_not_blamed_on_a_heartbeat() {
     ));
     assert_says(&text, &["PASS", "db.failover.detect: heartbeat"]);
     assert!(!text.contains("the verdict depends on"), "{text}");
+}
+
+/// Each server fails once a year, and is repaired only in office hours.
+const OFFICE: &str = "
+hadr: 1
+people: {crew: {hours: Mon-Fri 08:00-18:00}}
+services: {web: {mtbf: 1 year, mttr: 1 h, repair: crew}, db: {mtbf: 1 year, mttr: 1 h, repair: crew}}
+users: {staff: {count: 10, enter: web}, clerks: {count: 10, enter: db}}
+objectives: {front: {rto: {at_most: 1 min, of: staff}}, back: {rto: {at_most: 1 min, of: clerks}}}
+";
+
+#[test]
+fn a_timeline_names_its_start_and_a_missed_objective() {
+    let peak = "{hadr: 1, services: {web: {mttr: 1 h}}, objectives: {back: {rto: 1 min}},
+        users: {staff: {count: 10, enter: web, demand: {base: 10%, periods: [Tue 15:00-17:00]}}}}";
+    let directory = temp_dir();
+    for (text, start) in [(peak, "Tue 15:00"), (OFFICE, "Mon 10:00")] {
+        std::fs::write(directory.path().join("a.yaml"), text).unwrap();
+        let outcome = hadr_in(directory.path(), "run a.yaml --timeline 'instance web/1'").exits(4);
+        assert_says(&outcome.stdout, &[&format!("instance web/1 fails at {start} for 1 h")]);
+        assert_says(&outcome.stderr, &["the design misses the objective `back`"]);
+    }
 }

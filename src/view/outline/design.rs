@@ -84,7 +84,7 @@ fn panel(report: &Report, group: &Alike, detail: Detail) -> Panel {
     let summary = &group.0[0];
     let when = &summary.failure.name;
     let load = load::find(report, when).map(|redistribution| detail.shorten(load::table(report, redistribution)));
-    let mut blocks = vec![Block::Heading(impact_sentence(summary))];
+    let mut blocks = vec![Block::Heading(impact_sentence(report, summary))];
     blocks.push(Block::chart(Picture::Timeline(when.clone()), load));
     blocks.extend(events(report, when, true).map(|table| Block::Table(detail.shorten(table))));
     blocks.push(Block::Chart(Picture::Topology(Some(when.clone())), Vec::new()));

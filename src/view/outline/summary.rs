@@ -89,7 +89,7 @@ fn top_risks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block> {
     items.extend(data_risk::sentence(report));
     items.extend(total_data_loss(report));
     if shows_causes {
-        items.extend(worst_incident(summaries));
+        items.extend(worst_incident(report, summaries));
     }
     items.extend(report.risk_statements().take(FINDINGS));
     let mut blocks = vec![Block::Heading("Top risks".into()), Block::Table(table)];
@@ -98,11 +98,11 @@ fn top_risks(report: &Report, summaries: &[FailureSummary]) -> Vec<Block> {
 }
 
 /// A scripted incident has no rate, so it is among no causes of annual downtime.
-fn worst_incident(summaries: &[FailureSummary]) -> Option<String> {
+fn worst_incident(report: &Report, summaries: &[FailureSummary]) -> Option<String> {
     let is_scripted =
         |failure: &Loss| failure.kind == Kind::Incident && !failure.is_maintenance() && !failure.is_sequence();
     let worst = summaries.iter().find(|summary| is_scripted(summary.failure) && summary.has_impact())?;
-    Some(format!("The worst scripted incident is {}", impact_sentence(worst)))
+    Some(format!("The worst scripted incident is {}", impact_sentence(report, worst)))
 }
 
 fn single_points(report: &Report) -> Option<String> {
