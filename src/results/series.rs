@@ -35,7 +35,6 @@ impl Point {
         self.objective.as_ref().map(|objective| objective.verdict).or_else(|| self.is_utilization().then(by_capacity))
     }
 
-    #[cfg(feature = "charts")]
     pub fn limit(&self) -> Option<f64> {
         self.objective.as_ref().map(|objective| objective.limit).or(self.is_utilization().then_some(1.0))
     }

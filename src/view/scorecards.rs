@@ -117,9 +117,9 @@ impl Column {
         match &figure.id.of {
             _ if self.is_availability => format!("{miss}{}", yearly(figure.value, figure.interval).availability),
             Some(pool) if figure.id.measure.metric == Metric::Utilization && layout == Layout::Wide => {
-                format!("{miss}{pool} {}", terms::amount(figure))
+                format!("{miss}{pool} {}", terms::point(point))
             }
-            _ => format!("{miss}{}", terms::amount(figure)),
+            _ => format!("{miss}{}", terms::point(point)),
         }
     }
 

@@ -105,14 +105,20 @@ impl Amounts {
     }
 
     /// An annual figure has the digits that its interval supports.
-    pub fn text(self, Point { figure, objective }: &Point) -> String {
+    pub fn text(self, point: &Point) -> String {
+        let Point { figure, objective } = point;
         let is_time = match objective {
             Some(objective) => objective.unit == "s",
             None => {
                 figure.id.measure == Measure::new(figure.id.measure.metric) && TIMES.contains(&figure.id.measure.metric)
             }
         };
-        if is_time && figure.value.is_finite() { time_in(figure.value, self.digits) } else { terms::amount(figure) }
+        if !is_time || figure.value.is_infinite() {
+            return terms::point(point);
+        }
+        let text = time_in(figure.value, self.digits);
+        let hides_miss = point.limit().is_some_and(|limit| figure.value > limit && text == time_in(limit, self.digits));
+        if hides_miss { terms::point(point) } else { text }
     }
 }
 

@@ -3,13 +3,13 @@
 //! Each function knows which field it reads, so names that users chose pass through unchanged.
 
 use super::table::Ink;
-use crate::results::amount::{data, percent, time, yearly};
+use crate::results::amount::{beside, data, percent, time, yearly};
 use crate::results::contract::share_text;
 use crate::results::data_risk::estimate_text;
 use crate::results::label::BASELINE;
 
 pub(crate) use crate::results::label::{failure, failure_with_time, occasion, phase, worst_case};
-use crate::results::series::Series;
+use crate::results::series::{Point, Series};
 use crate::results::{FULL_SERVICE, Figure, Held, Judged, Metric, OmittedCause, Report, Row};
 
 /// The title of a compared design.
@@ -118,6 +118,24 @@ pub(crate) fn amount(figure: &Figure) -> String {
         _ if figure.value.is_infinite() => "never".into(),
         _ => time(figure.value),
     }
+}
+
+/// `amount`, with the digits that tell a time or a utilization from a limit that it exceeds.
+/// An annual figure has those that its interval supports.
+pub(crate) fn amount_beside(figure: &Figure, limit: f64) -> String {
+    let measure = &figure.id.measure;
+    let is_time = matches!(measure.metric, Metric::TimeToRecover | Metric::DataLost | Metric::DoneAfter);
+    let has_fixed_digits = !measure.is_frequency() && (is_time || measure.metric == Metric::Utilization);
+    if has_fixed_digits && figure.value.is_finite() && figure.value > limit {
+        beside(measure.metric, if is_time { "s" } else { "1" }, figure.value, limit)
+    } else {
+        amount(figure)
+    }
+}
+
+/// The figure of a design, beside its own limit.
+pub(crate) fn point(point: &Point) -> String {
+    amount_beside(&point.figure, point.limit().unwrap_or(f64::INFINITY))
 }
 
 /// What the annual figures leave out; none for a result that does not say.

@@ -135,3 +135,20 @@ fn an_overload_has_the_color_of_an_inconclusive_verdict_in_tables_and_charts() {
     };
     assert_eq!([fill("OVERLOAD"), fill("INCONCLUSIVE")], ["#966800"; 2]);
 }
+
+#[test]
+fn a_narrow_miss_differs_from_its_target() {
+    let server = |repair: &str| {
+        mean_times(&format!(
+            "{{hadr: 1, services: {{web: {{mttr: {repair}, health_check: none}}}},
+              users: {{staff: {{count: 1, enter: web}}}}, objectives: {{back: {{rto: 3 min}}}}}}"
+        ))
+    };
+    let slow = against(server("1 s"), server("182.4 s"));
+    let busy = against(pool(2700, 4, HEADROOM), pool(2856, 4, HEADROOM));
+    for (report, cell, figure) in [(slow, "× 3.04 min", "3.04 min"), (busy, "× web 95.2%", "95.2%")] {
+        assert_says(&view::designs(&report, false), &[cell, &format!("({figure})")]);
+        #[cfg(feature = "charts")]
+        super::svg::Svg::new(view::chart::designs(&report, view::chart::Format::Svg)).text(figure);
+    }
+}

@@ -220,7 +220,7 @@ fn scatter(plot: &mut Plot, series: &Series, designs: &[Contender], xs: &[Option
         let letters = Letters { bold: design.is_cheapest(), ..NOTE };
         // The axis has no downtime if only some hours count.
         let is_availability = series.measure.counted_share() < 1.0;
-        let figure = if is_availability { label(&result.figure) } else { terms::amount(&result.figure) };
+        let figure = if is_availability { label(&result.figure) } else { terms::point(result) };
         if design.is_best
             && let Some(size) = design.size()
         {

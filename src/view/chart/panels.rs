@@ -127,12 +127,13 @@ impl Panel<'_> {
         Ok(())
     }
 
-    fn label(&self, Point { figure, .. }: &Point) -> String {
+    fn label(&self, point: &Point) -> String {
+        let figure = &point.figure;
         if figure.id.is_weighted {
             return fine_percent(figure.value);
         }
         let availability = || format!("\n{}", yearly(figure.value, figure.interval).availability);
-        terms::amount(figure)
+        terms::point(point)
             + &(self.has_two_lines && figure.id.measure.is_annual()).then(availability).unwrap_or_default()
     }
 }

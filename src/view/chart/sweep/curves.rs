@@ -11,6 +11,7 @@ use crate::view::chart::palette::{self, BLUE, SLATE};
 use crate::view::chart::plot::{LINE, Plot, axis_height};
 use crate::view::chart::scale::Scale;
 use crate::view::chart::slide::{Area, BODY, Drawn, Frame, NOTE, TEXT};
+use crate::view::terms;
 use plotters::prelude::{Color, LineSeries};
 
 /// Pixels above each panel.
@@ -90,7 +91,8 @@ fn panel(plot: &mut Plot, series: &Series, xs: &[f64], best: Option<f64>) -> Dra
     points.shared_sort_by_key(|(x, _)| Some(*x) != best);
     let letters = |x| Letters { bold: Some(x) == best, color: INK, ..NOTE };
     for (x, point) in points {
-        plot.label(&label(&point.figure), (x, point.figure.value), letters(x))?;
+        let text = if point.figure.id.measure.is_annual() { label(&point.figure) } else { terms::point(point) };
+        plot.label(&text, (x, point.figure.value), letters(x))?;
     }
     Ok(())
 }

@@ -38,12 +38,14 @@ fn cell(design: &Contender, point: Option<&Point>, letters: Letters, width: f64,
     let (word, _) = design.status();
     let mut obstacles = scorecards::obstacles(&design.card);
     let plotted = point.and_then(|point| point.objective.as_ref()).map(|objective| &objective.name);
-    let mut figure = point.map(|point| terms::amount(&point.figure));
+    let mut figure = point.map(terms::point);
     if let Some(position) = obstacles.iter().position(|name| Some(name) == plotted) {
         obstacles.swap(0, position);
     } else if let Some(name) = obstacles.first() {
         let unmet = design.card.unmet().find(|objective| objective.name == *name);
-        figure = unmet.and_then(|objective| objective.judged(&design.card.downtime)).as_ref().map(terms::amount);
+        figure = unmet.and_then(|objective| {
+            Some(terms::amount_beside(&objective.judged(&design.card.downtime)?, objective.limit))
+        });
     }
     let status = if obstacles.is_empty() { word.into() } else { format!("{word}: {}", some_of(obstacles, 1)) };
     let mut lines = letters.lines(&status, width, most.clamp(1, 2));
