@@ -73,9 +73,23 @@ impl<'a> Sensitivity<'a> {
             }
         }
 
-        let baseline = series.known().next().map_or(0.0, |point| point.figure.value);
+        let baseline = baseline(series);
         swings.shared_sort_by(|a, b| b.width(baseline).total_cmp(&a.width(baseline)));
         swings
+    }
+
+    /// Whether an objective judges the same quantity after a failure, finds no less, and ranks all the same inputs.
+    pub fn repeats_objective(&self, series: &Series) -> bool {
+        if series.measure.is_estimated() {
+            return false;
+        }
+        let swings = self.swings(series);
+        self.series.iter().filter(|other| other.objective().is_some()).any(|judged| {
+            let ranked = self.swings(judged);
+            judged.measure.quantity() == series.measure.quantity()
+                && baseline(series) <= 1.01 * baseline(judged)
+                && swings.iter().all(|swing| ranked.iter().any(|other| other.input.path == swing.input.path))
+        })
     }
 }
 
@@ -95,6 +109,10 @@ impl Swing<'_> {
         }
         width
     }
+}
+
+fn baseline(series: &Series) -> f64 {
+    series.known().next().map_or(0.0, |point| point.figure.value)
 }
 
 /// The settings of the baseline that some other design halves or doubles, and changes nothing else.

@@ -31,7 +31,8 @@ pub(super) fn blocks(report: &Report, study: &Sensitivity, detail: Detail) -> Ve
                 terms::verdict(objective.verdict).0,
                 result(report, objective)
             ),
-            None if swings.is_empty() => continue,
+            None if swings.is_empty() || study.repeats_objective(series) => continue,
+            None if is_plain_downtime(series) => "WITHOUT AN OBJECTIVE: downtime".into(),
             None => format!("WITHOUT AN OBJECTIVE: {}", terms::series(series)),
         }));
         rankings.push(if swings.is_empty() {
@@ -69,9 +70,16 @@ pub(super) fn blocks(report: &Report, study: &Sensitivity, detail: Detail) -> Ve
     blocks
 }
 
+/// Whether it is the annual downtime without a feature, a user group or a condition to name.
+fn is_plain_downtime(Series { measure, .. }: &Series) -> bool {
+    measure.is_annual() && measure.conditions.is_empty() && measure.only.is_none() && measure.row_feature().is_none()
+}
+
 fn ranking(report: &Report, series: &Series, baseline: &Point, swings: &[Swing]) -> Table {
-    let what = if series.measure.is_annual() {
-        format!("  downtime/year of {}", terms::series(series))
+    let what = if is_plain_downtime(series) {
+        "  downtime/year".into()
+    } else if series.measure.is_annual() {
+        format!("  downtime/year: {}", terms::series(series))
     } else {
         "  input".into()
     };

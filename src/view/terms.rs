@@ -188,6 +188,8 @@ pub(crate) fn parameter(path: &str) -> String {
             "detect" => "detection".into(),
             "for" | "takes" => "duration".into(),
             "capacity_each" => "capacity per server".into(),
+            "cost_each" => "cost per server".into(),
+            "sign_in_rate_each" => "sign-in rate per server".into(),
             _ => key.replace('_', " "),
         });
     }

@@ -183,3 +183,21 @@ fn a_timeline_names_its_start_and_a_missed_objective() {
         assert_says(&outcome.stderr, &["the design misses the objective `back`"]);
     }
 }
+
+#[test]
+fn a_sensitivity_study_ranks_each_figure_once() {
+    let text =
+        "{hadr: 1, study: {year: {trials: 4, sampling: plain}}, objectives: {back: {rto: 3 min, after: instance}},
+        services: {web: {instances: 2, sign_in_rate_each: 1 users/s}}, users: {staff: {count: 1000, enter: web}}}";
+    let study = |text: &str| Study::new(&model(text)).trials(0).sensitivity().unwrap();
+    let report = study(text);
+    let screen = view::sensitivity(&report, false);
+    assert_says(&screen, &["WITHOUT AN OBJECTIVE: downtime downtime/year halved"]);
+    assert!(!screen.contains("WITHOUT AN OBJECTIVE: recovery time"), "{screen}");
+    #[cfg(feature = "charts")]
+    super::svg::Svg::new(view::chart::Chart::new(&report, view::chart::Format::Svg).tornado())
+        .text("web sign-in rate per server");
+
+    let longer = study(&text.must_replace("hadr: 1,", "hadr: 1, incidents: {both: {crash: web, for: 1 h}},"));
+    assert_says(&view::sensitivity(&longer, false), &["WITHOUT AN OBJECTIVE: recovery time"]);
+}
