@@ -10,8 +10,30 @@ use std::collections::BTreeMap;
 /// The most columns of a failure's name.
 const NAME: usize = 40;
 
+/// The rates of the first two objectives that differ in them.
+pub(super) fn of_objectives(report: &Report, objectives: &[&Verdict]) -> Option<String> {
+    let mut texts = Vec::new();
+    let mut is_timed = false;
+    for objective in objectives {
+        let Some(text) = of_objective(report, objective) else { continue };
+        if !texts.contains(&text) {
+            if texts.len() == 2 {
+                continue;
+            }
+            texts.push(text);
+        }
+        let has_rate = objective.when.iter().any(|when| report.occurrence(when).per_year.is_some());
+        is_timed |= has_rate && worst_case(report, objective).is_some_and(|name| !split_variation(&name).1.is_empty());
+    }
+    let separator = if texts.len() > 1 { "; " } else { ", " };
+    if is_timed {
+        texts.push("not always at the worst time".into());
+    }
+    (!texts.is_empty()).then(|| texts.join(separator))
+}
+
 /// For the worst case of an objective, and all other single failures that miss it.
-pub(super) fn of_objective(report: &Report, objective: &Verdict) -> Option<String> {
+fn of_objective(report: &Report, objective: &Verdict) -> Option<String> {
     let missed = objective.failures.iter().filter(|failure| failure.verdict == Held::Missed);
     let mut names: Vec<&str> = missed.map(|failure| &*failure.when).collect();
     // The verdict on a utilization lists only its worst case.
@@ -35,10 +57,7 @@ pub(super) fn of_objective(report: &Report, objective: &Verdict) -> Option<Strin
             }
         }
     }
-    let text = of_failures(report, objective.when.as_ref()?, &names)?;
-    let is_timed = worst_case(report, objective).is_some_and(|name| !split_variation(&name).1.is_empty());
-    let has_rate = objective.when.iter().any(|when| report.occurrence(when).per_year.is_some());
-    Some(if is_timed && has_rate { text + ", not always at the worst time" } else { text })
+    of_failures(report, objective.when.as_ref()?, &names)
 }
 
 /// `site a or 2 other failures, 4.6 times a year`. None for a pair, and for a result of an earlier release.

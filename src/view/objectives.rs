@@ -206,14 +206,9 @@ fn statistic(objectives: &[&Verdict]) -> Option<String> {
 
 /// How often the failures occur that miss an objective.
 fn frequencies(report: &Report) -> Option<String> {
-    let mut texts = Vec::new();
-    for objective in report.objectives.iter().filter(|objective| objective.verdict == Held::Missed) {
-        let Some(text) = how_often::of_objective(report, objective) else { continue };
-        if !texts.contains(&text) {
-            texts.push(text);
-        }
-    }
-    (!texts.is_empty()).then(|| format!("how often: {}", texts[..texts.len().min(2)].join("; ")))
+    let missed: Vec<&Verdict> =
+        report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
+    Some(format!("how often: {}", how_often::of_objectives(report, &missed)?))
 }
 
 /// `1 of 3 met, 1 inconclusive`.

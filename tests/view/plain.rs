@@ -201,3 +201,9 @@ fn a_sensitivity_study_ranks_each_figure_once() {
     let longer = study(&text.must_replace("hadr: 1,", "hadr: 1, incidents: {both: {crash: web, for: 1 h}},"));
     assert_says(&view::sensitivity(&longer, false), &["WITHOUT AN OBJECTIVE: recovery time"]);
 }
+
+#[test]
+fn the_rates_of_two_failures_share_their_caveat() {
+    let rates = "instance db/1 occurs once a year; instance web/1 occurs once a year; not always at the worst time";
+    assert_says(&view::verdict(&mean_times(OFFICE), false), &[rates]);
+}

@@ -129,7 +129,7 @@ impl Entry {
         let mut facts = vec![
             (terms::verdict(objective.verdict).0, verdict),
             (label, how_often.unwrap_or_default()),
-            ("how often", how_often::of_objective(report, objective).unwrap_or_default()),
+            ("how often", how_often::of_objectives(report, &[objective]).unwrap_or_default()),
             ("why", reason_lines::for_slide(report, objective)),
             ("note", note.unwrap_or_default()),
         ];
@@ -181,7 +181,7 @@ fn deciding_case(report: &Report, objective: &Verdict, failures: &[FailureCaptio
     if let Some(caption) = failures.iter().find(|failure| failure.when == case.when) {
         text.clone_from(&caption.title);
     }
-    if how_often::of_objective(report, objective).is_none() {
+    if how_often::of_objectives(report, &[objective]).is_none() {
         text.extend(frequency(&case.when, failures).map(|how_often| format!(": {how_often}")));
     }
     if case.violations > 0 {
