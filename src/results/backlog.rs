@@ -1,6 +1,7 @@
 //! The work that waits for its consumer.
 
 use super::Report;
+use super::topology::SinglePoint;
 use crate::numerals::endless;
 use serde::{Deserialize, Serialize};
 
@@ -32,5 +33,15 @@ impl Report {
     /// The backlogs in which any work waits: in normal operation, and then in each failure.
     pub fn backlogs(&self) -> &[Backlog] {
         &self.extension().backlogs
+    }
+
+    /// Whether all users of a single point of failure have a backlog, and so are down only once that is full.
+    pub(crate) fn is_buffered(&self, point: &SinglePoint) -> bool {
+        if self.backlogs().is_empty() || !point.is_outage() {
+            return false;
+        }
+        let counterparts = self.repeated().counterparts();
+        let mut groups = point.users.iter().map(|group| counterparts.first(group));
+        groups.all(|group| self.backlogs().iter().any(|backlog| backlog.of == group))
     }
 }

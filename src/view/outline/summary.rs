@@ -107,8 +107,14 @@ fn worst_incident(report: &Report, summaries: &[FailureSummary]) -> Option<Strin
 
 fn single_points(report: &Report) -> Option<String> {
     let points = &report.topology.as_ref()?.single_points;
-    (!points.is_empty())
-        .then(|| format!("Single points of failure: {}", some_of(fold_places(single_point_names(points)), NAMES)))
+    let (buffered, immediate): (Vec<_>, Vec<_>) = points.iter().cloned().partition(|point| report.is_buffered(point));
+    let mut lists = Vec::new();
+    for (condition, points) in [("", immediate), ("once a backlog is full, ", buffered)] {
+        if !points.is_empty() {
+            lists.push(format!("{condition}{}", some_of(fold_places(single_point_names(&points)), NAMES)));
+        }
+    }
+    (!lists.is_empty()).then(|| format!("Single points of failure: {}", lists.join("; ")))
 }
 
 /// The sites whose destruction would leave no copy of some data.

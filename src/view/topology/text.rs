@@ -290,8 +290,13 @@ fn single_points(scene: &Scene) -> Option<Table> {
         let name = with_others(&name, count);
         let users =
             if point.users.len() > GROUPS_NAMED { plural(point.users.len(), "user group") } else { list(&point.users) };
-        let effect =
-            if point.features.is_empty() { "outage".into() } else { format!("unavailable: {}", list(&point.features)) };
+        let effect = if scene.report.is_buffered(point) {
+            "outage once the backlog is full".into()
+        } else if point.is_outage() {
+            "outage".into()
+        } else {
+            format!("unavailable: {}", list(&point.features))
+        };
         vec![Cell::new(format!("  {name}"), Ink::Bad), effect.into(), users.into()]
     });
     let none = points.is_empty().then(|| vec![item("none found"), Cell::default()]);

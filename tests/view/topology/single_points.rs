@@ -1,7 +1,8 @@
 //! A single point of failure is a component without which service does not return, however long its repair takes.
 
 use super::{assert_shows, simulate, topology};
-use crate::support::{model, study_mean_times};
+use crate::support::{MustReplace, assert_says, model, study_mean_times};
+use crate::view::examples::BRANCHES;
 
 fn points(scenario: &str) -> Vec<String> {
     topology(&simulate(scenario)).single_points.iter().map(|point| point.of.clone()).collect()
@@ -105,4 +106,13 @@ places: {a: {failures: {}}}
 services: {web: {failures: {}, capacity_each: 1000 users, overload: refuse, needs: db}, db: {instances: 2}}
 users: {all: {count: 1200, enter: web}}";
     assert_eq!(points(scenario), [""; 0]);
+}
+
+#[test]
+fn a_backlog_delays_the_outage_only_if_all_users_have_one() {
+    let report = simulate(BRANCHES);
+    assert_shows(&report, None, &["site hq   outage once the backlog is full   6 user groups"]);
+    assert_says(&hadr::view::full(&report, false), &["Single points of failure: once a backlog is full, site hq"]);
+    let mixed = BRANCHES.must_replace("users: {", "users: {live: {rate: 1 orders/s, enter: sync}, ");
+    assert_shows(&simulate(&mixed), None, &["site hq   outage   7 user groups"]);
 }
