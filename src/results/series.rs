@@ -3,6 +3,7 @@
 
 use super::comparison::Difference;
 use super::contract::Contract;
+use super::label::split_variation;
 use super::overload::FULL;
 use super::{Figure, Held, Judged, LostData, Measure, Metric, Row, Scorecard, Statistic, Verdict};
 use crate::ordering::CollectTree;
@@ -218,6 +219,11 @@ impl Series {
     pub fn is_rough(&self, point: &Point) -> bool {
         let has_mean_times = |point: &Point| point.figure.id.measure.statistic == Statistic::MeanTimes;
         has_mean_times(point) && !self.known().all(has_mean_times)
+    }
+
+    /// Whether some figure is that of a failure at its worst time, such as just before a backup.
+    pub fn has_worst_start(&self) -> bool {
+        self.known().any(|point| !split_variation(&point.figure.id.when).1.is_empty())
     }
 
     pub fn known(&self) -> impl Iterator<Item = &Point> + Clone {

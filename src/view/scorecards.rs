@@ -65,14 +65,15 @@ impl Column {
             let is_availability = measure.is_annual() && (is_plain || is_weighted);
             // The highest of all failures with mean times, beside the figures that objectives judge.
             let is_typical = series.objective().is_none() && !is_only;
+            let basis = if series.has_worst_start() { "worst-start" } else { "typical" };
             let heading = match measure.metric {
                 _ if is_availability && is_plain => "availability".into(),
                 _ if measure.is_frequency() => match measure.counted_losses() {
                     Some(lost) if is_only && measure.conditions == lost.measure().conditions => lost.name().into(),
                     _ => terms::series(series),
                 },
-                Metric::TimeToRecover if is_typical => "typical recovery".into(),
-                Metric::DataLost if is_typical => "typical data loss".into(),
+                Metric::TimeToRecover if is_typical => format!("{basis} recovery"),
+                Metric::DataLost if is_typical => format!("{basis} data loss"),
                 Metric::TimeToRecover if is_general && measure.row_feature().is_none() => "recovery".into(),
                 Metric::DataLost if is_general => "data loss".into(),
                 Metric::DisasterDataLoss => "disaster".into(),

@@ -152,3 +152,15 @@ fn a_narrow_miss_differs_from_its_target() {
         super::svg::Svg::new(view::chart::designs(&report, view::chart::Format::Svg)).text(figure);
     }
 }
+
+#[test]
+fn a_loss_just_before_a_batch_is_not_called_typical() {
+    let design = |every: &str| {
+        mean_times(&format!(
+            "{{hadr: 1, users: {{staff: {{count: 1, enter: db}}}}, objectives: {{kept: {{rpo: 1 day, after: instance}}}},
+              services: {{db: {{instances: 2, failover: {{witness: managed, replication: {{batches: {{every: {every}}}}}}}}}}}}}"
+        ))
+    };
+    let text = view::designs(&against(design("4 h"), design("8 h")), false);
+    assert_says(line(&text, "DESIGNS"), &["worst-start data loss"]);
+}

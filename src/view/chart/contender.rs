@@ -133,6 +133,8 @@ pub(super) fn quantity(series: &Series) -> &'static str {
         (Metric::Breach, _) => "Share of periods",
         (Metric::Unavailability, _) if series.is_weighted() => "Failed demand",
         (Metric::Unavailability, _) => "Downtime per year",
+        (Metric::DataLost, _) if is_typical && series.has_worst_start() => "Worst-start data loss",
+        (Metric::TimeToRecover, _) if is_typical && series.has_worst_start() => "Worst-start recovery",
         (Metric::DataLost, _) if is_typical => "Typical data loss",
         (Metric::TimeToRecover, _) if is_typical => "Typical recovery",
         (Metric::DoneAfter, _) => "Longest delay",
