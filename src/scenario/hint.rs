@@ -384,6 +384,12 @@ fn quantity(of: &Text, text: &str) -> Option<String> {
     let valid = |candidates: &[String]| {
         Some(either(candidates.iter().filter(|text| value::is_good(&of.name, text)))).filter(|list| !list.is_empty())
     };
+    if of.name == "Share"
+        && let Some(number) = text.strip_suffix('%')
+        && number.trim().parse().is_ok_and(|percent: f64| percent > 100.0)
+    {
+        return Some("this can be at most `100%`".into());
+    }
     if !["Amount", "Money"].contains(&&*of.name)
         && let Some(number) = text.strip_suffix(['M', 'm'])
         && let Some(list) = valid(&["min", "mo"].map(|unit| format!("{number}{unit}")))

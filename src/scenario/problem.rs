@@ -22,6 +22,8 @@ pub struct Place {
 impl Place {
     /// The position of an implied value, which no file states.
     pub const IMPLIED: Self = Self { file: File::Defaults, start: 0, end: 0 };
+    /// Stands in for the position of something that the user's file lacks.
+    pub(super) const START: Self = Self { file: File::Own, start: 0, end: 1 };
 }
 
 /// The file that a value comes from.
@@ -75,6 +77,8 @@ pub struct Problems {
     pub(super) variant: String,
     /// Whether a place has a `count`. Its sites share their source positions, and each would repeat a problem.
     pub(super) has_repeated_places: bool,
+    /// Whether a setting adds a section to the file. Its problems are at `Place::START`, and have no line to show.
+    pub(super) has_added_section: bool,
     errors: u32,
 }
 
@@ -181,7 +185,9 @@ impl Problems {
             let level = if *severity == Severity::Error { Level::ERROR } else { Level::WARNING };
             let excerpt = Snippet::source(&self.text[from..to]).line_start(line).path(&*self.name);
             let title = level.primary_title(message.as_str());
-            let mut group = if to - from > LONGEST_LINE {
+            let mut group = if self.has_added_section && *place == Place::START {
+                title.element(Origin::path(format!("a setting for {}", self.name)))
+            } else if to - from > LONGEST_LINE {
                 let column = self.text[from..start].chars().count() + 1;
                 title.element(Origin::path(&*self.name).line(line).char_column(column))
             } else {

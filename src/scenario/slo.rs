@@ -19,7 +19,7 @@ const MAX_OBJECTIVES: usize = 1_000;
 /// The objectives of a text with one or more documents, as settings of a scenario, and the warnings about them.
 pub fn objectives(name: &str, text: &str, scenario: &Scenario) -> Result<(Vec<Setting>, Problems), Problems> {
     let mut problems = Problems::of(name);
-    let start = Place { end: 1, ..Place::default() };
+    let start = Place::START;
     if text.len() > limits::BYTES {
         problems.error(start, "the file is larger than 16 MB", "keep only the SLOs of this scenario");
         return Err(problems);

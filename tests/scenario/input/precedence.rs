@@ -129,3 +129,14 @@ fn sensitivity_varies_the_values_of_the_selected_variant() {
     let value = |path: &str| inputs.iter().find(|(input_path, _)| input_path == path).map(|(_, value)| value.as_str());
     assert_eq!((value("services.web.mttr"), value("services.web.start")), (Some("1 h"), None));
 }
+
+#[test]
+fn an_error_in_a_section_that_a_setting_adds_shows_no_line() {
+    let text = "hadr: 1\nservices: {web: {}}\nusers: {staff: {count: 1, enter: web}}";
+    for (setting, help) in [("incidents.x={crash: wbe}", "`web`"), ("objectives.x.utilization=120%", "at most `100%`")]
+    {
+        let error = crate::support::try_read(text, &[setting]).err().expect("an error").render(false);
+        assert!(error.contains("--> a setting for test.yaml\n") && error.contains(help), "{error}");
+        assert!(!error.contains("hadr: 1"), "{error}");
+    }
+}
