@@ -76,6 +76,19 @@ def test_no_output_replaces_the_scenario(shop: hadr.Scenario) -> None:
     assert Path("shop.yaml").read_text() == SHOP
 
 
+def test_no_output_replaces_the_times_of_a_drill(shop: hadr.Scenario) -> None:
+    report = shop.run(trials=5)
+    sheet = Path("drill.csv")
+    for separator, encoding in [(",", "utf-8"), (";", "utf-8-sig"), ("\t", "utf-16")]:
+        blank = "What,expected,measured\npromote,0:01:00,".replace(",", separator)
+        sheet.write_text(blank + "2 min", encoding)
+        with pytest.raises(hadr.UsageError, match="measured times of a drill"):
+            report.save(sheet)
+        assert sheet.read_text(encoding) == blank + "2 min"
+        sheet.write_text(blank, encoding)
+        report.save(sheet)
+
+
 def test_warnings_are_logged(caplog: pytest.LogCaptureFixture) -> None:
     Path("unused.yaml").write_text(SHOP + "assume: {link: {mtbf: 1 year}}\n")
     hadr.load("unused.yaml").run(trials=5)

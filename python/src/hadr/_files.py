@@ -1,5 +1,7 @@
 """Reads and writes the user's files."""
 
+import codecs
+import csv
 import os
 from collections.abc import Sequence
 from contextlib import suppress
@@ -9,6 +11,8 @@ from typing import TypeAlias
 from ._errors import FileError, UsageError
 
 FilePath: TypeAlias = str | os.PathLike[str]
+
+_UNMEASURED = ("", "-", "\N{EN DASH}", "n/a", "measured")
 
 
 def absolute(path: FilePath) -> Path:
@@ -36,7 +40,27 @@ def read(path: FilePath) -> bytes:
 
 
 def write(path: FilePath, content: bytes) -> None:
+    """Like the command, it refuses to replace a drill sheet that is filled in."""
     try:
+        if _holds_drill_times(absolute(path)):
+            raise UsageError(f"`{path}` holds the measured times of a drill: choose another name for the output")
         absolute(path).write_bytes(content)
     except OSError as error:
         raise FileError(f"cannot write `{path}`: {error.strerror}") from error
+
+
+def _holds_drill_times(file: Path) -> bool:
+    if file.suffix.lower() not in ("", ".csv", ".txt") or not file.is_file():
+        return False
+    content = file.read_bytes()
+    encoding = "utf-16" if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"
+    lines = content.decode(encoding, errors="replace").lower().splitlines()
+    for separator in ",;\t|":
+        rows = ([cell.strip() for cell in row] for row in csv.reader(lines, delimiter=separator))
+        # A file that is no CSV is no drill sheet.
+        with suppress(csv.Error):
+            for header in rows:
+                if "what" in header and "measured" in header:
+                    column = header.index("measured")
+                    return any(len(row) > column and row[column] not in _UNMEASURED for row in rows)
+    return False

@@ -102,7 +102,7 @@ class Report:
         return Page(self._render("report", "report.html").decode())
 
     def save(self, path: FilePath) -> None:
-        """Writes .html, .json, .csv, .md or .txt. It replaces any file but an input."""
+        """Writes .html, .json, .csv, .md or .txt. It replaces any file but an input or a filled-in drill sheet."""
         check_output(path, self._inputs)
         suffix = Path(path).suffix.lower()
         if suffix == ".html":
