@@ -145,6 +145,18 @@ serverTest("values are tried without a change to the file, and saved in a report
   assert.equal(readFileSync(served.file, "utf8"), SHOP);
 });
 
+serverTest("a slider keeps the focus when a result arrives", SHOP, async (page, { file }) => {
+  await shows(verdicts(page), "PASS");
+  const slider = page.getByRole("slider", { name: "services.web.instances" });
+  await slider.focus();
+  const before = await slider.elementHandle();
+  writeFileSync(file, editedShop("1800", "2700"));
+  await shows(verdicts(page), "FAIL");
+  await page.waitForFunction((input) => !input?.isConnected, before);
+  await page.keyboard.press("ArrowRight");
+  await shows(page.locator(".command"), "-P services.web.instances=5");
+});
+
 serverTest("hidden tabs leave connections for the others, and catch up when shown", SHOP, async (page, { file }) => {
   const context = await page.context().browser()?.newContext();
   assert.ok(context);

@@ -207,3 +207,14 @@ fn the_rates_of_two_failures_share_their_caveat() {
     let rates = "instance db/1 occurs once a year; instance web/1 occurs once a year; not always at the worst time";
     assert_says(&view::verdict(&mean_times(OFFICE), false), &[rates]);
 }
+
+/// The replicas in dc1 are synchronous, and the copy in dc2 lags by 30 s.
+#[test]
+fn a_met_rpo_names_a_larger_loss_outside_its_scope() {
+    let verdict = |limit: &str| {
+        let text = ERP.must_replace("rpo: 10 s", &format!("rpo: {limit}, after: instance"));
+        view::verdict(&mean_times(&text), false)
+    };
+    assert_says(&verdict("10 s"), &["PASS writes", "judged only after an instance failure: site dc1 loses 30 s"]);
+    assert!(!verdict("1 min").contains("judged only"));
+}
