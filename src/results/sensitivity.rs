@@ -78,7 +78,7 @@ impl<'a> Sensitivity<'a> {
         swings
     }
 
-    /// Whether an objective judges the same quantity after a failure, finds no less, and ranks all the same inputs.
+    /// Whether an objective judges the same quantity after a failure, at most 10% lower, and ranks all the same inputs.
     pub fn repeats_objective(&self, series: &Series) -> bool {
         if series.measure.is_estimated() {
             return false;
@@ -87,7 +87,7 @@ impl<'a> Sensitivity<'a> {
         self.series.iter().filter(|other| other.objective().is_some()).any(|judged| {
             let ranked = self.swings(judged);
             judged.measure.quantity() == series.measure.quantity()
-                && baseline(series) <= 1.01 * baseline(judged)
+                && baseline(series) <= LEAST_RATIO * baseline(judged)
                 && swings.iter().all(|swing| ranked.iter().any(|other| other.input.path == swing.input.path))
         })
     }

@@ -158,7 +158,8 @@ fn a_loss_just_before_a_batch_is_not_called_typical() {
     let design = |every: &str| {
         mean_times(&format!(
             "{{hadr: 1, users: {{staff: {{count: 1, enter: db}}}}, objectives: {{kept: {{rpo: 1 day, after: instance}}}},
-              services: {{db: {{instances: 2, failover: {{witness: managed, replication: {{batches: {{every: {every}}}}}}}}}}}}}"
+              services: {{db: {{instances: 2, failover: {{witness: managed,
+                replication: {{batches: {{duration: 1 s, every: {every}}}}}}}}}}}}}"
         ))
     };
     let text = view::designs(&against(design("4 h"), design("8 h")), false);

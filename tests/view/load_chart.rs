@@ -175,7 +175,7 @@ fn the_timeline_tells_a_full_backlog_from_the_failure_that_fills_it() {
 /// The rows of user groups leave little height. `Svg` checks that no texts overlap.
 #[test]
 fn low_panels_have_short_axis_titles() {
-    let users = ["a", "b", "c"].map(|name| format!("users.{name}={{rate: 1 orders/s, enter: sync}}"));
+    let users = ["shop", "phone", "partners"].map(|name| format!("users.{name}={{rate: 1 orders/s, enter: sync}}"));
     let settings = [&*users[0], &users[1], &users[2], "objectives.back.rto=2 h"];
     let report = run_mean_times(read(BRANCHES, &settings).designs.remove(0));
     Svg::new(chart::timeline(&report, Some("site hq"), Format::Svg)).text("Served (%)");

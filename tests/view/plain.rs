@@ -187,8 +187,9 @@ fn a_timeline_names_its_start_and_a_missed_objective() {
 #[test]
 fn a_sensitivity_study_ranks_each_figure_once() {
     let text =
-        "{hadr: 1, study: {year: {trials: 4, sampling: plain}}, objectives: {back: {rto: 3 min, after: instance}},
-        services: {web: {instances: 2, sign_in_rate_each: 1 users/s}}, users: {staff: {count: 1000, enter: web}}}";
+        "{hadr: 1, study: {year: {trials: 20, sampling: plain}}, places: {dc: {failures: {}}},
+        objectives: {back: {rto: 3 min, after: instance}},
+        services: {web: {instances: 2, mttr: 20 min, sign_in_rate_each: 1 users/s}}, users: {staff: {count: 1000, enter: web}}}";
     let study = |text: &str| Study::new(&model(text)).trials(0).sensitivity().unwrap();
     let report = study(text);
     let screen = view::sensitivity(&report, false);
