@@ -52,12 +52,15 @@ pub(super) fn uncovered_loss(report: &Report, verdict: &Verdict) -> Option<Strin
         return None;
     }
     let kind = after(verdict)?;
-    let service = verdict.figure.as_ref()?.of.as_ref()?;
+    let figure = verdict.figure.as_ref()?;
+    // A loss of zero has no worst service.
+    let service = figure.of.as_ref().or(figure.measure.only.as_ref());
     let is_uncovered = |name: &str| {
         let failure = report.losses.iter().find(|failure| failure.name == name);
         failure.is_some_and(|failure| failure.is_standard() && failure.kind != kind && !failure.classes.contains(&kind))
     };
-    let losses = report.rows.iter().filter(|row| row.metric == Metric::DataLost && row.of == *service);
+    let losses =
+        report.rows.iter().filter(|row| row.metric == Metric::DataLost && service.is_none_or(|name| row.of == *name));
     let above = losses.filter(|row| row.value > verdict.limit && is_uncovered(&row.when));
     let worst = above.max_by(|a, b| a.value.total_cmp(&b.value))?;
     let amount = if worst.value.is_finite() { time(worst.value) } else { "everything".into() };
