@@ -199,7 +199,7 @@ fn a_sensitivity_study_ranks_each_figure_once() {
     super::svg::Svg::new(view::chart::Chart::new(&report, view::chart::Format::Svg).tornado())
         .text("web sign-in rate per server");
 
-    let longer = study(&text.must_replace("hadr: 1,", "hadr: 1, incidents: {both: {crash: web, for: 1 h}},"));
+    let longer = study(&text.must_replace("hadr: 1,", "hadr: 1, incidents: {fire: {outage: dc, for: 1 h}},"));
     assert_says(&view::sensitivity(&longer, false), &["WITHOUT AN OBJECTIVE: recovery time"]);
 }
 
