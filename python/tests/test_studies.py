@@ -165,6 +165,6 @@ def test_the_page_stays_inside_its_frame(shop: hadr.Scenario) -> None:
     assert rest == "></iframe>"
 
 
-def test_a_duration_is_titled_in_its_largest_unit(shop: hadr.Scenario) -> None:
-    report = hadr.compare(shop, shop.set("services.web.mttr", timedelta(hours=6)), trials=1)
-    assert "6 h" in report.designs[1]["title"]
+def test_a_swept_duration_is_named_in_seconds(shop: hadr.Scenario) -> None:
+    report = shop.sweep("services.web.mttr", [timedelta(minutes=5), timedelta(hours=1)], trials=1)
+    assert [design["services.web.mttr"] for design in report.designs] == ["300 s", "3600 s"]

@@ -112,10 +112,7 @@ def _word(item: object) -> str:
 
 
 def duration(span: timedelta) -> str:
-    """In the largest unit that divides it, because it may become the title of a design."""
-    for unit, length in [("d", timedelta(days=1)), ("h", timedelta(hours=1)), ("min", timedelta(minutes=1))]:
-        if span and not span % length:
-            return f"{span // length} {unit}"
+    """Always in seconds: programs select the designs of a sweep by this text."""
     seconds = f"{span.total_seconds():f}".rstrip("0").removesuffix(".")
     return f"{seconds} s"
 
