@@ -78,7 +78,7 @@ impl<'a> Sensitivity<'a> {
         swings
     }
 
-    /// Whether an objective judges the same quantity after a failure, at most 10% lower, and ranks all the same inputs.
+    /// Whether an objective judges the same quantity after a failure, at most 10% lower, and shows all the same effects.
     pub fn repeats_objective(&self, series: &Series) -> bool {
         if series.measure.is_estimated() {
             return false;
@@ -88,12 +88,19 @@ impl<'a> Sensitivity<'a> {
             let ranked = self.swings(judged);
             judged.measure.quantity() == series.measure.quantity()
                 && baseline(series) <= LEAST_RATIO * baseline(judged)
-                && swings.iter().all(|swing| ranked.iter().any(|other| other.input.path == swing.input.path))
+                && swings.iter().all(|swing| ranked.iter().any(|other| other.covers(swing)))
         })
     }
 }
 
 impl Swing<'_> {
+    /// Whether another swing has the same input, and is at most 10% higher at each end.
+    fn covers(&self, other: &Self) -> bool {
+        let mut ends = self.ends.iter().flatten().zip(other.ends.iter().flatten());
+        self.input.path == other.input.path
+            && ends.all(|((end, _), (other, _))| other.figure.value <= LEAST_RATIO * end.figure.value)
+    }
+
     fn is_significant(&self) -> bool {
         self.ends.iter().flatten().any(|(_, change)| *change != Judged::Same)
     }
