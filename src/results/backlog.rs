@@ -1,7 +1,7 @@
 //! The work that waits for its consumer.
 
-use super::Report;
-use super::topology::SinglePoint;
+use super::topology::{Caller, DependencyKind, SinglePoint};
+use super::{Kind, Report};
 use crate::numerals::endless;
 use serde::{Deserialize, Serialize};
 
@@ -38,6 +38,16 @@ impl Report {
     /// Whether all users of a single point of failure have a backlog, and so are down only once that is full.
     pub(crate) fn is_buffered(&self, point: &SinglePoint) -> bool {
         if self.backlogs().is_empty() || !point.is_outage() {
+            return false;
+        }
+        // The outage of the only site is not simulated, and a backlog does not cover the `needs` of its users.
+        let is_only_site = point.kind == Kind::Site && !self.losses.iter().any(|failure| point.concerns(failure));
+        let mut dependencies = self.topology.iter().flat_map(|topology| &topology.dependencies);
+        let has_needs = dependencies.any(|dependency| {
+            dependency.kind != DependencyKind::Entry
+                && matches!(&dependency.from, Caller::Users(group) if point.users.contains(group))
+        });
+        if is_only_site || has_needs {
             return false;
         }
         let counterparts = self.repeated().counterparts();

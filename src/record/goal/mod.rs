@@ -336,10 +336,8 @@ impl<'s> Goal<'s> {
     pub(crate) fn pure_consumers(&self, system: &System) -> Vec<Service> {
         let Aim::Delay(_) = self.objective else { return Vec::new() };
         let graph = &system.graph;
-        let covered = graph.backlogs.iter().filter(|spec| self.covers_group(spec.group.0));
-        let queued: Vec<_> = covered.flat_map(|spec| &spec.consumers).collect();
         let pure =
-            graph.consumers.iter().filter(|&&id| graph.pools[id].flows.iter().all(|flow| queued.contains(&&flow)));
+            graph.consumers.iter().filter(|&&id| graph.takes_only_backlogs(id, |group| self.covers_group(group.0)));
         pure.map(|pool| pool.0).collect()
     }
 

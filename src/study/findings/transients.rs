@@ -27,16 +27,8 @@ impl Limits<'_> {
             let seconds = record.transients.time_above(pool, limit * FULL * capacity);
             (seconds > 0.0).then_some(Transient { pool, peak, limit, seconds, trial })
         };
-        record.transients.pools().into_iter().filter(|&pool| !self.only_pulls(pool)).filter_map(transient).collect()
-    }
-
-    /// Whether all load of a pool comes from backlogs, in which any excess waits.
-    fn only_pulls(&self, pool: Service) -> bool {
-        let graph = &self.system.graph;
-        graph.pools[PoolId(pool)].flows.iter().all(|flow| {
-            let backlog = graph.groups[graph.flows[flow].group].backlog;
-            backlog.is_some_and(|id| graph.backlogs[id].consumers.contains(&flow))
-        })
+        let may_exceed = |&pool: &Service| !self.system.graph.takes_only_backlogs(PoolId(pool), |_| true);
+        record.transients.pools().into_iter().filter(may_exceed).filter_map(transient).collect()
     }
 
     /// The limits of the objectives that cover a pool.

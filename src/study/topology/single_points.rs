@@ -103,11 +103,11 @@ fn add_equal_sites(points: &mut Vec<SinglePoint>, system: &System) {
     let repeated = &system.repeats.in_failures().sites;
     let swap = repeated.swapper();
     for EqualSites { sites, .. } in &repeated.equal {
-        let own: Vec<SinglePoint> =
+        let of_first: Vec<SinglePoint> =
             points.iter().filter(|point| repeated.site_of(&point.of) == Some(&sites[0])).cloned().collect();
         for site in &sites[1..] {
             let swapped = |name: &String| swap(name, [&sites[0], site]);
-            points.extend(own.iter().map(|point| SinglePoint {
+            points.extend(of_first.iter().map(|point| SinglePoint {
                 of: swapped(&point.of),
                 instances: point.instances.iter().map(swapped).collect(),
                 users: point.users.iter().map(swapped).collect_tree(),

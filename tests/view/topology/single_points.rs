@@ -116,3 +116,16 @@ fn a_backlog_delays_the_outage_only_if_all_users_have_one() {
     let mixed = BRANCHES.must_replace("users: {", "users: {live: {rate: 1 orders/s, enter: sync}, ");
     assert_shows(&simulate(&mixed), None, &["site hq   outage   7 user groups"]);
 }
+
+#[test]
+fn a_backlog_covers_neither_the_needs_of_its_users_nor_the_only_site() {
+    let scenario = "hadr: 1
+services: {broker: {}, worker: {capacity_each: 150 messages/s}}
+users: {jobs: {rate: 100 messages/s, enter: worker, needs: broker, backlog: 1M messages}}";
+    let lists = |text: &str, list: &str| assert_says(&hadr::view::full(&simulate(text), false), &[list]);
+    lists(scenario, "Single points of failure: service broker, service worker, site");
+    lists(
+        &scenario.must_replace("needs: broker, ", ""),
+        "Single points of failure: site; once a backlog is full, service worker",
+    );
+}

@@ -28,6 +28,16 @@ impl BacklogSpec {
     }
 }
 
+impl Graph {
+    /// Whether all load of a pool comes from the backlogs of the `selected` groups, in which any excess waits.
+    pub(crate) fn takes_only_backlogs(&self, pool: PoolId, selected: impl Fn(UserGroupId) -> bool) -> bool {
+        self.pools[pool].flows.iter().all(|flow| {
+            let group = self.flows[flow].group;
+            selected(group) && self.groups[group].backlog.is_some_and(|id| self.backlogs[id].consumers.contains(&flow))
+        })
+    }
+}
+
 pub(super) fn add(graph: &mut Graph, scenario: &Scenario, system: &System) {
     for (group, name) in scenario.users.keys().enumerate() {
         let Some(backlog) = scenario.backlog_of(name) else { continue };
