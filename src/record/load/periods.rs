@@ -6,7 +6,7 @@ use crate::results::Disruption;
 use crate::sim::WaitReason;
 use crate::sim::system::graph::PoolId;
 use crate::sim::system::{Instance, System};
-use crate::sim::traffic::{InstanceState, PoolLoad};
+use crate::sim::traffic::{ClassLoad, InstanceState, PoolLoad};
 use std::ops::Range;
 
 /// In seconds: allows for the rounding of event times.
@@ -25,11 +25,12 @@ pub(super) struct Periods {
 
 impl Periods {
     /// `down` has the start and end of each component's failure.
-    pub fn new(recorder: &Recorder, failure: &Disruption, down: &[(f64, f64)]) -> Self {
+    pub fn new(recorder: &Recorder, failure: &Disruption, down: &[(f64, f64)], system: &System) -> Self {
         let last_repair = down.iter().map(|(_, to)| *to).reduce(f64::max);
         let is_repaired = failure.lasts.is_finite() && last_repair.is_none_or(|at| at <= recorder.now + 2.0 * MARGIN);
         let reported_time = |Range { start, end }: Range<f64>| {
-            let until = if is_repaired || end.is_finite() { failed_over_at(recorder, down, start..end) } else { end };
+            let until =
+                if is_repaired || end.is_finite() { failed_over_at(recorder, down, start..end, system) } else { end };
             recorder.busiest_until(start, until)
         };
 
@@ -102,11 +103,11 @@ fn all_failed(down: &[(f64, f64)]) -> Range<f64> {
 
 /// The end of the longest time in which the same components are down, when the failover has had the most time. If
 /// nothing fails, as in maintenance or a planned failover, the end of the longest state that differs from the first.
-fn failed_over_at(recorder: &Recorder, down: &[(f64, f64)], within: Range<f64>) -> f64 {
+fn failed_over_at(recorder: &Recorder, down: &[(f64, f64)], within: Range<f64>, system: &System) -> f64 {
     let mut spans = Vec::new();
     if down.is_empty() {
         for samples in recorder.pools.values() {
-            spans.extend(unusual_states(samples));
+            spans.extend(unusual_states(samples, recorder, system));
         }
     } else {
         spans = unchanged_outages(down);
@@ -133,15 +134,26 @@ fn unchanged_outages(down: &[(f64, f64)]) -> Vec<Range<f64>> {
     spans
 }
 
-/// The time from each sample that differs from the first to the next sample.
-fn unusual_states(samples: &[Sample]) -> Vec<Range<f64>> {
+/// The time from each sample that differs from the first to the next sample. A load that only follows demand, or the
+/// drain of a backlog, is no such difference.
+fn unusual_states(samples: &[Sample], recorder: &Recorder, system: &System) -> Vec<Range<f64>> {
     let (_, normal) = &samples[0];
     let mut spans = Vec::new();
     for (index, (start, load)) in samples.iter().enumerate() {
-        if load != normal {
+        let is_comparable =
+            system.graph.backlogs.is_empty() && recorder.demand_at(start + MARGIN) == recorder.demand_at(0.0);
+        if is_comparable && load != normal || !has_same_roles(load, normal) {
             let end = samples.get(index + 1).map_or(f64::INFINITY, |(at, _)| *at);
             spans.push(*start..end);
         }
     }
     spans
+}
+
+/// Whether the same instances are down or idle, and the others serve the same user groups.
+fn has_same_roles(load: &PoolLoad, other: &PoolLoad) -> bool {
+    let is_unused = |class: &&ClassLoad| matches!(class.state, InstanceState::Down | InstanceState::Idle);
+    let [unused, other_unused] = [load, other].map(|pool| pool.classes.iter().filter(is_unused));
+    let [groups, other_groups] = [load, other].map(|pool| pool.groups.iter().map(|(group, _)| group));
+    unused.eq(other_unused) && groups.eq(other_groups)
 }

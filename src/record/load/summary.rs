@@ -21,7 +21,7 @@ pub(crate) fn summarize(
     down: &[(f64, f64)],
     system: &System,
 ) -> Redistribution {
-    let periods = Periods::new(recorder, failure, down);
+    let periods = Periods::new(recorder, failure, down, system);
     let mut moves = Vec::new();
     let mut spans = Vec::new();
     for &step in &periods.steps {

@@ -197,7 +197,9 @@ impl Traffic {
             }
         }
         // What is offered to a consumer can change while its pull does not.
-        self.changed_pools.extend(&cx.graph.consumers);
+        if !self.changed_groups.is_empty() {
+            self.changed_pools.extend(&cx.graph.consumers);
+        }
         let is_waiting =
             self.active_backlogs.ids.iter().any(|id| self.backlogs[id.index()].state != BacklogState::Empty);
         // A queue may drain only when demand falls, and a failure may fill it only when demand rises.
