@@ -79,6 +79,9 @@ impl Job<'_> {
             study = study.without_annual_estimate();
         }
         let judged = analyze(study, &self.analysis)?;
+        if judged.interrupted {
+            say("Interrupted: the timeline is complete, but the objectives are not judged.");
+        }
         say_unmet(&judged);
         Ok(End::of(&judged, &self.analysis))
     }

@@ -1,7 +1,7 @@
 //! Pools that carry more than their capacity.
 
 use super::note::Note;
-use super::{Metric, Report, Row};
+use super::{ALWAYS, Metric, Report, Row};
 use crate::ordering::{CollectTree, SharedSort};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -47,13 +47,20 @@ pub(crate) fn carried_overloads(report: &Report) -> Vec<(f64, &Row)> {
     report.carried_loads().filter(|(load, row)| *load > FULL && subjects.contains(&(&row.when, &row.of))).collect()
 }
 
-/// Each peak load above capacity with its utilization, the highest first. Of equal ones, normal operation comes first.
+/// Each peak load above capacity with its utilization, the highest first. Of equal ones, normal operation comes first,
+/// and then the case in which work waits longest.
 pub(crate) fn above_capacity(report: &Report) -> Vec<(f64, &Row)> {
     // Double failures are simulated only as far as an objective needs them, and it reports their load.
     let sequences: Vec<&str> =
         report.losses.iter().filter(|failure| failure.is_sequence()).map(|failure| &*failure.name).collect();
     let mut all: Vec<(f64, &Row)> = report.utilizations().collect();
     all.retain(|(utilization, row)| *utilization > FULL && !sequences.contains(&&*row.when));
-    all.shared_sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)));
+    let mut delays = BTreeMap::from([(ALWAYS, f64::INFINITY)]);
+    for backlog in report.backlogs() {
+        let longest = delays.entry(&backlog.when).or_insert(0.0);
+        *longest = longest.max(backlog.longest_delay);
+    }
+    let delay = |row: &Row| delays.get(&*row.when).copied().unwrap_or(0.0) as f32;
+    all.shared_sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)).then(delay(b.1).total_cmp(&delay(a.1))));
     all
 }

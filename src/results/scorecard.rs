@@ -120,6 +120,15 @@ impl Scorecard {
         }
     }
 
+    /// Whether any load above capacity only waits in a backlog, within its `delay`.
+    pub(super) fn accepts_overload(&self) -> bool {
+        let verdicts = |metric| self.objectives.iter().filter(move |objective| objective.metric == metric);
+        let mut on_load = verdicts(Metric::DoneAfter).chain(verdicts(Metric::Utilization));
+        verdicts(Metric::DoneAfter).next().is_some()
+            && on_load.all(|objective| objective.verdict == Held::Met)
+            && !self.has_unjudged_overload()
+    }
+
     /// Whether the design can be recommended: it meets its own objectives and the baseline's, without relying on
     /// overloaded servers, or on the absence of a failure that destroys data in another design.
     pub fn passes(&self) -> bool {

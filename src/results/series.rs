@@ -27,12 +27,18 @@ pub(crate) struct Point {
     pub figure: Figure,
     /// The objective that judged the figure.
     pub objective: Option<Verdict>,
+    /// See `Scorecard::accepts_overload`.
+    accepts_overload: bool,
 }
 
 impl Point {
+    fn new(figure: Figure) -> Self {
+        Self { figure, objective: None, accepts_overload: false }
+    }
+
     /// Without an objective, a utilization is judged against the capacity.
     pub fn verdict(&self) -> Option<Held> {
-        let by_capacity = || if self.figure.value > FULL { Held::Missed } else { Held::Met };
+        let by_capacity = || if self.figure.value > FULL && !self.accepts_overload { Held::Missed } else { Held::Met };
         self.objective.as_ref().map(|objective| objective.verdict).or_else(|| self.is_utilization().then(by_capacity))
     }
 
@@ -102,7 +108,7 @@ impl Series {
         let point = |design: &&Scorecard| {
             let is_zero = has_rows && matches!(metric, Metric::TimeToRecover | Metric::DataLost);
             let figure = row(design, metric).map(Figure::of).or_else(|| is_zero.then(|| Figure::zero(measure.clone())));
-            figure.map(|figure| Point { figure, objective: None })
+            figure.map(|figure| Point { accepts_overload: design.accepts_overload(), ..Point::new(figure) })
         };
         Self { points: designs.iter().map(point).collect(), measure }
     }
@@ -116,7 +122,7 @@ impl Series {
             let risks = design.data_risks.iter().filter(|risk| risk.lost == lost && shown.contains(&*risk.service));
             let worst =
                 risks.max_by(|a, b| a.per_year.total_cmp(&b.per_year).then(a.interval.1.total_cmp(&b.interval.1)))?;
-            Some(Point { figure: worst.figure(), objective: None })
+            Some(Point::new(worst.figure()))
         };
         (!shown.is_empty()).then(|| Self { measure: lost.measure(), points: designs.iter().map(point).collect() })
     }
@@ -138,7 +144,7 @@ impl Series {
                     all.push(Self { measure: figure.id.measure.clone(), points: vec![None; designs.len()] });
                     all.len() - 1
                 });
-                all[at].points[number] = Some(Point { figure, objective: Some(objective.clone()) });
+                all[at].points[number] = Some(Point { objective: Some(objective.clone()), ..Point::new(figure) });
             }
         }
         // Another design may have the same downtime without an objective for it.
@@ -161,7 +167,7 @@ impl Series {
                 if at == all.len() {
                     all.push(Self { measure: measure.clone(), points: vec![None; designs.len()] });
                 }
-                all[at].points[number] = Some(Point { figure: figure.clone(), objective: None });
+                all[at].points[number] = Some(Point::new(figure.clone()));
             }
         }
         let years = designs.iter().flat_map(|design| &design.contracts).flat_map(|contract| &contract.years_with_miss);
@@ -202,7 +208,7 @@ impl Series {
             let mut figure =
                 covered.reduce(|worst, next| if order(next) > order(worst) { next } else { worst })?.clone();
             figure.id.measure = measure.clone();
-            Some(Point { figure, objective: None })
+            Some(Point::new(figure))
         };
         Self { points: designs.iter().map(point).collect(), measure }
     }

@@ -67,6 +67,7 @@ fn curve(report: &Report, backlog: &Backlog, groups: u32) -> BacklogCurve {
     let name = with_others(of, groups);
     let label = match backlog.peak_backlog {
         f64::INFINITY => format!("{name}: the backlog grows without bound"),
+        peak if groups > 1 => format!("{name}: up to {} {unit} wait in each", count(peak)),
         peak => format!("{name}: up to {} {unit} wait", count(peak)),
     };
     BacklogCurve { of: of.clone(), unit: unit.clone(), label, points, keeps_growing }

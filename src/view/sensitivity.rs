@@ -76,10 +76,11 @@ fn is_plain_downtime(Series { measure, .. }: &Series) -> bool {
 }
 
 fn ranking(report: &Report, series: &Series, baseline: &Point, swings: &[Swing]) -> Table {
+    let quantity = if series.is_weighted() { "availability" } else { "downtime/year" };
     let what = if is_plain_downtime(series) {
-        "  downtime/year".into()
+        format!("  {quantity}")
     } else if series.measure.is_annual() {
-        format!("  downtime/year: {}", terms::series(series))
+        format!("  {quantity}: {}", terms::series(series))
     } else {
         "  input".into()
     };
@@ -114,7 +115,7 @@ impl Amounts {
 
     /// An annual figure has the digits that its interval supports.
     pub fn text(self, point: &Point) -> String {
-        let Point { figure, objective } = point;
+        let Point { figure, objective, .. } = point;
         let is_time = match objective {
             Some(objective) => objective.unit == "s",
             None => {

@@ -652,3 +652,45 @@ users: {sales: {in: branch, rate: 30 messages/s, enter: ingest, backlog: unlimit
     assert!(!has_finding(text));
     assert!(has_finding(&text.must_replace(", backlog: unlimited", "")));
 }
+
+const OFFICE_HOURS: &str = "
+hadr: 1
+places: {dc: {failures: {}}}
+services: {ledger: {instances: 2, capacity_each: 150 messages/s, mttr: {uniform: [3 h, 3 h]}}}
+users:
+  tills:
+    rate: 200 messages/s
+    enter: ledger
+    backlog: unlimited
+    demand: {base: 20%, periods: [{hours: 09:00-17:00, level: 100%}]}
+maintenance: {patch: {of: ledger, duration: 2 h, every: 1 month, at: Mon 09:00, drain: 1 min}}
+";
+
+/// A round of 2 × 2 h is drained by 15:00, still in the peak. One of 2 × 5 h ends at night, with 40 messages/s.
+#[test]
+fn maintenance_has_the_load_of_one_server_during_it_and_the_demand_of_its_end_after_it() {
+    let cases: [(&[&str], _); 3] = [
+        (&[], [150.0, 100.0]),
+        (&["maintenance.patch.duration=5 h"], [150.0, 20.0]),
+        (&["maintenance.patch.duration=5 h", "users.tills.backlog=null"], [200.0, 20.0]),
+    ];
+    for (settings, right) in cases {
+        let report = run_text(OFFICE_HOURS, settings);
+        let load = report.redistribution.iter().find(|load| load.when.starts_with("maintenance")).unwrap();
+        let stages = &load.pools[0].stages;
+        assert_close([stages.during, stages.after.unwrap()].map(|point| point.utilization.unwrap() * 150.0), right);
+    }
+}
+
+/// One server falls behind by a quarter of the time: 45 min in a repair, and 1 h in a round of maintenance.
+#[test]
+fn an_overload_is_marked_only_where_work_waits_too_long() {
+    let model = model(&format!("{OFFICE_HOURS}objectives: {{fresh: {{delay: 70 min}}}}"));
+    let sweep = Study::new(&model).trials(0).without_annual_estimate().sweep("services.ledger.instances", [2, 3]);
+    let text = view::full(&sweep.unwrap(), false);
+    assert!(text.contains("ledger 133%") && !text.contains("× ledger"), "{text}");
+    assert_says(
+        &view::full(&run_text(OFFICE_HOURS, &[]), false),
+        &["Overload: ledger at 133% during \"maintenance patch"],
+    );
+}

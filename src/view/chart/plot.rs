@@ -194,7 +194,13 @@ impl<'a, 'p> Plot<'a, 'p> {
         let half = letters.width(text) as i32 / 2 + 4;
         let x = x.max(self.frame.left + half).min(self.frame.right - half);
         let top = self.limit.filter(|limit| *limit <= y).unwrap_or(self.frame.top);
-        let center = (x, if y - 32 < top { y + 19 } else { y - 22 });
+        let center = if y - 32 >= top {
+            (x, y - 22)
+        } else if y + 29 <= self.frame.bottom {
+            (x, y + 19)
+        } else {
+            (x, top - 16)
+        };
         let frame = text_frame(text, center, letters);
         self.occupied.push(frame);
         self.leader(self.pixel(point), frame)?;
