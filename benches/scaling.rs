@@ -1,14 +1,18 @@
 //! Whole studies at a usual size and at ten times that, along each axis, on one thread with default settings.
 //!
-//!     cargo bench --bench scaling            all axes
-//!     cargo bench --bench scaling -- sites   the axes whose name contains this
+//!     cargo bench --bench scaling               all axes
+//!     cargo bench --bench scaling -- sites      the axes whose name contains this
+//!     cargo bench --bench scaling -- sites 50   one size of the axis with this name, as JSON
 //!
-//! It fails if ten times the size takes over 15 times as long, and over 1.5 times the growth in the failures to try.
+//! It fails if ten times the size takes over 15 times the time or memory, and over 1.5 times the growth in the failures
+//! to try.
 
 mod support;
 
-use hadr::{Error, Model, Report, Study};
-use std::process::ExitCode;
+use hadr::{Model, Report, Study};
+use serde::{Deserialize, Serialize};
+use std::error::Error;
+use std::process::{Command, ExitCode};
 use support::cpu_seconds;
 use support::replace::MustReplace;
 
@@ -64,26 +68,53 @@ const AXES: [Axis; 18] = [
 const ZONES: &str = "places: {east: {zones: 3}}\n";
 const USERS: &str = "users: {all: {count: 1000, enter: web}}\n";
 
-fn main() -> Result<ExitCode, Error> {
-    let filter = support::arguments().pop().unwrap_or_default();
+#[derive(Serialize, Deserialize)]
+struct Measurement {
+    cpu_seconds: f64,
+    /// None outside Linux.
+    peak_megabytes: Option<f64>,
+    /// The listed failures of all designs.
+    failures: f64,
+}
+
+fn main() -> Result<ExitCode, Box<dyn Error>> {
+    let mut arguments = support::arguments();
+    if let [name, size] = &arguments[..] {
+        let axis = AXES.iter().find(|axis| axis.name == name).ok_or("give the whole name of an axis, and a size")?;
+        println!("{}", serde_json::to_string(&run(axis, size.parse()?)?)?);
+        return Ok(ExitCode::SUCCESS);
+    }
+
+    let filter = arguments.pop().unwrap_or_default();
     let mut code = ExitCode::SUCCESS;
-    println!("| axis | sizes | CPU time | ratio | growth in failures |\n|---|--:|--:|--:|--:|");
+    println!("| axis | sizes | CPU time | ratio | peak memory | growth in failures |\n|---|--:|--:|--:|--:|--:|");
     for axis in AXES.iter().filter(|axis| axis.name.contains(&filter)) {
-        let (short, few) = run(axis, axis.usual)?;
-        let (long, many) = run(axis, 10 * axis.usual)?;
         let Axis { name, usual, .. } = axis;
-        let ratio = long / short;
-        let growth = many / few;
-        println!("| {name} | {usual}, {} | {short:.2} s, {long:.1} s | {ratio:.1} | {growth:.1} |", 10 * usual);
-        if ratio > (1.5 * growth).max(15.0) {
+        let small = run_in_child(axis, *usual)?;
+        let large = run_in_child(axis, 10 * usual)?;
+        let time_ratio = large.cpu_seconds / small.cpu_seconds;
+        let growth = large.failures / small.failures;
+        let peaks = small.peak_megabytes.zip(large.peak_megabytes);
+        let times = format!("{:.2} s, {:.1} s", small.cpu_seconds, large.cpu_seconds);
+        let memory = peaks.map_or("unknown".into(), |(small, large)| format!("{small:.0} MB, {large:.0} MB"));
+        println!("| {name} | {usual}, {} | {times} | {time_ratio:.1} | {memory} | {growth:.1} |", 10 * usual);
+
+        let limit = (1.5 * growth).max(15.0);
+        if time_ratio > limit || peaks.is_some_and(|(small, large)| large / small > limit) {
             code = ExitCode::FAILURE;
         }
     }
     Ok(code)
 }
 
-/// The CPU seconds of a study, and the failures that it has tried.
-fn run(axis: &Axis, size: u32) -> Result<(f64, f64), Error> {
+/// The peak memory of a process includes that of its earlier studies, so each gets its own.
+fn run_in_child(axis: &Axis, size: u32) -> Result<Measurement, Box<dyn Error>> {
+    let output = Command::new(std::env::current_exe()?).args([axis.name, &size.to_string()]).output()?;
+    assert!(output.status.success(), "{}: {}", output.status, String::from_utf8_lossy(&output.stderr));
+    Ok(serde_json::from_slice(&output.stdout)?)
+}
+
+fn run(axis: &Axis, size: u32) -> Result<Measurement, hadr::Error> {
     let start = cpu_seconds();
     let model = Model::parse("model.yaml", format!("hadr: 1\n{}", (axis.scenario)(size)))?;
     let study = Study::new(&model).threads(1);
@@ -95,7 +126,11 @@ fn run(axis: &Axis, size: u32) -> Result<(f64, f64), Error> {
         Analysis::Capacity => (study.capacity(0.2, 3)?, 1),
     };
     assert!(report.exceeded_limits.is_empty(), "{:?}", report.exceeded_limits);
-    Ok((cpu_seconds() - start, f64::from(designs) * report.losses.len() as f64))
+    Ok(Measurement {
+        cpu_seconds: cpu_seconds() - start,
+        peak_megabytes: support::peak_memory(),
+        failures: f64::from(designs) * report.losses.len() as f64,
+    })
 }
 
 /// A binary tree of dependencies.

@@ -68,9 +68,15 @@ pub fn wall_seconds() -> f64 {
     START.elapsed().as_secs_f64()
 }
 
-/// The peak resident memory of this process so far, in MB; `unknown` outside Linux.
+/// The peak resident memory of this process so far, in MB; none outside Linux.
+pub fn peak_memory() -> Option<f64> {
+    let status = std::fs::read_to_string("/proc/self/status").ok()?;
+    let (_, rest) = status.split_once("VmHWM:")?;
+    let kibibytes: f64 = rest.split_whitespace().next()?.parse().ok()?;
+    Some(kibibytes * 1024.0 / 1e6)
+}
+
+/// `peak_memory` for a table.
 pub fn peak_megabytes() -> String {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let kibibytes = status.split_once("VmHWM:").and_then(|(_, rest)| rest.split_whitespace().next()?.parse().ok());
-    kibibytes.map_or("unknown".into(), |kibibytes: f64| format!("{:.0}", kibibytes * 1024.0 / 1e6))
+    peak_memory().map_or("unknown".into(), |megabytes| format!("{megabytes:.0}"))
 }
