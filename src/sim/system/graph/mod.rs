@@ -13,6 +13,7 @@ mod pools;
 mod profile;
 mod repoints;
 mod schedule;
+mod sites;
 mod surges;
 mod traversal;
 
@@ -26,6 +27,7 @@ pub(crate) use loads::{Basis, Meter, MissSpec, Multiplier, StatedLoad, Term};
 pub(crate) use profile::Profile;
 use repoints::Repoints;
 pub(crate) use schedule::Schedule;
+use sites::SiteIndex;
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -67,6 +69,7 @@ pub(crate) struct Graph {
     /// User groups with sign-in dependencies.
     pub gated: Vec<UserGroupId>,
     pub repoints: Repoints,
+    pub by_site: SiteIndex,
 }
 
 /// Cohorts for clients with uniformly distributed retry delays.

@@ -1,0 +1,77 @@
+//! What depends on each site, so that the failure of one branch's link does not visit all the other branches.
+
+use super::{Graph, PoolId, UserGroupId, ViewId};
+use crate::ordering::SharedSort;
+use crate::sim::system::{Service, Site, System};
+
+#[derive(Default)]
+pub(crate) struct SiteIndex {
+    /// By site, with a last entry for callers that are at none.
+    sites: Vec<AtSite>,
+    /// Services that a change at any site can affect: failover groups, and those whose backups can become unreachable.
+    distributed: Vec<Service>,
+}
+
+#[derive(Clone, Default)]
+struct AtSite {
+    services: Vec<Service>,
+    /// The views of its callers.
+    views: Vec<ViewId>,
+    /// The user groups in the site or in one of its zones.
+    groups: Vec<UserGroupId>,
+}
+
+impl SiteIndex {
+    pub(super) fn new(graph: &Graph, system: &System) -> Self {
+        let mut sites = vec![AtSite::default(); system.sites.len() + 1];
+        let mut distributed = Vec::new();
+        for (service, spec) in (0..).zip(&system.services) {
+            if spec.data.is_some() || !spec.partitions.is_empty() {
+                distributed.push(service);
+            }
+            for spot in spec.spots.clone() {
+                sites[system.spots[spot as usize].site as usize].services.push(service);
+            }
+        }
+        for view in graph.views.ids() {
+            sites[graph.views[view].from as usize].views.push(view);
+        }
+        for group in graph.groups.ids() {
+            if let Some(place) = graph.groups[group].place {
+                sites[system.places[place as usize].site as usize].groups.push(group);
+            }
+        }
+        Self { sites, distributed }
+    }
+
+    /// The services that a change in the reachability of these sites can affect. One can occur more than once.
+    pub fn affected_services(&self, sites: &[Site]) -> impl Iterator<Item = Service> {
+        self.at(sites).flat_map(|site| &site.services).chain(&self.distributed).copied()
+    }
+
+    pub fn views_from(&self, sites: &[Site]) -> impl Iterator<Item = ViewId> {
+        self.at(sites).flat_map(|site| &site.views).copied()
+    }
+
+    /// The views with callers or instances at these sites, in ascending order.
+    pub fn affected_views(&self, sites: &[Site], graph: &Graph) -> Vec<ViewId> {
+        let mut views: Vec<ViewId> = self.views_from(sites).collect();
+        let mut services: Vec<Service> = self.at(sites).flat_map(|site| &site.services).copied().collect();
+        services.shared_sort();
+        services.dedup();
+        for service in services {
+            views.extend(graph.pools[PoolId(service)].views.iter());
+        }
+        views.shared_sort();
+        views.dedup();
+        views
+    }
+
+    pub fn groups_at(&self, sites: &[Site]) -> impl Iterator<Item = UserGroupId> {
+        self.at(sites).flat_map(|site| &site.groups).copied()
+    }
+
+    fn at(&self, sites: &[Site]) -> impl Iterator<Item = &AtSite> {
+        sites.iter().map(|&site| &self.sites[site as usize])
+    }
+}
