@@ -5,6 +5,7 @@ use std::fs;
 #[cfg(unix)]
 use {
     crate::support::command,
+    std::io::{BufRead, BufReader},
     std::process::{Output, Stdio},
     std::time::{Duration, Instant},
 };
@@ -325,4 +326,17 @@ fn an_interrupted_run_prints_partial_results_within_a_second() {
         assert_eq!(status.code(), Some(130));
         assert!(String::from_utf8_lossy(&stdout).contains("\nInterrupted: "));
     }
+}
+
+#[cfg(unix)]
+#[test]
+fn an_interrupt_after_the_timeline_says_that_the_objectives_are_not_judged() {
+    let mut run = command("run tests/fixtures/cli/long-year.yaml --timeline -P objectives.up.availability=99%");
+    let mut child = run.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the program starts");
+    let mut lines = BufReader::new(child.stdout.as_mut().unwrap()).lines();
+    assert!(lines.any(|line| line.unwrap().starts_with("TIME ")));
+    crate::support::interrupt(&child);
+    let Output { status, stderr, .. } = child.wait_with_output().expect("the program ends");
+    assert_eq!(status.code(), Some(130));
+    assert_says(&String::from_utf8_lossy(&stderr), &["the timeline is complete, but the objectives are not judged"]);
 }

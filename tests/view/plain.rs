@@ -219,3 +219,36 @@ fn a_met_rpo_names_a_larger_loss_outside_its_scope() {
     assert_says(&verdict("10 s"), &["PASS writes", "judged only after an instance failure: site dc1 loses 30 s"]);
     assert!(!verdict("1 min").contains("judged only"));
 }
+
+/// Half the users are back after 1,000 + 100 s, and all 9% later. With twice the users, the difference is 17%.
+#[test]
+fn a_ranking_with_larger_effects_than_the_objective_is_kept() {
+    let text = "
+hadr: 1
+people: {dba: {notice: 0 s, decide: 1000 s}}
+services: {web: {instances: 2, sign_in_rate_each: 1 users/s, failover: {decided_by: dba}}}
+users: {staff: {count: 200, enter: web}}
+objectives: {back: {rto: {at_most: 1 h, after: instance, until: 50% of users}}}
+";
+    let report = Study::new(&model(text)).trials(1).without_annual_estimate().sensitivity().unwrap();
+    assert_says(
+        &view::sensitivity(&report, false),
+        &["WITHOUT AN OBJECTIVE: recovery time", "users.staff.count: 200 18 min 20 min 23 min"],
+    );
+}
+
+/// An hour at night is 0.2 / (7 × (8 + 16 × 0.2)) = 0.255% of a week's demand, but 0.595% of its time.
+#[test]
+fn a_ranking_that_is_weighted_by_demand_is_not_headed_as_hours() {
+    let text = "
+hadr: 1
+places: {dc: {failures: {}}}
+services: {web: {failures: {}}}
+users: {staff: {count: 10, enter: web, demand: {base: 20%, periods: [09:00-17:00]}}}
+maintenance: {patch: {of: web, every: 1 week, at: Sun 02:00, duration: 1 h}}
+study: {year: {trials: 2, sampling: plain}}
+";
+    let screen = view::sensitivity(&Study::new(&model(text)).trials(1).sensitivity().unwrap(), false);
+    assert_says(&screen, &["availability halved baseline doubled", "duration: 1 h 99.87%", "99.49%"]);
+    assert!(!screen.contains("downtime/year"), "{screen}");
+}
