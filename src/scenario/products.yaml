@@ -228,6 +228,8 @@ failover:
     detect: {heartbeat: {interval: 1 s, timeout: 30 s, poll: 100 ms, reset: false, timeout_from_reset: true}}
     agree: 2
     replication: asynchronous
+    resync_in_order: false # Beyond its small backlog, a replica loads a whole snapshot.
+    plain: [resync_in_order]
     promotion: {uniform: [1 s, 1.3 s]}
     source: "sentinel.conf: down-after-milliseconds 30000, quorum 2"
     assumed: [promotion]
@@ -337,6 +339,8 @@ failover:
     detect: {noticed_after: 30 s}
     promotion: 5 s
     replication: asynchronous
+    resync_in_order: false # Beyond its small backlog, a replica loads a whole snapshot.
+    plain: [resync_in_order]
     source: "minimizing downtime with Multi-AZ: the replica with the least lag is promoted in a few seconds"
     assumed: [detect, promotion]
     shapes:
@@ -460,6 +464,8 @@ failover:
     decided_by: on-call
     replication: {synchronous: {drop_after: 6 s}}
     diverged: manual
+    resync_in_order: false # User's Guide: blocks are synchronized in their order on disk.
+    plain: [resync_in_order]
     promotion: 5 s
     source: "drbdsetup: timeout 6 s, after-split-brain disconnect"
     assumed: [promotion]

@@ -48,6 +48,10 @@ pub enum EventKind {
     MovedBack {
         place: String,
     },
+    /// An instance has no disks to start from.
+    StartWaiting {
+        needs: String,
+    },
     Started,
     StartedOnHost {
         host: String,

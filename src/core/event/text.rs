@@ -41,6 +41,7 @@ fn sentence(kind: &EventKind, it: &Subject) -> String {
         Replaced => format!("{it} is replaced"),
         ReplacedElsewhere { place } => format!("{it} is replaced in {place}"),
         MovedBack { place } => format!("{it} moves back to {place}"),
+        StartWaiting { needs } => format!("{it} cannot start without {needs}"),
         Started => format!("{it} starts"),
         StartedOnHost { host } => format!("{it} starts on {host}"),
         HostsFull => format!("{it} has no host: all that work are full"),

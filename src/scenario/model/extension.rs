@@ -86,7 +86,8 @@ pub(crate) struct ServiceExtension {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(extend("x-positive" = ["start_empty"]))]
 pub(crate) struct RestoreExtension {
-    /// The time to start again with empty data if no copy is left; by default, never. It ends only annual downtime.
+    /// The time to start again with empty data if no copy is left; by default, never. It ends only annual downtime,
+    /// and delays the restores onto a storage.
     pub start_empty: Option<Law>,
 }
 
@@ -124,6 +125,10 @@ pub(crate) struct EventExtension {
 pub(crate) struct FailoverExtension {
     /// The window in which the first member becomes primary again. It implies an automatic `failback`.
     pub failback_at: Option<WorkWindow>,
+    /// Whether a replica catches up in the order of the writes, and so gains data before the end. By default it does,
+    /// unless the service is the storage of a `stored_on`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub resync_in_order: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -104,6 +104,11 @@ impl Scenario {
         self.extension().services.get(service)?.failover.as_ref()?.failback_at
     }
 
+    /// The `failover.resync_in_order` of a service, if it or its product states that.
+    pub fn resync_in_order(&self, service: &str) -> Option<bool> {
+        self.extension().services.get(service)?.failover.as_ref()?.resync_in_order
+    }
+
     /// The `count` of a place as the file names it. `places` has its numbered sites instead.
     pub fn place_count(&self, place: &str) -> Option<u32> {
         self.extension().repeated.get(place).copied()

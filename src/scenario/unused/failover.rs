@@ -133,7 +133,7 @@ fn data(unused: &mut Unused, owner: &str, service: &Service, failover: &Failover
         owner,
         &[
             (replication.is_none(), &["shared_storage", "resync_per_hour"], NO_DATA, REPLICATE),
-            (replication.is_none() && service.copies.is_empty(), &["diverged"], NO_DATA, REPLICATE),
+            (replication.is_none() && service.copies.is_empty(), &["diverged", "resync_in_order"], NO_DATA, REPLICATE),
             (
                 !uses_max_lag(failover, shape),
                 &["max_lag"],

@@ -10,6 +10,8 @@ pub struct Member {
     pub(super) replica: Replica,
     /// While the replica is `Current`: the seconds of writes for which its links have had no bandwidth.
     pub(super) backlog: Unsent,
+    /// Whether `backlog` began with a break in replication, and is sent in no useful order.
+    pub(super) has_unordered_backlog: bool,
     /// Its own term as primary, or that of the last primary that it followed.
     pub term: u32,
     /// When it was last promoted. Its heartbeats count from then.

@@ -144,6 +144,7 @@ impl Partition {
             role: Role::Standby,
             replica: Replica::Absent,
             backlog: Unsent::NONE,
+            has_unordered_backlog: false,
             term: 1,
             promoted_at,
         });

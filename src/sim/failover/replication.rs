@@ -66,8 +66,8 @@ impl Cluster {
         }
         let receivers = self.record_current_replicas(id, environment, at);
         self.record_last_write(id, now);
-        let has_transfers = self.spec.rules.write_rate.is_some() && self.partitions[id].data.is_flowing;
-        let catching_up = if has_transfers { self.record_catch_ups(id, environment, at) } else { NodeSet::EMPTY };
+        let can_progress = self.spec.rules.resyncs_in_order && self.partitions[id].data.is_flowing;
+        let catching_up = if can_progress { self.record_catch_ups(id, environment, at) } else { NodeSet::EMPTY };
         if self.spec.rules.shared_storage {
             self.share_volumes(id, receivers.iter().chain(catching_up));
         }
@@ -87,20 +87,26 @@ impl Cluster {
             if primary == node || !has_new_writes {
                 continue;
             }
+            let is_resyncing = member.has_unordered_backlog;
+            if is_resyncing && member.backlog.at(at.now) > 0.0 {
+                continue;
+            }
             let until = self.received_until(node, primary, environment, at) - view.link_delay(node, primary, at.now);
+            if is_resyncing {
+                self.partitions[id].members[node].has_unordered_backlog = false;
+            }
             self.partitions[id].data.log.follow(node, primary, until);
             receivers.set(node, true);
         }
         receivers
     }
 
-    /// With a `write_rate`, a replica receives its backlog in the order of the log, and keeps what has arrived. Returns
-    /// the replicas that do.
+    /// Gives each replica that catches up in the order of the log what has arrived. Returns the replicas that keep that.
     fn record_catch_ups(&mut self, id: PartitionId, environment: &dyn Environment, at: &Moment) -> NodeSet {
         let mut receivers = NodeSet::EMPTY;
         for node in self.partitions[id].holders {
+            let Replica::CatchingUp(progress) = self.view(id).member(node).replica else { continue };
             let view = self.view(id);
-            let Replica::CatchingUp(progress) = view.member(node).replica else { continue };
             let primary = progress.primary;
             // Writes that only the replica has are merged when it has caught up.
             if progress.is_reseed || view.log().lacks(primary, node) > WRITE_TOLERANCE_SECONDS {
@@ -177,6 +183,7 @@ impl Cluster {
             member.replica = replica;
             if !matches!(replica, Replica::Current(_)) {
                 member.backlog = Unsent::NONE;
+                member.has_unordered_backlog = false;
             }
         }
         self.update_write_quorum(id);
@@ -257,7 +264,10 @@ impl Cluster {
                 catch_up(backlog, CatchUp::NO_REBUILD, ClusterWait::CatchUp)
             }
             Resync::InBackground => {
-                self.partitions[id].members[node].backlog = gap.awaiting_bandwidth(now);
+                let is_in_order = self.spec.rules.resyncs_in_order;
+                let member = &mut self.partitions[id].members[node];
+                member.backlog = gap.awaiting_bandwidth(now);
+                member.has_unordered_backlog = !is_in_order;
                 self.synchronize(id, node, primary, is_reseed, environment, scheduler.at);
                 Replica::Current(primary)
             }

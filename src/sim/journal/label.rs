@@ -71,6 +71,8 @@ pub enum ServiceWait {
     CorruptionDetection,
     /// The fixed part of a restore, with the index of its source if that is a backup or a copy.
     Restore(Option<u32>),
+    /// A service of which no copy is left is set up without data.
+    EmptyStart,
     /// Data is copied at the throughput of a restore, or of a rebuild.
     Copy {
         is_rebuild: bool,

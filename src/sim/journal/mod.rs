@@ -62,9 +62,15 @@ impl Journal {
         self.queued.remove(&task);
     }
 
-    pub(super) fn assign(&mut self, task: Task, team: Person, now: f64, end: f64) {
+    /// Logs the wait of a task for a free person, which ends now. Returns when it began.
+    pub(super) fn leave_queue(&mut self, task: Task, team: Person, now: f64) -> f64 {
         let ready = self.queued.remove(&task).unwrap_or(now);
         self.add_timer(ready, now, &[(now, Label::Task(task, team, TaskWait::BusyTeam))]);
+        ready
+    }
+
+    pub(super) fn assign(&mut self, task: Task, team: Person, now: f64, end: f64) {
+        let ready = self.leave_queue(task, team, now);
         self.assignments.push(Assignment { task, team, ready, start: now, end });
     }
 

@@ -147,7 +147,8 @@ fn too_few_instances(service: Service, from: Site, trial: &Trial) -> Option<Faul
         return Some(Fault::Unreachable(causes(running, from, trial)));
     }
     for instance in instances.clone().filter(|&instance| !health.up(instance)) {
-        if let Some(fault) = start_dependency(instance, trial).or_else(|| missing_host(instance, trial)) {
+        let held = start_dependency(instance, trial).or_else(|| missing_disks(instance, trial));
+        if let Some(fault) = held.or_else(|| missing_host(instance, trial)) {
             return Some(fault);
         }
     }
@@ -179,6 +180,15 @@ fn start_dependency(instance: Instance, trial: &Trial) -> Option<Fault> {
     let is_down = |option| serve.level(option, placement.site, system, health) == Level::Nothing;
     let need = placement.to_start.iter().find(|need| serve.options(need).all(is_down))?;
     Some(Fault::AwaitsStart { held: placement.service, needs: serve.options(need).next()?, site: placement.site })
+}
+
+/// None unless the instance, or a host below it, has no disks to start from.
+fn missing_disks(instance: Instance, trial: &Trial) -> Option<Fault> {
+    let Trial { system, health, serve, .. } = trial;
+    let held = health.hosts_of(instance).chain([instance]).find(|&candidate| health.is_stalled(candidate))?;
+    let placement = health.placement_of(held, system);
+    let needs = serve.missing_disks(placement, system, health)?;
+    Some(Fault::AwaitsStart { held: system.service_of(held), needs, site: system.placement(placement).site })
 }
 
 /// None unless a guest is down with its host, and stays there although other hosts run.

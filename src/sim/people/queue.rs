@@ -58,6 +58,7 @@ impl People {
             matches!(progress.state, State::Triggered(due) if progress.noticed <= now && now < due)
                 && system.runbook(runbook).by == team
                 && system.runbook_window(runbook).is_none()
+                && system.person(team).may_work(now)
         })
     }
 }

@@ -310,6 +310,10 @@ impl<'a> RunbookContext<'a> {
         })
     }
 
+    pub fn has_paused_restore(&self, step: &'a StepSpec) -> bool {
+        self.paused_restores(step).next().is_some()
+    }
+
     /// Whether the restore of a step lacks a dependency, and not just its operator.
     pub fn is_restore_blocked(&self, step: &'a StepSpec) -> bool {
         let is_blocked =
@@ -331,7 +335,7 @@ impl<'a> RunbookContext<'a> {
             StepOutcome::CatchingUp
         } else if self.is_in_progress(step) {
             StepOutcome::InProgress
-        } else if self.paused_restores(step).next().is_some() {
+        } else if self.has_paused_restore(step) {
             StepOutcome::RestorePaused
         } else if step.commands.iter().all(|&command| self.has_succeeded(command)) {
             StepOutcome::Succeeded

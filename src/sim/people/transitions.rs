@@ -129,6 +129,13 @@ impl People {
                 self.wait_in_line(conditions.has_operator, context);
                 None
             }
+            // A switchover is not a pause: its step is running. A restore that has been canceled needs no more work.
+            State::AwaitingDependency { step, .. }
+                if context.has_paused_restore(&steps[step]) && !self.attend(context) =>
+            {
+                None
+            }
+            State::AwaitingReplica { .. } if !self.attend(context) => None,
             State::AwaitingDependency { step, retries } => Some(context.resume_restore(step, retries)),
             State::AwaitingReplica { step, retries, has_run: false } => Some(context.begin_step(step, retries)),
             State::AwaitingReplica { step, retries, has_run: true } => Some(context.take_effect(step, retries)),
@@ -144,6 +151,7 @@ impl People {
         let person = context.system.person(context.spec().by);
         let since = self.runbook_states[context.runbook].down_since.unwrap_or(now);
         let (noticed, off_duty) = if self.is_follow_up(context) { (now, 0.0) } else { context.notice(person, since) };
+        let last_seen = if self.has_idle_colleague(context.spec().by) { noticed.max(now) } else { noticed };
         let progress = &mut self.runbook_states[context.runbook];
         progress.off_duty = off_duty;
         progress.noticed = noticed;
@@ -151,7 +159,7 @@ impl People {
         if self.marks_notices && noticed > now {
             context.at.set_timer(noticed, Event::Noticed, context.label(TaskWait::Notice));
         }
-        context.decide(person, since, progress)
+        context.decide(person, since, last_seen, progress)
     }
 
     /// Begins a triggered runbook whose decision ends at `due`, unless something holds it up. Like `next_state`, it
@@ -188,6 +196,9 @@ impl People {
         let must_wait_in_line = !conditions.has_operator || self.has_running_duplicate(context);
         if must_wait_in_line {
             self.wait_in_line(conditions.has_operator, context);
+            return None;
+        }
+        if !self.attend(context) {
             return None;
         }
         Some(self.begin_execution(due, context))
@@ -263,7 +274,10 @@ impl People {
         let mut staff = Staff::new(&mut self.busy, context.system);
         match (before.occupies_operator(), next.occupies_operator()) {
             (false, true) => staff.assign(team),
-            (true, false) => staff.release(team),
+            (true, false) => {
+                staff.release(team);
+                self.runbook_states[context.runbook].attendance.time = context.at.now;
+            }
             _ => {}
         }
         context.log_assignment(before, next);

@@ -93,6 +93,9 @@ impl WriteAccount {
     /// Records the losses of a service and of its members, and returns their rise.
     /// `next` is the position in `lost` of the service's first partition.
     fn update(&mut self, service: Service, next: &mut usize, trial: &Trial) -> f64 {
+        if trial.system.is_stateless(service) {
+            return 0.0;
+        }
         let restored = trial.serve.lost_in_restores(service, trial.system);
         let service = trial.system.bottom_storage(service);
         let mut of_partitions = 0.0_f64;

@@ -46,8 +46,12 @@ impl Storage {
             }
             Origin::Node(group, peer) => self.load_from_peer(store, store.system.node(group, peer), at),
             // The annual estimate has counted this loss, and goes on to count those of the new data.
-            Origin::Empty if store.start_empty(at).is_some() => {}
-            Origin::Empty => self.data_mut(store).lost = f64::INFINITY,
+            Origin::Empty if store.starts_afresh(at) => {}
+            Origin::Empty => {
+                let data = self.data_mut(store);
+                data.lost = f64::INFINITY;
+                data.empty_start.get_or_insert(at.now);
+            }
             Origin::Source(_) | Origin::Spared(_) | Origin::Pieces(_) | Origin::Volume => {
                 let data = self.data_mut(store);
                 let last_write = data.stranded_since(shard).unwrap_or(at.now);

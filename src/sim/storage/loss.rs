@@ -28,6 +28,9 @@ impl Storage {
             worst.lost = worst.lost.max(loss.lost);
             worst.split_brain = worst.split_brain.max(loss.split_brain);
         }
+        if system.is_stateless(service) {
+            return DataLoss { split_brain: worst.split_brain, ..DataLoss::default() };
+        }
         // Corrupt data that was never restored is lost completely.
         let is_corrupt = |layer| self.data.get(&layer).is_some_and(|data| data.corruption.is_some());
         let discarded = if system.with_storage(service).any(is_corrupt) {
@@ -91,6 +94,9 @@ impl Storage {
     /// What a service could not recover from its own replicas and backups.
     pub(super) fn stored_loss(&self, service: Service, at: &Moment, world: World) -> f64 {
         let service = world.system.data_stand_in(service);
+        if world.system.is_stateless(service) {
+            return 0.0;
+        }
         let members = &world.system.service(service).members;
         if !members.is_empty() && !world.system.replicates(service) {
             return members.iter().map(|&member| self.stored_loss(member, at, world)).fold(0.0, f64::max);

@@ -50,6 +50,8 @@ pub(super) trait Services {
     /// Whether a node is running, blank or not, and reachable from a site.
     fn is_readable(&self, group: Group, node: NodeId, from: Site, system: &System, health: &Health) -> bool;
     fn site_of(&self, who: Who, system: &System, health: &Health) -> Site;
+    /// Whether a site can use the storage of a service, and any storage below that works. True without `stored_on`.
+    fn has_storage(&self, service: Service, from: Site, system: &System, health: &Health) -> bool;
     /// A service that is down, and without which the instances of a placement cannot be restored.
     fn missing_dependency(&self, placement: Placement, now: f64, system: &System, health: &Health) -> Option<Service>;
 }
@@ -108,6 +110,10 @@ struct Data {
     /// The only site whose instances hold the data, if it is not replicated.
     site: Site,
     volume: stored_on::Volume,
+    /// Whether a storage below it was down at the last `Storage::review`.
+    lacks_storage: bool,
+    /// When it has first started without any data, other than by `start_empty` in the annual estimate.
+    empty_start: Option<f64>,
     restore: Restore,
     /// The probability that one of the attempts that have failed since the last restore would have succeeded.
     success_so_far: f64,
@@ -194,6 +200,10 @@ impl<'a> Store<'a> {
     fn has_replica(self, group: Group) -> bool {
         let view = self.partition(group);
         (view.up() & (view.holders() | view.spec.promotable)).iter().any(|node| view.has_data(node))
+    }
+
+    fn has_storage(self, from: Site) -> bool {
+        self.services.has_storage(self.service, from, self.system, self.health)
     }
 
     fn missing_dependency(self, server: Instance, now: f64) -> Option<Service> {
@@ -326,6 +336,10 @@ impl Storage {
         self.data.get(&service).is_some_and(|data| data.damaged_since().is_some())
     }
 
+    pub fn empty_start(&self, service: Service) -> Option<f64> {
+        self.data.get(&service)?.empty_start
+    }
+
     /// Each period in which a backup could not be made.
     pub fn backup_gaps(&self, system: &System) -> Vec<BackupGap> {
         let mut gaps = Vec::new();
@@ -395,7 +409,8 @@ impl Storage {
         before != (data.stage(), data.empty_and_up)
     }
 
-    /// Records the state of a service that has just been evaluated. Returns whether its stage changed.
+    /// Records the state of a service that has just been evaluated. Returns whether its stage changed, or the state of
+    /// its storage, which concerns the backups above it even if it tolerates the outage itself.
     pub fn review(&mut self, service: Service, at: &Moment, world: World) -> bool {
         let Some(store) = world.store(service) else { return false };
         let before = self.stage(service);
@@ -411,9 +426,11 @@ impl Storage {
         for shard in stranded {
             data.stranded.entry(shard).or_insert(at.now);
         }
+        let lacks_storage = !store.has_storage(world.system.anywhere());
+        let lacked_storage = std::mem::replace(&mut data.lacks_storage, lacks_storage);
         self.log_backups(store, at.now);
         self.review_restore(store, at);
-        before != self.stage(service)
+        before != self.stage(service) || lacks_storage != lacked_storage
     }
 
     /// Records whether the service accepts writes, and whether each backup can be made.
@@ -421,7 +438,9 @@ impl Storage {
         let Store { service, system, health, services, .. } = store;
         let has_writes = store.shards().any(|shard| shard.is_none_or(|group| store.partition(group).is_in_use()));
         let is_serving = services.best_level(service) > Level::Nothing;
-        let is_initial = !self.data[&service].backups.has_begun && !health.has_failure();
+        // A storage can also be down without a failed component, because it is corrupt.
+        let Data { backups, lacks_storage, .. } = &self.data[&service];
+        let is_initial = !backups.has_begun && !health.has_failure() && !lacks_storage;
         for (number, source) in store.spec.sources.iter().enumerate() {
             if !matches!(source.holds, Holds::Backups { .. }) {
                 continue;
@@ -443,18 +462,21 @@ impl Storage {
     }
 
     /// Whether the current data of a shard is on running servers that reach a site: its primary, one of the instances
-    /// that share it, or enough pieces.
+    /// that share it, or enough pieces. They must have their storage, even if the service tolerates its outage.
     fn can_back_up(&self, store: Store, shard: Shard, to: Site) -> bool {
         let Store { service, system, health, .. } = store;
         if let Some(group) = shard {
             let Some(primary) = store.partition(group).primary() else { return false };
-            return health.can_reach(store.node_site(group, primary), to);
+            let site = store.node_site(group, primary);
+            return health.can_reach(site, to) && store.has_storage(site);
         }
         if store.members().is_empty() {
             return true;
         }
         let holders = self.data[&service].holders(store);
         let needed = store.pieces_needed().unwrap_or(1);
-        holders.filter(|&instance| health.serves(instance, to, system)).nth(needed - 1).is_some()
+        let can_send =
+            |&instance: &Instance| health.serves(instance, to, system) && store.has_storage(store.site_of(instance));
+        holders.filter(can_send).nth(needed - 1).is_some()
     }
 }

@@ -75,8 +75,10 @@ impl Run {
     }
 
     pub fn purpose(&self) -> Purpose {
-        let source = self.slowest().copy.origin.source();
-        Purpose::Restore(source.map(|number| number as u32))
+        match self.slowest().copy.origin {
+            Origin::Empty => Purpose::EmptyStart,
+            origin => Purpose::Restore(origin.source().map(|number| number as u32)),
+        }
     }
 
     /// Whether nothing of the service's present data remains afterwards.

@@ -3,7 +3,6 @@
 use super::backups::Damage;
 use super::corruption::Spared;
 use super::{Data, Shard, Storage, Store};
-use crate::engine::Law;
 use crate::order::Moment;
 use crate::system::data::SourceSpec;
 use crate::system::graph::Id;
@@ -41,17 +40,18 @@ pub(super) struct Candidate {
     pub done: f64,
 }
 
-impl Candidate {
-    pub fn empty(done: f64) -> Self {
-        Self { origin: Origin::Empty, point: f64::NEG_INFINITY, loss: f64::INFINITY, done }
+impl Store<'_> {
+    /// Whether the service starts afresh for its own sake once no copy is left. That is no recovery for an RTO, so it
+    /// happens only in the annual estimate.
+    pub(super) fn starts_afresh(self, at: &Moment) -> bool {
+        at.has_random_failures && self.system.start_empty(self.service).is_some()
     }
-}
 
-impl<'a> Store<'a> {
-    /// The time that the service takes to start without any data, if it may. That is no recovery for an RTO, so it
-    /// applies only in the annual estimate.
-    pub(super) fn start_empty(self, at: &Moment) -> Option<&'a Law> {
-        if at.has_random_failures { self.system.start_empty(self.service) } else { None }
+    /// A start without any data. It takes the time of `start_empty`, if that is stated.
+    pub(super) fn empty_copy(self, at: &Moment) -> Candidate {
+        let key = self.system.service(self.service).key;
+        let duration = self.system.start_empty(self.service).map_or(0.0, |duration| at.sample(duration, key));
+        Candidate { origin: Origin::Empty, point: f64::NEG_INFINITY, loss: f64::INFINITY, done: at.now + duration }
     }
 }
 
@@ -125,11 +125,10 @@ impl Storage {
             copies.retain(|copy| copy.loss <= least + LOSS_TOLERANCE_SECONDS);
         }
         if copies.is_empty()
-            && let Some(duration) = store.start_empty(at)
+            && store.starts_afresh(at)
             && self.lost_after_destruction(store.service, at, store.world()).is_infinite()
         {
-            let key = store.system.service(store.service).key;
-            copies.push(Candidate::empty(at.now + at.sample(duration, key)));
+            copies.push(store.empty_copy(at));
         }
         copies
     }

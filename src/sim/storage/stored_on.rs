@@ -138,11 +138,8 @@ impl Storage {
             copies.push(Candidate { origin: Origin::Volume, point, loss, done: at.now });
         }
         let has_backups = |service| store.world().store(service).is_some_and(|above| !above.spec.sources.is_empty());
-        if copies.is_empty()
-            && store.start_empty(at).is_none()
-            && store.system.stored_above(store.service).any(has_backups)
-        {
-            copies.push(Candidate::empty(at.now));
+        if copies.is_empty() && !store.starts_afresh(at) && store.system.stored_above(store.service).any(has_backups) {
+            copies.push(store.empty_copy(at));
         }
         copies
     }

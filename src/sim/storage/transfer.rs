@@ -38,6 +38,7 @@ enum Limit {
 /// What a transfer is for.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Purpose {
+    EmptyStart,
     /// With the index of its source, if that is a backup or a copy.
     Restore(Option<u32>),
     Rebuild,
@@ -83,7 +84,11 @@ impl Transfer {
             }
             _ => ServiceWait::Copy { is_rebuild: purpose == Purpose::Rebuild },
         };
-        let rest = if let Purpose::Restore(source) = purpose { ServiceWait::Restore(source) } else { copying };
+        let rest = match purpose {
+            Purpose::Restore(source) => ServiceWait::Restore(source),
+            Purpose::EmptyStart => ServiceWait::EmptyStart,
+            Purpose::Rebuild => copying,
+        };
         let waits = [(self.last_byte(), Label::Service(service, copying)), (time, Label::Service(service, rest))];
         at.set_timer_since(self.resumed, Event::ServiceTimer(service), &waits);
     }

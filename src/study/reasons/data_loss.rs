@@ -89,11 +89,24 @@ impl EndedTrial<'_> {
         for &holder in holders {
             sum.factors.extend(self.lost_copies(holder, None));
         }
+        sum.factors.extend(self.unused_snapshots(service));
         if sum.factors.is_empty() {
             let text = format!("no replica of {} is running when the trial ends", self.name(service));
             sum.factors.push(Factor::new(FactorKind::Down, text, None));
         }
         sum
+    }
+
+    /// Says why the backups of an intact storage do not help a service that is corrupt on it.
+    fn unused_snapshots(&self, service: Service) -> Option<Factor> {
+        let system = self.trial.system;
+        let is_corrupt = |layer: &Service| self.history(*layer).is_corrupt;
+        let corrupt = system.with_storage(service).filter(is_corrupt).last()?;
+        let has_backups = |layer: &Service| !self.setting.scenario.services[self.name(*layer)].backups.is_empty();
+        let storage = system.with_storage(corrupt).skip(1).find(has_backups)?;
+        let [name, storage] = [corrupt, storage].map(|layer| self.name(layer));
+        let text = format!("the backups of {storage} restore only {storage} as a whole, and not {name} alone");
+        Some(Factor::new(FactorKind::Backup, text, None))
     }
 
     /// What a service has lost in its own restores, and in the failovers since.
@@ -169,7 +182,10 @@ impl EndedTrial<'_> {
         if used.is_none() && !factors.is_empty() && self.setting.scenario.services[name].backups.is_empty() {
             factors.push(Factor::new(FactorKind::Backup, format!("{name} has no backup"), None));
         }
-        let sources = 0..self.sources(service).len();
+        // The copies of a holder that still has its data were never needed, so they explain nothing.
+        let (_, lost, _) = self.record.data[service as usize];
+        let needs_copy = used.is_some() || history.pending.is_some() || lost.is_infinite();
+        let sources = 0..if needs_copy { self.sources(service).len() } else { 0 };
         factors.extend(sources.filter_map(|number| self.lost_source(service, number, &history, used)));
         if used.is_some() {
             // The reason why a backup is older than its schedule suggests is the least obvious, so it comes first.

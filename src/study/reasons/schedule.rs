@@ -113,8 +113,9 @@ fn schedule(study: &FailureStudy, trial: &DecidingTrial) -> Schedule {
     for (index, (service, Interrupted { interruption, goal })) in interrupted.into_iter().enumerate() {
         let path = setting.describe(&traces[index], Vec::new());
         let mut stages = stages(&path);
-        if let Some(queue) = own_queue(service, interruption, &record, start, system) {
-            stages = with_queue(&stages, queue);
+        let queues = own_queues(service, interruption, &record, start, system);
+        if let Some(&last) = queues.last() {
+            stages = with_queue(&stages, last, queues[0].from);
         }
         let waited_for = if index < recovered_count {
             longest_wait_for_others(&stages).map(String::from)
@@ -162,23 +163,24 @@ fn longest_wait_for_others<'a>(stages: &[Stage<'a>]) -> Option<&'a str> {
     Some(longest.subject)
 }
 
-/// The last period before a recovery in which a runbook of the service itself was ready, but its team was busy.
-fn own_queue<'a>(
+/// The periods before a recovery in which a runbook of the service itself was ready, but its team was busy, in order.
+fn own_queues<'a>(
     service: Service,
     interruption: Interruption,
     record: &TrialRecord,
     start: f64,
     system: &'a System,
-) -> Option<Stage<'a>> {
+) -> Vec<Stage<'a>> {
+    let mut queues = Vec::new();
     if !interruption.end.is_finite() {
-        return None;
+        return queues;
     }
-    for timer in record.journal.timers.iter().rev() {
+    for timer in &record.journal.timers {
         let Label::Task(Task::Runbook(runbook), team, TaskWait::BusyTeam) = timer.label() else { continue };
         let is_own = system.service(service).runbooks.contains(&runbook);
         let is_within = interruption.start < timer.due && timer.due <= interruption.end;
         if is_own && is_within {
-            return Some(Stage {
+            queues.push(Stage {
                 from: timer.start.max(interruption.start) - start,
                 to: timer.due - start,
                 activity: Activity::BusyTeam,
@@ -186,20 +188,20 @@ fn own_queue<'a>(
             });
         }
     }
-    None
+    queues
 }
 
 /// Replaces the stages during `queue` by that queue.
 ///
 /// A critical path follows the person who takes a task through their earlier tasks. The service waits for that person
-/// only while it is in the `queue`, and for its dependencies until then.
-fn with_queue<'a>(stages: &[Stage<'a>], queue: Stage<'a>) -> Vec<Stage<'a>> {
+/// only from the time `first_queued`, and for its dependencies until then. The end of a shift can split that wait.
+fn with_queue<'a>(stages: &[Stage<'a>], queue: Stage<'a>, first_queued: f64) -> Vec<Stage<'a>> {
     /// The times of a path are sums, and so have rounding errors.
     const ROUNDING_SECONDS: f64 = 1e-6;
     let mut all = Vec::new();
     for &stage in stages.iter().filter(|stage| stage.from + ROUNDING_SECONDS < queue.from) {
         let mut earlier = Stage { to: stage.to.min(queue.from), ..stage };
-        if stage.activity == Activity::BusyTeam {
+        if stage.activity == Activity::BusyTeam && stage.from + ROUNDING_SECONDS < first_queued {
             earlier = Stage { activity: Activity::Dependency, subject: "a dependency", ..earlier };
         }
         all.push(earlier);

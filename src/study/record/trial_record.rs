@@ -129,6 +129,8 @@ pub struct TrialRecord {
     pub(crate) judged_loads: JudgedLoads,
     /// By service, in seconds: (writes missing on the new primary, writes lost permanently, time in split brain).
     pub data: Vec<(f64, f64, f64)>,
+    /// Each storage that has started without its data, and when it first did.
+    pub(crate) empty_starts: Vec<(Service, f64)>,
     /// The backlog figures of each user group that has a backlog.
     pub(crate) backlogs: Vec<(UserGroup, BacklogFigures)>,
     /// The executed runbooks.
@@ -333,6 +335,8 @@ impl TrialRecord {
         }
         let data = |service| trial.serve.data(service, &trial.at, system, &trial.health);
         self.data = (0..system.services.len() as Service).map(data).collect();
+        let empty_start = |service| Some((service, trial.serve.empty_start(service)?));
+        self.empty_starts = (0..system.services.len() as Service).filter_map(empty_start).collect();
         self.works = trial.people.works.clone();
         self.decisions = trial.people.decisions.clone();
         self.repaired = trial.people.repairs.done.clone();

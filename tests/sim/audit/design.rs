@@ -52,8 +52,20 @@ pub struct Team {
     pub name: &'static str,
     pub count: usize,
     pub act: Uniform,
+    #[serde(default)]
+    pub duty: Duty,
     /// Further keys, which no law reads.
     pub keys: Vec<String>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub enum Duty {
+    #[default]
+    Always,
+    /// Mon-Fri 08:00-18:00.
+    OfficeHours,
+    /// The same hours, and a call-in of 1 h outside them.
+    CallIn,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]

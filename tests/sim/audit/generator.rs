@@ -83,10 +83,9 @@ fn links(sites: usize, random: &mut Random) -> Vec<Link> {
 }
 
 fn team(name: &'static str, random: &mut Random) -> Team {
-    let mut keys = vec![format!("notice: {}", time(&[2.0 * MINUTE, 16.0 * MINUTE], random))];
-    let duties = ["hours: Mon-Fri 08:00-18:00", "hours: Mon-Fri 08:00-18:00, call_in: 1 h"];
-    keys.extend(maybe(2, &duties, random).map(String::from));
-    Team { name, count: random.pick(&[1, 1, 2, 3]), act: time(&[0.0, 12.0 * MINUTE], random), keys }
+    let keys = vec![format!("notice: {}", time(&[2.0 * MINUTE, 16.0 * MINUTE], random))];
+    let duty = maybe(2, &[Duty::OfficeHours, Duty::CallIn], random).unwrap_or_default();
+    Team { name, count: random.pick(&[1, 1, 2, 3]), act: time(&[0.0, 12.0 * MINUTE], random), duty, keys }
 }
 
 fn repair(random: &mut Random) -> Repair {

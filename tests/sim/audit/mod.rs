@@ -6,6 +6,7 @@
 mod cases;
 mod data;
 mod design;
+mod duty;
 mod features;
 mod generator;
 mod history;
@@ -45,6 +46,7 @@ const HORIZON: f64 = 21.0 * DAY;
 fn laws() -> Vec<Box<dyn Law>> {
     vec![
         Box::new(people::People),
+        Box::new(duty::Hours),
         Box::<hosts::Hosts>::default(),
         Box::new(links::Links),
         Box::new(data::Data),

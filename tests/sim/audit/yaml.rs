@@ -50,6 +50,11 @@ fn link(link: &Link, latency: f64) -> String {
 
 fn team(team: &Team) -> String {
     let mut keys = vec![format!("count: {}, act: {}", team.count, team.act)];
+    match team.duty {
+        Duty::Always => {}
+        Duty::OfficeHours => keys.push("hours: Mon-Fri 08:00-18:00".into()),
+        Duty::CallIn => keys.push("hours: Mon-Fri 08:00-18:00, call_in: 1 h".into()),
+    }
     keys.extend_from_slice(&team.keys);
     entry(team.name, &keys)
 }

@@ -20,10 +20,7 @@ const EXCLUDED: [(&[&str], &str); 7] = [
         &["*.cost", "users.downtime_cost", "service.data_loss_cost", "data_loss_cost.*"],
         "a price that is the same in all designs of a search, or is annual",
     ),
-    (
-        &["objective.availability", "availability.*", "credit.*", "restore.start_empty", "study.year", "year.*"],
-        "only for the annual estimate",
-    ),
+    (&["objective.availability", "availability.*", "credit.*", "study.year", "year.*"], "only for the annual estimate"),
     (
         &["objective.total_loss", "total_loss.*", "objective.write_loss", "write_loss.*"],
         "judged by the annual estimate",

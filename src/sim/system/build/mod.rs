@@ -43,6 +43,8 @@ impl System {
         let repeated = RepeatedSites::of(scenario);
         builder.links(&repeated);
         builder.add_services();
+        let stateless = scenario.services.values().zip(0..).filter(|(service, _)| service.stateful == Some(false));
+        builder.system.stateless = stateless.map(|(_, id)| id).collect_tree();
         builder.add_data_sizes();
         builder.system.has_bandwidths = builder.system.links.iter().any(|link| link.bandwidth.is_finite());
         builder.maintenance();

@@ -125,6 +125,12 @@ impl RestoreSpec {
 }
 
 impl System {
+    /// Whether a service states that it holds no data.
+    #[doc(hidden)]
+    pub fn is_stateless(&self, service: Service) -> bool {
+        self.stateless.contains(&service)
+    }
+
     /// The time in which a service starts again without its data; none if it never does.
     pub fn start_empty(&self, service: Service) -> Option<&Law> {
         self.restores.get(&service)?.start_empty.as_ref()
@@ -157,8 +163,7 @@ pub(crate) fn stateful(scenario: &Scenario, system: &System) -> BTreeSet<Service
         (0..system.services.len() as Service).filter(|&id| scenario.holds_data(&spec(id).name)).collect();
     let mut all = BTreeSet::new();
     while let Some(service) = pending.pop() {
-        let is_stateless = scenario.services[&spec(service).name].stateful == Some(false);
-        if !is_stateless && !all.contains(&service) {
+        if !system.is_stateless(service) && !all.contains(&service) {
             all.insert(service);
             pending.extend(&spec(service).members);
         }
@@ -191,8 +196,7 @@ pub(super) fn allow_corruption(scenario: &Scenario, system: &mut System) {
             continue;
         }
         for member in members {
-            let is_stateless = scenario.services[&system.service(member).name].stateful == Some(false);
-            if !is_stateless {
+            if !system.is_stateless(member) {
                 track(member, scenario, system);
             }
         }

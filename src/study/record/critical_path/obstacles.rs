@@ -189,7 +189,8 @@ impl Setting<'_> {
             }
             &Fault::AwaitsStart { held, needs, .. } => {
                 let text = format!("{} cannot start without {}", self.service_name(held), self.service_name(needs));
-                (Instances, text, self.service_key(held, "needs"))
+                let is_storage = self.system.with_storage(held).any(|layer| layer == needs);
+                (Instances, text, self.service_key(held, if is_storage { "stored_on" } else { "needs" }))
             }
             &Fault::NoHost { pool, shortage } => self.missing_host(service, pool, shortage),
             Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { votes, needed }), causes } => {

@@ -162,6 +162,9 @@ impl Setting<'_> {
                 (Detection, format!("the corruption of {it} is noticed"), self.corruption_key(service))
             }
             ServiceWait::Restore(source) => self.restore(service, source),
+            ServiceWait::EmptyStart => {
+                (Restore, format!("{it} is set up without its data"), key("restore.start_empty"))
+            }
             ServiceWait::Copy { is_rebuild: false } => {
                 let bytes_per_second = self.system.sizes.get(&service).map_or(0.0, |size| size.restore_rate);
                 let text = format!("{} at {} MB/s", self.data(service), number(bytes_per_second / 1e6, 3));

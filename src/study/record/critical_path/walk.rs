@@ -250,9 +250,11 @@ impl<'a> Walk<'a> {
                 matches!(effect, Some(Label::Repair(..) | Label::Task(Task::Repair(_), ..)))
             }
             // Users see the end of a task, and not its beginning.
-            Label::Task(task, _, TaskWait::BusyTeam | TaskWait::Decision | TaskWait::Window) if is_seen_by_users => {
-                self.timers.assignments.iter().any(|one| one.task == task && one.end == timer.due)
-            }
+            Label::Task(
+                task,
+                _,
+                TaskWait::BusyTeam | TaskWait::Decision | TaskWait::Window | TaskWait::NextShift | TaskWait::CallIn,
+            ) if is_seen_by_users => self.timers.assignments.iter().any(|one| one.task == task && one.end == timer.due),
             Label::Demand | Label::Failure(_, FailureWait::Rollout) => false,
             Label::Tolerance(..) => effect.is_some() && self.timers.ends_tolerance_at(timer.due),
             // An operator does not wait for the failure detector, and a pool that fails open serves before its check.
@@ -349,7 +351,8 @@ impl Effect {
         let restores = matches!(
             cause,
             Label::Cluster(..)
-                | Label::Service(_, ServiceWait::Restore(_) | ServiceWait::Copy { .. } | ServiceWait::Transfer { .. })
+                | Label::Service(_, ServiceWait::Restore(_) | ServiceWait::EmptyStart)
+                | Label::Service(_, ServiceWait::Copy { .. } | ServiceWait::Transfer { .. })
         );
         let is_dependency = rank.relation == Relation::Direct && rank.distance > 0;
         if !restores || !is_dependency {

@@ -20,7 +20,8 @@ impl Goal<'_> {
             return None;
         }
         let holders = self.data_services(system).into_iter().map(|service| system.bottom_storage(service));
-        let covered: Vec<Service> = holders.flat_map(|service| system.with_members(service)).collect();
+        let mut covered: Vec<Service> = holders.flat_map(|service| system.with_members(service)).collect();
+        covered.retain(|&service| !system.is_stateless(service));
         for direction in &links.directions {
             if let Some(&service) = direction.lagging.iter().find(|service| covered.contains(service)) {
                 verdict.verdict = Held::Missed;

@@ -1,0 +1,57 @@
+//! The start time of an instance passes only while it has its disks: its storage, and whatever its host needs.
+//!
+//! The next stage knows whether it has them, and orders the start to run or to wait. A start that has to wait begins again.
+
+use super::Health;
+use crate::order::Moment;
+use crate::system::{Instance, Service, System};
+use hadr_core::event::EventKind;
+
+/// How far the start of an instance is whose disks depend on another service.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Boot {
+    /// The start has begun in this pass, and its disks have not been looked at.
+    Requested,
+    Running,
+    Stalled,
+}
+
+impl Health {
+    /// The starting instances whose disks depend on another service.
+    #[inline]
+    pub(crate) fn boots(&self) -> impl Iterator<Item = (Instance, Boot)> {
+        self.boots.iter().map(|(&instance, &boot)| (instance, boot))
+    }
+
+    /// Whether an instance would start, but waits for its disks.
+    pub(crate) fn is_stalled(&self, instance: Instance) -> bool {
+        self.boots.get(&instance) == Some(&Boot::Stalled)
+    }
+
+    pub(super) fn has_remote_disks(&self, instance: Instance, system: &System) -> bool {
+        let placement = system.placement(self.placement_of(instance, system));
+        system.storage_of(placement.service).is_some()
+            || placement.hosts.is_some_and(|hosts| !system.placement(hosts).needs.is_empty())
+    }
+
+    /// Lets the start time of an instance pass, unless it does already, or the instance has failed meanwhile.
+    pub(crate) fn run_boot(&mut self, instance: Instance, at: &mut Moment, system: &System) {
+        let Some(boot) = self.boots.get_mut(&instance) else { return };
+        match std::mem::replace(boot, Boot::Running) {
+            Boot::Running => return,
+            Boot::Stalled => at.log_event(|| EventKind::Started.of(system.instance_subject(instance))),
+            Boot::Requested => {}
+        }
+        self.set_start_timer(instance, at, system);
+    }
+
+    /// Calls off the start of an instance until the service that it `needs` is back.
+    pub(crate) fn stall_boot(&mut self, instance: Instance, needs: Service, at: &mut Moment, system: &System) {
+        let Some(boot) = self.boots.get_mut(&instance).filter(|boot| **boot != Boot::Stalled) else { return };
+        *boot = Boot::Stalled;
+        self.start_due[instance] = f64::INFINITY;
+        at.log_event(|| {
+            EventKind::StartWaiting { needs: system.service(needs).name.clone() }.of(system.instance_subject(instance))
+        });
+    }
+}

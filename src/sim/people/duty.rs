@@ -1,0 +1,126 @@
+//! Whether somebody is there when a decision or a task is to begin, or to go on after a pause.
+//!
+//! Outside their hours, people without `call_in` begin nothing. The others have to be called in, unless they are there
+//! already: for the same task, or because they have just finished another. Nothing here interrupts a running task.
+
+use super::People;
+use super::staff::absence;
+use super::steps::RunbookContext;
+use crate::engine::on_grid;
+use crate::journal::Task;
+use crate::order::Event;
+use crate::system::{Person, PersonSpec};
+use hadr_core::event::EventKind;
+use hadr_core::value::Hours;
+
+/// The presence of its operator, for a runbook that has been triggered. Times are in seconds.
+#[derive(Clone, Copy)]
+pub(super) struct Attendance {
+    /// When somebody was last there for it, or is going to arrive.
+    pub time: f64,
+    /// The waits for somebody to come since the notice, which the timeline has yet to report.
+    pub delay: f64,
+}
+
+impl Attendance {
+    pub const NONE: Self = Self { time: 0.0, delay: 0.0 };
+}
+
+/// Whether no duty hours lie between two times. Somebody who is there off duty stays with a task for that long.
+pub(super) fn is_same_absence(hours: Hours, earlier: f64, later: f64) -> bool {
+    later <= earlier + hours.wait(earlier)
+}
+
+impl PersonSpec {
+    /// Whether they are on duty, or can be called in.
+    pub(super) fn may_work(&self, time: f64) -> bool {
+        self.call_in.is_some() || self.hours.is_none_or(|hours| hours.contains(time))
+    }
+}
+
+impl People {
+    /// Counts the people who have worked up to this instant. Call it before any task of the instant ends.
+    pub(super) fn take_roll_call(&mut self, now: f64) {
+        if self.roll_call_at != now {
+            self.roll_call_at = now;
+            self.were_busy.copy_from_slice(&self.busy);
+        }
+    }
+
+    /// Whether a member of a team has ended a task in this instant, and has not taken another.
+    pub(super) fn has_idle_colleague(&self, team: Person) -> bool {
+        self.busy[team] < self.were_busy[team]
+    }
+
+    /// Whether somebody is there to begin or resume a runbook that has a free person. If not, the runbook is advanced
+    /// again when somebody comes.
+    pub(super) fn attend(&mut self, context: &mut RunbookContext) -> bool {
+        let runbook = context.runbook;
+        let team = context.spec().by;
+        let person = context.system.person(team);
+        if !context.is_bound_to_hours() {
+            return true;
+        }
+        let now = context.at.now;
+        let can_colleague_stay = person.call_in.is_some() && self.has_idle_colleague(team);
+        let attendance = &mut self.runbook_states[runbook].attendance;
+        if can_colleague_stay {
+            // That makes the rest of a call-in unnecessary.
+            attendance.delay -= (attendance.time - now).max(0.0);
+            attendance.time = now;
+        } else if attendance.time < now {
+            attendance.time = context.summon(attendance.time);
+            attendance.delay += attendance.time - now;
+        }
+        if attendance.time > now {
+            // A colleague may become free sooner.
+            self.waiting.push(runbook);
+            return false;
+        }
+        let delay = std::mem::take(&mut attendance.delay);
+        context.log_absence(person, delay, EventKind::WasOffDuty { delay });
+        true
+    }
+}
+
+impl RunbookContext<'_> {
+    /// Whether the hours of its operator apply. The window of a runbook takes their place.
+    pub(super) fn is_bound_to_hours(&self) -> bool {
+        self.system.person(self.spec().by).hours.is_some() && self.system.runbook_window(self.runbook).is_none()
+    }
+
+    /// When the operator is there, if they are needed at the time `needed`, and were last there at `last_seen`.
+    pub(super) fn presence(&mut self, last_seen: f64, needed: f64) -> f64 {
+        let person = self.system.person(self.spec().by);
+        let Some(hours) = person.hours.filter(|_| self.is_bound_to_hours()) else { return needed };
+        let next_shift = needed + hours.wait(needed);
+        let Some(call_in) = &person.call_in else {
+            self.at.note_call(needed);
+            return next_shift;
+        };
+        if needed == last_seen {
+            return needed;
+        }
+        self.at.note_call(last_seen);
+        self.at.note_call(needed);
+        if is_same_absence(hours, last_seen, needed) {
+            return needed;
+        }
+        next_shift.min(needed + self.at.sample(call_in, person.key ^ 3))
+    }
+
+    /// Sends for the operator, unless they are there now. Returns when they are.
+    fn summon(&mut self, last_seen: f64) -> f64 {
+        let now = self.at.now;
+        let arrival = on_grid(self.presence(last_seen, now));
+        if arrival <= now {
+            return now;
+        }
+        let team = self.spec().by;
+        if let Some(journal) = self.at.open_journal() {
+            journal.leave_queue(Task::Runbook(self.runbook), team, now);
+        }
+        let cause = absence(self.system.person(team), now, arrival);
+        self.at.set_timer(arrival, Event::RunbookTimer(self.runbook), self.label(cause))
+    }
+}
