@@ -1,7 +1,7 @@
 //! The values of the keys that have no field in a released type.
 
 use super::contract::AvailabilityExtension;
-use super::{AnyName, Backlog, BacklogDelay, Objective, Response, Scenario, TotalLoss, WriteLoss};
+use super::{AnyName, Backlog, BacklogDelay, Coverage, Objective, Response, Scenario, TotalLoss, WriteLoss};
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, WorkWindow};
 
 impl Scenario {
@@ -32,6 +32,14 @@ impl Scenario {
     #[doc(hidden)]
     pub fn covers_only_site(&self) -> bool {
         self.extension().covers_only_site
+    }
+
+    /// The coverage of each objective whose `after` or `then` is `site`. These cover an outage of the only site too.
+    #[doc(hidden)]
+    pub fn objectives_on_sites(&self) -> impl Iterator<Item = Coverage> {
+        let stated = self.objectives.values().map(|objective| (objective.after(), objective.coverage()));
+        let delays = self.delay_objectives().map(|(_, delay)| (delay.after, Coverage::Single));
+        stated.chain(delays).filter(|&(after, coverage)| coverage.names_site(after)).map(|(_, coverage)| coverage)
     }
 
     /// The work windows of all runbooks and automatic failbacks.

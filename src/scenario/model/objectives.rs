@@ -70,6 +70,13 @@ pub enum Coverage {
     DuringMaintenance,
 }
 
+impl Coverage {
+    /// Whether an objective with this coverage and this `after` asks for the failure of a site by name.
+    pub fn names_site(self, after: Option<Kind>) -> bool {
+        after == Some(Kind::Site) || self == Self::Double { then: Some(Kind::Site) }
+    }
+}
+
 /// A period in which a failure occurs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]

@@ -18,8 +18,8 @@ use hadr_sim::system::{Component, Instance, Service, System};
 pub(crate) struct Single {
     pub case: Case,
     pub effect: Effect,
-    /// False for the outage of a component whose modes all destroy it, and for that of the only site. Those are
-    /// simulated only if they are named.
+    /// False for the outage of a component whose modes all destroy it, and for that of the only site unless an
+    /// objective names `site`. Those are simulated only if they are named.
     is_listed: bool,
     /// Failures with the same key may share a row, if their figures are equal too. None unless an instance fails.
     pub row_key: Option<RowKey>,
@@ -192,7 +192,7 @@ fn owner_name(component: Component, system: &System) -> String {
 fn is_listed(failure: Failure, system: &System) -> bool {
     let can_occur = failure.effect != Effect::Outage || failure.is_stated(system);
     let is_only_site = system.exempt_site.map(Component::Place) == Some(failure.component);
-    let is_exempt = is_only_site && failure.effect != Effect::Destruction;
+    let is_exempt = is_only_site && !system.lists_exempt_site && failure.effect != Effect::Destruction;
     can_occur && !is_exempt
 }
 

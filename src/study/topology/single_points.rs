@@ -276,7 +276,7 @@ impl Tally {
     }
 }
 
-/// The failure of the only site is not simulated, because nothing survives it.
+/// The failure of the only site is usually not simulated, because nothing survives it.
 fn only_site(system: &System) -> Option<SinglePoint> {
     let site = system.place(system.exempt_site?);
     let can_fail = site.repair.is_some();

@@ -45,13 +45,13 @@ impl Case {
 }
 
 /// Every failure mode of every instance, zone and link, of every site if there are several, every bad release and
-/// every corruption. The only site counts if it is destroyed.
-pub fn failure_modes(scenario: &Scenario, system: &System) -> Vec<Part> {
+/// every corruption. The only site counts if it is destroyed, or if an objective `names_site`.
+pub fn failure_modes(names_site: bool, scenario: &Scenario, system: &System) -> Vec<Part> {
     let in_use = sites_in_use(scenario, system);
     let is_covered = |&part: &Part| match system.parts[part as usize].what {
         Component::Place(place) => {
             let site = system.sites[system.places[place as usize].site as usize];
-            in_use.contains(&site) && (in_use != [place] || system.mode_of(part).destroys)
+            in_use.contains(&site) && (in_use != [place] || names_site || system.mode_of(part).destroys)
         }
         Component::Link(link) => {
             system.links[link as usize].ends.iter().all(|&end| in_use.contains(&system.sites[end as usize]))
@@ -75,7 +75,7 @@ pub fn modes_of(component: Component, system: &System) -> Vec<Part> {
 }
 
 /// The sites with servers, backups, users or a stated link.
-fn sites_in_use(scenario: &Scenario, system: &System) -> Vec<Place> {
+pub fn sites_in_use(scenario: &Scenario, system: &System) -> Vec<Place> {
     let users = scenario.users.values().filter_map(|users| users.place.as_deref());
     let ends = scenario.links.values().flat_map(|link| &link.between).map(|end| &**end);
     let named: Vec<&str> = users.chain(ends).collect();

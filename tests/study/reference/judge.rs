@@ -2,7 +2,7 @@
 //!
 //! It has no symmetry, no pruning and no early end, and takes nothing from `hadr::study`.
 
-use super::failures::{Case, Cause, Step, failure_modes, further_disasters, kinds};
+use super::failures::{Case, Cause, Step, failure_modes, further_disasters, kinds, sites_in_use};
 use super::fault::Stop;
 use super::grid::Grid;
 use super::names::name;
@@ -91,7 +91,11 @@ impl Judge {
         objectives.extend(design.keys("objectives").into_iter().filter_map(|name| Objective::delay(name, design)));
         objectives.sort_by(|a, b| a.name.cmp(&b.name));
         let simulation = Simulation::new(scenario, windows.clone());
-        let modes = failure_modes(scenario, &simulation.system);
+        let modes = failure_modes(objectives.iter().any(Objective::names_site), scenario, &simulation.system);
+        let has_one_site = sites_in_use(scenario, &simulation.system).len() == 1;
+        for objective in &mut objectives {
+            objective.skips_site_outages = has_one_site && !objective.names_site();
+        }
         let with_fixed_repairs = Simulation::new(scenario, windows).with_fixed_repairs();
         let grid = Grid::new(design, scenario, &mut seeded_by(design));
         Ok(Self {

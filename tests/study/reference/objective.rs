@@ -16,6 +16,8 @@ pub struct Objective {
     pub after: Option<Kind>,
     pub then: Option<Kind>,
     pub hours: Option<Hours>,
+    /// Whether only one site is in use, and the objective does not name `site`.
+    pub skips_site_outages: bool,
     /// Whether it is for failures during maintenance, and all maintenance has a window.
     is_confined: bool,
 }
@@ -77,6 +79,7 @@ impl Objective {
             after: *after,
             then: *then,
             hours,
+            skips_site_outages: false,
             is_confined,
         }
     }
@@ -97,6 +100,7 @@ impl Objective {
             after,
             then: None,
             hours: None,
+            skips_site_outages: false,
             is_confined: false,
         })
     }
@@ -109,8 +113,18 @@ impl Objective {
         }
     }
 
+    pub fn names_site(&self) -> bool {
+        [self.after, self.then].contains(&Some(Kind::Site))
+    }
+
+    /// The destruction of a site has a further kind.
+    fn skips(&self, step: &Step) -> bool {
+        self.skips_site_outages && step.kinds == [Kind::Site]
+    }
+
     pub fn covers(&self, case: &Case) -> bool {
         match (case, self.scope) {
+            _ if case.steps().into_iter().any(|step| self.skips(step)) => false,
             (Case::Normal, _) if self.figure == Figure::Rto => true,
             (Case::Normal | Case::Single(_), _) if self.is_confined => false,
             (Case::Normal, _) => matches!(self.figure, Figure::Utilization | Figure::Delay) && self.after.is_none(),
@@ -134,6 +148,7 @@ impl Objective {
     /// Whether a covered pair can begin with this step.
     pub fn may_begin_with(&self, first: &Step) -> bool {
         match self.scope {
+            _ if self.skips(first) => false,
             Scope::Singles => false,
             Scope::Pairs => is_failure(first, self.after) && self.starts_in_time(first),
             Scope::Maintenance => matches!(first.cause, Cause::Maintenance(_)),

@@ -219,13 +219,13 @@ impl Goal<'_> {
         (!rounds.is_empty()).then_some(Note::MaintenanceNotCovered { rounds })
     }
 
-    /// The longest outage of the only site, beside an RTO or a delay that is met. It is not simulated, since nothing
-    /// survives it, so even a shorter one is not known to meet the objective.
+    /// The longest outage of the only site, beside an RTO or a delay that is met without it. It is not covered, since
+    /// nothing survives it, so even a shorter one is not known to meet the objective.
     pub(crate) fn outage_of_only_site(&self, verdict: &Verdict, system: &System) -> Option<Note> {
         let place = system.exempt_site?;
         let site = &system.place(place).name;
         let would_cover = matches!(self.objective, Aim::Rto(_) | Aim::Delay(_)) && self.covers_kind(Kind::Site);
-        if !would_cover || verdict.verdict != Held::Met {
+        if !would_cover || self.coverage.names_site(self.after) || verdict.verdict != Held::Met {
             return None;
         }
         let outages = system.modes_of(Component::Place(place)).filter(|&mode| !system.mode_of(mode).destroys);

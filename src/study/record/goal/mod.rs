@@ -37,6 +37,8 @@ pub struct Goal<'s> {
     coverage: Coverage,
     /// Whether it is for failures during maintenance, and every maintenance has a window.
     is_confined: bool,
+    /// Whether the outages of the only site are simulated for another objective, and are no concern of this one.
+    skips_only_site: bool,
     /// Whether it only measures, and so covers whatever is simulated.
     pub(crate) covers_all: bool,
     /// The names under `of`, and what they mean.
@@ -75,6 +77,7 @@ impl<'s> Goal<'s> {
                 after,
                 coverage,
                 is_confined: has_windows && coverage == Coverage::DuringMaintenance,
+                skips_only_site: system.lists_exempt_site && !coverage.names_site(after),
                 covers_all: false,
                 hours: scenario.hours_of(name),
                 contract: scenario.contract_of(name),
@@ -140,7 +143,7 @@ impl<'s> Goal<'s> {
         if self.covers_all {
             return true;
         }
-        if failure.is_maintenance() {
+        if failure.is_maintenance() || self.skips(failure.kind()) {
             return false;
         }
         let can_be_in_pair = failure.kind() != Kind::Incident && !failure.is_hypothetical();
@@ -154,6 +157,10 @@ impl<'s> Goal<'s> {
             (_, [first, second]) => self.covers_pair(first, second),
             _ => false,
         }
+    }
+
+    fn skips(&self, kind: Kind) -> bool {
+        self.skips_only_site && kind == Kind::Site
     }
 
     /// Whether an objective on single failures covers this one.
@@ -182,6 +189,9 @@ impl<'s> Goal<'s> {
     }
 
     pub(crate) fn covers_pair(&self, first: &Step, second: &Step) -> bool {
+        if self.skips(first.kind) || self.skips(second.kind) {
+            return false;
+        }
         let after = self.after;
         match self.coverage {
             Coverage::Single => false,

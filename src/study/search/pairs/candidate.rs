@@ -11,6 +11,7 @@ use hadr_core::ordering::CollectTree;
 use hadr_results::Kind;
 use hadr_results::stress::{Step, StepFields, timing};
 use hadr_scenario::Scenario;
+use hadr_scenario::model::Coverage;
 use hadr_sim::Trial;
 use hadr_sim::system::repeats::Repeats;
 use hadr_sim::system::{Component, FailureMode, Instance, Service, System};
@@ -53,6 +54,7 @@ pub(super) struct Candidates<'a> {
     pub symmetry: Symmetry,
     /// The failures of places, links and releases. Those of the only site hide any other failure, and are left out,
     /// except its destruction if maintenance has windows: no single failure then stands for one during a round.
+    /// An objective on pairs that names `site` gets them all.
     others: Vec<Failure>,
     /// None if every site has candidates of its own, as a typed name needs.
     pub repeats: Option<&'a Repeats>,
@@ -61,9 +63,10 @@ pub(super) struct Candidates<'a> {
 impl<'a> Candidates<'a> {
     pub fn new(scenario: &'a Scenario, system: &'a System) -> Self {
         let has_windows = system.maintenance.iter().any(|round| system.window_of(round).is_some());
+        let is_site_named = scenario.objectives_on_sites().any(|coverage| coverage != Coverage::Single);
         let is_combined = |failure: &Failure| {
             let is_only_site = system.exempt_site.map(Component::Place) == Some(failure.component);
-            !is_only_site || has_windows && failure.effect == Effect::Destruction
+            !is_only_site || is_site_named || has_windows && failure.effect == Effect::Destruction
         };
         let failures = other_components(system).flat_map(|component| Failure::all(component, system));
         let others = failures.filter(is_combined).collect();
