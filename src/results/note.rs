@@ -60,6 +60,13 @@ pub enum Note {
         subject: String,
         duration: f64,
     },
+    /// An RTO of services is met, but the user group `subject` is down for longer than any of them after a failure.
+    UsersDownLonger {
+        subject: String,
+        when: String,
+        #[serde(deserialize_with = "endless")]
+        duration: f64,
+    },
     /// Why the lag of a replica grows without bound.
     SaturatedLink(Saturation),
     /// The services of a list that miss the objective, `of` so many.
@@ -177,6 +184,11 @@ impl Note {
                     "not counted: an interruption of {} ({subject}) that occurs without any failure",
                     time(*duration)
                 )
+            }
+            Self::UsersDownLonger { subject, when, duration } => {
+                let lasts =
+                    if duration.is_finite() { format!("typically {}", time(*duration)) } else { "no recovery".into() };
+                format!("users are down for longer: {lasts} for {subject} ({when})")
             }
             Self::SaturatedLink(saturation) => saturation.to_string(),
             Self::MissedBy { services, of } => {

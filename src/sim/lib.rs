@@ -49,7 +49,7 @@ pub use health::{Failure, Occurrence, Source};
 pub use limits::{Activity, EventLimit};
 pub use link_use::{Direction, LinkUse};
 pub use order::{LoggedEvent, NoEffect};
-pub use people::Work;
+pub use people::{Decision, Work};
 pub use phases::Phases;
 pub use serve::data_loss::{DataState, WriteAccount};
 pub use storage::{DataHistory, DataStage, RecoveryPoint};

@@ -34,6 +34,35 @@ fn a_pass_notes_the_only_site_however_it_gets_its_rate() {
     }
 }
 
+/// The 95th percentile of an exponential repair is three times its mean.
+#[test]
+fn an_objective_that_names_site_judges_the_only_one() {
+    let text = "hadr: 1
+places: {east: {afr: 2%, mttr: 8 h}, west: {}}
+services: {web: {in: east, instances: 2}}
+users: {customers: {count: 1000, enter: web}}
+objectives: {any: {rto: 1 h}, back: {rto: {at_most: 2 days, after: site}}, fast: {rto: {at_most: 1 h, after: site}}}";
+    for text in [text, &text.must_replace(", west: {}", "")] {
+        let verdicts = Study::new(&model(text)).without_annual_estimate().run().unwrap().objectives;
+        let [any, back, fast] = &verdicts[..] else { panic!("{verdicts:?}") };
+        assert_eq!([any.verdict, back.verdict, fast.verdict], [Held::Met, Held::Met, Held::Missed]);
+        assert_says(any.note.as_ref().unwrap(), &["not covered: an outage of the only site"]);
+        assert_eq!((&back.note, (back.failures[0].mean_times / 3600.0).round()), (&None, 8.0));
+    }
+}
+
+/// The site fails just before the repair of the server ends.
+#[test]
+fn only_an_objective_on_pairs_that_names_site_combines_the_only_one() {
+    let text = "hadr: 1
+places: {dc: {mttr: 8 h}}
+services: {web: {mttr: 3 h}}
+users: {staff: {count: 10, enter: web}}
+objectives: {any: {rto: 1 day, failures: 2}, named: {rto: 1 day, after: instance, then: site}}";
+    let verdicts = study_mean_times(&model(text)).objectives;
+    assert_eq!(verdicts.iter().map(|verdict| (verdict.value / 3600.0).round()).collect::<Vec<_>>(), [3.0, 11.0]);
+}
+
 #[test]
 fn a_place_that_nothing_refers_to_changes_no_verdict() {
     let objectives =

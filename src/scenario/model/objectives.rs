@@ -154,7 +154,7 @@ pub struct Rto {
     pub level: ServedAt,
     /// When the clock starts.
     pub since: Since,
-    /// The share of users who must be served for the clock to stop.
+    /// The share of users, or of a service's requests, that must be served for the clock to stop.
     pub until: Until,
     /// The share of each failure's trials in which it must hold.
     pub confidence: Share,

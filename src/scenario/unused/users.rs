@@ -4,9 +4,7 @@ use super::{REMOVE, Unused, people, services};
 use crate::model::{
     Failover, Objective, Only, Planned, ReadFrom, Scenario, ServedAt, Since, StandbyServes, Users, Via,
 };
-use crate::path::without_places;
 use hadr_core::phrase::quote;
-use hadr_core::value::Until;
 
 const NEVER_DEGRADED: &str = "service is never degraded";
 const DEGRADE: &str = "remove it, or say what degrades the service, as with `then: limited` on a dependency";
@@ -89,14 +87,6 @@ fn can_degrade(scenario: &Scenario) -> bool {
         || groups(scenario).any(|failover| failover.standby_serves == StandbyServes::Limited)
 }
 
-/// A user group or a feature takes precedence over a service of the same name.
-fn names_service(name: &str, scenario: &Scenario) -> bool {
-    let is_named = |service: &String| service == name || without_places(service) == name;
-    scenario.services.keys().any(is_named)
-        && !scenario.users.contains_key(name)
-        && !scenario.features.contains_key(name)
-}
-
 fn objectives(scenario: &Scenario, unused: &mut Unused, can_degrade: bool) {
     let has_operators = !people::operators(scenario).is_empty();
     let is_feature = |of: &str| scenario.features.contains_key(of) && !scenario.users.contains_key(of);
@@ -107,12 +97,9 @@ fn objectives(scenario: &Scenario, unused: &mut Unused, can_degrade: bool) {
                 if rto.since == Since::Decision && !has_operators {
                     unused.add(&owner, &["since"], "no operator decides anything", REMOVE);
                 }
-                let is_of_service = objective.of().is_some_and(|of| names_service(of, scenario));
                 let is_of_feature = objective.of().is_some_and(is_feature);
                 let help = "remove it, or name a user group in `of`";
-                if is_of_service && rto.until != Until::SERVICE {
-                    unused.add(&owner, &["until"], "a service has recovered once any instance serves", help);
-                } else if is_of_feature && rto.until.0 < 1.0 {
+                if is_of_feature && rto.until.0 < 1.0 {
                     unused.add(&owner, &["until"], "a feature has recovered once all users have it", help);
                 }
                 (owner, rto.level)

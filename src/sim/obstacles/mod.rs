@@ -72,9 +72,16 @@ impl<'a> Search<'a> {
         self.run()
     }
 
+    /// The obstacles of a service as a whole, and then those of its callers that cannot reach it.
     pub fn of_service(mut self, service: Service, required: Level) -> Vec<Obstacle> {
+        let Trial { system, traffic, .. } = self.trial;
         self.required = required;
-        self.open.push_back(Visit { chain: vec![service], from: self.trial.system.anywhere(), is_bypassed: false });
+        let mut sites = vec![system.anywhere()];
+        if self.works(service, system.anywhere()) {
+            let callers = traffic.calling_sites(service, system, &self.trial.stages());
+            sites.extend(callers.into_iter().filter(|&from| !self.works(service, from)));
+        }
+        self.open.extend(sites.into_iter().map(|from| Visit { chain: vec![service], from, is_bypassed: false }));
         self.run()
     }
 

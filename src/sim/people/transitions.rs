@@ -5,7 +5,7 @@
 
 use super::staff::Staff;
 use super::steps::{RunbookContext, StepOutcome};
-use super::{People, RunbookState, Source, State, Work};
+use super::{Decision, People, RunbookState, Source, State, Work};
 use crate::journal::{Task, TaskWait};
 use crate::order::Event;
 use crate::system::{Command, Runbook, When};
@@ -110,7 +110,9 @@ impl People {
             State::Triggered(due) => {
                 // The trigger has ended before the runbook could begin.
                 if context.stages.health.has_repaired {
-                    self.decisions.push((context.runbook, context.at.now.min(due)));
+                    let runbook = context.runbook;
+                    let triggered = self.runbook_states[runbook].triggered;
+                    self.decisions.push(Decision { runbook, triggered, made: context.at.now.min(due), work: None });
                 }
                 Some(State::Idle)
             }
@@ -153,6 +155,7 @@ impl People {
         let (noticed, off_duty) = if self.is_follow_up(context) { (now, 0.0) } else { context.notice(person, since) };
         let last_seen = if self.has_idle_colleague(context.spec().by) { noticed.max(now) } else { noticed };
         let progress = &mut self.runbook_states[context.runbook];
+        progress.triggered = now;
         progress.off_duty = off_duty;
         progress.noticed = noticed;
         progress.is_admitted = false;
@@ -231,7 +234,7 @@ impl People {
             ended: f64::INFINITY,
             gives_back: fails_back,
         });
-        self.decisions.push((runbook, due));
+        self.decisions.push(Decision { runbook, triggered: progress.triggered, made: due, work: Some(progress.work) });
         self.failbacks.begin(runbook, context.system);
 
         let person = context.system.person(spec.by);

@@ -366,6 +366,7 @@ fn judge(
             verdict.verdict = Held::Undecided;
             notes = vec![Note::Interrupted];
         }
+        notes.extend(goal.users_down_longer(number, &verdict, outcomes, system));
         notes.extend(goal.incidents_outside_hours(outcomes));
         notes.extend(goal.exceeded_in_maintenance(&verdict, outcomes, system));
         notes.extend(goal.outage_of_only_site(&verdict, system));

@@ -114,6 +114,6 @@ impl Observer for States {
             None => {}
         }
         let affected = Affected::Service { service, full: false };
-        self.periods.push((state, Interruption { affected, start: at.now, end: f64::INFINITY }));
+        self.periods.push((state, Interruption::new(affected, at.now, f64::INFINITY)));
     }
 }

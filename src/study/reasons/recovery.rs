@@ -41,7 +41,7 @@ fn without_failure(study: &FailureStudy, goal: &Goal) -> Option<CriticalPath> {
     let Interruption { affected, .. } = goal.longest_in_baseline(study.baseline?, study.context.system)?;
     let record = &TrialRecord::default();
     let setting = setting(study, None);
-    let traces = setting.trace(&[Interruption { affected, start: 0.0, end: f64::INFINITY }], record);
+    let traces = setting.trace(&[Interruption::new(affected, 0.0, f64::INFINITY)], record);
     let mut probe = ObstacleProbe::new(&traces);
     // Without a script, demand is at its peak.
     Trial::new(study.context.system)
@@ -60,7 +60,8 @@ pub(crate) fn bottlenecks(
     let mut interruptions = Vec::new();
     for (group, users) in record.kinds.iter().enumerate() {
         let affected = Affected::Users { group, full: false };
-        let all = users.interruptions(0.0, false).into_iter().map(|(start, end)| Interruption { affected, start, end });
+        let all =
+            users.interruptions(0.0, false).into_iter().map(|(start, end)| Interruption::new(affected, start, end));
         interruptions.extend(Interruption::longest(all));
     }
     let setting = setting(study, Some(case));

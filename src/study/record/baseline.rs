@@ -8,7 +8,7 @@ use super::{TrialRecord, UserGroupRecord};
 use hadr_core::seconds::{HOUR, WEEK};
 use hadr_results::stages::Segment;
 use hadr_scenario::model::Overload;
-use hadr_sim::system::{Level, Service, System};
+use hadr_sim::system::{Service, System};
 use std::ops::Range;
 
 /// Whom an outage affects. With `full`, degraded service counts too.
@@ -85,12 +85,12 @@ impl Baseline {
             }
             record.kinds[group].keep_only(&down, &degraded, &features, system.user_groups()[group].count);
         }
-        for index in 0..record.watched.len() {
-            let (service, _) = record.watched[index];
+        for index in 0..record.watched.all.len() {
+            let (service, _) = record.watched.all[index];
             let down = comparison.charged(record, Affected::Service { service, full: false }, &Periods::default());
             let degraded = comparison.charged(record, Affected::Service { service, full: true }, &down);
-            let (_, levels) = &mut record.watched[index];
-            *levels = levels_within(levels, &degraded);
+            let (_, curve) = &mut record.watched.all[index];
+            *curve = curve.within(&down, &degraded, |down, degraded| down + degraded);
         }
     }
 }
@@ -127,19 +127,6 @@ impl Comparison<'_> {
     }
 }
 
-/// The (time, new level) of a service that has these `changes` within the periods, and full service outside them.
-fn levels_within(changes: &[(f64, Level)], periods: &Periods) -> Vec<(f64, Level)> {
-    let mut levels = Vec::new();
-    for &(from, to) in periods.all() {
-        let later = changes.partition_point(|(time, _)| *time <= from);
-        let (_, level_at_start) = changes[later.saturating_sub(1)];
-        levels.push((from, level_at_start));
-        levels.extend(changes[later..].iter().take_while(|(time, _)| *time < to));
-        levels.push((to, Level::Full));
-    }
-    levels
-}
-
 impl TrialRecord {
     pub(crate) fn subjects(&self) -> Vec<Affected> {
         let mut all = Vec::new();
@@ -147,20 +134,21 @@ impl TrialRecord {
             all.extend([false, true].map(|full| Affected::Users { group, full }));
             all.extend((0..record.features.len()).map(|position| Affected::Feature { group, position }));
         }
-        for &(service, _) in &self.watched {
+        for &(service, _) in &self.watched.all {
             all.extend([false, true].map(|full| Affected::Service { service, full }));
         }
         all
     }
 
-    /// (start, end) of each outage. One of a user group is of more than `tolerated` users.
+    /// (start, end) of each outage. It is of more than `tolerated`: users of a group, or a share of the requests of a
+    /// service.
     pub(crate) fn outages(&self, affected: Affected, tolerated: f64) -> Vec<(f64, f64)> {
         match affected {
             // A summary has no user groups.
             Affected::Users { group, .. } | Affected::Feature { group, .. } if group >= self.kinds.len() => Vec::new(),
             Affected::Users { group, full } => self.kinds[group].interruptions(tolerated, full),
             Affected::Feature { group, position } => self.kinds[group].features[position].times.clone(),
-            Affected::Service { service, full } => self.service_outages(service, full),
+            Affected::Service { service, full } => self.service_interruptions(service, tolerated, full),
         }
     }
 
@@ -179,12 +167,6 @@ impl TrialRecord {
     /// The affected share at all times from 0 on.
     fn shares(&self, affected: Affected, system: &System) -> Vec<Segment> {
         let mut all: Vec<Segment> = Vec::new();
-        let add_gap = |all: &mut Vec<Segment>, until: f64| {
-            let reached = all.last().map_or(0.0, |[_, (end, _)]| *end);
-            if reached < until {
-                all.push([(reached, 0.0), (until, 0.0)]);
-            }
-        };
         match affected {
             Affected::Users { group, full } => {
                 let record = &self.kinds[group];
@@ -195,14 +177,14 @@ impl TrialRecord {
                 let history = self.kinds[group].history.as_ref().expect("a compared record has its history");
                 all.extend(history.features[position].affected(true));
             }
-            Affected::Service { .. } => {
-                for (from, to) in self.outages(affected, 0.0) {
-                    add_gap(&mut all, from);
-                    all.push([(from, 1.0), (to, 1.0)]);
-                }
+            Affected::Service { service, full } => {
+                all.extend(self.watched.of(service).expect("a compared service is watched").affected(full));
             }
         }
-        add_gap(&mut all, f64::INFINITY);
+        let reached = all.last().map_or(0.0, |[_, (end, _)]| *end);
+        if reached.is_finite() {
+            all.push([(reached, 0.0), (f64::INFINITY, 0.0)]);
+        }
         all
     }
 }

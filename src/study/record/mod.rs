@@ -17,7 +17,9 @@ mod inventory;
 pub(crate) mod load;
 pub(crate) mod names;
 pub(crate) mod periods;
+mod recoveries;
 pub(crate) mod replay;
+mod services;
 mod trial_record;
 
 pub use annual::Counted;

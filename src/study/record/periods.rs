@@ -6,6 +6,11 @@ use hadr_results::stages::Segment;
 /// Shares that differ by less are equal but for rounding error.
 pub(super) const NEGLIGIBLE_SHARE: f64 = 1e-6;
 
+/// [share that is down, share that is degraded], from the shares with at least degraded and with full service.
+pub(super) fn unserved_shares(some: f64, full: f64) -> [f64; 2] {
+    [1.0 - some, some - full].map(|share| if share > NEGLIGIBLE_SHARE { share } else { 0.0 })
+}
+
 /// (start, end) of each period, in seconds. They are in order, and do not touch.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Periods(Vec<(f64, f64)>);

@@ -6,14 +6,16 @@
 use super::course::CourseEvent;
 use super::curve::Curve;
 use super::load::{JudgedLoads, Transients};
-use super::periods::NEGLIGIBLE_SHARE;
+use super::periods::{NEGLIGIBLE_SHARE, unserved_shares};
+use super::recoveries::Recoveries;
+use super::services::ServiceCurves;
 use hadr_results::Bottleneck;
 use hadr_sim::engine::on_grid;
 use hadr_sim::journal::Journal;
 use hadr_sim::system::graph::UserGroupSpec;
-use hadr_sim::system::{Component, Instance, Level, Runbook, Service, System, UserGroup, UsersSpec};
+use hadr_sim::system::{Component, Instance, Service, System, UserGroup, UsersSpec};
 use hadr_sim::traffic::Stages;
-use hadr_sim::{BacklogFigures, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
+use hadr_sim::{BacklogFigures, Decision, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -33,8 +35,7 @@ struct Impact {
 impl Impact {
     /// `some` and `full` are the shares with at least degraded and with full service.
     fn new(active: f64, some: f64, full: f64) -> Self {
-        let shares = [1.0 - some, some - full].map(|share| if share > NEGLIGIBLE_SHARE { share } else { 0.0 });
-        Self { shares, active }
+        Self { shares: unserved_shares(some, full), active }
     }
 
     /// [users down, users degraded].
@@ -136,8 +137,9 @@ pub struct TrialRecord {
     /// The executed runbooks.
     #[doc(alias = "runbooks")]
     pub works: Vec<Work>,
-    /// When an operator has decided, or a repair has made a pending decision unnecessary.
-    pub(crate) decisions: Vec<(Runbook, f64)>,
+    pub(crate) decisions: Vec<Decision>,
+    /// Only observed if an operator can decide anything.
+    pub(super) recoveries: Recoveries,
     /// (component, time) of each completed repair.
     pub repaired: Vec<(Component, f64)>,
     /// Timeline: (time, description) of each event. Empty unless the trial was asked to log.
@@ -179,8 +181,8 @@ pub struct TrialRecord {
     down: Vec<UserGroup>,
     /// Whether the next observation is the first, and `normal` is known already.
     skips_start: bool,
-    /// The services that objectives name, in order, each with the (time, new level) of its changes.
-    pub(super) watched: Vec<(Service, Vec<(f64, Level)>)>,
+    /// The services that RTOs name.
+    pub(super) watched: ServiceCurves,
 }
 
 impl TrialRecord {
@@ -201,10 +203,7 @@ impl TrialRecord {
             features: vec![FeatureRecord::default(); spec.features.len()],
             ..UserGroupRecord::default()
         };
-        let mut watched = watched.to_vec();
-        watched.sort_unstable();
-        watched.dedup();
-        let watched = watched.into_iter().map(|service| (service, Vec::new())).collect();
+        let watched = ServiceCurves::new(watched);
         let peaks = vec![0.0; system.services.len()];
         let groups = system.user_groups().iter().zip(system.graph.groups.iter()).map(group).collect();
         Self { kinds: groups, peaks, watched, ..Self::default() }
@@ -242,7 +241,8 @@ impl TrialRecord {
 
     /// Roughly the memory that grows with the length of the trial.
     pub(crate) fn bytes(&self) -> usize {
-        self.kinds.iter().map(|group| size_of_val(group.users.points())).sum()
+        let curves = self.kinds.iter().map(|group| &group.users).chain(self.watched.all.iter().map(|(_, curve)| curve));
+        curves.map(|curve| size_of_val(curve.points())).sum()
     }
 
     /// A score for ranking failures: user-seconds of downtime, plus 1 % of the degraded user-seconds and of the seconds
@@ -288,20 +288,14 @@ impl TrialRecord {
         downtime
     }
 
-    /// (start, end) of each outage of a watched service. With `full`, degraded service counts as an outage.
+    /// (start, end) of each stretch in which a watched service fails any requests. With `full`, degraded ones count too.
     pub fn service_outages(&self, service: Service, full: bool) -> Vec<(f64, f64)> {
-        let Ok(position) = self.watched.binary_search_by_key(&service, |(watched, _)| *watched) else {
-            return Vec::new();
-        };
-        let (_, changes) = &self.watched[position];
-        let required = if full { Level::Full } else { Level::Limited };
-        let mut outages = Vec::new();
-        for (&(start, level), &(end, _)) in changes.iter().zip(changes.iter().skip(1)) {
-            if level < required {
-                outages.push((start, end));
-            }
-        }
-        outages
+        self.service_interruptions(service, 0.0, full)
+    }
+
+    /// `service_outages` of more than a share of the requests.
+    pub(super) fn service_interruptions(&self, service: Service, share: f64, full: bool) -> Vec<(f64, f64)> {
+        self.watched.of(service).map_or_else(Vec::new, |curve| curve.above(share, full))
     }
 
     /// Whether an interruption that begins at `start` falls within a runbook that fails back.
@@ -326,10 +320,7 @@ impl TrialRecord {
         self.backlogs = trial.backlog_outlook();
         // The last loads hold only as long as the last demand.
         self.judged_loads.advance(trial.traffic.next_demand_step(), trial, [self.transients.loads(); 2], &self.peaks);
-        // An outage that is open at the end of the trial never ends.
-        for (_, levels) in &mut self.watched {
-            levels.push((f64::INFINITY, Level::Full));
-        }
+        self.watched.finish();
         for group in &mut self.kinds {
             group.finish(self.end);
         }
@@ -358,22 +349,6 @@ impl TrialRecord {
             self.story.push((logged.at, logged.event.to_string()));
             self.log.push(logged.clone());
             self.no_effects.push(logged);
-        }
-    }
-
-    fn observe_services(&mut self, trial: &Trial) {
-        let is_first = self.watched.first().is_none_or(|(_, levels)| levels.is_empty());
-        if is_first || trial.health.reach_changed() {
-            for (service, levels) in &mut self.watched {
-                observe_level(*service, levels, trial);
-            }
-            return;
-        }
-        for service in trial.serve.changed() {
-            if let Ok(position) = self.watched.binary_search_by_key(service, |(watched, _)| *watched) {
-                let (_, levels) = &mut self.watched[position];
-                observe_level(*service, levels, trial);
-            }
         }
     }
 
@@ -426,14 +401,6 @@ impl TrialRecord {
     }
 }
 
-/// Appends the current level of a service to its (time, new level) pairs, if it has changed.
-fn observe_level(service: Service, levels: &mut Vec<(f64, Level)>, trial: &Trial) {
-    let level = trial.serve.level(service, trial.system.anywhere(), trial.system, &trial.health);
-    if levels.last().is_none_or(|(_, last)| *last != level) {
-        levels.push((trial.at.now, level));
-    }
-}
-
 fn first_no_effects(log: &[LoggedEvent]) -> Vec<LoggedEvent> {
     let mut distinct: Vec<LoggedEvent> = Vec::new();
     for logged in log.iter().filter(|logged| logged.no_effect.is_some()) {
@@ -477,6 +444,7 @@ impl Observer for TrialRecord {
         if !self.skips_loads {
             self.follow_loads(trial);
         }
+        self.watched.before(trial);
         let follows_ramp = !self.skips_reasons && trial.at.ramps.has_caught_up;
         let stages = trial.stages();
         for &user_group in trial.traffic.changed() {
@@ -504,7 +472,8 @@ impl Observer for TrialRecord {
     }
 
     fn after(&mut self, trial: &Trial) {
-        self.observe_services(trial);
+        self.watched.after(trial);
+        self.recoveries.observe(trial);
         let stages = trial.stages();
         let knows_loads = std::mem::take(&mut self.skips_start);
         if !knows_loads && !self.skips_loads {

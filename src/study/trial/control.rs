@@ -6,7 +6,7 @@ use crate::record::baseline::Baseline;
 use crate::record::{Goal, TrialRecord};
 use hadr_core::seconds::WEEK;
 use hadr_scenario::model::Overload;
-use hadr_sim::system::{Service, System};
+use hadr_sim::system::System;
 use hadr_sim::{Trial, TrialSetup};
 
 /// The outages of normal operation, which are subtracted from those of failures. None if there are no such outages, or
@@ -63,7 +63,7 @@ fn may_share_outages(record: &TrialRecord, start: f64, system: &System) -> bool 
 }
 
 fn run(mut trial: Trial, options: &TrialSetup, until: f64, context: &Context) -> Option<TrialRecord> {
-    let watched: Vec<Service> = context.goals.iter().flat_map(Goal::watches).copied().collect();
+    let watched = Goal::timed_services(context.goals);
     let mut record = TrialRecord::new(context.system, &watched);
     record.keep_history();
     record.skips_loads = true;

@@ -250,7 +250,7 @@ impl FailureStudy<'_> {
     /// An empty record that keeps only what the `detail` needs.
     fn new_record(&self, case: &Case, detail: &Detail) -> TrialRecord {
         let context = self.context;
-        let watched: Vec<Service> = context.goals.iter().flat_map(Goal::watches).copied().collect();
+        let watched = Goal::timed_services(context.goals);
         let mut record = TrialRecord::new(context.system, &watched);
         if self.baseline.is_some() {
             record.keep_history();

@@ -29,6 +29,14 @@ fn run_agrees_on_single_failures_sampled() {
 }
 
 #[test]
+fn run_agrees_on_services_sampled() {
+    let sections = ["partial failures", "objectives on services", "objectives on services"];
+    let design = |seed| with_near_limits(draw(seed, Options::Any, &sections, 400), &LIMITS, seed);
+    Check::new("services", "run --trials 0", 24)
+        .run(design, |design, random| compare(design, random, || product::run(design, &[])));
+}
+
+#[test]
 fn run_agrees_on_pairs_and_maintenance_sampled() {
     Check::new("pairs", "run --trials 0", 8)
         .expecting_both_verdicts()

@@ -33,6 +33,7 @@ mod mean_times;
 mod planning;
 mod random_trials;
 mod relations;
+mod services;
 mod start_times;
 mod terms;
 mod worst_case;

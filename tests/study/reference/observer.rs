@@ -21,7 +21,7 @@ pub struct Recorder {
     meter: Option<TrialRecord>,
     /// The time of each instant, and the load per instance of each service from then on.
     loads: Vec<(f64, Vec<f64>)>,
-    /// By the name of the RTO. Empty unless normal operation may have outages.
+    /// By the name of the RTO. Empty unless normal operation may have outages, or an RTO names a service.
     pub rtos: BTreeMap<String, Outages>,
     outages: Vec<Outage>,
     pub instants: usize,

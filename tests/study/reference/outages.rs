@@ -1,4 +1,4 @@
-//! The recovery time that a case causes in a design that has outages without any failure.
+//! The recovery time of a service, and that which a case causes in a design that has outages without any failure.
 //!
 //! The judge samples the affected shares at every instant of two trials, with and without the case, and compares them
 //! slice by slice. It takes nothing from the product's record but the times of failbacks.
@@ -7,7 +7,7 @@ use super::week::{HOUR, WEEK};
 use hadr::scenario::model::{Overload, Rto, ServedAt};
 use hadr::scenario::value::Hours;
 use hadr::sim::Trial;
-use hadr::sim::system::{Level, System};
+use hadr::sim::system::System;
 
 const ROUNDING: f64 = 1e-6;
 
@@ -24,12 +24,14 @@ pub struct Series {
 #[derive(Clone)]
 pub struct Outages {
     pub rto: Rto,
+    /// The names under `of`.
+    names: Vec<String>,
     pub subjects: Vec<Series>,
 }
 
 impl Outages {
-    pub fn new(rto: &Rto) -> Self {
-        Self { rto: rto.clone(), subjects: Vec::new() }
+    pub fn new(rto: &Rto, names: &[&str]) -> Self {
+        Self { rto: rto.clone(), names: names.iter().map(|&name| name.into()).collect(), subjects: Vec::new() }
     }
 
     /// With `is_step`, the shares have been constant since the last sample.
@@ -50,7 +52,7 @@ impl Outages {
         let system = trial.system;
         let full = self.rto.level == ServedAt::Full;
         let is_named = |name: &str| {
-            self.rto.of.as_ref().is_none_or(|of| **of == *name || name.starts_with(&format!("{}@", &**of)))
+            self.names.is_empty() || self.names.iter().any(|of| of == name || name.starts_with(&format!("{of}@")))
         };
         let mut all = Vec::new();
         for (group, spec) in (0..).zip(&system.kinds) {
@@ -68,9 +70,9 @@ impl Outages {
         }
         if all.is_empty() {
             for (service, _) in (0..).zip(&system.services).filter(|(_, spec)| is_named(&spec.name)) {
-                let level = trial.serve.level(service, system.anywhere(), system, &trial.health);
-                let asked = if full { Level::Full } else { Level::Limited };
-                all.push(([level < Level::Limited, level < asked].map(f64::from), 0.0));
+                let served = trial.traffic.served_by(service, system, &trial.stages());
+                let asked = if full { served.full } else { served.some };
+                all.push(([1.0 - served.some, 1.0 - asked], 1.0 - self.rto.until.0));
             }
         }
         all

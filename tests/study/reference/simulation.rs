@@ -114,8 +114,12 @@ impl Simulation {
         let normal = self.normal.get_or_init(|| self.without_failures([0.0, 2.0 * WEEK], 2.0 * WEEK, Chance::Expected));
         let normal = normal.as_ref().ok_or(Stop::Skip("a crash loop"))?;
         let has_autoscaler = self.scenario.services.values().any(|service| service.autoscale.is_some());
-        let is_compared =
-            std::ptr::eq(system, &self.system) && (has_autoscaler || normal.values().any(Outages::has_any));
+        let times_services = |name: &str| {
+            normal.contains_key(name) && goals.iter().any(|goal| goal.name == name && !goal.watches().is_empty())
+        };
+        let may_have_normal_outages = has_autoscaler || normal.values().any(Outages::has_any);
+        let is_compared = std::ptr::eq(system, &self.system)
+            && (may_have_normal_outages || normal.keys().any(|name| times_services(name)));
         let run = |script: &Script| {
             let mut recorder = Recorder::new(&script.actions, &watched, system);
             if is_compared {
@@ -181,7 +185,10 @@ impl Simulation {
                 None if objective.figure == Figure::Rto && matches!(case, Case::Normal) => {
                     if normal[&objective.name].never_end(objective.hours, system) { f64::INFINITY } else { 0.0 }
                 }
-                None if control.get(&objective.name).is_some_and(Outages::has_any) => {
+                None if control.get(&objective.name).is_some_and(|control| {
+                    control.has_any() || (times_services(&objective.name) && has_plain_clock(&control.rto, case))
+                }) =>
+                {
                     recovery_time(case, &recorder.rtos[&objective.name], &control[&objective.name], &recorder.record)?
                 }
                 None => goal.measure(&recorder.record, system),
@@ -202,7 +209,7 @@ impl Simulation {
         let mut all = BTreeMap::new();
         for (name, objective) in &self.scenario.objectives {
             if let model::Objective::Rto(rto) = objective {
-                all.insert(name.clone(), Outages::new(rto));
+                all.insert(name.clone(), Outages::new(rto, &self.scenario.subjects_of(name)));
             }
         }
         all
@@ -246,6 +253,12 @@ impl Simulation {
         }
         State { working: system.parts.iter().map(|part| part.what).filter(is_working).collect(), primaries }
     }
+}
+
+/// Whether an RTO counts each interruption in full or not at all. Decisions, and a second failure in a failback, can
+/// start its clock later.
+fn has_plain_clock(rto: &model::Rto, case: &Case) -> bool {
+    rto.since == Since::Failure && (rto.after.is_none() || !matches!(case, Case::Pair(..)))
 }
 
 /// The longest interruption that a case adds to those of the `control`, in which nothing fails.

@@ -89,6 +89,11 @@ impl Flow {
         self.down.iter().fold(0.0, |sum, cohort| sum + cohort.amount)
     }
 
+    /// The users who wait for a sign-in dependency.
+    pub fn locked_out(&self) -> f64 {
+        self.down.iter().filter(|cohort| cohort.is_locked_out()).fold(0.0, |sum, cohort| sum + cohort.amount)
+    }
+
     /// Sets the demand. Additional users are also sent to instances whose failure is undetected.
     #[inline]
     pub fn set_demand(&mut self, demand: f64) {

@@ -32,6 +32,24 @@ impl From<Affected> for Node {
     }
 }
 
+/// A subject, and all that it needs directly or through others.
+pub(crate) struct Dependencies(BTreeMap<Node, u32>);
+
+impl Dependencies {
+    pub fn of(affected: Affected, system: &System) -> Self {
+        Self(distances(&[affected.into()], affected, system))
+    }
+
+    pub fn contain(&self, service: Service) -> bool {
+        self.0.contains_key(&Node::Service(service))
+    }
+
+    /// Whether a step of a runbook acts on any of them.
+    pub fn are_changed_by(&self, runbook: Runbook, system: &System) -> bool {
+        targets(runbook, system).iter().any(|target| self.0.contains_key(target))
+    }
+}
+
 /// Empty for what can concern anything: a place, a link, maintenance, demand and the script.
 pub(super) fn nodes_of(label: Label, system: &System) -> Vec<Node> {
     match label {
@@ -73,7 +91,7 @@ fn of_runbook(runbook: Runbook, system: &System) -> Vec<Node> {
 }
 
 /// What the steps of a runbook act on.
-pub(super) fn targets(runbook: Runbook, system: &System) -> Vec<Node> {
+fn targets(runbook: Runbook, system: &System) -> Vec<Node> {
     let mut nodes = Vec::new();
     for &command in system.runbook(runbook).steps.iter().flat_map(|step| &step.commands) {
         nodes.push(match command {

@@ -6,6 +6,7 @@ mod repairs;
 mod waits;
 mod walk;
 
+pub(crate) use dependencies::Dependencies;
 pub(crate) use obstacles::ObstacleProbe;
 
 use super::TrialRecord;
@@ -14,8 +15,8 @@ use dependencies::Node;
 use hadr_results::reason::{CriticalPath, CriticalPathFields, Obstacle, Wait};
 use hadr_scenario::Scenario;
 use hadr_sim::engine::on_grid;
-use hadr_sim::system::{FailureMode, Runbook, System};
-use walk::{Step, Timers, Walk};
+use hadr_sim::system::{FailureMode, System};
+use walk::{Step, Timers, Walk, close_gaps};
 
 /// Times are in seconds on the trial's clock. The end is infinite without a recovery.
 #[derive(Clone, Copy)]
@@ -23,9 +24,16 @@ pub(crate) struct Interruption {
     pub affected: Affected,
     pub start: f64,
     pub end: f64,
+    /// (start, end) of a time in which the clock of an objective has stood still. `start` is later by its length, as if
+    /// it had come first.
+    pub pause: Option<(f64, f64)>,
 }
 
 impl Interruption {
+    pub fn new(affected: Affected, start: f64, end: f64) -> Self {
+        Self { affected, start, end, pause: None }
+    }
+
     pub fn duration(&self) -> f64 {
         self.end - self.start
     }
@@ -33,12 +41,6 @@ impl Interruption {
     /// The name of the user group or service.
     pub fn subject<'n>(&self, system: &'n System) -> &'n str {
         Node::from(self.affected).name(system)
-    }
-
-    /// Whether a runbook acts on its subject, or on anything that this depends on.
-    pub fn depends_on(&self, runbook: Runbook, system: &System) -> bool {
-        let needed = dependencies::distances(&[self.affected.into()], self.affected, system);
-        dependencies::targets(runbook, system).iter().any(|target| needed.contains_key(target))
     }
 
     /// The longest interruption; the first one in a tie.
@@ -84,16 +86,31 @@ impl Setting<'_> {
         let timers = &Timers::new(record);
         let mut traces = Vec::new();
         for &interruption in interruptions {
-            let Interruption { affected, start, end } = interruption;
-            let walk = Walk { timers, affected, has_details, system: self.system };
-            let steps = if end.is_finite() { walk.path(start..end) } else { Vec::new() };
+            let walk = Walk { timers, affected: interruption.affected, has_details, system: self.system };
+            let (before, steps) = self.steps(interruption, walk);
             let blocked_at = match longest(&steps) {
                 Some(step) => timers.instant_before(step.ended_at).max(on_grid(self.start)),
                 None => record.end,
             };
-            traces.push(Trace { interruption, steps, before: walk.path_to_start(self.start..start), blocked_at });
+            traces.push(Trace { interruption, steps, before, blocked_at });
         }
         traces
+    }
+
+    /// The steps before the clock of an interruption starts, and those on it. A pause is moved to the former.
+    fn steps(&self, interruption: Interruption, walk: Walk) -> (Vec<Step>, Vec<Step>) {
+        let Interruption { start, end, pause, .. } = interruption;
+        let path_from = |from: f64| if end.is_finite() { walk.path(from..end) } else { Vec::new() };
+        let Some((paused, resumed)) = pause else { return (walk.path_to_start(self.start..start), path_from(start)) };
+
+        let began = start - (resumed - paused);
+        let mut before = walk.path_to_start(self.start..began);
+        before.extend(walk.path_to_start(paused..resumed));
+        close_gaps(&mut before, self.start.min(began));
+        let mut steps = if end.is_finite() { walk.path_to_start(began..paused) } else { Vec::new() };
+        steps.extend(path_from(resumed));
+        close_gaps(&mut steps, start);
+        (before, steps)
     }
 
     pub fn describe(&self, trace: &Trace, obstacles: Vec<Obstacle>) -> CriticalPath {

@@ -264,7 +264,7 @@ impl<'a> Walk<'a> {
             {
                 false
             }
-            label if is_of_clients(label) => is_seen_by_users && !matches!(self.affected, Affected::Service { .. }),
+            label if is_of_clients(label) => is_seen_by_users,
             // An evicted guest has yet to start.
             Label::Instance(_, InstanceWait::Eviction(_)) => effect.is_some(),
             _ => true,
@@ -439,7 +439,7 @@ fn combined(mut steps: Vec<Step>, period: Range<f64>) -> Vec<Step> {
 }
 
 /// Moves the steps so that the first begins at `start`, and each other one at the end of its predecessor.
-fn close_gaps(steps: &mut [Step], start: f64) {
+pub(super) fn close_gaps(steps: &mut [Step], start: f64) {
     let mut time = start;
     for step in steps {
         let shift = time - step.from;

@@ -3,6 +3,7 @@
 mod aim;
 mod availability;
 mod contract;
+mod decision;
 mod durability;
 mod frequency;
 mod hazard;
@@ -88,7 +89,12 @@ impl<'s> Goal<'s> {
         goals
     }
 
-    /// The services whose level a `TrialRecord` must watch for this objective.
+    /// The services that a `TrialRecord` must watch for these objectives. May contain duplicates.
+    pub(crate) fn timed_services(goals: &[Self]) -> Vec<Service> {
+        goals.iter().filter(|goal| goal.limits_recovery()).flat_map(Self::watches).copied().collect()
+    }
+
+    /// The services that it names.
     pub fn watches(&self) -> &[Service] {
         if let Subject::Services(services) = &self.of { services } else { &[] }
     }
@@ -397,11 +403,11 @@ impl<'s> Goal<'s> {
         pools
     }
 
-    /// The share of a user group that may still be affected when its clock stops, if one step of a ramp can decide that.
+    /// The share of its subject that may still be affected when its clock stops, if one step of a ramp can decide that.
     pub(crate) fn tolerated_share(&self) -> Option<f64> {
         let Aim::Rto(rto) = self.objective else { return None };
-        let is_of_users = matches!(self.of, Subject::All | Subject::Users(_));
-        (is_of_users && 1e-3 < rto.until.0 && rto.until.0 < 1.0).then_some(1.0 - rto.until.0)
+        let is_of_feature = matches!(self.of, Subject::Feature(_));
+        (!is_of_feature && 1e-3 < rto.until.0 && rto.until.0 < 1.0).then_some(1.0 - rto.until.0)
     }
 
     /// Whether it is an RTO of services or of a user group, none of which can be interrupted.

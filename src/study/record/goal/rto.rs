@@ -31,11 +31,15 @@ impl Interruption {
     }
 
     /// The part that an RTO covers. A failback counts for an RTO without `after`, and for one on failbacks.
-    fn covered_part(self, rto: &Rto, record: &TrialRecord) -> Option<Self> {
+    fn covered_part(self, rto: &Rto, record: &TrialRecord, system: &System) -> Option<Self> {
         let Some(after) = rto.after else { return Some(self) };
         let failback = record.failback_at(self.start);
         if after == Kind::Failback {
-            return failback.is_some().then_some(self);
+            return match (failback, rto.since) {
+                (Some(_), _) => Some(self),
+                (None, Since::Decision) => self.since_failback(record, system),
+                (None, Since::Failure) => None,
+            };
         }
         let Some(failback) = failback else { return Some(self) };
 
@@ -47,18 +51,6 @@ impl Interruption {
         }
         let is_prolonged_by_failure = second_failure <= self.end && failback.ended < self.end;
         is_prolonged_by_failure.then_some(Self { start: failback.ended, ..self })
-    }
-
-    /// The part after the last decision that it depends on. A repair that comes first takes the place of the decision,
-    /// or else a short failure would count for more than a long one.
-    fn since_decision(self, record: &TrialRecord, system: &System) -> Self {
-        let mut start = self.start;
-        for &(runbook, decided) in &record.decisions {
-            if (start..=self.end).contains(&decided) && self.depends_on(runbook, system) {
-                start = decided;
-            }
-        }
-        Self { start, ..self }
     }
 }
 
@@ -111,7 +103,7 @@ impl Goal<'_> {
     pub(super) fn timed_interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
         let mut interruptions = self.interruptions(rto, record, system);
         interruptions.retain_mut(|interruption| {
-            let Some(covered) = interruption.covered_part(rto, record) else { return false };
+            let Some(covered) = interruption.covered_part(rto, record, system) else { return false };
             *interruption = if rto.since == Since::Decision { covered.since_decision(record, system) } else { covered };
             true
         });
@@ -138,10 +130,10 @@ impl Goal<'_> {
         let mut all = Vec::new();
         self.visit_subjects(rto, system, |affected, tolerated| {
             for (start, end) in Baseline::in_usual_week(baseline.record.outages(affected, tolerated), system) {
-                all.push(Interruption { affected, start, end });
+                all.push(Interruption::new(affected, start, end));
             }
             if self.is_down_in_all_hours(affected, baseline, system) {
-                all.push(Interruption { affected, start: 0.0, end: f64::INFINITY });
+                all.push(Interruption::new(affected, 0.0, f64::INFINITY));
             }
         });
         Interruption::longest(all)
@@ -161,18 +153,19 @@ impl Goal<'_> {
         let mut all = Vec::new();
         self.visit_subjects(rto, system, |affected, tolerated| {
             for (start, end) in record.outages(affected, tolerated) {
-                all.push(Interruption { affected, start, end }.unless_emptied(record, system));
+                all.push(Interruption::new(affected, start, end).unless_emptied(record, system));
             }
         });
         all
     }
 
-    /// Visits each part of the objective's subject, with the users who may be down when the clock stops.
+    /// Visits each part of the objective's subject, with what may still be down when the clock stops: see
+    /// `TrialRecord::outages`.
     fn visit_subjects(&self, rto: &Rto, system: &System, mut visit: impl FnMut(Affected, f64)) {
         let full = rto.level == ServedAt::Full;
         if let Subject::Services(services) = &self.of {
             for &service in services {
-                visit(Affected::Service { service, full }, 0.0);
+                visit(Affected::Service { service, full }, 1.0 - rto.until.0);
             }
             return;
         }

@@ -1,11 +1,17 @@
-//! The value of an RTO or an RPO for each of the services that it names.
+//! The value of an RTO or an RPO for each of the services that it names, and that of an RTO for their users.
 
-use super::{Aim, Goal, data_services};
-use crate::record::TrialRecord;
+use super::{Aim, Goal, Subject, data_services};
 use crate::record::baseline::Affected;
-use crate::record::critical_path::Interruption;
+use crate::record::critical_path::{Dependencies, Interruption};
+use crate::record::{Key, Outcome, TrialRecord};
+use hadr_results::note::Note;
+use hadr_results::{Held, Verdict};
+use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Service, System};
 use std::collections::BTreeMap;
+
+/// Users who are down longer by less than this factor get no note, unless they exceed the limit.
+const NOTABLY_LONGER: f64 = 1.01;
 
 impl Goal<'_> {
     /// Whether `of` names several services.
@@ -44,6 +50,50 @@ impl Goal<'_> {
             values.push(seconds);
         }
         values
+    }
+
+    /// Beside an RTO of services that is met: the longest interruption of their users in the failures that it covers, if
+    /// that is longer than any of the services. `number` is the objective's index.
+    pub(crate) fn users_down_longer(
+        &self,
+        number: u32,
+        verdict: &Verdict,
+        outcomes: &[Outcome],
+        system: &System,
+    ) -> Option<Note> {
+        if !self.limits_recovery() || self.watches().is_empty() || verdict.verdict != Held::Met {
+            return None;
+        }
+        let of_users = Self { of: Subject::Users(self.user_groups(system)), subjects: Vec::new(), ..*self };
+        let mut of_services: f64 = 0.0;
+        let mut worst: Option<(Interruption, &Outcome)> = None;
+        for outcome in outcomes.iter().filter(|outcome| outcome.expected.contains_key(&Key::objective(number))) {
+            of_services = of_services.max(self.measure(&outcome.history, system));
+            if let Some(longest) = of_users.longest_interruption(&outcome.history, system)
+                && worst.is_none_or(|(known, _)| longest.duration() > known.duration())
+            {
+                worst = Some((longest, outcome));
+            }
+        }
+        let (longest, outcome) = worst?;
+        let duration = longest.duration();
+        let is_longer = duration > (of_services * NOTABLY_LONGER).min(self.limit().max(of_services));
+        let subject = longest.subject(system).into();
+        is_longer.then(|| Note::UsersDownLonger { subject, when: outcome.disruption.label(), duration })
+    }
+
+    /// The user groups that send requests to its services, other than for a feature alone.
+    fn user_groups(&self, system: &System) -> Vec<usize> {
+        let graph = &system.graph;
+        let flows = self.watches().iter().flat_map(|&service| &graph.flows[graph.pools[PoolId(service)].flows]);
+        let mut groups: Vec<usize> = flows.map(|flow| flow.group.0 as usize).collect();
+        groups.sort_unstable();
+        groups.dedup();
+        groups.retain(|&group| {
+            let needed = Dependencies::of(Affected::Users { group, full: true }, system);
+            self.watches().iter().any(|&service| needed.contain(service))
+        });
+        groups
     }
 }
 

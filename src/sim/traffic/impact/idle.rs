@@ -1,0 +1,129 @@
+//! The share of requests that a service without load could serve.
+//!
+//! They are spread evenly over its partitions or working instances, and take the first alternative that works. Nothing
+//! is overloaded or undetected. Where several dependencies fail some requests, those are the same ones as far as possible.
+
+use super::Served;
+use super::gray::error_rate_among;
+use crate::system::graph::PoolId;
+use crate::system::{Group, Instance, Level, Placement, Service, Site, Who};
+use crate::traffic::context::Context;
+use std::collections::BTreeMap;
+
+pub(in crate::traffic) struct Idle<'a> {
+    cx: Context<'a>,
+    known: BTreeMap<(Service, Site), Served>,
+}
+
+impl<'a> Idle<'a> {
+    pub fn new(cx: Context<'a>) -> Self {
+        Self { cx, known: BTreeMap::new() }
+    }
+
+    /// For callers at a site.
+    pub fn served(&mut self, service: Service, from: Site) -> Served {
+        let level = self.cx.level(service, from);
+        if level == Level::Nothing {
+            return Served::NONE;
+        }
+        if let Some(&served) = self.known.get(&(service, from)) {
+            return served;
+        }
+        // This ends a cycle of dependencies.
+        self.known.insert((service, from), Served::at(level));
+        let spec = self.cx.system.service(service);
+        let served = if !spec.partitions.is_empty() {
+            self.by_partitions(service, from)
+        } else if !spec.members.is_empty() {
+            self.by_members(service, from)
+        } else {
+            self.by_instances(service, from)
+        };
+        self.known.insert((service, from), served);
+        served
+    }
+
+    fn by_partitions(&mut self, service: Service, from: Site) -> Served {
+        let system = self.cx.system;
+        let mut mean = Served::NONE;
+        let mut total = 0.0;
+        for group in system.partitions_of(service) {
+            let weight = f64::from(system.failover_group(group).weight);
+            total += weight;
+            mean.add_to_mean(self.by_primary(group, from), weight, total);
+        }
+        mean
+    }
+
+    fn by_primary(&mut self, group: Group, from: Site) -> Served {
+        let Context { system, health, serve, .. } = self.cx;
+        let Some((node, level)) = serve.server(group, from, system, health) else { return Served::NONE };
+        let by_node = match system.node(group, node) {
+            Who::Instance(instance) => {
+                let success = 1.0 - error_rate_among(system.service_of(instance), 1, |one| one == instance, &self.cx);
+                Served::share(success).and(self.allowed(health.placement_of(instance, system)))
+            }
+            Who::Service(member) => self.served(member, from),
+            Who::Managed => Served::ALL,
+        };
+        Served::at(level).and(by_node)
+    }
+
+    /// Members without weights are in order of priority.
+    fn by_members(&mut self, service: Service, from: Site) -> Served {
+        let cx = self.cx;
+        let weights = &cx.graph.pools[PoolId(service)].weights;
+        let mut mean = Served::NONE;
+        let mut total = 0.0;
+        for (position, &member) in cx.system.service(service).members.iter().enumerate() {
+            if !cx.serve.is_called(service, position) || cx.level(member, from) == Level::Nothing {
+                continue;
+            }
+            let weight = weights.get(position).copied().unwrap_or(0.0);
+            if weight > 0.0 {
+                total += weight;
+                mean.add_to_mean(self.served(member, from), weight, total);
+            } else if total == 0.0 {
+                return self.served(member, from);
+            }
+        }
+        mean
+    }
+
+    fn by_instances(&mut self, service: Service, from: Site) -> Served {
+        let Context { system, health, serve, .. } = self.cx;
+        let works = |placement: Placement| {
+            health.can_reach(from, system.placement(placement).site) && serve.fine(placement) > Level::Nothing
+        };
+        let mut mean = Served::NONE;
+        let mut working = 0;
+        for placement in system.service(service).placements().filter(|&placement| works(placement)) {
+            let up = health.up_at(placement);
+            if up > 0 {
+                working += up;
+                mean.add_to_mean(self.allowed(placement), f64::from(up), f64::from(working));
+            }
+        }
+        let serves = |instance: Instance| health.up(instance) && works(health.placement_of(instance, system));
+        mean.and(Served::share(1.0 - error_rate_among(service, working as usize, serves, &self.cx)))
+    }
+
+    /// What its data and its dependencies allow a placement. `tolerate` applies only to one that is wholly down, since
+    /// no timer runs for requests that nobody sends.
+    fn allowed(&mut self, placement: Placement) -> Served {
+        let cx = self.cx;
+        let spec = cx.system.placement(placement);
+        let mut all = Served::at(cx.serve.fine(placement));
+        for need in &spec.needs {
+            // `Serve::fine` accounts for a dependency without a working option.
+            let mut options = cx.serve.options(need);
+            let Some(option) = options.find(|&option| cx.level(option, spec.site) > Level::Nothing) else { continue };
+            let served = self.served(option, spec.site);
+            all.full = all.full.min(served.full);
+            if !need.limits {
+                all.some = all.some.min(served.some);
+            }
+        }
+        all
+    }
+}

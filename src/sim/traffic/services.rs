@@ -1,0 +1,119 @@
+//! The share of its requests that a service serves.
+//!
+//! Its requests are those of all flows into its pool, each with its load at peak demand, so that an outage goes on while
+//! demand is low. They fare as users do from there on. A service without requests is judged by `impact::idle`.
+
+use super::Traffic;
+use super::context::{Context, NEGLIGIBLE, Stages};
+use super::impact::{Idle, Served};
+use crate::system::graph::{FlowId, PoolId, UserGroupId};
+use crate::system::{Level, Placement, Service, Site, System};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl Traffic {
+    /// The shares of the requests meant for a service that get any service, and full service.
+    pub fn served_by(&self, service: Service, system: &System, stages: &Stages) -> Served {
+        let cx = Context::new(system, stages);
+        let mut mean = Served::NONE;
+        let mut total = 0.0;
+        for id in cx.graph.pools[PoolId(service)].flows.iter() {
+            let load = self.requests(id, &cx);
+            if load > 0.0 {
+                let is_sent = self.pools.flows[id].demand > NEGLIGIBLE;
+                let impact = self.impact_in(cx.graph.flows[id].group, cx);
+                total += load;
+                mean.add_to_mean(if is_sent { impact.served_at(id) } else { Served::NONE }, load, total);
+            }
+        }
+        if total > 0.0 { mean } else { Idle::new(cx).served(service, system.anywhere()) }
+    }
+
+    /// The sites from which the requests for a service come. May contain duplicates.
+    pub(crate) fn calling_sites(&self, service: Service, system: &System, stages: &Stages) -> Vec<Site> {
+        let cx = Context::new(system, stages);
+        let loaded = cx.graph.pools[PoolId(service)].flows.iter().filter(|&id| self.requests(id, &cx) > 0.0);
+        loaded.map(|id| cx.graph.views[cx.graph.flows[id].view].from).collect()
+    }
+
+    /// The services whose `served_by` may have changed in this instant, unless a link or a place has changed.
+    pub fn changed_services(&self, system: &System, stages: &Stages) -> Vec<Service> {
+        let graph = &system.graph;
+        let mut all = with_dependents(system, stages);
+        all.extend(self.changed_pools.iter().map(|pool| pool.0));
+        for &group in &self.changed_groups {
+            all.extend(graph.groups[UserGroupId(group)].flows.iter().map(|&flow| graph.flows[flow].pool.0));
+        }
+        all.sort_unstable();
+        all.dedup();
+        all
+    }
+
+    /// The load that a flow has for its pool at the peak of its user group. Callers whose own place is down have none,
+    /// nor do users who wait for a sign-in dependency.
+    fn requests(&self, id: FlowId, cx: &Context) -> f64 {
+        let spec = &cx.graph.flows[id];
+        let flow = &self.pools.flows[id];
+        let from = cx.graph.views[spec.view].from;
+        if self.demand.place_is_down(spec.group) || !cx.health.can_reach(from, from) {
+            return 0.0;
+        }
+        let is_cut_off = self.is_down(id, cx) && cx.level(spec.pool.0, cx.system.anywhere()) > Level::Nothing;
+        let (users, load_per_user) = if is_cut_off {
+            (self.meant_for(id, &mut BTreeMap::new(), cx), flow.weight.max(spec.cost))
+        } else {
+            (flow.demand - flow.locked_out(), flow.weight)
+        };
+        if users <= NEGLIGIBLE {
+            return 0.0;
+        }
+        users * load_per_user * cx.graph.groups[spec.group].peak / self.demand.total(spec.group).max(NEGLIGIBLE)
+    }
+
+    /// The users of a flow that is down, including those whom its callers do not pass on because they are down with it.
+    /// `known` has the results so far.
+    fn meant_for(&self, id: FlowId, known: &mut BTreeMap<FlowId, f64>, cx: &Context) -> f64 {
+        if let Some(&users) = known.get(&id) {
+            return users;
+        }
+        let graph = cx.graph;
+        let mut held_back = 0.0;
+        for &route in &graph.flows[id].inflow.routes {
+            let Some(branch) = graph.edges[graph.routes[route].edge].source else { continue };
+            let caller = &graph.branches[branch];
+            if self.is_down(caller.flow, cx) {
+                let share = caller.placement.map_or(1.0, |placement| share_of_running(placement, cx));
+                held_back += self.meant_for(caller.flow, known, cx) * share * self.routing.routes[route].share;
+            }
+        }
+        let users = held_back.min(self.demand.total(graph.flows[id].group)).max(self.pools.flows[id].demand);
+        known.insert(id, users);
+        users
+    }
+
+    fn is_down(&self, id: FlowId, cx: &Context) -> bool {
+        self.views.all[cx.graph.flows[id].view].level == Level::Nothing
+    }
+}
+
+/// The share of the running instances of its service that a placement has.
+fn share_of_running(placement: Placement, cx: &Context) -> f64 {
+    let service = cx.system.service(cx.system.placement(placement).service);
+    let running: u32 = service.placements().map(|other| cx.health.up_at(other)).sum();
+    f64::from(cx.health.up_at(placement)) / f64::from(running.max(1))
+}
+
+/// The services that have changed before traffic, and all that depend on them. A failure of some requests changes no
+/// level, so `serve` does not pass it on.
+fn with_dependents(system: &System, Stages { health, serve, .. }: &Stages) -> Vec<Service> {
+    let mut open = [serve.changed(), health.gray_changed()].concat();
+    open.extend(health.changed().iter().map(|&instance| system.service_of(instance)));
+    let mut found = BTreeSet::new();
+    while let Some(service) = open.pop() {
+        if found.insert(service) {
+            let spec = system.service(service);
+            open.extend(spec.callers.iter().map(|&placement| system.placement(placement).service));
+            open.extend(&spec.owners);
+        }
+    }
+    found.into_iter().collect()
+}

@@ -1,0 +1,79 @@
+//! The clock of an RTO with `since: decision`.
+//!
+//! It stands still only while the first decision is pending: from the time at which there is something to decide until
+//! it is made. So it includes all work, every later decision, and whatever the first one has had to wait for.
+
+use crate::record::TrialRecord;
+use crate::record::baseline::Affected;
+use crate::record::critical_path::{Dependencies, Interruption};
+use hadr_sim::Decision;
+use hadr_sim::system::System;
+
+impl Interruption {
+    /// Without the wait for the first decision. A repair that comes first takes the place of that decision, or else a
+    /// short failure would count for more than a long one.
+    pub(super) fn since_decision(self, record: &TrialRecord, system: &System) -> Self {
+        if record.decisions.is_empty() {
+            return self;
+        }
+        let needed = Dependencies::of(self.affected, system);
+        let Some(first) = earliest(self.decisions(&needed, record, system)) else { return self };
+        let mut paused = first.triggered.max(self.start);
+        let counted = (paused - self.start) + (self.end - first.made);
+        // An automatic recovery takes its time however late the decision is made.
+        if let Some(end) = self.end_of_automatic_recovery(counted, &needed, record, system) {
+            paused = paused.max(end);
+        }
+        if paused >= first.made {
+            self
+        } else if paused == self.start {
+            Self { start: first.made, ..self }
+        } else {
+            Self { start: self.start + (first.made - paused), pause: Some((paused, first.made)), ..self }
+        }
+    }
+
+    /// The part from the decision on a failback, if an earlier outage has lasted until then.
+    pub(super) fn since_failback(self, record: &TrialRecord, system: &System) -> Option<Self> {
+        let needed = Dependencies::of(self.affected, system);
+        let fails_back = |decision: &Decision| decision.work.is_some_and(|work| record.works[work].gives_back);
+        let first = earliest(self.decisions(&needed, record, system).filter(fails_back))?;
+        (first.made >= self.start).then_some(Self { start: first.made, ..self })
+    }
+
+    /// The decisions on anything `needed` that are made during the interruption, or whose work lasts into it.
+    fn decisions(self, needed: &Dependencies, record: &TrialRecord, system: &System) -> impl Iterator<Item = Decision> {
+        record.decisions.iter().copied().filter(move |decision| {
+            let ended = decision.work.map_or(decision.made, |work| record.works[work].ended);
+            decision.made <= self.end && ended > self.start && needed.are_changed_by(decision.runbook, system)
+        })
+    }
+
+    /// When the last of the `needed` services is back that are down from the start, for longer than `seconds`, and that
+    /// recover without a decision.
+    fn end_of_automatic_recovery(
+        self,
+        seconds: f64,
+        needed: &Dependencies,
+        record: &TrialRecord,
+        system: &System,
+    ) -> Option<f64> {
+        for recovery in record.recoveries.done.iter().rev() {
+            let is_long = recovery.start <= self.start && recovery.end - self.start > seconds;
+            if !is_long || recovery.end > self.end || !needed.contain(recovery.service) {
+                continue;
+            }
+            let affected = Affected::Service { service: recovery.service, full: false };
+            let own_needs = Dependencies::of(affected, system);
+            let outage = Self::new(affected, recovery.start, recovery.end);
+            if outage.decisions(&own_needs, record, system).next().is_none() {
+                return Some(recovery.end);
+            }
+        }
+        None
+    }
+}
+
+fn earliest(decisions: impl Iterator<Item = Decision>) -> Option<Decision> {
+    decisions.min_by(|a, b| a.made.total_cmp(&b.made).then(a.triggered.total_cmp(&b.triggered)))
+}

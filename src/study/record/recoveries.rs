@@ -1,0 +1,36 @@
+//! The services that recover in a trial before anything is repaired, as by a failover, a restore or a restart.
+
+use hadr_sim::Trial;
+use hadr_sim::system::Service;
+use std::collections::BTreeMap;
+
+/// A time in which a service, or a partition of it, was down. Times are in seconds on the trial's clock.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Recovery {
+    pub service: Service,
+    pub start: f64,
+    pub end: f64,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Recoveries {
+    /// In the order of their ends.
+    pub done: Vec<Recovery>,
+    down_since: BTreeMap<Service, f64>,
+}
+
+impl Recoveries {
+    /// Follows each instant. Only a clock that starts at a decision needs the result.
+    pub fn observe(&mut self, Trial { system, health, serve, at, .. }: &Trial) {
+        if system.runbooks.is_empty() || health.has_repaired {
+            return;
+        }
+        for &service in serve.changed() {
+            if !serve.is_whole(service, system, health) {
+                self.down_since.entry(service).or_insert(at.now);
+            } else if let Some(start) = self.down_since.remove(&service) {
+                self.done.push(Recovery { service, start, end: at.now });
+            }
+        }
+    }
+}
