@@ -51,7 +51,7 @@ objectives: {any: {rto: 1 h}, back: {rto: {at_most: 2 days, after: site}}, fast:
     }
 }
 
-/// The site fails just before the repair of the server ends.
+/// The site fails just before the repair of the server ends. Without the site, the worst pair is two repairs of the server.
 #[test]
 fn only_an_objective_on_pairs_that_names_site_combines_the_only_one() {
     let text = "hadr: 1
@@ -60,7 +60,7 @@ services: {web: {mttr: 3 h}}
 users: {staff: {count: 10, enter: web}}
 objectives: {any: {rto: 1 day, failures: 2}, named: {rto: 1 day, after: instance, then: site}}";
     let verdicts = study_mean_times(&model(text)).objectives;
-    assert_eq!(verdicts.iter().map(|verdict| (verdict.value / 3600.0).round()).collect::<Vec<_>>(), [3.0, 11.0]);
+    assert_eq!(verdicts.iter().map(|verdict| (verdict.value / 3600.0).round()).collect::<Vec<_>>(), [6.0, 11.0]);
 }
 
 #[test]

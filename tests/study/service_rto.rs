@@ -63,15 +63,15 @@ fn until_sets_another_share_of_the_requests() {
     }
 }
 
-/// One of four instances fails 40% of its requests.
+/// One of four instances fails 40% of its requests. Users report that, and without them it is never found.
 #[test]
 fn a_retry_masks_a_gray_failure_with_and_without_load() {
     let text = "hadr: 1
 services: {web: {instances: 4, retries: 0, failures: {slow: {mtbf: 1 year, mttr: 3 h, fails: 40%}}}, other: {}}
 users: {staff: {count: 400, enter: web}}
 objectives: {back: {rto: 1 h, of: web}}";
-    for text in [text, &text.must_replace("enter: web", "enter: other")] {
-        assert_eq!(hours(text), 3.0);
+    for (text, right) in [(text, 3.0), (&text.must_replace("enter: web", "enter: other"), f64::INFINITY)] {
+        assert_eq!(hours(text), right);
         assert_eq!(hours(&text.must_replace("retries: 0", "retries: 1")), 0.0);
     }
 }
