@@ -209,9 +209,19 @@ impl Figure {
     #[doc(hidden)]
     pub fn of(row: &Row) -> Self {
         let measure = Measure::of_row(row.metric, row.feature.as_deref());
-        let id =
-            FigureId { design: None, is_weighted: false, when: row.when.clone(), of: Some(row.of.clone()), measure };
+        let is_lag =
+            row.metric == Metric::DisasterDataLoss && row.because.as_deref() == Some(crate::disaster::UNBOUNDED_LAG);
+        let when = if is_lag { Scope::Normal.as_str().into() } else { row.when.clone() };
+        let id = FigureId { design: None, is_weighted: false, when, of: Some(row.of.clone()), measure };
         Self { id, value: row.value, interval: row.interval, differs: None }
+    }
+
+    /// Whether it is a data loss without bound although a replica survives. Such a lag grows in normal operation.
+    #[doc(hidden)]
+    pub fn is_unbounded_lag(&self) -> bool {
+        matches!(self.id.measure.metric, Metric::DataLost | Metric::DisasterDataLoss)
+            && self.value.is_infinite()
+            && self.id.when == Scope::Normal.as_str()
     }
 
     /// The figure of a design that no failure affects.

@@ -69,7 +69,7 @@ impl Scorecard {
                 .or_else(|| worst(outages(Metric::Unavailability))),
             recovery: worst(outages(Metric::TimeToRecover)),
             data_loss: worst(rows(Metric::DataLost).cloned()),
-            disaster_data_loss: report.disaster_rows().next(),
+            disaster_data_loss: report.worst_disaster_row(),
             offered_utilization: Self::peak_utilization(report, |_| true).filter(is_higher),
             utilization: carried,
             contracts: report.extension().contracts.clone(),

@@ -115,6 +115,7 @@ pub(crate) fn amount(figure: &Figure) -> String {
         Metric::Utilization => percent(figure.value),
         Metric::Breach => share_text(figure.value, figure.interval),
         _ if figure.id.measure.is_frequency() => estimate_text(figure.value, figure.interval),
+        _ if figure.is_unbounded_lag() => "unbounded".into(),
         Metric::DataLost | Metric::DisasterDataLoss => data(figure.value),
         _ if figure.value.is_infinite() => "never".into(),
         _ => time(figure.value),
