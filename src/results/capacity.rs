@@ -68,7 +68,7 @@ pub struct LinkCapacity {
     pub to: String,
     /// What the scenario states.
     pub bandwidth: f64,
-    /// The highest rate of writes within the study's years. A replica catches up only with more bandwidth than that.
+    /// The highest weekly mean of the writes within the study's years. A replica catches up only with more bandwidth than that.
     pub needed: f64,
     /// Its `value` is the share of the bandwidth that the writes take.
     pub headroom: Headroom,

@@ -12,6 +12,7 @@ pub const MEAN_REPAIRS: &str = " with mean repair time";
 /// These state the phase of the schedules without `at`, before any `MEAN_REPAIRS`. The last is followed by `backup NAME`.
 pub const BEFORE_BACKUP: &str = " just before a backup";
 pub const BEFORE_BATCH: &str = " just before a batch";
+pub const AFTER_ABORTED_BACKUP: &str = " just after an aborted backup";
 pub const AFTER_BACKUP: &str = " just after ";
 
 /// Follows a time after the first week, which differs only for a backup whose interval does not divide a week.
@@ -53,7 +54,8 @@ impl<'a> FailureName<'a> {
     /// The name without the phase of schedules at its end, and the words for that phase.
     pub fn split_phase(self) -> (&'a str, &'a str) {
         let name = self.0;
-        if let Some(rest) = name.strip_suffix(BEFORE_BACKUP).or(name.strip_suffix(BEFORE_BATCH)) {
+        let phases = [BEFORE_BACKUP, BEFORE_BATCH, AFTER_ABORTED_BACKUP];
+        if let Some(rest) = phases.into_iter().find_map(|words| name.strip_suffix(words)) {
             return name.split_at(rest.len());
         }
         match name.rsplit_once(AFTER_BACKUP) {

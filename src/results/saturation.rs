@@ -12,12 +12,16 @@ pub struct Saturation {
     pub to: String,
     pub writes: f64,
     pub bandwidth: f64,
+    /// Whether the writes follow demand, so that `writes` is their mean over a week.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_mean: bool,
 }
 
 impl fmt::Display for Saturation {
     fn fmt(&self, text: &mut fmt::Formatter) -> fmt::Result {
         let Self { link, from, to, .. } = self;
         let [writes, bandwidth] = [self.writes, self.bandwidth].map(data_rate);
-        write!(text, "{writes} of writes from {from} to {to} exceed the {bandwidth} of {link}")
+        let mean = if self.is_mean { ", on average," } else { "" };
+        write!(text, "{writes} of writes from {from} to {to}{mean} exceed the {bandwidth} of {link}")
     }
 }

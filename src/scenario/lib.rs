@@ -62,6 +62,7 @@ mod stored_on;
 mod tree;
 mod unused;
 mod variants;
+mod writes;
 mod yaml;
 
 pub use complete::Assumption;

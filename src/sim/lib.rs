@@ -55,4 +55,4 @@ pub use serve::data_loss::{DataState, WriteAccount};
 pub use storage::{DataHistory, DataStage, RecoveryPoint};
 pub use system::data::Timing;
 pub use traffic::{BacklogFigures, Lacks, WaitReason};
-pub use trial::{Injection, Observer, ScriptAction, Trial, TrialOptions, TrialSetup, Unobserved};
+pub use trial::{Injection, NormalOperation, Observer, ScriptAction, Trial, TrialOptions, TrialSetup, Unobserved};

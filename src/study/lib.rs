@@ -59,6 +59,7 @@ fn describe(report: &mut Report, design: &Design, asked: &Asked) {
     report.variant = Some(design.name.clone()).filter(|name| !name.is_empty());
     report.seed = asked.seed.unwrap_or(scenario.study.seed);
     report.assumed = design.assumed.clone();
+    findings::links::assume_peak_writes(scenario, &mut report.assumed);
 }
 
 /// Simulates a design. After `stop` is set, the report holds the results so far.

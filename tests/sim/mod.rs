@@ -28,4 +28,5 @@ mod sign_in;
 mod stored_on;
 mod traffic;
 mod user_needs;
+mod write_demand;
 mod write_quorum;

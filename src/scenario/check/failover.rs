@@ -4,7 +4,7 @@ use super::Checker;
 use crate::cluster::{self, ClusterShape};
 use crate::data;
 use crate::find::{find, place_of, site};
-use crate::model::{Detect, Enough, Failover, Link, OrNever, Replication, Service, Writers, by_size};
+use crate::model::{Demand, Detect, Enough, Failover, Link, OrNever, Replication, Service, Writers, by_size};
 use crate::without_place;
 use hadr_core::phrase::{plural, quote};
 use hadr_core::value::{Law, Span};
@@ -132,18 +132,29 @@ fn sizes(checker: &mut Checker<'_>, path: &str, base: &str, failover: &Failover,
 
 /// Whether several services together fill a link depends on their paths, so only a run reports that.
 fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, failover: &Failover) {
-    let Some(written) = failover.write_rate else { return };
     let scenario = checker.scenario;
-    let mut here = sites(checker, name);
-    here.extend(scenario.copies(name).filter_map(|(name, copy)| site(scenario, place_of(scenario, name, copy))));
+    let written = scenario.write_rate_of(name);
+    if failover.write_rate.is_none() && written.is_none() {
+        return;
+    }
+    // The writes of a service with `stored_on` cross the links of its storage.
+    let mut here: BTreeSet<&str> = BTreeSet::new();
+    for layer in super::stored_on::chain(scenario, name) {
+        here.extend(sites(checker, layer));
+        here.extend(scenario.copies(layer).filter_map(|(name, copy)| site(scenario, place_of(scenario, name, copy))));
+    }
+    // Only a run can tell whose demand the writes follow, so this takes the group that leaves the most room.
+    let profiles = scenario.users.values().filter_map(|users| users.demand.as_ref());
+    let least_level = profiles.map(Demand::mean_level).fold(1.0, f64::min);
+    let least_mean = least_level * written.unwrap_or(0.0);
     let is_direct = |link: &Link| link.between.iter().all(|end| here.contains(&**end));
     let mut links = scenario.links.iter().filter(|(_, link)| is_direct(link) || here.len() > 1 && link.transit);
     // A link that could not be read at all is not in the scenario, and may be between any sites.
     let is_unread = |link: &String| checker.is_broken(&format!("links.{link}"));
     let is_missing = checker.is_broken("links") && !scenario.links.keys().any(is_unread);
-    let is_saturated = |link: &Link| is_direct(link) && link.bandwidth.is_some_and(|most| most <= written);
+    let is_saturated = |link: &Link| is_direct(link) && link.bandwidth.is_some_and(|most| most.0 <= least_mean);
     if links.clone().all(|(_, link)| link.bandwidth.is_none()) {
-        if !is_missing && !links.any(|(link, _)| is_unread(link)) {
+        if failover.write_rate.is_some() && !is_missing && !links.any(|(link, _)| is_unread(link)) {
             checker.without_effect(
                 path,
                 "write_rate",

@@ -110,7 +110,7 @@ fn replicated_dependency_of_hosts<'s>(scenario: &'s Scenario, guest: &Service) -
 }
 
 /// A service, its storage, the storage of that, and so on. It ends even in a cycle.
-fn chain<'s>(scenario: &'s Scenario, name: &'s str) -> impl Iterator<Item = &'s str> {
+pub(super) fn chain<'s>(scenario: &'s Scenario, name: &'s str) -> impl Iterator<Item = &'s str> {
     std::iter::successors(Some(name), |name| scenario.storage_of(name)).take(scenario.services.len())
 }
 

@@ -20,7 +20,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
             unused.add(&owner, &["failback_check"], "the failback waits for `failback_at` instead", REMOVE);
         }
         locality(unused, &owner, service, failover, shape, scenario);
-        data(unused, &owner, service, failover, shape);
+        data(unused, &owner, service, failover, shape, scenario.write_rate_of(name));
         detection(unused, &format!("{owner}.detect"), &failover.detect);
         if !stops_processes && failover.restart_first.0 > 0.0 {
             let help = "remove it, or add an incident with `kill`";
@@ -123,7 +123,14 @@ fn locality(
     }
 }
 
-fn data(unused: &mut Unused, owner: &str, service: &Service, failover: &Failover, shape: ClusterShape) {
+fn data(
+    unused: &mut Unused,
+    owner: &str,
+    service: &Service,
+    failover: &Failover,
+    shape: ClusterShape,
+    write_rate: Option<f64>,
+) {
     const NO_DATA: &str = "a group without `replication` has no data";
     const REPLICATE: &str = "remove it, or add `replication`";
     let replication = failover.replication.as_ref();
@@ -135,7 +142,7 @@ fn data(unused: &mut Unused, owner: &str, service: &Service, failover: &Failover
             (replication.is_none(), &["shared_storage", "resync_per_hour"], NO_DATA, REPLICATE),
             (replication.is_none() && service.copies.is_empty(), &["diverged", "resync_in_order"], NO_DATA, REPLICATE),
             (
-                !uses_max_lag(failover, shape),
+                !uses_max_lag(failover, shape, write_rate),
                 &["max_lag"],
                 "it applies only to `replication: asynchronous`, or to more replicas than a `wait_for` number",
                 REMOVE,
@@ -149,14 +156,14 @@ fn data(unused: &mut Unused, owner: &str, service: &Service, failover: &Failover
     }
 }
 
-fn uses_max_lag(failover: &Failover, shape: ClusterShape) -> bool {
+fn uses_max_lag(failover: &Failover, shape: ClusterShape, write_rate: Option<f64>) -> bool {
     let holders = failover.partitions.copies.map_or(shape.members, |copies| shape.members.min(copies as usize));
     match &failover.replication {
         None => false,
         Some(Replication::Asynchronous(_)) => true,
         Some(Replication::Batches(_)) => failover.max_lag.is_some_and(|most| most.0 == 0.0),
         Some(Replication::Synchronous(how)) => {
-            failover.write_rate.is_some()
+            write_rate.is_some()
                 || matches!(how.wait_for, Enough::Count(count) if (count as usize) < holders.saturating_sub(1))
         }
     }

@@ -1,15 +1,18 @@
 //! What a primary sends to each replica, and how fast the replica then catches up or falls behind.
 //!
-//! Rates are in bytes per second, and backlogs in seconds of writes.
+//! Rates are in bytes per second, and backlogs in seconds of writes. A backlog is sent in order, so the bytes in one of its
+//! seconds are those of the time at which its oldest write was made.
 
 use super::cluster::Cluster;
 use super::member::Replica;
 use super::spec::PartitionId;
 use super::timing::Scheduler;
 use super::view::PartitionView;
+use super::writes::WRITE_TOLERANCE_SECONDS;
 use crate::bandwidth::Unsent;
 use crate::journal::ClusterWait;
 use crate::order::Moment;
+use crate::system::writes::WriteLevels;
 use crate::system::{NodeId, NodeSet};
 
 #[derive(Clone, Copy)]
@@ -18,20 +21,34 @@ pub struct Stream {
     pub replica: NodeId,
     /// How many equal streams it stands for.
     pub weight: f64,
-    /// The most that it can use, including `writes`.
+    /// The most that it can use, including the new writes.
     pub demand: f64,
     /// Whether the replica has no backlog.
     pub is_steady: bool,
-    /// The rate of new writes.
-    pub writes: f64,
+    /// The rate of new writes at the usual peak.
+    pub peak_writes: f64,
+    /// 0 in a rebuild.
+    pub backlog: f64,
     /// The bytes in one second of its backlog.
     bytes_per_second: f64,
+    /// For how many of the oldest seconds of its backlog that holds.
+    even_seconds: f64,
+    /// The rate that keeps its backlog as long as it is.
+    holding_rate: f64,
 }
 
 impl Stream {
     /// The seconds of backlog that a bandwidth clears per second. Negative if new writes exceed it.
     fn clearing_rate(self, carried: f64) -> f64 {
-        (carried - self.writes) / self.bytes_per_second
+        (carried - self.holding_rate) / self.bytes_per_second
+    }
+
+    /// The seconds until its backlog is gone, or until writes of another level are the oldest in it.
+    pub fn keeps_pace_for(self, carried: f64) -> f64 {
+        let clearing_rate = self.clearing_rate(carried);
+        let is_draining = self.backlog > 0.0 && clearing_rate > 0.0;
+        let until_gone = if is_draining { self.backlog / clearing_rate } else { f64::INFINITY };
+        until_gone.min(self.even_seconds * self.bytes_per_second / carried)
     }
 
     /// A catch-up runs at its `full_rate`, unless the links carry less than it demands.
@@ -43,16 +60,16 @@ impl Stream {
     }
 
     /// Whether the replica has no backlog, and gets none.
-    fn keeps_up(self, carried: Option<f64>) -> bool {
+    pub fn keeps_up(self, carried: Option<f64>) -> bool {
         self.is_steady && carried.is_none_or(|carried| self.clearing_rate(carried) >= 0.0)
     }
 }
 
 impl<'a> PartitionView<'a> {
     /// The streams whose size is known.
-    pub fn streams(self, now: f64) -> impl Iterator<Item = Stream> + 'a {
+    pub(crate) fn streams(self, now: f64, levels: WriteLevels<'a>) -> impl Iterator<Item = Stream> + 'a {
         let receivers = self.stores().filter(|node| self.sender(node).is_some());
-        receivers.iter().filter_map(move |node| self.stream(node, receivers, now))
+        receivers.iter().filter_map(move |node| self.stream(node, receivers, now, levels))
     }
 
     fn sender(self, node: NodeId) -> Option<NodeId> {
@@ -64,28 +81,81 @@ impl<'a> PartitionView<'a> {
     }
 
     /// `None` if nobody sends to the replica, or if the size is unknown: there is no rebuild and no `write_rate`.
-    fn stream(self, replica: NodeId, receivers: NodeSet, now: f64) -> Option<Stream> {
+    fn stream(self, replica: NodeId, receivers: NodeSet, now: f64, levels: WriteLevels) -> Option<Stream> {
         let primary = self.sender(replica)?;
         let member = self.member(replica);
         // The members of one volume receive each write once.
         let share = f64::from((self.spec.volume(replica) & receivers).len().max(1)).recip();
         let write_rate = self.layout.write_rate.map(|rate| rate * share);
-        let writes = if self.in_use().contains(primary) { write_rate.unwrap_or(0.0) } else { 0.0 };
+        let peak_writes = if self.in_use().contains(primary) { write_rate.unwrap_or(0.0) } else { 0.0 };
+        let writes = peak_writes * levels.at(now);
+        let weight = f64::from(self.layout.weight) * share;
         let is_current = !matches!(member.replica, Replica::CatchingUp(_));
         let is_steady = is_current && member.backlog.at(now) == 0.0;
-        let (bytes_per_second, demand) = match member.replica {
-            Replica::CatchingUp(progress) if progress.is_rebuild() => {
-                let rebuild_rate = progress.rebuild_rate * share;
-                (rebuild_rate, rebuild_rate + writes)
-            }
-            // Nothing is sent while replication is stopped.
-            _ if is_current && !self.state.data.is_flowing => (write_rate?, 0.0),
-            _ if is_steady => (write_rate?, writes),
+        let mut stream = Stream {
+            primary,
+            replica,
+            weight,
             // A backlog takes all the bandwidth that it can get.
-            _ => (write_rate?, f64::INFINITY),
+            demand: if is_steady { writes } else { f64::INFINITY },
+            is_steady,
+            peak_writes,
+            backlog: 0.0,
+            bytes_per_second: 0.0,
+            even_seconds: f64::INFINITY,
+            holding_rate: writes,
         };
-        let weight = f64::from(self.layout.weight) * share;
-        Some(Stream { primary, replica, weight, demand, is_steady, writes, bytes_per_second })
+        match member.replica {
+            Replica::CatchingUp(progress) if progress.is_rebuild() => {
+                stream.bytes_per_second = progress.rebuild_rate * share;
+                stream.demand = stream.bytes_per_second + writes;
+                return Some(stream);
+            }
+            Replica::CatchingUp(progress) => stream.backlog = progress.backlog.at(now),
+            _ => stream.backlog = member.backlog.at(now),
+        }
+        // Nothing is sent while replication is stopped.
+        if is_current && !self.state.data.is_flowing {
+            stream.demand = 0.0;
+        }
+
+        let mut level = 1.0;
+        if levels.demand.is_some() {
+            let (oldest, pause) = self.oldest_unsent(primary, stream.backlog, now);
+            level = levels.at(oldest);
+            stream.even_seconds = levels.next_step(oldest).min(pause) - oldest;
+        }
+        stream.bytes_per_second = write_rate? * level;
+        stream.holding_rate = peak_writes * level;
+        Some(stream)
+    }
+
+    /// When the oldest write in a backlog was made, and when the writes of the primary first paused after that.
+    fn oldest_unsent(self, primary: NodeId, backlog: f64, now: f64) -> (f64, f64) {
+        // Rounding must not leave a remnant of writes that have been sent.
+        let backlog = (backlog - WRITE_TOLERANCE_SECONDS).max(0.0);
+        let unrecorded = if self.in_use().contains(primary) { now - self.state.data.recorded_until } else { 0.0 };
+        if backlog <= unrecorded {
+            return (now - backlog, f64::INFINITY);
+        }
+        let oldest = self.log().start_of_last(primary, backlog - unrecorded);
+        // The log begins with the last restore, before which a backlog can have begun.
+        if oldest.is_infinite() { (now, f64::INFINITY) } else { (oldest, self.log().next_pause(primary, oldest)) }
+    }
+
+    /// The seconds of writes that wait for the link to a replica, or that did so when it lost its primary.
+    pub fn waiting_for_link(self, node: NodeId) -> f64 {
+        match self.member(node).replica {
+            Replica::Stale(backlog) if backlog.seconds.is_finite() => backlog.seconds,
+            _ => self.unsent(node),
+        }
+    }
+
+    /// When the first write was made that the primary lacks, or else the most recent replica.
+    pub(crate) fn first_lost_write(self) -> Option<f64> {
+        let replicas = self.stores().iter().filter(|&node| self.has_data(node));
+        let most_recent = || replicas.min_by(|&a, &b| self.log().lost(a).total_cmp(&self.log().lost(b)));
+        self.log().first_lost(self.primary().or_else(most_recent)?)
     }
 
     /// The seconds of writes that wait for the link to a current replica.
@@ -118,6 +188,22 @@ impl Cluster {
             _ => {
                 let rate = carried.map_or(f64::MAX, |carried| stream.clearing_rate(carried));
                 pace(&mut member.backlog, rate, ClusterWait::CatchUp, &mut scheduler);
+            }
+        }
+    }
+
+    /// Sets a timer for the end of the backlog of a current replica.
+    pub(crate) fn await_backlog(&self, id: PartitionId, replica: NodeId, at: &mut Moment) {
+        let due = self.partitions[id].members[replica].backlog.due();
+        if due.is_finite() {
+            Scheduler { at, group: self.spec.group(id) }.wake_at(due, ClusterWait::CatchUp);
+        }
+    }
+
+    pub(crate) fn clear_backlogs(&mut self) {
+        for partition in self.partitions.iter_mut() {
+            for node in partition.members.stored() {
+                partition.members[node].backlog = Unsent::NONE;
             }
         }
     }

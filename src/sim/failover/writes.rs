@@ -155,6 +155,16 @@ impl WriteLog {
         start_of_last(&self.logs[node], seconds)
     }
 
+    /// When the writes that a node holds first pause after a time. Infinite if it holds none after that.
+    pub(super) fn next_pause(&self, node: NodeId, time: f64) -> f64 {
+        self.logs[node].iter().find(|segment| segment.to > time).map_or(f64::INFINITY, |segment| segment.to)
+    }
+
+    /// The time of the first acknowledged write that a node does not hold.
+    pub(super) fn first_lost(&self, node: NodeId) -> Option<f64> {
+        first_missing(&self.acknowledged, &self.logs[node])
+    }
+
     /// The time after which so many seconds of writes were acknowledged.
     pub fn start_of_last_acknowledged(&self, seconds: f64) -> f64 {
         start_of_last(&self.acknowledged, seconds)
@@ -162,10 +172,7 @@ impl WriteLog {
 
     /// The time of the first write that `other` holds and `node` does not.
     pub fn first_missing(&self, node: NodeId, other: NodeId) -> Option<f64> {
-        self.logs[other].iter().find_map(|segment| {
-            let held_until = find(&self.logs[node], segment).map_or(segment.from, |held| held.to);
-            (held_until < segment.to - WRITE_TOLERANCE_SECONDS).then_some(held_until)
-        })
+        first_missing(&self.logs[other], &self.logs[node])
     }
 
     /// Whether the log of `other` is more up to date than that of `node`. As in Raft, this compares the term of the
@@ -210,6 +217,14 @@ fn common_prefix(a: &[Segment], b: &[Segment]) -> usize {
 /// What a log holds of a segment.
 fn find<'a>(log: &'a [Segment], segment: &Segment) -> Option<&'a Segment> {
     log.iter().find(|held| held.term == segment.term && held.from == segment.from)
+}
+
+/// The time of the first of `writes` that is not in `log`.
+fn first_missing(writes: &[Segment], log: &[Segment]) -> Option<f64> {
+    writes.iter().find_map(|segment| {
+        let held_until = find(log, segment).map_or(segment.from, |held| held.to);
+        (held_until < segment.to - WRITE_TOLERANCE_SECONDS).then_some(held_until)
+    })
 }
 
 /// The seconds of `writes` that are not in `log`.

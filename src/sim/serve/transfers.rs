@@ -1,26 +1,172 @@
 //! Gives the transfers of all clusters and of all stored data their share of the links.
+//!
+//! The shares change whenever the writes follow a step of demand. Such a step has an event only while something waits
+//! for a link. Otherwise the next instant replays the steps since the last one, because nothing can have noticed them.
 
 use super::Serve;
 use super::connectivity::Sites;
 use crate::bandwidth::{Flow, divide};
+use crate::engine::{TICK, on_grid};
 use crate::failover::Stream;
 use crate::health::Health;
-use crate::order::Moment;
-use crate::system::{Group, System};
+use crate::journal::{ClusterWait, Label};
+use crate::order::{Event, Moment};
+use crate::system::graph::DemandStep;
+use crate::system::writes::{Surge, WriteLevels};
+use crate::system::{Group, Service, System};
+use hadr_core::seconds::WEEK;
+
+/// How the writes of a trial vary. Times are in seconds.
+#[derive(Clone)]
+pub(super) struct WriteSteps {
+    surges: Vec<Surge>,
+    /// The time until which the shares hold. Infinite if no step can change them.
+    pub valid_until: f64,
+    scheduled: f64,
+}
+
+impl WriteSteps {
+    pub const NONE: Self = Self { surges: Vec::new(), valid_until: f64::INFINITY, scheduled: f64::INFINITY };
+}
+
+/// The outcome of dividing the links.
+struct Division {
+    streams: Vec<(Group, Stream)>,
+    /// The time until which it holds, if nothing fails.
+    until: f64,
+    /// What waits for a link, if anything does.
+    waiting: Option<Label>,
+}
 
 impl Serve {
     /// Rates change no service level, only the times at which transfers end.
     #[cold]
     pub(super) fn share_links(&mut self, at: &mut Moment, system: &System, health: &Health) {
+        let Division { until, waiting, .. } = self.divide_links(at, system, health);
+        let may_change = until.is_finite() && (waiting.is_some() || !self.carries_peaks(at.now, system, health));
+        self.write_steps.valid_until = if may_change { until } else { f64::INFINITY };
+        if let Some(label) = waiting
+            && may_change
+            && self.write_steps.scheduled != until
+        {
+            self.write_steps.scheduled = at.set_timer(until, Event::DemandStep, label);
+        }
+    }
+
+    /// A scripted change of demand begins or ends.
+    pub(crate) fn step_demand(&mut self, step: DemandStep, now: f64, system: &System) {
+        if !system.has_varying_writes() {
+            return;
+        }
+        let surges = &mut self.write_steps.surges;
+        match step {
+            DemandStep::Begin(id) => surges.push(Surge { id, period: now..f64::INFINITY }),
+            DemandStep::End(id) => {
+                for surge in surges.iter_mut().filter(|surge| surge.id == id) {
+                    surge.period.end = now;
+                }
+            }
+        }
+        self.write_steps.valid_until = now;
+    }
+
+    /// Gives the replicas at the start of a trial the backlogs that the week before has left.
+    pub(super) fn warm_up_links(&mut self, at: &mut Moment, system: &System, health: &Health) {
+        if self.write_steps.valid_until.is_finite() {
+            for cluster in self.clusters.iter_mut() {
+                cluster.clear_backlogs();
+            }
+            self.write_steps.valid_until = -WEEK;
+            self.follow_writes(at, system, health);
+        }
+    }
+
+    /// Replays the steps before this instant that have had no event. Call it before any event of the instant.
+    #[inline]
+    pub(crate) fn follow_writes(&mut self, at: &mut Moment, system: &System, health: &Health) {
+        if self.write_steps.valid_until < at.now {
+            self.replay_to_now(at, system, health);
+        }
+    }
+
+    #[cold]
+    fn replay_to_now(&mut self, at: &mut Moment, system: &System, health: &Health) {
+        self.replay(at.now, at.scratch(), system, health, |_, _| {});
+        for (group, stream) in self.streams(at.now, system, health).0 {
+            let (cluster, id) = self.clusters.of_mut(group);
+            cluster.await_backlog(id, stream.replica, at);
+        }
+        // This instant divides the links again, and so sets the timers that the replay has not.
+        self.write_steps.valid_until = at.now;
+    }
+
+    /// Divides the links at each change up to a time, and shows the streams of that moment to `observe`. The timers go
+    /// to the `scratch` clock.
+    pub(crate) fn replay(
+        &mut self,
+        until: f64,
+        mut scratch: Moment,
+        system: &System,
+        health: &Health,
+        mut observe: impl FnMut(f64, &[(Group, Stream)]),
+    ) {
+        let first = self.write_steps.valid_until;
+        while self.write_steps.valid_until < until {
+            scratch.now = self.write_steps.valid_until;
+            let division = self.divide_links(&mut scratch, system, health);
+            observe(scratch.now, &division.streams);
+            // Links that are free again after a whole week carry all writes of a week, so each later one is the same.
+            let repeats = division.waiting.is_none() && scratch.now >= first + WEEK;
+            let skipped_weeks = if repeats { ((until - division.until) / WEEK).floor().max(0.0) } else { 0.0 };
+            self.write_steps.valid_until = division.until + skipped_weeks * WEEK;
+        }
+    }
+
+    fn divide_links(&mut self, at: &mut Moment, system: &System, health: &Health) -> Division {
         let (streams, mut flows) = self.streams(at.now, system, health);
         flows.extend(self.storage.flows(at.now));
         let shares = divide(&flows, system, health);
-        let mut rates = shares.iter().map(|share| share.rate);
-        for ((group, stream), rate) in streams.into_iter().zip(&mut rates) {
+        let (of_streams, of_storage) = shares.split_at(streams.len());
+        let mut waiting = of_storage.iter().any(|share| share.rate.is_some()).then_some(Label::Demand);
+        let mut lasts = f64::INFINITY;
+        for (&(group, stream), share) in streams.iter().zip(of_streams) {
             let (cluster, id) = self.clusters.of_mut(group);
-            cluster.set_stream_rate(id, stream, rate, at);
+            cluster.set_stream_rate(id, stream, share.rate, at);
+            if let Some(carried) = share.rate
+                && !stream.keeps_up(share.rate)
+            {
+                waiting = Some(Label::Cluster(group, ClusterWait::CatchUp));
+                lasts = lasts.min(stream.keeps_pace_for(carried));
+            }
         }
-        self.storage.set_rates(rates, at);
+        self.storage.set_rates(of_storage.iter().map(|share| share.rate), at);
+        let until = if system.has_varying_writes() { self.next_change(lasts, at.now, system) } else { f64::INFINITY };
+        Division { streams, until, waiting }
+    }
+
+    /// The next step of any writes, or the end of `lasts` seconds if that comes first.
+    fn next_change(&self, lasts: f64, now: f64, system: &System) -> f64 {
+        // The tick makes sure that the change has happened, however its time is rounded.
+        let mut next = on_grid(now + lasts + TICK).max(now.next_up());
+        for cluster in self.clusters.iter() {
+            next = next.min(self.write_levels(cluster.spec().rules.service, system).next_step(now));
+        }
+        next
+    }
+
+    /// Whether all replicas that keep up now would do so even if all services had their peak at once.
+    fn carries_peaks(&self, now: f64, system: &System, health: &Health) -> bool {
+        let (streams, mut flows) = self.streams(now, system, health);
+        for ((group, stream), flow) in streams.iter().zip(&mut flows) {
+            let levels = self.write_levels(system.failover_group(*group).service, system);
+            flow.demand = stream.peak_writes * levels.highest(now);
+        }
+        let shares = divide(&flows, system, health);
+        flows.iter().zip(shares).all(|(flow, share)| share.rate.is_none_or(|rate| rate >= flow.demand))
+    }
+
+    fn write_levels<'a>(&'a self, service: Service, system: &'a System) -> WriteLevels<'a> {
+        WriteLevels { demand: system.write_demand(service), surges: &self.write_steps.surges, graph: &system.graph }
     }
 
     /// What primaries send to their replicas, and the flow of each stream.
@@ -29,8 +175,9 @@ impl Serve {
         let mut flows = Vec::new();
         for cluster in self.clusters.iter().filter(|cluster| cluster.spec().has_transfers()) {
             let sites = Sites::of(cluster.spec(), system, health);
+            let levels = self.write_levels(cluster.spec().rules.service, system);
             for id in cluster.spec().partitions.ids() {
-                for stream in cluster.view(id).streams(now) {
+                for stream in cluster.view(id).streams(now, levels) {
                     let Stream { weight, demand, is_steady, .. } = stream;
                     flows.push(Flow {
                         from: sites.site(stream.primary),
@@ -44,5 +191,20 @@ impl Serve {
             }
         }
         (streams, flows)
+    }
+
+    /// For each service whose writes vary, and that has lost some: when the first of those was made, and their level
+    /// then. The clusters must have recorded their writes up to now.
+    pub fn first_lost_writes(&self, system: &System) -> Vec<(f64, f64)> {
+        let mut all = Vec::new();
+        for cluster in self.clusters.iter() {
+            let levels = self.write_levels(cluster.spec().rules.service, system);
+            if levels.demand.is_some()
+                && let Some(time) = cluster.views().filter_map(|view| view.first_lost_write()).reduce(f64::min)
+            {
+                all.push((time, levels.at(time)));
+            }
+        }
+        all
     }
 }

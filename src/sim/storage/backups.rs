@@ -1,12 +1,10 @@
 //! Which backups exist. None is simulated as an event: they follow from the schedule and from when it could not run.
 
+use super::rounds::EnteredRounds;
 use crate::deviation::SchedulePhase;
 use crate::order::Moment;
-use crate::system::data::{Holds, SourceSpec, Timing};
+use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing};
 use std::ops::Range;
-
-/// A step that is just large enough to get past the start of a backup despite rounding.
-const MARGIN_SECONDS: f64 = 1e-3;
 
 /// In seconds. `to` is infinite while the period is open.
 #[derive(Clone, Copy)]
@@ -44,7 +42,12 @@ impl Periods {
 
     /// The start of the last period that overlaps an interval.
     pub fn overlapping(&self, from: f64, to: f64) -> Option<f64> {
-        self.0.iter().rev().find(|period| period.from <= to && period.to > from).map(|period| period.from)
+        let begun = self.0.partition_point(|period| period.from <= to);
+        self.0[..begun].last().filter(|period| period.to > from).map(|period| period.from)
+    }
+
+    pub fn ranges(&self) -> Vec<Range<f64>> {
+        self.0.iter().map(|period| period.from..period.to).collect()
     }
 
     /// How many seconds of an interval lie in no period.
@@ -59,6 +62,8 @@ impl Periods {
 pub(super) struct Schedule {
     /// When no backup could be made.
     pub missed: Periods,
+    /// The same for the rounds of maintenance that the trial does not simulate.
+    pub aborted: Periods,
     /// All backups that began before this time are destroyed.
     pub destroyed_at: f64,
     /// A backup that began in one of these periods has failed to restore.
@@ -103,6 +108,7 @@ pub(super) struct BackupLog {
     pub timing: Timing,
     /// Whether the initial state has been logged.
     pub has_begun: bool,
+    pub rounds: EnteredRounds,
 }
 
 /// The damage that a backup must predate.
@@ -117,8 +123,12 @@ pub(super) struct Damage {
 
 impl BackupLog {
     pub fn new(sources: usize) -> Self {
-        let schedule =
-            Schedule { missed: Periods::default(), destroyed_at: f64::NEG_INFINITY, unreadable: Periods::default() };
+        let schedule = Schedule {
+            missed: Periods::default(),
+            aborted: Periods::default(),
+            destroyed_at: f64::NEG_INFINITY,
+            unreadable: Periods::default(),
+        };
         Self { schedules: vec![schedule; sources], ..Self::default() }
     }
 
@@ -186,8 +196,10 @@ impl BackupSearch<'_> {
         {
             return Some(from);
         }
-        if let Some(from) = self.schedule.missed.overlapping(began, began + self.lasts) {
-            return Some(from - self.lasts);
+        for outages in [&self.schedule.missed, &self.schedule.aborted] {
+            if let Some(from) = outages.overlapping(began, began + self.lasts) {
+                return Some(from - self.lasts);
+            }
         }
         self.schedule.unreadable.overlapping(began, began)
     }
@@ -196,7 +208,7 @@ impl BackupSearch<'_> {
     /// or so that an outage interrupts it.
     fn worst_case(&self, latest: f64) -> Option<f64> {
         let mut oldest = self.newest_usable(latest + MARGIN_SECONDS)?;
-        for outage in &self.schedule.missed.0 {
+        for outage in self.schedule.missed.0.iter().chain(&self.schedule.aborted.0) {
             let last_start = outage.from - self.lasts;
             if last_start < latest {
                 oldest = oldest.min(self.newest_usable(last_start + MARGIN_SECONDS)?);

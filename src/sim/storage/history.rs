@@ -14,6 +14,8 @@ pub struct DataHistory {
     /// The best copy of the worst shard that still waits for a restore, unless a replica is as good.
     pub pending: Option<RecoveryPoint>,
     pub is_corrupt: bool,
+    /// (source, maintenance): periodic rounds have aborted the latest backups of that source.
+    pub aborted: Vec<(usize, u32)>,
 }
 
 /// An earlier state of the data. All figures are in seconds of writes.
@@ -41,7 +43,8 @@ impl Storage {
         let best_copies = self.damaged(store).into_iter().filter_map(best_copy);
         let pending =
             self.worst_point(store, best_copies, at.now).or_else(|| self.backup_before_storage_damage(store, at));
-        DataHistory { pending, is_corrupt: data.corruption.is_some(), ..data.history.clone() }
+        let aborted = data.backups.rounds.aborted.clone();
+        DataHistory { pending, aborted, is_corrupt: data.corruption.is_some(), ..data.history.clone() }
     }
 
     /// The best backup of a service whose storage waits for a restore.

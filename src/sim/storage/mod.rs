@@ -13,6 +13,7 @@ mod history;
 mod loading;
 mod loss;
 mod restore;
+mod rounds;
 mod sources;
 mod storage_failover;
 mod stored_on;
@@ -33,6 +34,7 @@ use hadr_core::event::{EventKind, Subject};
 pub use history::DataHistory;
 pub use history::RecoveryPoint;
 use restore::{Progress, Restore};
+pub(super) use rounds::excess_age;
 use std::collections::{BTreeMap, BTreeSet};
 use storage_failover::StorageFailovers;
 use transfer::Transfer;
@@ -72,6 +74,8 @@ pub(super) struct Storage {
     has_destruction: bool,
     /// Whether any data has been corrupted in this trial.
     has_corruption: bool,
+    /// The first round of each maintenance that has been ordered.
+    ordered_rounds: Vec<rounds::Due>,
     /// What the clusters have to apply after the current call.
     pub changes: Vec<(Group, Change)>,
 }
@@ -429,6 +433,7 @@ impl Storage {
         let lacks_storage = !store.has_storage(world.system.anywhere());
         let lacked_storage = std::mem::replace(&mut data.lacks_storage, lacks_storage);
         self.log_backups(store, at.now);
+        self.enter_rounds(store, at);
         self.review_restore(store, at);
         before != self.stage(service) || lacks_storage != lacked_storage
     }

@@ -66,10 +66,17 @@ impl Storage {
         let view = store.partition(group);
         let bandwidth = |node| store.health.bandwidth(store.system, site, store.node_site(group, node));
         let least_bandwidth = view.stores().iter().map(bandwidth).fold(f64::INFINITY, f64::min);
-        let free_bandwidth = (least_bandwidth - view.spec.rules.write_rate.unwrap_or(0.0)).max(0.0);
-        let size = store.system.sizes.get(&store.service);
-        // Replication runs alongside the restore, so only the time by which it is slower remains afterwards.
-        let delay = size.map_or(0.0, |size| (size.bytes / free_bandwidth - size.bytes / size.restore_rate).max(0.0));
+        let write_rate = view.spec.rules.write_rate.unwrap_or(0.0);
+        let mut delay = 0.0;
+        if let Some(size) = store.system.sizes.get(&store.service) {
+            let restoring = size.bytes / size.restore_rate;
+            let replicating = match store.system.write_demand(view.spec.rules.service) {
+                Some(demand) => demand.time_to_send(size.bytes, least_bandwidth, write_rate, now - restoring),
+                None => size.bytes / (least_bandwidth - write_rate).max(0.0),
+            };
+            // Replication runs alongside the restore, so only the time by which it is slower remains afterwards.
+            delay = (replicating - restoring).max(0.0);
+        }
         self.data_mut(store).failovers.last_restore = Some(Restored { site, at: now, replicated_at: now + delay });
     }
 

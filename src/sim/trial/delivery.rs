@@ -69,7 +69,10 @@ impl Trial<'_> {
                 let is_replica = self.serve.is_replica(component, system);
                 self.health.await_recovery(component, refuses, is_replica, at, system);
             }
-            Injection::Demand(step) => self.traffic.step_demand(step, at, system),
+            Injection::Demand(step) => {
+                self.serve.step_demand(step, at.now, system);
+                self.traffic.step_demand(step, at, system);
+            }
             Injection::FollowDemand => {}
             Injection::Repair(component) => {
                 let is_repaired = self.health.repair(component, at, system);
@@ -168,7 +171,10 @@ impl Trial<'_> {
         let health = &mut self.health;
         match command {
             Command::Start(instance) => health.launch(instance, at, system),
-            Command::Maintain(maintenance) => self.people.upkeep.command(maintenance, at, system),
+            Command::Maintain(maintenance) => {
+                self.serve.note_round(maintenance, at.now);
+                self.people.upkeep.command(maintenance, at, system);
+            }
             Command::Fail(mode) if health.is_mode_failed(mode) => {
                 let release = system.failure_mode(mode).component();
                 at.log_no_effect(NoEffect::Needless, || {

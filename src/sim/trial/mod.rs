@@ -13,6 +13,7 @@ mod compat;
 mod crash_loop;
 mod delivery;
 mod setup;
+mod usual;
 
 use super::autoscale::Autoscaling;
 use super::engine::Law;
@@ -35,6 +36,7 @@ pub use setup::TrialSetup;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
+pub use usual::NormalOperation;
 
 /// Records the state of a trial at each instant.
 pub trait Observer {
@@ -291,6 +293,7 @@ impl<'s> Trial<'s> {
     fn move_to(&mut self, now: f64, options: &TrialSetup, observer: &mut impl Observer) {
         self.end_instant();
         let last = std::mem::replace(&mut self.at.now, now);
+        self.serve.follow_writes(&mut self.at, self.system, &self.health);
         let was_moving = self.traffic.flows() | !self.at.ramps.active.is_empty();
         if was_moving {
             let has_advanced = self.advance(last, options);
@@ -375,6 +378,8 @@ impl<'s> Trial<'s> {
 
     /// Puts all stages into their initial state, and schedules the script. Returns whether that state is stable.
     fn reset(&mut self, options: &TrialSetup) -> bool {
+        // The stages read it from the system.
+        NormalOperation::of(self.system);
         let window = match self.at.deviation.demand_at {
             Some(time) => Window::Between(time, time),
             None => options.demand_window(self.at.follows_demand_until, self.system),

@@ -12,7 +12,7 @@ pub(super) fn headroom(scenario: &Scenario, system: &System, years: u32) -> Vec<
     let last_factor = (1.0 + growth).powf(years.into());
     let mut all = Vec::new();
     for direction in &LinkUse::new(system).directions {
-        let Saturation { link, from, to, writes, bandwidth } = saturation_of(direction, system);
+        let Saturation { link, from, to, writes, bandwidth, .. } = saturation_of(direction, system);
         let utilization = writes / bandwidth;
         let month = if utilization >= 1.0 {
             Some(0.0)

@@ -8,12 +8,11 @@ use crate::record::course::Track;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::{MINUTE, WEEK};
 use hadr_core::value::{Hours, WorkWindow};
+use hadr_sim::system::data::common_cycle;
 use hadr_sim::system::graph::Profile;
 use hadr_sim::system::{GroupSpec, System};
+use hadr_sim::{LinkUse, NormalOperation};
 use std::collections::BTreeSet;
-
-/// The longest cycle that is searched, in seconds. It holds every day of the week for a backup every 31 days.
-const MAX_CYCLE: f64 = 31.0 * WEEK;
 
 /// What a trial can read from the calendar at one time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,7 +62,7 @@ pub(crate) struct Calendar {
 }
 
 impl Calendar {
-    /// Leaves out demand if no pool has a capacity or depends on its load and no work can wait, and duty
+    /// Leaves out demand if no pool has a capacity or depends on its load and no work or write can wait, and duty
     /// hours without `has_operators`.
     pub fn new(system: &System, goals: &[Goal], has_operators: bool) -> Self {
         let duty = duty_hours(system, has_operators);
@@ -87,7 +86,8 @@ impl Calendar {
             last_covered.extend(ends.map(|end| end - 1.0));
         }
 
-        let has_backlogs = !system.graph.backlogs.is_empty();
+        let has_write_profiles = NormalOperation::of(system).has_write_profiles();
+        let has_backlogs = !system.graph.backlogs.is_empty() || has_write_profiles;
         let mut calendar = Self {
             coverage_changes: in_order(coverage_hours.iter().flat_map(Hours::boundaries)),
             demand_changes: Vec::new(),
@@ -103,8 +103,9 @@ impl Calendar {
         };
         // The steps of demand come last, because they are read from the calendar's own periods and levels.
         let steps = calendar.steps_of_demand(system.recovery_follows_load() || calendar.lags);
+        let worst_lags = if has_write_profiles { seconds_of_worst_lag(system) } else { Vec::new() };
         let load_boundaries = in_order(load_hours.iter().flat_map(Hours::boundaries));
-        calendar.demand_changes = in_order(steps.into_iter().chain(load_boundaries));
+        calendar.demand_changes = in_order(steps.into_iter().chain(load_boundaries).chain(worst_lags));
         calendar
     }
 
@@ -405,10 +406,17 @@ impl Calendar {
 fn relevant_profiles(system: &System) -> Vec<&Profile> {
     let graph = &system.graph;
     let has_capacities = system.services.iter().any(|pool| pool.capacity.is_finite());
-    if !has_capacities && graph.load_dependent.is_empty() && graph.backlogs.is_empty() {
+    let has_backlogs = !graph.backlogs.is_empty() || NormalOperation::of(system).has_write_profiles();
+    if !has_capacities && graph.load_dependent.is_empty() && !has_backlogs {
         return Vec::new();
     }
     graph.groups.iter().filter_map(|group| group.profile.as_ref()).collect()
+}
+
+/// The last whole second before each peak of a replica's lag, which comes when it has received the writes of a peak.
+fn seconds_of_worst_lag(system: &System) -> Vec<f64> {
+    const ROUNDING_SECONDS: f64 = 1e-3;
+    LinkUse::new(system).worst_times.iter().map(|time| (time + ROUNDING_SECONDS).floor() % WEEK).collect()
 }
 
 /// The hours in which operators work, and those of the recovery windows.
@@ -453,16 +461,6 @@ fn divide_week(profiles: &[&Profile], hours: &[Hours]) -> (Vec<Period>, Vec<Vec<
 
 pub(crate) fn within_week(time: f64) -> f64 {
     after_start(time.rem_euclid(WEEK))
-}
-
-/// The least common multiple of two intervals, or else the first multiple of the longer that reaches `MAX_CYCLE`.
-pub(crate) fn common_cycle(one: f64, other: f64) -> f64 {
-    let longer = one.max(other);
-    let mut cycle = longer;
-    while cycle < MAX_CYCLE && cycle % one.min(other) != 0.0 {
-        cycle += longer;
-    }
-    cycle
 }
 
 /// Repeats times of the first week throughout a cycle.

@@ -1,10 +1,10 @@
 //! Backups and batches. One with `at` is a part of the calendar, and one without is tried at its worst phases.
 
 use super::case::Case;
-use hadr_results::failure_name::{AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH};
+use hadr_results::failure_name::{AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH};
 use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Replication, System};
-use hadr_sim::{Injection, SchedulePhase, Timing};
+use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing};
 
 /// The timing of a backup with `at`, in seconds.
 #[derive(Clone, Copy, PartialEq)]
@@ -15,7 +15,7 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    /// The distinct timings of all backups with `at`.
+    /// The distinct timings of all backups with `at`, and of the first backups after those that maintenance aborts.
     pub fn all(system: &System) -> Vec<Self> {
         let mut all = Vec::new();
         for source in sources(system) {
@@ -23,6 +23,12 @@ impl Schedule {
                 && !all.contains(&Self { first, every, lasts })
             {
                 all.push(Self { first, every, lasts });
+            }
+        }
+        for time in NormalOperation::of(system).oldest_backups() {
+            let schedule = Self { first: time.first.rem_euclid(time.every), every: time.every, lasts: 0.0 };
+            if !all.contains(&schedule) {
+                all.push(schedule);
             }
         }
         all
@@ -47,8 +53,13 @@ fn untimed_backups(system: &System) -> impl Iterator<Item = &SourceSpec> {
     sources(system).filter(|source| matches!(source.holds, Holds::Backups { at: None, .. }))
 }
 
-pub(crate) fn has_untimed_backups(system: &System) -> bool {
+fn has_untimed_backups(system: &System) -> bool {
     untimed_backups(system).next().is_some()
+}
+
+/// Whether the scenario leaves open when some backup runs, or which ones maintenance aborts.
+pub(crate) fn has_backup_phases(system: &System) -> bool {
+    has_untimed_backups(system) || NormalOperation::of(system).has_uncertain_rounds()
 }
 
 pub(crate) fn has_batches(system: &System) -> bool {
@@ -57,7 +68,7 @@ pub(crate) fn has_batches(system: &System) -> bool {
 
 /// Whether a schedule without `at` can matter in a case.
 pub(crate) fn has_phases(case: &Case, system: &System) -> bool {
-    has_batches(system) || case.damages_data(system) && has_untimed_backups(system)
+    has_batches(system) || case.damages_data(system) && has_backup_phases(system)
 }
 
 /// Whether a case averages over the ages of backups with `at`. An RPO then judges its stated times instead.
@@ -73,10 +84,11 @@ pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Ca
     if phase == case.phase {
         return case.clone();
     }
-    let backups_matter = || has_untimed_backups(system) && case.damages_data(system);
+    let backups_matter = || has_backup_phases(system) && case.damages_data(system);
     let words = match phase {
         SchedulePhase::Any => String::new(),
         SchedulePhase::Oldest if has_batches(system) && !backups_matter() => BEFORE_BATCH.into(),
+        SchedulePhase::Oldest if backups_matter() && !has_untimed_backups(system) => AFTER_ABORTED_BACKUP.into(),
         SchedulePhase::Oldest => BEFORE_BACKUP.into(),
         SchedulePhase::Newest(_) => {
             let source = sources(system).find(|source| SchedulePhase::newest(source) == phase);
@@ -88,9 +100,12 @@ pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Ca
 
 /// The phase that the words at the end of a name state.
 pub(crate) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase> {
+    if words == AFTER_ABORTED_BACKUP {
+        return NormalOperation::of(system).has_uncertain_rounds().then_some(SchedulePhase::Oldest);
+    }
     match words.strip_prefix(AFTER_BACKUP) {
         Some(name) => untimed_backups(system).find(|source| source.name == name).map(SchedulePhase::newest),
-        None if !has_batches(system) && !has_untimed_backups(system) => None,
+        None if !has_batches(system) && !has_backup_phases(system) => None,
         None => [BEFORE_BACKUP, BEFORE_BATCH].contains(&words).then_some(SchedulePhase::Oldest),
     }
 }

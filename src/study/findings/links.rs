@@ -2,9 +2,27 @@
 
 use crate::record::saturation_of;
 use hadr_core::event::Subject;
+use hadr_results::Assumption;
+use hadr_results::amount::data_rate;
 use hadr_results::weakness::{Weakness, WeaknessKind};
+use hadr_scenario::{Scenario, without_place};
 use hadr_sim::LinkUse;
 use hadr_sim::system::{Service, System};
+
+/// Lists how each `write_rate` is read. One that is listed as a guess stays so.
+pub(crate) fn assume_peak_writes(scenario: &Scenario, assumed: &mut Vec<Assumption>) {
+    const READING: &str =
+        "the rate at the usual peak: writes follow demand, and are constant if none reaches the service";
+    for (name, service) in &scenario.services {
+        let Some(rate) = service.failover.as_ref().and_then(|failover| failover.write_rate) else { continue };
+        let path = format!("services.{}.failover.write_rate", without_place(name));
+        if let Err(position) = assumed.binary_search_by(|known| known.path.cmp(&path)) {
+            let value = data_rate(rate.0);
+            assumed
+                .insert(position, Assumption { path, value, source: READING.into(), assumed: false, decides: false });
+        }
+    }
+}
 
 pub(crate) fn findings(links: &LinkUse, system: &System) -> Vec<Weakness> {
     let name = |&service: &Service| system.service(service).name.clone();

@@ -10,6 +10,7 @@ use super::rounds::Round;
 use crate::record::{Goal, Key, Outcome};
 use crate::search::refine::exceeds;
 use crate::trial::failure_study::FailureStudy;
+use hadr_sim::NormalOperation;
 use hadr_sim::system::System;
 use std::collections::BTreeMap;
 
@@ -95,5 +96,5 @@ fn follows_demand(goal: &Goal, system: &System) -> bool {
     let depends_on_load = goal.limits_load() || system.recovery_follows_load();
     let load_varies = !system.graph.profiled.is_empty();
     let limits_certain_hours = goal.limits_load() && goal.hours().is_some();
-    (depends_on_load && load_varies) || limits_certain_hours
+    (depends_on_load && load_varies) || limits_certain_hours || NormalOperation::of(system).has_write_profiles()
 }

@@ -11,7 +11,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::amount::time;
 use hadr_results::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
-use hadr_sim::system::data::Holds;
+use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Service, System, Who};
 use hadr_sim::{DataHistory, RecoveryPoint, Trial};
 
@@ -254,6 +254,9 @@ impl EndedTrial<'_> {
                 ".in",
             );
         }
+        if let Some(&(_, maintenance)) = history.aborted.iter().find(|(source, _)| *source == number) {
+            return Some(self.aborted_backup(service, source, &entry, maintenance));
+        }
         let is_as_recent_as_scheduled = restored_age <= every + lasts + TOLERANCE_SECONDS;
         if is_as_recent_as_scheduled {
             return None;
@@ -268,6 +271,21 @@ impl EndedTrial<'_> {
             return factor(FactorKind::Backup, text, ".keep");
         }
         factor(FactorKind::Backup, format!("the latest runs of {name} were missed, or are out of reach"), "")
+    }
+
+    /// Names the maintenance that has aborted the latest runs of a backup, and says if their meeting is assumed.
+    fn aborted_backup(&self, service: Service, source: &SourceSpec, entry: &str, maintenance: u32) -> Factor {
+        let system = self.trial.system;
+        let plan = system.maintenance_plan(maintenance);
+        let text = format!("maintenance {} aborts {}", plan.name, source.name);
+        if let Holds::Backups { at: None, .. } = source.holds {
+            return self.factor(FactorKind::Backup, text + ", which has no `at` and so may run then", service, entry);
+        }
+        let path = Some(format!("maintenance.{}", plan.name));
+        match system.window_of(plan) {
+            Some(_) => Factor::new(FactorKind::Backup, text, path),
+            None => Factor::new(FactorKind::Backup, text + ", since it has no `at` and so may run then", path),
+        }
     }
 
     fn destroyed_instances(&self, service: Service) -> Vec<Factor> {

@@ -21,6 +21,8 @@ struct Account {
     terms: Vec<Term>,
     /// The replicas that were not current at the last write, each with the lag that it had before.
     behind: BTreeMap<NodeId, f64>,
+    /// What waited for the link to each replica, when it was last a replica.
+    unsent: BTreeMap<NodeId, f64>,
     primary: Option<NodeId>,
 }
 
@@ -63,6 +65,9 @@ impl Account {
     /// primary's loss is explained by whether it was behind before it took over.
     fn observe(&mut self, group: Group, scenario: &Scenario, trial: &Trial) {
         let view = trial.serve.partition(group);
+        for node in view.stores() - view.primaries() {
+            self.unsent.insert(node, view.waiting_for_link(node));
+        }
         let Some(primary) = view.primary() else { return };
         if !view.spec.has_data() {
             return;
@@ -105,6 +110,10 @@ impl Account {
         let view = trial.serve.partition(group);
         let name = view.name(node);
         let path = |key: &str| path(group, key, trial.system);
+        let unsent = self.unsent.remove(&node).unwrap_or(0.0).min(rise);
+        let text = format!("of writes that wait for the link to {name}");
+        self.add(Term::new(TermKind::Lag, unsent, text, path("failover.write_rate")));
+        let rise = rise - unsent;
         let lag_before_falling_behind = self.behind.get(&node).copied();
         let missed = match (lag_key(group, node, scenario, trial.system), lag_before_falling_behind) {
             // Lag explains the loss up to the time at which the replica fell behind. It has missed the rest.

@@ -314,8 +314,9 @@ impl TrialRecord {
         self.events = trial.events.total;
         self.crash_loops = trial.crash_loops.services(system);
         self.attempt_risk = trial.at.attempts.risk();
-        self.has_called =
-            !trial.at.calls.is_empty() || trial.serve.gaps_around_damage(system).iter().any(|gap| gap.at.is_some());
+        self.has_called = !trial.at.calls.is_empty()
+            || trial.serve.gaps_around_damage(system).iter().any(|gap| gap.at.is_some())
+            || trial.serve.rounds_before_damage(system).iter().any(|round| round.has_window());
         self.demand_until = trial.traffic.demand_until();
         self.backlogs = trial.backlog_outlook();
         // The last loads hold only as long as the last demand.

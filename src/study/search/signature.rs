@@ -1,14 +1,16 @@
 //! What counts as an event in the search for a worst time, and in which period of the calendar each falls.
 
 use super::refine::Event;
-use crate::failures::calendar::{Calendar, common_cycle};
+use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::record::course::{CourseEvent, Track};
 use crate::record::{Goal, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
+use hadr_core::seconds::WEEK;
 use hadr_sim::Trial;
 use hadr_sim::system::System;
+use hadr_sim::system::data::common_cycle;
 
 /// Times that differ by fewer seconds count as equal, so that rounding error cannot reorder events.
 const ROUNDING_SECONDS: f64 = 1e-3;
@@ -29,6 +31,10 @@ impl Signature {
             for time in clock_stops(goal, record, study.context.system) {
                 insert_clock_stop(&mut events, kind, time);
             }
+        }
+        // A lag rises or falls by the level of the oldest writes that wait for the link.
+        for (time, level) in trial.serve.first_lost_writes(trial.system) {
+            events.push(CourseEvent { kind: level.to_bits(), time, track: Track::Demand });
         }
         events.extend(backup_events(case, trial));
         Self(events)
@@ -108,6 +114,10 @@ fn backup_events(case: &Case, trial: &Trial) -> Vec<CourseEvent> {
                 events.push(event);
             }
         }
+    }
+    // Backups that a window of maintenance aborts repeat only with the week.
+    if trial.serve.rounds_before_damage(trial.system).iter().any(|round| round.has_window()) {
+        events.push(CourseEvent { kind: 0, time: last_failure, track: Track::Backups { every: WEEK, first: 0.0 } });
     }
     events.shared_sort_by(|a, b| b.track.partial_cmp(&a.track).expect("a schedule has finite times"));
     events

@@ -15,6 +15,8 @@ pub const HOUR: f64 = 3600.0;
 pub const DAY: f64 = 86_400.0;
 /// The replication lag that the manual assumes.
 const DEFAULT_LAG: f64 = 1.0;
+/// The hours of each day in which a user group with a profile has its peak.
+pub const BUSY_HOURS: [f64; 2] = [9.0, 15.0];
 /// The name of the host pool.
 pub const HOSTS: &str = "host";
 /// The name of every backup schedule.
@@ -188,6 +190,8 @@ pub struct Users {
     pub demand: f64,
     pub is_rate: bool,
     pub writes_percent: Option<u32>,
+    /// Its demand outside `BUSY_HOURS`, as a percentage of that within. None if it is constant.
+    pub base_percent: Option<u32>,
     pub backlog: Option<Backlog>,
 }
 

@@ -132,6 +132,7 @@ fn add_store(design: &mut Design, number: usize, random: &mut Random) {
         demand: 100.0,
         is_rate: true,
         writes_percent: Some(30),
+        base_percent: None,
         backlog: maybe(6, &[None, Some(200_000.0)], random).map(|limit| Backlog { limit, drain: Some(250.0) }),
     });
 }
@@ -214,6 +215,7 @@ fn add_worker(design: &mut Design, random: &mut Random) {
         demand: 60.0 * count as f64,
         is_rate: true,
         writes_percent: None,
+        base_percent: None,
         backlog: Some(Backlog { limit: maybe(2, &[200_000.0], random), drain: None }),
     });
 }

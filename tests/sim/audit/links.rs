@@ -195,10 +195,28 @@ impl<'a> Receivers<'a> {
                 sites => sites,
             };
             let to = self.sites(end - 1, end, |_, other| other == server);
-            let bytes = arrived * rate / self.service.partitions() as f64;
+            let written_at = self.first_write(partition, end - 1, before.lacks);
+            let at_peak =
+                super::writes::least_at_peak(self.design, self.service, written_at..instants[end].at, arrived);
+            let bytes = at_peak * rate / self.service.partitions() as f64;
             transfers.push(Transfer { kind, receiver, from, to, start, end, bytes });
         }
         transfers
+    }
+
+    /// When the last so many seconds of writes before an instant began.
+    fn first_write(&self, partition: usize, instant: usize, seconds: f64) -> f64 {
+        let instants = &self.history.instants;
+        let mut left = seconds;
+        for pair in instants[..=instant].windows(2).rev() {
+            if pair[0].services[self.index].is_written(partition) {
+                if left <= pair[1].at - pair[0].at {
+                    return pair[1].at - left;
+                }
+                left -= pair[1].at - pair[0].at;
+            }
+        }
+        -left
     }
 
     /// The most seconds of writes that can be on their way over an idle link, and so arrive at once.

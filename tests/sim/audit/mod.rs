@@ -20,6 +20,7 @@ mod servers;
 mod terms;
 mod traffic;
 mod work;
+mod writes;
 mod yaml;
 
 use crate::support::{

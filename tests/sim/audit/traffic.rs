@@ -75,6 +75,7 @@ fn queue(random: &mut Random) -> Design {
         demand: 100.0,
         is_rate: true,
         writes_percent: Some(30),
+        base_percent: None,
         backlog: Some(backlog),
     };
     in_two_sites(services, users)

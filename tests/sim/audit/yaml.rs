@@ -135,6 +135,10 @@ fn users(users: &Users) -> String {
     let size = if users.is_rate { format!("rate: {demand} jobs/s") } else { format!("count: {demand}") };
     let mut keys = vec![size, format!("enter: {enter}")];
     keys.extend(users.writes_percent.map(|percent| format!("writes: {percent}%")));
+    if let Some(base) = users.base_percent {
+        let [from, to] = BUSY_HOURS;
+        keys.push(format!("demand: {{base: {base}%, periods: [{{hours: {from:02}:00-{to:02}:00}}]}}"));
+    }
     if let Some(Backlog { limit, drain }) = users.backlog {
         let mut backlog = vec![limit.map_or("limit: unlimited".into(), |limit| format!("limit: {limit} jobs"))];
         backlog.extend(drain.map(|drain| format!("drain: {drain} jobs/s")));

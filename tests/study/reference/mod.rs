@@ -24,6 +24,7 @@ mod simulation;
 mod week;
 
 // The comparisons
+mod aborted_backups;
 mod cases;
 mod chains;
 mod failed_attempts;

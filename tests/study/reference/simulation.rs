@@ -129,6 +129,8 @@ impl Simulation {
                 recorder.record_loads(system);
             }
             let mut trial = Trial::new(system);
+            // The judge has pinned all backups and batches, so this chooses only which backups maintenance aborts.
+            trial.at.schedule_phase = hadr_sim::SchedulePhase::Oldest;
             let result = trial.simulate(&options(&script.actions, chance), horizon, &mut recorder);
             self.instants.set(self.instants.get() + recorder.instants);
             if recorder.is_too_busy() {

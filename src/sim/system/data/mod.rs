@@ -1,6 +1,7 @@
 //! Which services hold data, where their copies are, and what a destruction hits.
 
 mod compat;
+mod rounds;
 mod size;
 mod stored_on;
 
@@ -9,6 +10,8 @@ use crate::engine::owner;
 pub use compat::*;
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::model::{self, Scenario};
+pub(crate) use rounds::{MARGIN_SECONDS, worst_times};
+pub use rounds::{Recurring, UsualBackups, UsualRound, common_cycle};
 pub(crate) use size::SizeSpec;
 pub(super) use stored_on::track_stored_services;
 

@@ -24,7 +24,7 @@ impl SizeSpec {
             bytes: data.size.0,
             restore_rate: data.throughput.0,
             rebuild_rate: data.rebuild_rate(),
-            write_rate: service.failover.as_ref().and_then(|failover| failover.write_rate).map_or(0.0, |rate| rate.0),
+            write_rate: scenario.write_rate_of(&spec.name).unwrap_or(0.0),
             timed_copies: copies.filter(|(_, (_, copy))| copy.restore.is_some()).map(|(copy, _)| copy).collect(),
         })
     }

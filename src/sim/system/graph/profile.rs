@@ -25,6 +25,10 @@ impl Profile {
         Self::from_steps(demand.steps())
     }
 
+    pub fn constant() -> Self {
+        Self::from_steps(vec![(0.0, 1.0)])
+    }
+
     fn from_steps(mut steps: Vec<(f64, f64)>) -> Self {
         steps.dedup_by_key(|(_, level)| *level);
         let ends = steps.iter().skip(1).map(|(start, _)| *start).chain([WEEK]);
@@ -59,6 +63,11 @@ impl Profile {
         self.mean
     }
 
+    /// The highest level.
+    pub fn peak(&self) -> f64 {
+        self.segments.iter().map(|segment| segment.level).fold(0.0, f64::max)
+    }
+
     pub fn relative_to_mean(&self, time: f64) -> f64 {
         self.level(time) / self.mean
     }
@@ -75,7 +84,7 @@ impl Profile {
 
     /// The start of the week's first peak, after time 0. None if demand is constant.
     pub fn peak_time(&self) -> Option<f64> {
-        let peak = self.segments.iter().map(|segment| segment.level).fold(0.0, f64::max);
+        let peak = self.peak();
         self.segments
             .iter()
             .find(|segment| segment.level < peak && self.level(segment.end) == peak)

@@ -8,9 +8,16 @@ use hadr_sim::system::{Component, Service, Site, System};
 use hadr_sim::{Direction, Exposure, LinkUse};
 
 pub(crate) fn saturation_of(direction: &Direction, system: &System) -> Saturation {
-    let &Direction { link, from, to, bandwidth, writes, .. } = direction;
+    let &Direction { link, from, to, bandwidth, writes, varies, .. } = direction;
     let name = |site: Site| system.place(system.place_of(site)).name.clone();
-    Saturation { link: system.link(link).name.clone(), from: name(from), to: name(to), writes, bandwidth }
+    Saturation {
+        link: system.link(link).name.clone(),
+        from: name(from),
+        to: name(to),
+        writes,
+        bandwidth,
+        is_mean: varies,
+    }
 }
 
 impl Goal<'_> {

@@ -242,5 +242,8 @@ fn worst_phases(case: &Case, record: &TrialRecord, trial: &Trial) -> Vec<Schedul
     for gap in trial.serve.gaps_around_damage(trial.system).into_iter().filter(|gap| gap.at.is_none()) {
         phases.extend([SchedulePhase::Oldest, gap.newest]);
     }
+    if trial.serve.rounds_before_damage(trial.system).iter().any(|round| !round.is_certain()) {
+        phases.push(SchedulePhase::Oldest);
+    }
     phases
 }

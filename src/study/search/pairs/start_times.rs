@@ -88,7 +88,7 @@ pub(super) fn for_backups(case: &Case, calendar: &Calendar, study: &FailureStudy
 /// A first failure with the oldest batches and backups, if any has no `at`. Its windows then have their worst delays.
 pub(super) fn with_oldest_copies(case: &Case, study: &FailureStudy) -> Option<Case> {
     let system = study.context.system;
-    let has_phases = schedules::has_untimed_backups(system) || schedules::has_batches(system);
+    let has_phases = schedules::has_backup_phases(system) || schedules::has_batches(system);
     has_phases.then(|| schedules::at_phase(case, SchedulePhase::Oldest, system))
 }
 

@@ -1,0 +1,256 @@
+//! Gives the backups of a scripted trial the past of normal operation, in which periodic maintenance aborts some.
+//!
+//! Such a trial has no rounds but those that it orders. When data is damaged, the earlier rounds are therefore entered
+//! in its `BackupLog`: the certain ones always, and the others as they are worst if its phase is `Oldest`.
+
+use super::backups::{BackupLog, Damage};
+use super::{Storage, Store};
+use crate::deviation::SchedulePhase;
+use crate::order::Moment;
+use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, UsualRound, common_cycle, worst_times};
+use crate::system::usual::Excess;
+use crate::system::{Service, System};
+use hadr_core::seconds::WEEK;
+use std::ops::Range;
+
+/// Before a trial, rounds are entered for so many intervals of a backup and two more weeks. If they abort all of those
+/// backups, they are taken to abort every one.
+const PAST_INTERVALS: f64 = 8.0;
+/// A round that adds less to the data loss is left out, in seconds.
+const LEAST_GAIN: f64 = 0.1;
+
+/// A maintenance by its index in `System::maintenance`, and a time at which a round of it is due.
+#[derive(Clone, Copy)]
+pub(super) struct Due {
+    pub maintenance: u32,
+    pub at: f64,
+}
+
+/// Which rounds are in a `BackupLog`.
+#[derive(Clone, Default)]
+pub(super) struct EnteredRounds {
+    /// The start of the last damage. None before the first.
+    until: Option<f64>,
+    /// The timing of each maintenance that has been entered.
+    timings: Vec<Due>,
+    /// (source, maintenance): the rounds have left the source with an older backup, or with none.
+    pub aborted: Vec<(usize, u32)>,
+}
+
+impl Storage {
+    /// When a service has accepted no writes, and by source, when it could make no backup.
+    pub fn interruptions(&self, service: Service) -> (Vec<Range<f64>>, Vec<Vec<Range<f64>>>) {
+        let log = &self.data[&service].backups;
+        (log.idle.ranges(), log.schedules.iter().map(|schedule| schedule.missed.ranges()).collect())
+    }
+
+    /// A round that a script or a runbook orders shows when the earlier ones were due.
+    pub fn note_round(&mut self, maintenance: u32, now: f64) {
+        if self.ordered_rounds.iter().all(|due| due.maintenance != maintenance) {
+            self.ordered_rounds.push(Due { maintenance, at: now });
+        }
+    }
+
+    /// The maintenance that can have aborted a backup of the data that has been damaged.
+    pub fn rounds_before_damage<'s>(&self, system: &'s System) -> Vec<&'s UsualRound> {
+        let damaged = self.data.iter().filter(|(_, data)| data.backups.rounds.until.is_some());
+        damaged.filter_map(|(&service, _)| system.usual_backups(service)).flat_map(|usual| &usual.rounds).collect()
+    }
+
+    /// Enters the rounds before a new damage of a service or of its storage.
+    pub(super) fn enter_rounds(&mut self, store: Store, at: &Moment) {
+        if at.has_random_failures {
+            return;
+        }
+        let Some(usual) = store.system.usual_backups(store.service) else { return };
+        let Some(damage) = self.topmost_damage(store.service, at.now, store.system) else { return };
+        if self.data[&store.service].backups.rounds.until == Some(damage.since) {
+            return;
+        }
+        let ordered = self.ordered_rounds.clone();
+        let log = &mut self.data_mut(store).backups;
+        for (schedule, excess) in log.schedules.iter_mut().zip(&usual.excess) {
+            // This holds even for a damage whose time is left open.
+            if excess.mean.is_infinite() {
+                schedule.destroyed_at = f64::INFINITY;
+            }
+        }
+        Past { rounds: &usual.rounds, sources: &store.spec.sources, damage, at }.enter(log, &ordered);
+        for (source, _) in usual.excess.iter().enumerate().filter(|(_, excess)| excess.mean.is_infinite()) {
+            let holds = store.spec.sources[source].holds;
+            let culprits = usual.rounds.iter().filter(|round| round.is_certain());
+            for round in culprits.filter(|round| !round.resumptions(source, holds).is_empty()) {
+                log.rounds.aborted.push((source, round.maintenance));
+            }
+        }
+    }
+}
+
+/// The time before a damage.
+struct Past<'a> {
+    rounds: &'a [UsualRound],
+    sources: &'a [SourceSpec],
+    damage: Damage,
+    at: &'a Moment,
+}
+
+impl Past<'_> {
+    fn enter(&self, log: &mut BackupLog, ordered: &[Due]) {
+        let since = self.damage.since;
+        log.rounds.until = Some(since);
+        for (source, earliest) in self.dated_sources(log) {
+            let schedule = &mut log.schedules[source];
+            schedule.destroyed_at = schedule.destroyed_at.max(earliest);
+        }
+
+        let is_worst = self.at.schedule_phase == SchedulePhase::Oldest;
+        let mut free = Vec::new();
+        for round in self.rounds {
+            let due_of = |all: &[Due]| Some(all.iter().find(|due| due.maintenance == round.maintenance)?.at);
+            if round.is_certain() {
+                self.add(log, round, 0.0, since);
+            } else if let Some(due) = due_of(&log.rounds.timings) {
+                self.add(log, round, due, since);
+            } else if is_worst && let Some(order) = due_of(ordered).filter(|&order| order <= since) {
+                self.add(log, round, order, order);
+            } else if is_worst {
+                free.push(round);
+            }
+        }
+        while let Some((position, due)) = self.worst_timing(log, &free) {
+            let round = free.remove(position);
+            self.add(log, round, due, since);
+            log.rounds.timings.push(Due { maintenance: round.maintenance, at: due });
+        }
+    }
+
+    /// The backups whose times on the clock are known or chosen, each with the time from which its rounds are entered.
+    /// Any other stands for a backup of a typical age.
+    fn dated_sources(&self, log: &BackupLog) -> Vec<(usize, f64)> {
+        let mut dated = Vec::new();
+        for (source, spec) in self.sources.iter().enumerate() {
+            let Holds::Backups { every, at, keep, .. } = spec.holds else { continue };
+            let is_dated =
+                if at.is_some() { log.timing == Timing::Exact } else { self.at.schedule_phase != SchedulePhase::Any };
+            if is_dated {
+                let expired = self.damage.since - keep - every;
+                dated.push((source, expired.max(-PAST_INTERVALS * every - 2.0 * WEEK)));
+            }
+        }
+        dated
+    }
+
+    /// Enters the rounds of a maintenance that start before `until`, if one is due at the time `due`.
+    fn add(&self, log: &mut BackupLog, round: &UsualRound, due: f64, until: f64) {
+        for (source, earliest) in self.dated_sources(log) {
+            let before = self.recovery_point(log, source);
+            // A round that is due this early can start a week later.
+            for start in round.starts(due, earliest - WEEK..until) {
+                for period in self.before_damage(start, &round.missed[source]) {
+                    log.schedules[source].aborted.cover(period.start, period.end);
+                }
+                for period in self.before_damage(start, &round.idle) {
+                    log.idle.cover(period.start, period.end);
+                }
+            }
+            if self.recovery_point(log, source) < before {
+                log.rounds.aborted.push((source, round.maintenance));
+            }
+        }
+    }
+
+    /// The periods of a round on the trial's clock, up to the damage.
+    fn before_damage(&self, start: f64, periods: &[Range<f64>]) -> impl Iterator<Item = Range<f64>> {
+        let since = self.damage.since;
+        let on_clock = periods.iter().map(move |period| start + period.start..since.min(start + period.end));
+        on_clock.filter(move |period| period.start < since)
+    }
+
+    /// The first of the `free` rounds that loses the most data at some timing, and when it is then due. None if none
+    /// adds to the loss.
+    fn worst_timing(&self, log: &BackupLog, free: &[&UsualRound]) -> Option<(usize, f64)> {
+        let mut worst = None;
+        let mut highest = self.least_loss(log);
+        for (position, round) in free.iter().enumerate() {
+            for due in self.due_times(log, round) {
+                let mut with_round = log.clone();
+                self.add(&mut with_round, round, due, self.damage.since);
+                let loss = self.least_loss(&with_round);
+                if loss > highest + LEAST_GAIN {
+                    highest = loss;
+                    worst = Some((position, due));
+                }
+            }
+        }
+        worst
+    }
+
+    /// The timings at which a round can abort the newest backup of any source.
+    fn due_times(&self, log: &BackupLog, round: &UsualRound) -> Vec<f64> {
+        let mut times = Vec::new();
+        for (source, _) in self.dated_sources(log) {
+            let Holds::Backups { every, at, lasts, .. } = self.sources[source].holds else { continue };
+            let Some(began) = self.recovery_point(log, source) else { continue };
+            // A round that is bound to its window cannot move to a backup, but a backup without `at` can move to it.
+            let slack = if at.is_none() && round.has_window() { every } else { 0.0 };
+            times.extend(round.due_times(source, &(began - slack..began + lasts + slack)));
+        }
+        times
+    }
+
+    /// The seconds of writes since the newest backup. Infinite without one.
+    fn least_loss(&self, log: &BackupLog) -> f64 {
+        let points = (0..self.sources.len()).filter_map(|source| self.recovery_point(log, source));
+        points.map(|point| log.idle.outside(point, self.damage.since)).fold(f64::INFINITY, f64::min)
+    }
+
+    /// When the newest backup of a source began.
+    fn recovery_point(&self, log: &BackupLog, source: usize) -> Option<f64> {
+        let spec = &self.sources[source];
+        let Holds::Backups { .. } = spec.holds else { return None };
+        log.newest(source, spec, self.damage, self.at).map(|(point, _)| point)
+    }
+}
+
+/// How much older maintenance makes the newest backup of one of the `sources`, if the data is destroyed.
+pub(crate) fn excess_age(rounds: &[UsualRound], sources: &[SourceSpec], source: usize) -> Excess {
+    let holds = sources[source].holds;
+    let Holds::Backups { every, at, lasts, .. } = holds else { return Excess::NONE };
+    let mut moment = Moment::new();
+    moment.schedule_phase = SchedulePhase::Oldest;
+    let mut worst = 0.0_f64;
+    for time in worst_times(rounds, source, holds) {
+        let mut log = BackupLog::new(sources.len());
+        for (_, other) in log.schedules.iter_mut().enumerate().filter(|(other, _)| *other != source) {
+            other.destroyed_at = f64::INFINITY;
+        }
+        let since = time.first - 2.0 * MARGIN_SECONDS;
+        let damage = Damage { since, destroyed_at: Some(since), known_at: since };
+        let past = Past { rounds, sources, damage, at: &moment };
+        past.enter(&mut log, &[]);
+        worst = worst.max(past.least_loss(&log) - every - lasts);
+    }
+    let mean = at.map_or(0.0, |first| mean_excess_age(rounds, source, first..first + lasts, every));
+    Excess { mean, worst: worst.max(mean) }
+}
+
+/// The mean seconds by which certain rounds age the newest backup of a source, of which one runs for the period `first`.
+fn mean_excess_age(rounds: &[UsualRound], source: usize, first: Range<f64>, every: f64) -> f64 {
+    let certain: Vec<&UsualRound> = rounds.iter().filter(|round| round.is_certain()).collect();
+    if certain.is_empty() {
+        return 0.0;
+    }
+    let count = (common_cycle(WEEK, every) / every).round() as i64;
+    let mut aborted_in_a_row = 0;
+    let mut sum = 0;
+    // The first cycle only tells how many in a row are aborted when the second begins.
+    for number in -count..count {
+        let shift = number as f64 * every;
+        let is_aborted = certain.iter().any(|round| round.aborts(source, &(first.start + shift..first.end + shift)));
+        aborted_in_a_row = if is_aborted { aborted_in_a_row + 1 } else { 0 };
+        if number >= 0 {
+            sum += aborted_in_a_row;
+        }
+    }
+    if aborted_in_a_row >= count { f64::INFINITY } else { every * sum as f64 / count as f64 }
+}

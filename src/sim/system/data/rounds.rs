@@ -1,0 +1,153 @@
+//! When the rounds of periodic maintenance keep a service from making backups. Times are in seconds.
+//!
+//! A round is *due* once in every interval, and *starts* when its window next opens. The scenario does not say when the
+//! first one is due, so the starts are *certain* only if every opening has a round.
+
+use super::Holds;
+use crate::system::usual::Excess;
+use hadr_core::seconds::{DAY, WEEK};
+use hadr_core::value::Openings;
+use std::ops::Range;
+
+/// A step that is just large enough to get past the start of a backup despite rounding.
+pub(crate) const MARGIN_SECONDS: f64 = 1e-3;
+/// The longest cycle that is searched. It holds every day of the week for a backup every 31 days.
+const MAX_CYCLE: f64 = 31.0 * WEEK;
+/// Bounds the work for a maintenance that recurs within minutes.
+const MAX_ROUNDS: f64 = 2_000.0;
+
+/// What periodic maintenance does to the backups of one service.
+pub struct UsualBackups {
+    /// Those with the fewest openings come first.
+    pub rounds: Vec<UsualRound>,
+    /// By source: how much older its newest backup is for that. The mean is infinite if none is ever complete.
+    pub(crate) excess: Vec<Excess>,
+}
+
+/// What one round with mean times does to a service. Periods count from its start.
+pub struct UsualRound {
+    /// An index into `System::maintenance`.
+    pub(crate) maintenance: u32,
+    pub(crate) every: f64,
+    /// None if it starts whenever it is due.
+    pub(crate) openings: Option<Openings>,
+    /// When the service accepts no writes.
+    pub(crate) idle: Vec<Range<f64>>,
+    /// By source: when no backup can be made.
+    pub(crate) missed: Vec<Vec<Range<f64>>>,
+}
+
+/// A time that recurs.
+#[derive(Clone, Copy)]
+pub struct Recurring {
+    pub first: f64,
+    pub every: f64,
+}
+
+impl UsualRound {
+    pub fn has_window(&self) -> bool {
+        self.openings.is_some()
+    }
+
+    pub fn is_certain(&self) -> bool {
+        let Some(openings) = self.openings else { return false };
+        openings.in_week().all(|opening| self.every <= opening - openings.before(opening))
+    }
+
+    /// The starts within a period, if one round is due at the time `due`.
+    pub(crate) fn starts(&self, due: f64, within: Range<f64>) -> Vec<f64> {
+        let spacing = if self.has_window() { self.every.max(DAY) } else { self.every };
+        let mut earliest = within.start.max(within.end - MAX_ROUNDS * spacing);
+        let mut starts = Vec::new();
+        loop {
+            let next_due = due + ((earliest - due) / self.every).ceil() * self.every;
+            let start = self.openings.map_or(next_due, |openings| openings.next(next_due));
+            if start >= within.end {
+                return starts;
+            }
+            starts.push(start);
+            earliest = start + 1.0;
+        }
+    }
+
+    /// Times at which a round can be due, if it is to meet a backup of a source that runs within a period. They are the
+    /// ends of each range of such times, because one of those aborts the most backups in a row.
+    pub(crate) fn due_times(&self, source: usize, running: &Range<f64>) -> Vec<f64> {
+        let mut times = Vec::new();
+        for missed in &self.missed[source] {
+            let first = running.start - missed.end + MARGIN_SECONDS;
+            let last = running.end - missed.start;
+            let Some(openings) = self.openings else {
+                times.extend([first, last - MARGIN_SECONDS]);
+                continue;
+            };
+            for opening in openings_within(openings, first..last + MARGIN_SECONDS) {
+                times.extend([opening, openings.before(opening) + 1.0]);
+            }
+        }
+        times
+    }
+
+    /// Whether a round at each opening would abort the backup of a source that runs for a period.
+    pub(crate) fn aborts(&self, source: usize, running: &Range<f64>) -> bool {
+        let Some(openings) = self.openings else { return false };
+        self.missed[source].iter().any(|missed| {
+            let last_start = openings.before(running.end - missed.start + MARGIN_SECONDS);
+            last_start + missed.end > running.start
+        })
+    }
+
+    /// When the first backup of a source after an aborted one is complete. Just before that, the newest one is oldest.
+    /// Empty if no round can abort one. Without a window any backup can be aborted, and without `at` a backup is taken
+    /// to end just as a round interrupts it.
+    pub(crate) fn resumptions(&self, source: usize, holds: Holds) -> Vec<Recurring> {
+        let mut all = Vec::new();
+        let Holds::Backups { every, at, lasts, .. } = holds else { return all };
+        if self.missed[source].is_empty() {
+            return all;
+        }
+        let Some(openings) = self.openings else { return vec![Recurring { first: at.unwrap_or(0.0) + lasts, every }] };
+        let period = if openings.in_week().count() == 7 { DAY } else { WEEK };
+        let cycle = if at.is_some() { common_cycle(period, every) } else { period };
+        for start in openings_within(openings, 0.0..cycle) {
+            for missed in &self.missed[source] {
+                let interruption = start + missed.start;
+                let anchor = at.unwrap_or(interruption - lasts + MARGIN_SECONDS);
+                let next = anchor + ((start + missed.end - anchor) / every).ceil() * every;
+                let is_previous_aborted = next - every + lasts >= interruption;
+                if is_previous_aborted {
+                    all.push(Recurring { first: next + lasts, every: cycle });
+                }
+            }
+        }
+        all
+    }
+}
+
+/// When the newest backup of a source can be oldest. Each further maintenance can abort one more backup after a
+/// resumption, and the first that is restored can be unreadable.
+pub(crate) fn worst_times(rounds: &[UsualRound], source: usize, holds: Holds) -> Vec<Recurring> {
+    let mut times = Vec::new();
+    let Holds::Backups { every, .. } = holds else { return times };
+    for resumption in rounds.iter().flat_map(|round| round.resumptions(source, holds)) {
+        for further in 0..=rounds.len() {
+            times.push(Recurring { first: resumption.first + further as f64 * every, ..resumption });
+        }
+    }
+    times
+}
+
+fn openings_within(openings: Openings, period: Range<f64>) -> impl Iterator<Item = f64> {
+    let all = std::iter::successors(Some(openings.next(period.start)), move |last| Some(openings.next(last + 1.0)));
+    all.take_while(move |&opening| opening < period.end)
+}
+
+/// The least common multiple of two intervals, or else the first multiple of the longer that reaches `MAX_CYCLE`.
+pub fn common_cycle(one: f64, other: f64) -> f64 {
+    let longer = one.max(other);
+    let mut cycle = longer;
+    while cycle < MAX_CYCLE && cycle % one.min(other) != 0.0 {
+        cycle += longer;
+    }
+    cycle
+}

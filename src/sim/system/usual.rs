@@ -1,0 +1,44 @@
+//! What only a trial can tell about the normal operation of a system. `trial::usual` finds it out once, for all trials.
+
+use super::data::UsualBackups;
+use super::writes::WriteDemand;
+use super::{Service, System};
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+/// Each part is unset during the trials that determine it, which then run as if it were empty.
+#[derive(Default)]
+pub(crate) struct Usual {
+    /// By service whose writes vary, and may cross a link with a bandwidth.
+    pub writes: OnceLock<BTreeMap<Service, WriteDemand>>,
+    /// By service whose backups periodic maintenance can abort.
+    pub backups: OnceLock<BTreeMap<Service, UsualBackups>>,
+}
+
+/// A measure of data loss in normal operation, beyond what its schedule or its stated lag gives. In seconds of writes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Excess {
+    /// Over all times of the week.
+    pub mean: f64,
+    pub worst: f64,
+}
+
+impl Excess {
+    pub const NONE: Self = Self { mean: 0.0, worst: 0.0 };
+}
+
+impl System {
+    /// None if the service always writes at its `write_rate`.
+    pub(crate) fn write_demand(&self, service: Service) -> Option<&WriteDemand> {
+        self.usual.writes.get()?.get(&service)
+    }
+
+    pub(crate) fn has_varying_writes(&self) -> bool {
+        self.usual.writes.get().is_some_and(|writes| !writes.is_empty())
+    }
+
+    /// None unless periodic maintenance can abort a backup of the service.
+    pub(crate) fn usual_backups(&self, service: Service) -> Option<&UsualBackups> {
+        self.usual.backups.get()?.get(&service)
+    }
+}

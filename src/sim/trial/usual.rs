@@ -1,0 +1,154 @@
+//! Finds out by trials what normal operation does to data: whose demand the writes of each service follow, and when
+//! periodic maintenance stops its backups.
+
+use super::{Injection, Trial, TrialSetup, Unobserved};
+use crate::storage::excess_age;
+use crate::system::data::{Holds, Recurring, SourceSpec, UsualBackups, UsualRound, worst_times};
+use crate::system::graph::UserGroupId;
+use crate::system::writes::{WriteDemand, weighted_sum};
+use crate::system::{Command, Service, System};
+use crate::traffic::Window;
+use hadr_core::ordering::SharedSort;
+use hadr_core::seconds::{DAY, WEEK};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::atomic::AtomicBool;
+
+/// The normal operation of a system, for the searches that depend on it.
+#[derive(Clone, Copy)]
+pub struct NormalOperation<'s> {
+    system: &'s System,
+    writes: &'s BTreeMap<Service, WriteDemand>,
+    backups: &'s BTreeMap<Service, UsualBackups>,
+}
+
+impl<'s> NormalOperation<'s> {
+    /// The first call for a system runs the trials. The writes come first, since a round waits for replicas to catch up.
+    pub fn of(system: &'s System) -> Self {
+        let writes = system.usual.writes.get_or_init(|| write_demands(system));
+        let backups = system.usual.backups.get_or_init(|| usual_backups(system));
+        Self { system, writes, backups }
+    }
+
+    /// Whether the writes over some link with a bandwidth may depend on the time of the week.
+    pub fn has_write_profiles(self) -> bool {
+        self.writes.values().any(WriteDemand::has_profile)
+    }
+
+    /// Whether a maintenance can abort a backup at times that the scenario leaves open.
+    pub fn has_uncertain_rounds(self) -> bool {
+        self.backups.values().flat_map(|usual| &usual.rounds).any(|round| !round.is_certain())
+    }
+
+    /// The times just before which a destruction or a corruption meets the oldest backups, after a maintenance with a
+    /// window has aborted some.
+    pub fn oldest_backups(self) -> Vec<Recurring> {
+        let mut all = Vec::new();
+        for (&service, usual) in self.backups {
+            if !usual.rounds.iter().any(UsualRound::has_window) {
+                continue;
+            }
+            for (source, spec) in sources(service, self.system).iter().enumerate() {
+                let Holds::Backups { at, lasts, .. } = spec.holds else { continue };
+                for time in worst_times(&usual.rounds, source, spec.holds) {
+                    all.push(time);
+                    // A corruption is worst before a backup begins. With `at`, the search finds that time by itself.
+                    if at.is_none() {
+                        all.push(Recurring { first: time.first - lasts, ..time });
+                    }
+                }
+            }
+        }
+        all
+    }
+}
+
+fn write_demands(system: &System) -> BTreeMap<Service, WriteDemand> {
+    let graph = &system.graph;
+    let mut demands = BTreeMap::new();
+    if !system.has_bandwidths || system.writers.is_empty() || graph.varying.is_empty() {
+        return demands;
+    }
+    let stop = AtomicBool::new(false);
+    let mut trial = Trial::new(system);
+    // The trials of the failures report a system that does not settle.
+    _ = trial.reset_to(&TrialSetup::mean_times(&[], &stop), Window::Peak, None);
+
+    for (&service, writers) in &system.writers {
+        let mut groups: Vec<(UserGroupId, f64)> = Vec::new();
+        let mut constant = 0.0;
+        for &(writer, share) in writers {
+            let writes = trial.traffic.writes_by_group(writer, system);
+            let peak = weighted_sum(&writes, graph).peak();
+            if peak > 0.0 {
+                groups.extend(writes.into_iter().map(|(group, amount)| (group, share * amount / peak)));
+            } else {
+                constant += share;
+            }
+        }
+        if groups.iter().any(|&(group, _)| graph.groups[group].varies) {
+            demands.insert(service, WriteDemand::new(groups, constant, graph));
+        }
+    }
+    demands
+}
+
+fn usual_backups(system: &System) -> BTreeMap<Service, UsualBackups> {
+    let mut rounds: BTreeMap<Service, Vec<UsualRound>> = BTreeMap::new();
+    let is_backup = |source: &SourceSpec| matches!(source.holds, Holds::Backups { .. });
+    let with_backups = system.restores.keys().filter(|&&service| sources(service, system).iter().any(is_backup));
+    let services: Vec<Service> = with_backups.copied().collect();
+    for (maintenance, spec) in (0..).zip(&system.maintenance) {
+        if spec.every.is_finite() && !services.is_empty() {
+            for (service, round) in simulate_round(maintenance, &services, system) {
+                rounds.entry(service).or_default().push(round);
+            }
+        }
+    }
+
+    let mut all = BTreeMap::new();
+    for (service, mut rounds) in rounds {
+        rounds.shared_sort_by_key(|round| round.openings.map_or(usize::MAX, |openings| openings.in_week().count()));
+        let sources = sources(service, system);
+        let excess = (0..sources.len()).map(|source| excess_age(&rounds, sources, source)).collect();
+        all.insert(service, UsualBackups { rounds, excess });
+    }
+    all
+}
+
+/// One round with mean times, for each of the `services` of which it can abort a backup.
+fn simulate_round(maintenance: u32, services: &[Service], system: &System) -> Vec<(Service, UsualRound)> {
+    let spec = system.maintenance_plan(maintenance);
+    let openings = system.window_of(spec).map(|window| window.openings());
+    let start = openings.map_or(DAY, |openings| openings.next(DAY));
+    let end = start + spec.every.max(WEEK);
+    let script = [(start, Injection::Command(Command::Maintain(maintenance)))];
+    let stop = AtomicBool::new(false);
+    let options = TrialSetup::mean_times(&script, &stop);
+    let mut trial = Trial::new(system);
+    // The trial of the round itself reports a system that does not settle.
+    if trial.reset_to(&options, options.demand_window(0.0, system), None) {
+        _ = trial.run_until(&options, end, &mut Unobserved);
+    }
+
+    // What has begun before the round is none of its doing.
+    let since_start = |periods: Vec<Range<f64>>| -> Vec<Range<f64>> {
+        let caused = periods.into_iter().filter(|period| period.start >= start);
+        caused.map(|period| period.start - start..period.end.min(end) - start).collect()
+    };
+    let mut all = Vec::new();
+    for &service in services {
+        let (idle, missed) = trial.serve.interruptions(service);
+        let missed = missed.into_iter().map(since_start).collect();
+        let round = UsualRound { maintenance, every: spec.every, openings, idle: since_start(idle), missed };
+        let mut sources = sources(service, system).iter().enumerate();
+        if sources.any(|(source, spec)| !round.resumptions(source, spec.holds).is_empty()) {
+            all.push((service, round));
+        }
+    }
+    all
+}
+
+fn sources(service: Service, system: &System) -> &[SourceSpec] {
+    system.service(service).data.as_ref().map_or(&[], |data| data.sources.as_slice())
+}
