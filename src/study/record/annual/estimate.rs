@@ -91,6 +91,7 @@ impl Estimate {
             }
             elapsed.add(trial, unweighted, window);
         }
+        self.add_windows(trial, &tally, window);
         let counted = self.measure.lasts(window.from, window.to, self.demand.as_ref());
         if counted <= 0.0 {
             return;
@@ -104,7 +105,7 @@ impl Estimate {
         self.downtime += tally.downtime;
         self.largest = self.largest.max(tally.largest);
         self.causes.merge(&tally.causes);
-        self.add_breaches(trial, &tally, window);
+        self.add_breaches(&tally, window);
         self.add_trend(&tally, window, counted);
         self.add_years(tally, window);
     }
@@ -135,14 +136,18 @@ impl Estimate {
         }
     }
 
-    /// Adds the shares of a trial's months, years and contract windows that breach the objective.
-    fn add_breaches(&mut self, trial: u32, tally: &Tally, window: Window) {
+    /// Adds the shares of a trial's months and years that breach the objective.
+    fn add_breaches(&mut self, tally: &Tally, window: Window) {
         for (index, (months, _)) in PERIODS.into_iter().enumerate() {
             let periods = f64::from(window.periods(months));
             if periods > 0.0 {
                 self.breach[index].add(tally.breached[index] / periods, periods);
             }
         }
+    }
+
+    /// Adds the share of a trial's contract windows that miss the objective. They count even if there is no demand.
+    fn add_windows(&mut self, trial: u32, tally: &Tally, window: Window) {
         let Some(length) = self.measure.window else { return };
         let windows = f64::from(window.periods_before(window.to, length));
         if windows > 0.0 {

@@ -91,8 +91,9 @@ struct Segment {
 struct Periods {
     /// One of each of `PERIODS`.
     calendar: [Period; PERIODS.len()],
+    /// `calendar`, not weighted by demand.
+    elapsed: [Period; PERIODS.len()],
     contract: ContractPeriod,
-    elapsed_year: Period,
 }
 
 /// Where downtime is booked.
@@ -289,13 +290,14 @@ impl<'c> Ledger<'c> {
         for (((group, measure), periods), tally) in measures.iter().zip(periods).zip(tallies) {
             // The weight -1 cancels every threshold that the period has crossed.
             let undo = |period_index, period| Rise { period_index, period, before: 0.0, weight: -1.0 };
-            if let Some(elapsed) = &mut tally.elapsed
-                && periods.elapsed_year.number >= window.periods(12)
-            {
-                elapsed.cross(undo(YEARLY, std::mem::take(&mut periods.elapsed_year)), measure, None, *window);
-            }
-            for (period_index, period) in periods.calendar.iter_mut().enumerate() {
-                let (months, _) = PERIODS[period_index];
+            for (period_index, (months, _)) in PERIODS.into_iter().enumerate() {
+                let period = &mut periods.elapsed[period_index];
+                if let Some(elapsed) = &mut tally.elapsed
+                    && period.number >= window.periods(months)
+                {
+                    elapsed.cross(undo(period_index, std::mem::take(period)), measure, None, *window);
+                }
+                let period = &mut periods.calendar[period_index];
                 if period.number >= window.periods(months) {
                     tally.cross(undo(period_index, std::mem::take(period)), measure, measures.demand(group), *window);
                 }
@@ -683,6 +685,11 @@ impl Books<'_> {
 
     /// Moves what an account has accrued into the tally of its measure, which is at `offset` among those of the group.
     fn book(&mut self, group: UserGroup, offset: usize, segment: Segment, account: &mut Account) {
+        // An agreement counts clock time, also while there is no demand.
+        let clock_time = if self.measures.demand(group).is_some() { account.elapsed } else { account.downtime };
+        if clock_time > 0.0 {
+            self.book_window(group, offset, segment, clock_time, &account.cause);
+        }
         if account.elapsed > 0.0 {
             self.book_elapsed(group, offset, segment.month, account);
         }
@@ -691,7 +698,6 @@ impl Books<'_> {
         if downtime == 0.0 {
             return;
         }
-        self.book_window(group, offset, segment, downtime, &account.cause);
         self.book_calendar(group, offset, segment.month, downtime);
 
         let weight = self.weight;
@@ -709,7 +715,7 @@ impl Books<'_> {
         }
     }
 
-    /// Adds downtime to the current `window` of an objective, and counts a miss if that exhausts its allowance.
+    /// Adds unweighted downtime to the current `window` of an objective, and counts a miss if that exhausts its allowance.
     fn book_window(&mut self, group: UserGroup, offset: usize, segment: Segment, downtime: f64, cause: &Cause) {
         let measure = &self.measures.of(group)[offset];
         let (Some(length), Some(allowed)) = (measure.window, measure.allowed) else { return };
@@ -718,7 +724,7 @@ impl Books<'_> {
         let number = self.window.periods_before(segment.start, length);
         let before = contract.current.add(number, downtime);
         let from = self.window.from + f64::from(number) * length;
-        let limit = allowed * measure.lasts(from, from + length, self.measures.demand(group));
+        let limit = allowed * measure.lasts(from, from + length, None);
         // A window that ends after the trial does not count.
         if number >= self.window.periods_before(self.window.to, length) {
             return;
@@ -773,22 +779,24 @@ impl Books<'_> {
         let outages = std::mem::take(&mut account.elapsed_outages);
         let measure = &self.measures.of(group)[offset];
         let position = self.measures.positions(group).start + offset;
-        let year = &mut self.periods[position].elapsed_year;
-        let before = year.add(month / 12, downtime);
-        if self.weight == 0.0 {
-            return;
+        let weight = self.weight;
+        for (period_index, period) in self.periods[position].elapsed.iter_mut().enumerate() {
+            let (months, _) = PERIODS[period_index];
+            let before = period.add(month / months, downtime);
+            if weight > 0.0 && period.number < self.window.periods(months) {
+                let tally = self.tallies[position].elapsed.get_or_insert_default();
+                tally.cross(Rise { period_index, period: *period, before, weight }, measure, None, self.window);
+                if period_index == YEARLY && !self.is_copy {
+                    tally.cross_own(before, period.downtime);
+                }
+            }
         }
-        let tally = self.tallies[position].elapsed.get_or_insert_default();
-        tally.downtime += self.weight * downtime;
-        tally.outages += self.weight * outages;
-        if measure.has_causes() {
-            account.cause.charge(&mut tally.causes, self.weight * downtime);
-        }
-        if year.number < self.window.periods(12) {
-            let rise = Rise { period_index: YEARLY, period: *year, before, weight: self.weight };
-            tally.cross(rise, measure, None, self.window);
-            if !self.is_copy {
-                tally.cross_own(before, year.downtime);
+        if weight > 0.0 {
+            let tally = self.tallies[position].elapsed.get_or_insert_default();
+            tally.downtime += weight * downtime;
+            tally.outages += weight * outages;
+            if measure.has_causes() {
+                account.cause.charge(&mut tally.causes, weight * downtime);
             }
         }
     }

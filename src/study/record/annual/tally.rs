@@ -34,7 +34,7 @@ pub struct Tally {
     pub own_exceeded: [f64; LIMITS.len()],
     /// `PERIODS` with more downtime than the objective allows.
     pub breached: [f64; PERIODS.len()],
-    /// The objective's windows with more downtime than it allows, if it has a `window`.
+    /// The objective's windows with more downtime than it allows, if it has a `window`. Demand does not weight that.
     pub windows_breached: f64,
     /// Its windows above each of `MULTIPLES` of what it allows.
     pub(super) windows_above: [f64; MULTIPLES.len()],

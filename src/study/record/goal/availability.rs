@@ -72,6 +72,10 @@ impl Goal<'_> {
         self.covered(estimates, system).max_by(|a, b| a.value().total_cmp(&b.value()))
     }
 
+    fn worst_in_clock_time<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
+        self.covered(estimates, system).map(Estimate::elapsed).max_by(|a, b| a.value().total_cmp(&b.value()))
+    }
+
     /// Frequent short outages can miss more windows than the rare long ones of the group with the most downtime.
     pub(super) fn worst_in_windows<'e>(&self, estimates: &'e Estimates, system: &System) -> Option<&'e Estimate> {
         self.covered(estimates, system).max_by(|a, b| a.window_breach.mean.total_cmp(&b.window_breach.mean))
@@ -102,7 +106,8 @@ impl Goal<'_> {
         system: &System,
     ) -> Vec<Note> {
         let Some(worst) = self.judged_estimate(estimates, system) else { return Vec::new() };
-        if worst.unavailability.weight() == 0.0 {
+        let counted = if self.allowed_misses().is_some() { worst.elapsed() } else { worst };
+        if counted.unavailability.weight() == 0.0 {
             return vec![Note::HoursOutsideHorizon];
         }
         let intervals = self.covered(estimates, system).map(|estimate| self.judged_figure(estimate).1);
@@ -173,9 +178,14 @@ impl Goal<'_> {
         }
     }
 
-    /// The shares of months, of years and of its own windows that breach an availability objective.
+    /// The shares of months, of years and of its own windows that breach an availability objective. With a `window`, all
+    /// of them count clock time, so that a month has one share whichever row states it.
     pub(crate) fn breach_rows(&self, estimates: &Estimates, system: &System) -> Vec<Row> {
-        let Some(worst) = self.worst(estimates, system) else { return Vec::new() };
+        let worst = match self.window() {
+            Some(_) => self.worst_in_clock_time(estimates, system),
+            None => self.worst(estimates, system),
+        };
+        let Some(worst) = worst else { return Vec::new() };
         let mut rows = Vec::new();
         for (mean, (_, period)) in worst.breach.iter().zip(PERIODS) {
             rows.extend(self.breach_row(mean, period, None));

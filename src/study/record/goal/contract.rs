@@ -1,4 +1,6 @@
 //! An availability that is agreed for each `window`: how often it is missed, and the credits that this costs.
+//!
+//! As in a contract, a window counts clock time. Only the annual mean is weighted by demand.
 
 use super::Goal;
 use crate::record::Counted;
