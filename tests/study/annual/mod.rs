@@ -1,10 +1,12 @@
 //! The annual estimate and the statistical verdicts, against closed forms.
 
+mod clock_time;
 mod contracts;
 mod data_loss;
 mod delayed;
 mod empty_start;
 mod generated;
+mod joint_tests;
 mod large;
 mod placement;
 mod planned;
