@@ -16,6 +16,7 @@ mod never_fails;
 mod optimize;
 mod reference;
 mod repeated;
+mod repeated_damage;
 mod sampling;
 mod service_rto;
 mod shortcuts;

@@ -2,6 +2,7 @@
 
 use super::rounds::EnteredRounds;
 use crate::deviation::SchedulePhase;
+use crate::engine::Chance;
 use crate::order::Moment;
 use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing};
 use std::ops::Range;
@@ -72,6 +73,8 @@ pub(super) struct Schedule {
 
 /// A period in which the backups of one schedule failed. Times are in seconds.
 pub struct BackupGap {
+    /// `SourceSpec::key` of the schedule.
+    pub key: u64,
     /// A backup that begins in this range is missed. It has no end while its cause lasts.
     pub starts: Range<f64>,
     pub every: f64,
@@ -86,8 +89,9 @@ impl Schedule {
     pub fn gaps(&self, source: &SourceSpec) -> Vec<BackupGap> {
         let Holds::Backups { every, at, lasts, keep } = source.holds else { return Vec::new() };
         let newest = SchedulePhase::newest(source);
+        let key = source.key;
         let gap =
-            |missed: &Period| BackupGap { starts: missed.from - lasts..missed.to, every, at, lasts, keep, newest };
+            |missed: &Period| BackupGap { key, starts: missed.from - lasts..missed.to, every, at, lasts, keep, newest };
         self.missed.0.iter().map(gap).collect()
     }
 
@@ -151,11 +155,14 @@ impl BackupLog {
             // The real timetable applies.
             search.newest_usable(time)?
         } else if at.schedule_phase == SchedulePhase::Any {
-            // The damage strikes at a random point of the interval.
-            search.newest_usable(latest - at.chance.phase(source.key, 0.0) * every)?
+            // With mean times, each damage strikes halfway through an interval. A random trial draws one schedule for all.
+            let origin = if at.chance == Chance::Expected { latest } else { at.script_start - lasts };
+            search.newest_usable(origin - at.chance.phase(source.key, 0.0) * every)?
         } else if at.schedule_phase == SchedulePhase::newest(source) {
             // The best case: a backup has begun just in time.
             search.newest_usable(latest - 2.0 * MARGIN_SECONDS)?
+        } else if let Some(anchor) = at.backup_anchors.get(&source.key) {
+            search.newest_usable(anchor + MARGIN_SECONDS)?
         } else {
             search.worst_case(latest)?
         };

@@ -1,5 +1,6 @@
 //! A failure or incident, and the script that injects it.
 
+use super::anchors::{self, Anchors, Damage};
 use super::kinds::{classes, is_permanent};
 use super::script::Action;
 use hadr_core::ordering::SharedSort;
@@ -12,6 +13,7 @@ use hadr_sim::engine::Chance;
 use hadr_sim::system::{Command, Component, FailureMode, System};
 use hadr_sim::{DataStage, Deviation, Injection, SchedulePhase, Trial, TrialSetup, Unobserved};
 use std::borrow::Cow;
+use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
 /// How long a trial continues after its last scripted event: two weeks, or a year if something may have to wait.
@@ -41,6 +43,8 @@ pub(crate) struct Case {
     pub phase: SchedulePhase,
     /// How its name states the `phase`.
     phase_words: String,
+    /// Found when its first trial is prepared. They depend on `script`, `deviation` and `phase`.
+    anchors: OnceLock<Anchors>,
     /// What `script` is made from.
     actions: Vec<Action>,
     /// The parts of its name before and after the time of the week, which it states only if that is not the usual one.
@@ -63,6 +67,7 @@ impl Case {
             states_time: false,
             phase: SchedulePhase::Any,
             phase_words: String::new(),
+            anchors: OnceLock::new(),
             actions,
             name,
         }
@@ -95,7 +100,8 @@ impl Case {
         if deviation == self.deviation {
             return self;
         }
-        Self { script: resolve(&self.actions, Chance::Expected, deviation.quantile), deviation, ..self }
+        let script = resolve(&self.actions, Chance::Expected, deviation.quantile);
+        Self { script, deviation, anchors: OnceLock::new(), ..self }
     }
 
     /// The same case at a phase of the schedules without `at`. The `words` for that are added to its name.
@@ -105,7 +111,7 @@ impl Case {
 
     fn into_phase(mut self, phase: SchedulePhase, phase_words: String) -> Self {
         self.disruption.name = format!("{}{phase_words}", self.name_without_phase());
-        Self { phase, phase_words, ..self }
+        Self { phase, phase_words, anchors: OnceLock::new(), ..self }
     }
 
     fn name_without_phase(&self) -> &str {
@@ -117,17 +123,16 @@ impl Case {
         trial.at.has_mean_repairs = self.has_mean_repairs;
         trial.at.deviation = self.deviation;
         trial.at.schedule_phase = self.phase;
+        trial.at.backup_anchors.clone_from(self.anchors(trial.system));
+    }
+
+    fn anchors(&self, system: &System) -> &Anchors {
+        self.anchors.get_or_init(|| anchors::worst(&self.script, self.phase, self.deviation, system))
     }
 
     /// Whether it destroys or corrupts data, so that backups can matter.
     pub fn damages_data(&self, system: &System) -> bool {
-        self.script.iter().any(|&(_, action)| match action {
-            Injection::Destroy(..) | Injection::Corrupt(_) => true,
-            Injection::Command(Command::Fail(mode)) => {
-                system.mode_of(mode).destroys || system.corruption(system.failure_mode(mode).component()).is_some()
-            }
-            _ => false,
-        })
+        self.script.iter().any(|&(_, action)| Damage::of(action, system).is_some())
     }
 
     /// Rows are keyed by name, so a name that is taken gets a prefix.
@@ -235,7 +240,9 @@ impl Case {
             disruption.lasts = last_repair(&script, system) - self.at;
         }
         let actions = self.actions.iter().map(|action| action.in_trial(chance)).collect();
-        Self { disruption, script, actions, name: self.name.clone(), phase_words: self.phase_words.clone(), ..*self }
+        let anchors = OnceLock::from(self.anchors(system).clone());
+        let phase_words = self.phase_words.clone();
+        Self { disruption, script, actions, anchors, name: self.name.clone(), phase_words, ..*self }
     }
 
     /// Its trial with mean times, after all events before `time`.

@@ -1,5 +1,6 @@
 //! What can be injected into a design, and when: single failures and incidents, each as a case with its script.
 
+mod anchors;
 pub(super) mod calendar;
 pub(super) mod case;
 pub(super) mod incident;

@@ -1,10 +1,12 @@
 //! Backups and batches. One with `at` is a part of the calendar, and one without is tried at its worst phases.
 
 use super::case::Case;
+use hadr_core::ordering::CollectTree;
 use hadr_results::failure_name::{AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH};
 use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Replication, System};
 use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing};
+use std::collections::BTreeSet;
 
 /// The timing of a backup with `at`, in seconds.
 #[derive(Clone, Copy, PartialEq)]
@@ -60,6 +62,24 @@ fn has_untimed_backups(system: &System) -> bool {
 /// Whether the scenario leaves open when some backup runs, or which ones maintenance aborts.
 pub(crate) fn has_backup_phases(system: &System) -> bool {
     has_untimed_backups(system) || NormalOperation::of(system).has_uncertain_rounds()
+}
+
+/// The distinct intervals of the backups without `at`, in seconds.
+pub(crate) fn untimed_intervals(system: &System) -> Vec<f64> {
+    let mut intervals = Vec::new();
+    for source in sources(system) {
+        if let Holds::Backups { every, at: None, .. } = source.holds
+            && !intervals.contains(&every)
+        {
+            intervals.push(every);
+        }
+    }
+    intervals
+}
+
+/// The phases at which the backups without `at` are oldest, or one of them is new.
+pub(crate) fn extreme_phases(system: &System) -> BTreeSet<SchedulePhase> {
+    untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect_tree()
 }
 
 pub(crate) fn has_batches(system: &System) -> bool {

@@ -103,6 +103,14 @@ fn run_agrees_on_pairs_that_depend_on_their_start_sampled() {
 }
 
 #[test]
+fn run_agrees_on_two_destructions_sampled() {
+    Check::new("destructions", "run --trials 0", 10).run(
+        |seed| whole_design("two destructions", &mut Random::new(seed)),
+        |design, random| compare(design, random, || product::run(design, &[])),
+    );
+}
+
+#[test]
 fn run_agrees_on_combined_schedules_sampled() {
     Check::new("schedules", "run --trials 0", 40)
         .run(|seed| draw_scheduled(seed, 8), |design, random| compare(design, random, || product::run(design, &[])));

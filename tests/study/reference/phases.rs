@@ -63,8 +63,26 @@ pub fn adverse_pins(design: &Tree, case: &Case) -> Vec<Vec<String>> {
             }
         }
     }
+    choices.extend(each_at_its_own_failure(&backups, case));
     choices.sort();
     choices.dedup();
+    choices
+}
+
+/// The choices with which each backup is just too late for any one failure of the case, whatever the others do.
+fn each_at_its_own_failure(backups: &[FreeBackup], case: &Case) -> Vec<Vec<String>> {
+    let mut choices = vec![Vec::new()];
+    for backup in backups {
+        let mut longer = Vec::new();
+        for step in case.steps() {
+            for elapsed in [0.0, backup.duration] {
+                let pin = [backup.pin(step.at + CLOSE - elapsed)];
+                longer.extend(choices.iter().map(|earlier| [earlier.as_slice(), &pin].concat()));
+            }
+        }
+        choices = longer;
+    }
+    choices.retain(|pins| !pins.is_empty());
     choices
 }
 

@@ -1,6 +1,8 @@
 //! The harm in one trial, and by how much that of a double failure exceeds its parts.
 
 use crate::record::{TrialRecord, UserGroupRecord};
+use crate::search::line::highest;
+use crate::search::refine;
 use hadr_core::seconds::YEAR;
 use hadr_results::Metric;
 use hadr_results::overload::FULL;
@@ -220,6 +222,18 @@ impl Harm {
     pub fn largest_like(&self, effect: &Effect, system: &System) -> f64 {
         let alike = self.0.iter().filter(|(subject, _)| subject.effect(system).is_same_kind(effect));
         alike.map(|(_, amount)| amount.longest).fold(0.0, f64::max)
+    }
+
+    /// An effect with the highest figure of its kind, if that is above the figure of either part. It need not exceed
+    /// their sum, as when two outages join into one.
+    pub fn joined_like(&self, like: &Effect, parts: [&Self; 2], delay: f64, system: &System) -> Option<Effect> {
+        let alike = self.0.iter().filter(|(subject, _)| subject.effect(system).is_same_kind(like));
+        let ((&subject, amount), value) = highest(alike, |(_, amount)| Some(amount.longest))?;
+        let alone = parts[0].on(subject).longest.max(parts[1].on(subject).longest);
+        let Amount { share, .. } = *amount;
+        let other_groups = like.other_groups;
+        let effect = EffectFields { value, alone, share, delay, other_groups, ..subject.effect(system).into() };
+        refine::exceeds(value, alone).then(|| effect.build())
     }
 
     /// An effect of the gravest kind that it has, without figures.

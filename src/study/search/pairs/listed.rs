@@ -9,6 +9,7 @@ use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::search::refine::are_close;
 use crate::trial::failure_study::FailureStudy;
+use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
 use hadr_results::stress::{DoubleFailure, Effect, EffectFields};
 use hadr_sim::Trial;
@@ -65,10 +66,9 @@ pub(super) fn raise_to_worst(
             let known = Timed { first: first_of(index.pair).clone(), delay: effect.delay, value: effect.value };
             // The timing that was worst for the previous effect of the group is tried first, since it saves a search.
             let reused = previous.and_then(|other| at_timing_of(&other, &known.first, &search, trial));
-            let worst = reused.or_else(|| search.worse_than(&known, Delays::In(&effect.phases), true, trial));
+            let reused = reused.and_then(|worst| Some((worse_effect(effect, &worst, &search, trial)?, worst)));
             // The effects of a group are equal. If no timing makes this one worse, the rest need no search either.
-            let Some(worst) = worst else { break };
-            let Some(worse) = worse_effect(effect, &worst, &search, trial) else { break };
+            let Some((worse, worst)) = reused.or_else(|| at_worst(effect, &known, &search, trial)) else { break };
             raised.push(Raised::new(index, effect, known.first, worse, &worst.first));
             previous = Some(worst);
         }
@@ -122,6 +122,18 @@ fn at_timing_of(other: &Timed, first: &Case, search: &TimingSearch, trial: &mut 
     are_close(timed.value, other.value).then_some(timed)
 }
 
+/// The effect at the timing that an objective would find. If one failure is as bad on its own there, only the phases of
+/// the effect are searched. None if no timing is worse than the `known` one.
+fn at_worst(effect: &Effect, known: &Timed, search: &TimingSearch, trial: &mut Trial) -> Option<(Effect, Timed)> {
+    for delays in [Delays::Any, Delays::In(&effect.phases)] {
+        let worst = search.worse_than(known, delays, true, trial)?;
+        if let Some(worse) = worse_effect(effect, &worst, search, trial) {
+            return Some((worse, worst));
+        }
+    }
+    None
+}
+
 /// The effect at its worst timing. None if it is larger there only because one of the failures is as bad on its own.
 fn worse_effect(effect: &Effect, worst: &Timed, search: &TimingSearch, trial: &mut Trial) -> Option<Effect> {
     let system = search.study.context.system;
@@ -131,10 +143,14 @@ fn worse_effect(effect: &Effect, worst: &Timed, search: &TimingSearch, trial: &m
     let together = harm_of(&pair);
     let first_alone = harm_of(&worst.first);
     let second_alone = harm_of(&second);
-    let mut effects = together.excess([&first_alone, &second_alone], YEAR, worst.delay, system).into_iter();
-    let found = effects.find(|found| found.is_same_kind(effect) && found.value > effect.value)?;
-    Some(
-        EffectFields { phases: effect.phases.clone(), per_year: effect.per_year, harm: effect.harm, ..found.into() }
-            .build(),
-    )
+    let parts = [&first_alone, &second_alone];
+    let is_worse = |found: &Effect| found.is_same_kind(effect) && found.value > effect.value;
+    let excess = together.excess(parts, YEAR, worst.delay, system).into_iter().find(is_worse);
+    let found = excess.or_else(|| together.joined_like(effect, parts, worst.delay, system))?;
+
+    let mut phases = effect.phases.clone();
+    phases.extend(search.phase_of(worst, trial));
+    phases.shared_sort();
+    phases.dedup();
+    Some(EffectFields { phases, per_year: effect.per_year, harm: effect.harm, ..found.into() }.build())
 }

@@ -10,7 +10,7 @@ use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::record::{Goal, TrialRecord};
 use crate::search::ceiling::Ceiling;
-use crate::search::line::{CaseAt, Line, Point, highest};
+use crate::search::line::{Line, Point, highest};
 use crate::search::refine::{Effort, exceeds};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
@@ -82,7 +82,22 @@ impl TimingSearch<'_> {
         if varies_start {
             self.raise_by_moving_start(&mut worst, delays, trial);
         }
+        if !matches!(delays, Delays::Fixed) && worst.first.phase == SchedulePhase::Any && pair.damages_data(system) {
+            self.raise_by_phase(&mut worst, delays, trial);
+        }
         exceeds(worst.value, known.value).then_some(worst)
+    }
+
+    /// Repeats the `worst` timing at the extreme phases of the backups. They also decide a recovery time, since an old
+    /// backup can expire, and a new one can be out of reach.
+    fn raise_by_phase(&self, worst: &mut Timed, delays: Delays, trial: &mut Trial) {
+        let system = self.study.context.system;
+        let Timed { first, delay, .. } = worst.clone();
+        for phase in schedules::extreme_phases(system) {
+            let first = schedules::at_phase(&first, phase, system);
+            worst.raise(self.over_delays(&first, delays, trial));
+            worst.raise(self.timed(first, delay, trial));
+        }
     }
 
     /// Whether another start of the pair can raise the figure.
@@ -117,8 +132,7 @@ impl TimingSearch<'_> {
 
         if matches!(delays, Delays::Any) {
             worst.raise(self.chain(&first, trial));
-            let may_restart_restore = first.damages_data(system);
-            if may_restart_restore && self.calendar.has_duty() && first.window(system).is_none() {
+            if self.calendar.has_duty() && first.window(system).is_none() {
                 worst.raise(self.with_delay_of_each_shift(&first, trial));
             }
         }
@@ -154,6 +168,12 @@ impl TimingSearch<'_> {
 
     pub fn case(&self, timed: &Timed) -> Case {
         self.candidates.extend(&timed.first, self.second, timed.delay)
+    }
+
+    /// The phase of the first failure in which the second one occurs.
+    pub fn phase_of(&self, timed: &Timed, trial: &mut Trial) -> Option<Phase> {
+        let FailureStudy { scenario, context, .. } = *self.study;
+        Windows::after(&timed.first, self.candidates, scenario, context, trial).phase_at(timed.delay)
     }
 
     /// The worst *chain*: a pair whose second failure comes just before users have recovered from the first. None unless
@@ -298,13 +318,8 @@ impl TimingSearch<'_> {
         let measure = |case: &Case, record: &TrialRecord, _: &Trial| vec![self.measure(case, record)];
         let line = Line { study, calendar: self.calendar, measure: &measure, effort: Effort::DELAY };
         let pair_at = |delay: f64, _: &mut Trial| Some(self.candidates.extend(first, self.second, delay));
-        let mut searched = self.delays_by_window(&windows, first, delays);
-        // `stress` lists many effects, and none decides a verdict. So each is refined in only one window.
-        if matches!(self.figure, Figure::Effect(_)) && searched.len() > 1 {
-            searched = Vec::from_iter(delays_of_worst_window(&searched, &line, &pair_at, trial));
-        }
         let mut points = Vec::new();
-        for delays in searched {
+        for delays in self.delays_by_window(&windows, first, delays) {
             points.extend(line.between(delays, &pair_at, trial));
         }
 
@@ -359,22 +374,6 @@ impl TimingSearch<'_> {
             Figure::Effect(effect) => effect.metric == Metric::DataLost,
         }
     }
-}
-
-/// Tries the delays of each window without refining them, and returns those of the window with the highest figure.
-fn delays_of_worst_window<'w>(
-    windows: &[&'w [f64]],
-    line: &Line,
-    pair_at: CaseAt,
-    trial: &mut Trial,
-) -> Option<&'w [f64]> {
-    let coarse = Line { effort: Effort { patience: 0, ..line.effort }, ..*line };
-    let tried = windows.iter().map(|&delays| {
-        let points = coarse.between(delays, pair_at, trial);
-        (delays, points.iter().filter_map(|point| point.values[0]).reduce(f64::max))
-    });
-    let ((delays, _), _) = highest(tried, |&(_, value)| value)?;
-    Some(delays)
 }
 
 impl Timed {

@@ -6,6 +6,7 @@ use crate::execution::context::Context;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::{Case, Script};
 use crate::failures::modes::Effect;
+use crate::failures::schedules;
 use crate::record::Goal;
 use crate::structure::symmetry::Shape;
 use hadr_core::ordering::SharedSort;
@@ -14,7 +15,7 @@ use hadr_results::stress::Phase;
 use hadr_scenario::Scenario;
 use hadr_sim::system::repeats::Standing;
 use hadr_sim::system::{Command, Component, Group, Instance};
-use hadr_sim::{Deviation, Injection, Observer, Trial, TrialSetup};
+use hadr_sim::{Deviation, Injection, Observer, SchedulePhase, Trial, TrialSetup};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -117,6 +118,11 @@ impl Windows {
         for time in calendar.into_iter().flat_map(Calendar::start_times) {
             windows.add_time_of_week(time - case.last_failure());
         }
+        if case.phase != SchedulePhase::Any && case.damages_data(context.system) {
+            for every in schedules::untimed_intervals(context.system) {
+                windows.add_whole_intervals(every);
+            }
+        }
         windows
     }
 
@@ -140,6 +146,23 @@ impl Windows {
             let weeks = ((window.span.start - delay) / WEEK).ceil();
             window.add_delay(delay + weeks * WEEK);
         }
+    }
+
+    /// Also tries the last delay of each window that is a multiple of a backup's interval. Only then can the backup be at
+    /// its oldest for both failures.
+    fn add_whole_intervals(&mut self, every: f64) {
+        for window in &mut self.all {
+            let intervals = (window.span.end / every).ceil() - 1.0;
+            window.add_delay(intervals * every);
+        }
+    }
+
+    /// The phase in which a failure with this delay falls; none once the system has settled.
+    pub fn phase_at(&self, delay: f64) -> Option<Phase> {
+        if delay == 0.0 {
+            return Some(Phase::Simultaneous);
+        }
+        self.all.iter().find(|window| window.span.contains(&delay)).map(|window| window.phase)
     }
 
     /// Also tries the first and the last second of each window, and that before each of these times. An objective needs

@@ -1,0 +1,214 @@
+//! The worst real backup schedules for a script that damages data more than once.
+//!
+//! `SchedulePhase::Oldest` makes each backup as old as it can be at each damage. One schedule can do that for two
+//! damages only if they are whole intervals apart. An *anchor* fixes a schedule: one of its backups begins just after it.
+//!
+//! Moving a schedule earlier ages all its backups, until a further one is complete in time. So the loss is highest where
+//! a backup is just too late for a damage or an outage, and only those anchors are simulated, in all combinations.
+
+use hadr_core::seconds::YEAR;
+use hadr_sim::system::data::Holds;
+use hadr_sim::system::{Command, Service, System};
+use hadr_sim::{Deviation, Injection, SchedulePhase, Timing, Trial, TrialSetup, Unobserved};
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
+
+/// With more combinations than this, no schedule gets an anchor, which can overstate the loss.
+const MAX_TRIALS: usize = 1024;
+/// Losses that differ by fewer seconds are equal. A backup misses each damage by a millisecond.
+const TOLERANCE_SECONDS: f64 = 0.01;
+
+/// By `SourceSpec::key`, in seconds on the trial's clock.
+pub(super) type Anchors = BTreeMap<u64, f64>;
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Damage {
+    /// A backup must end before it.
+    Destruction,
+    /// A backup must begin before it.
+    Corruption,
+}
+
+impl Damage {
+    pub fn of(action: Injection, system: &System) -> Option<Self> {
+        match action {
+            Injection::Destroy(..) => Some(Self::Destruction),
+            Injection::Corrupt(_) => Some(Self::Corruption),
+            Injection::Command(Command::Fail(mode)) if system.mode_of(mode).destroys => Some(Self::Destruction),
+            Injection::Command(Command::Fail(mode)) => {
+                system.corruption(system.failure_mode(mode).component()).map(|_| Self::Corruption)
+            }
+            _ => None,
+        }
+    }
+}
+
+/// A schedule whose time is open.
+struct OpenSchedule {
+    key: u64,
+    /// The lowest storage of its service, or the service itself. Only services that share it share any backups.
+    storage: Service,
+    /// Its place among the open schedules that can restore its service, from the lowest storage up.
+    position: usize,
+    anchors: Vec<f64>,
+}
+
+/// The trial of one combination of anchors.
+struct Combination {
+    /// By `OpenSchedule::position`: the number of the anchor, if the schedules have one.
+    choices: Vec<Option<usize>>,
+    /// By service: the seconds of writes that are lost.
+    losses: Vec<f64>,
+}
+
+/// The anchors with which each service loses most data. Empty unless the `phase` could overstate that.
+pub(super) fn worst(
+    script: &[(f64, Injection)],
+    phase: SchedulePhase,
+    deviation: Deviation,
+    system: &System,
+) -> Anchors {
+    if phase == SchedulePhase::Any {
+        return Anchors::new();
+    }
+    let mut damages: Vec<(f64, Damage)> =
+        script.iter().filter_map(|&(at, action)| Some((at, Damage::of(action, system)?))).collect();
+    damages.dedup();
+    if damages.len() < 2 {
+        return Anchors::new();
+    }
+
+    let mut trial = Trial::new(system);
+    trial.at.deviation = deviation;
+    trial.at.schedule_phase = phase;
+    let at_oldest = simulate(script, Anchors::new(), &mut trial);
+    let schedules = open_schedules(script, &damages, &at_oldest, &trial);
+    let mut tried = Vec::new();
+    for choices in all_choices(&schedules) {
+        let anchors = anchors_of(schedules.iter(), &choices);
+        let losses = if anchors.is_empty() { at_oldest.clone() } else { simulate(script, anchors, &mut trial) };
+        tried.push(Combination { choices, losses });
+    }
+
+    let mut anchors = Anchors::new();
+    for sharing in schedules.chunk_by(|a, b| a.storage == b.storage) {
+        if let Some(worst) = worst_for(sharing[0].storage, &tried, system) {
+            anchors.extend(anchors_of(sharing.iter(), &worst.choices));
+        }
+    }
+    anchors
+}
+
+/// Returns the seconds of writes that each service loses.
+fn simulate(script: &[(f64, Injection)], anchors: Anchors, trial: &mut Trial) -> Vec<f64> {
+    let system = trial.system;
+    let end = script.last().map_or(0.0, |(last, _)| last + YEAR);
+    trial.at.backup_anchors = anchors;
+    // A system that does not settle is reported when its failures are simulated.
+    _ = trial.run_from_start(&TrialSetup::mean_times(script, &AtomicBool::new(false)), end, &mut Unobserved);
+    let mut losses = Vec::new();
+    for service in 0..system.services.len() as Service {
+        let (_, lost, _) = trial.serve.data(service, &trial.at, system, &trial.health);
+        losses.push(lost);
+    }
+    losses
+}
+
+/// The schedules that can change the `losses` of a finished trial, each with its possible anchors. Those with the same
+/// storage are adjacent.
+fn open_schedules(
+    script: &[(f64, Injection)],
+    damages: &[(f64, Damage)],
+    losses: &[f64],
+    trial: &Trial,
+) -> Vec<OpenSchedule> {
+    let system = trial.system;
+    let ignores_stated_times = script.iter().any(|(_, action)| matches!(action, Injection::Destroy(_, Timing::Any)));
+    let open_of = |service: Service| {
+        let sources = system.service(service).data.iter().flat_map(|data| &data.sources);
+        sources.filter_map(move |source| match source.holds {
+            Holds::Backups { every, at, lasts, .. } if at.is_none() || ignores_stated_times => {
+                Some((source.key, every, lasts))
+            }
+            _ => None,
+        })
+    };
+    let mut by_storage: BTreeMap<Service, Vec<Service>> = BTreeMap::new();
+    for service in 0..system.services.len() as Service {
+        by_storage.entry(system.bottom_storage(service)).or_default().push(service);
+    }
+    by_storage.retain(|_, services| services.iter().any(|&service| losses[service as usize] > 0.0));
+
+    let gaps = trial.serve.backup_gaps(system);
+    let mut schedules = Vec::new();
+    for (storage, services) in by_storage {
+        for service in services {
+            let below = system.with_storage(service).skip(1).flat_map(open_of).count();
+            for (position, (key, every, lasts)) in (below..).zip(open_of(service)) {
+                let of_damages =
+                    damages.iter().map(|&(at, damage)| if damage == Damage::Destruction { at - lasts } else { at });
+                let of_outages = gaps.iter().filter(|gap| gap.key == key).map(|gap| gap.starts.start);
+                let anchors = distinct_anchors(of_damages.chain(of_outages), every);
+                schedules.push(OpenSchedule { key, storage, position, anchors });
+            }
+        }
+    }
+    schedules
+}
+
+/// Leaves out the times that are whole intervals after an earlier one.
+fn distinct_anchors(times: impl Iterator<Item = f64>, every: f64) -> Vec<f64> {
+    let mut anchors: Vec<f64> = Vec::new();
+    for time in times.filter(|time| time.is_finite()) {
+        if anchors.iter().all(|known| (time - known) % every != 0.0) {
+            anchors.push(time);
+        }
+    }
+    anchors
+}
+
+/// Every `Combination::choices`, or none if there are too many. One trial serves all services at once.
+fn all_choices(schedules: &[OpenSchedule]) -> Vec<Vec<Option<usize>>> {
+    let mut all = vec![Vec::new()];
+    for position in 0.. {
+        let at_position = schedules.iter().filter(|schedule| schedule.position == position);
+        let Some(count) = at_position.map(|schedule| schedule.anchors.len()).max() else { break };
+        if all.len() * (count + 1) > MAX_TRIALS {
+            return Vec::new();
+        }
+        let mut longer = Vec::new();
+        for earlier in &all {
+            for choice in std::iter::once(None).chain((0..count).map(Some)) {
+                longer.push([earlier.as_slice(), &[choice]].concat());
+            }
+        }
+        all = longer;
+    }
+    all
+}
+
+fn anchors_of<'s>(schedules: impl Iterator<Item = &'s OpenSchedule>, choices: &[Option<usize>]) -> Anchors {
+    let mut anchors = Anchors::new();
+    for schedule in schedules {
+        if let Some(number) = choices[schedule.position] {
+            anchors.insert(schedule.key, schedule.anchors[number % schedule.anchors.len()]);
+        }
+    }
+    anchors
+}
+
+/// The combination in which all services on a storage lose as much as with their worst real schedules. None if they
+/// differ in which those are.
+///
+/// It has as few anchors as possible. A backup that only a random trial needs, such as one after a failed restore, then
+/// stays at its oldest.
+fn worst_for<'c>(storage: Service, tried: &'c [Combination], system: &System) -> Option<&'c Combination> {
+    let mut fitting: Vec<&Combination> = tried.iter().collect();
+    for service in (0..system.services.len()).filter(|&service| system.bottom_storage(service as Service) == storage) {
+        let real = tried.iter().filter(|combination| combination.choices.iter().all(Option::is_some));
+        let worst = real.map(|combination| combination.losses[service]).fold(0.0, f64::max);
+        let as_bad = worst - TOLERANCE_SECONDS..=worst + TOLERANCE_SECONDS;
+        fitting.retain(|combination| as_bad.contains(&combination.losses[service]));
+    }
+    fitting.into_iter().min_by_key(|combination| combination.choices.iter().flatten().count())
+}

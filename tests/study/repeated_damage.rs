@@ -1,0 +1,106 @@
+//! Data that is damaged twice meets one backup schedule. Without `at`, the loss is that of the worst `at`.
+
+use crate::support::{MustReplace, model, study_mean_times};
+use hadr::Study;
+use hadr::results::{Held, Metric};
+
+const HOUR: f64 = 3600.0;
+const TWICE: &str = "
+hadr: 1
+places: {main: {failures: {}}, far: {failures: {}}}
+links: {wan: {between: [main, far], failures: {}}}
+services:
+  db: {in: main, failures: {}, backups: {daily: {every: 1 day, duration: 0 s, in: far}}, restore: {duration: 1 h}}
+users: {staff: {count: 100, enter: db}}
+incidents: {twice: [{destroy: db/1, at: 1 h, for: 1 h}, {destroy: db/1, at: 31 h, for: 1 h}]}
+objectives: {kept: {rpo: {at_most: 43 h, of: db, after: incident}}}
+";
+
+fn hours_lost(text: &str) -> f64 {
+    study_mean_times(&model(text)).objectives[0].value / HOUR
+}
+
+#[track_caller]
+fn assert_hours(hours: f64, exact: f64) {
+    assert!((hours - exact).abs() < 0.001, "{hours} h, exact {exact} h");
+}
+
+/// The daily backup is just too late for the second destruction, and 18 h old at the first.
+#[test]
+fn two_destructions_30_hours_apart_lose_42() {
+    assert_hours(hours_lost(TWICE), 18.0 + 24.0);
+    assert_hours(hours_lost(&TWICE.must_replace("at: 31 h", "at: 49 h")), 24.0 + 24.0);
+    assert_hours(hours_lost(&TWICE.must_replace("at: 31 h", "at: 45 h")), 24.0 + 20.0);
+}
+
+#[test]
+fn no_random_trial_loses_more() {
+    let report = Study::new(&model(TWICE)).without_annual_estimate().run().expect("a report");
+    assert_eq!(report.objectives[0].verdict, Held::Met);
+    for row in report.rows.iter().filter(|row| row.metric == Metric::DataLost) {
+        assert!(row.value < 42.001 * HOUR, "{row:?}");
+    }
+}
+
+/// All times are whole hours, so the worst `at` is a second after one.
+#[test]
+fn the_loss_is_that_of_the_worst_stated_time() {
+    let corrupted = TWICE.must_replace("{duration: 1 h}", "{duration: 1 h, noticed_after: 2 h}");
+    let with_guest = "services:\n  vm: {in: main, failures: {}, stored_on: db}";
+    for text in [
+        TWICE.must_replace("duration: 0 s", "duration: 3 h"),
+        TWICE.must_replace("]}\nobjectives", ", {destroy: db/1, at: 65 h, for: 1 h}]}\nobjectives"),
+        TWICE.must_replace("]}\nobjectives", ", {cut: wan, at: 20 h, for: 8 h}]}\nobjectives"),
+        TWICE.must_replace("services:", with_guest).must_replace("of: db", "of: vm"),
+        corrupted.must_replace("destroy: db/1, at: 31 h, for: 1 h", "corrupt: db, at: 31 h"),
+        corrupted.must_replace("destroy: db/1, at: 1 h, for: 1 h", "corrupt: db, at: 1 h"),
+    ] {
+        let at_hour =
+            |hour: u32| text.must_replace("every: 1 day", &format!("every: 1 day, at: {} s", hour * 3600 + 1));
+        assert_hours(hours_lost(&text), (0..24).map(|hour| hours_lost(&at_hour(hour))).fold(0.0, f64::max));
+    }
+}
+
+/// The backup every 16 h loses 16 h + 14 h if it is just too late for the first destruction, and only 2 h + 16 h with
+/// the other service's choice.
+#[test]
+fn each_service_has_its_own_worst_schedule() {
+    let other = "services:\n  log: {like: db, backups: {daily: {every: 16 h}}}";
+    let both = TWICE.must_replace("services:", other).replace("destroy: db/1", "destroy: main");
+    assert_hours(hours_lost(&both), 18.0 + 24.0);
+    assert_hours(hours_lost(&both.must_replace("of: db", "of: log")), 16.0 + 14.0);
+}
+
+/// The second destruction takes the daily backup with it, and the weekly one can be at its oldest then.
+#[test]
+fn each_backup_can_be_oldest_for_another_destruction() {
+    let text = TWICE
+        .must_replace("in: far}}", "in: main}, weekly: {every: 7 days, duration: 0 s, keep: 30 days, in: far}}")
+        .must_replace("destroy: db/1, at: 31 h", "destroy: main, at: 241 h");
+    assert_hours(hours_lost(&text), 24.0 + 168.0);
+}
+
+/// Within a repair of 31 h, the worst delay is a day, at which 3 h have passed without writes.
+#[test]
+fn the_worst_pair_is_a_whole_interval_apart() {
+    let text = "
+        hadr: 1
+        places: {main: {failures: {fire: {mtbf: 100 years, mttr: 31 h, destroys: true}}}, far: {failures: {}}}
+        links: {wan: {between: [main, far], failures: {}}}
+        services:
+          db:
+            in: main
+            failures: {disk: {mtbf: 1 year, mttr: 10 min, destroys: true}}
+            backups: {daily: {every: 1 day, duration: 0 s, in: far}}
+            restore: {to: far, duration: 3 h, noticed_after: 0 s}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {kept: {rpo: {at_most: 1 h, failures: 2}}}";
+    let report = Study::new(&model(text)).trials(0).without_annual_estimate().stress().expect("a report");
+    let judged = report.objectives[0].value / HOUR;
+    assert!((44.0..=45.001).contains(&judged), "{judged}");
+    let effects = report.stress.iter().flat_map(|stress| &stress.pairs).flat_map(|pair| &pair.effects);
+    let losses = effects.filter(|effect| effect.metric == Metric::DataLost).map(|effect| effect.value / HOUR);
+    // The list has only the pairs that lose more than their parts together, which need not include the worst.
+    let listed = losses.fold(0.0, f64::max);
+    assert!((44.0..=judged).contains(&listed), "{listed}");
+}
