@@ -56,7 +56,7 @@ failover:
 # Where the vote or the address is all that a new leader needs.
 failover by election: {promotion: 0 s}
 failover by advertisement: {promotion: 0 s}
-partitions: {count: 1}
+partitions: {count: 1, balance: on_drain, assumed: [balance]}
 promotion: {duration: 5 s, success: 100%, assumed: [duration]}
 fencing: {delay: 0 s}
 heartbeat:

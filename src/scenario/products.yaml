@@ -7,6 +7,8 @@
 # shapes    rules for clusters that match `when`: settings of the group, of its `service`, or a `warning` with `help`.
 #           `when` may also name `replication: synchronous`, or `asynchronous`, which includes batches.
 #           Rules that can match together must not set the same key.
+# proportional  keys that keep their ratio to another setting if a file changes that
+# documented    what the vendor says where it contradicts the default of a copy or a backup; `check` then warns
 failover:
   active-passive: # Times and replication are the defaults of the language.
     version: a generic pair
@@ -42,11 +44,12 @@ failover:
     witness: managed
     witness_role: monitor
     quorum: 2 # A primary continues while it reaches the monitor or any standby.
+    continues_alone: true
     detect: {lease: {ttl: 20 s, renew: 1 s}}
     restart_first: 20 s
     replication: synchronous
     promotion: 30 s
-    source: "configuration: unhealthy after 20 s, demote timeout 30 s"
+    source: "configuration: unhealthy after 20 s, demote timeout 30 s; the keeper checks for a partition in the state primary, but not in wait_primary"
     shapes:
       several standbys:
         when: {members: 3..}
@@ -56,6 +59,12 @@ failover:
         when: {members: 3.., replication: synchronous}
         max_lag: 0 s
         source: "pg_auto_failover, failover state machine: no election while a quorum standby has not reported its LSN"
+      asynchronous standby:
+        when: {replication: asynchronous}
+        in_sync_only: true
+        max_lag: 160 s # 16 MiB, at the rate of writes that is assumed for Patroni.
+        source: "pg_auto_failover, configuration: only a standby that was eligible is promoted, within promote_wal_log_threshold of 16 MiB"
+        assumed: [max_lag]
   cloudnative-pg:
     version: CloudNativePG 1.27
     witness: managed # The operator and the Kubernetes API.
@@ -121,7 +130,10 @@ failover:
     replication: {asynchronous: {lag: 5 s}}
     max_lag: 1 min
     promotion: 5 s
-    source: "AutoDatabaseMountDial: at most 6 logs missing; cluster heartbeat thresholds; understanding quorum"
+    partitions: {balance: never}
+    failback: immediate
+    failback_check: 1 h
+    source: "AutoDatabaseMountDial: at most 6 logs missing; cluster heartbeat thresholds; understanding quorum; best copy selection; PreferenceMoveFrequency"
     assumed: [replication, max_lag, promotion]
   azure-sql-failover-group:
     version: Azure SQL Database
@@ -133,6 +145,7 @@ failover:
     replication: {asynchronous: {lag: 5 s}}
     source: "failover groups: customer-managed policy recommended, grace period of at least 1 h; business continuity: failover typically within 60 s"
     assumed: [replication]
+    documented: {copy_promotion: "up to 60 s", backup_retention: "7 days by default"}
     shapes:
       any:
         shared_storage: true
@@ -183,12 +196,12 @@ failover:
     voting_members: [1, 2, 3, 4, 5, 6, 7, 7, 7, 9, 9, 9]
     start_with: [1, 1, 3, 3, 4, 5, 5, 6, 7, 8, 9, 10]
     step_down: 5 min
-    partitions: {count: [1, 2, 6, 12, 20, 30, 42, 56, 72, 90, 110, 132], copies: 3, replaced_after: 5 min}
+    partitions: {count: [1, 2, 6, 12, 20, 30, 42, 56, 72, 90, 110, 132], copies: 3, replaced_after: 5 min, balance: always}
     replication: {synchronous: {wait_for: majority}}
     failback: immediate
     promotion: 0 s
     source: "topologies and components for front end servers: servers needed to start and to run, three replicas, the primary SQL server's vote"
-    assumed: [detect, step_down, partitions.count, partitions.replaced_after, promotion]
+    assumed: [detect, step_down, partitions.count, partitions.replaced_after, partitions.balance, promotion]
     shapes:
       stretched:
         when: {sites: 2..}
@@ -230,8 +243,10 @@ failover:
     replication: asynchronous
     resync_in_order: false # Beyond its small backlog, a replica loads a whole snapshot.
     plain: [resync_in_order]
+    max_lag: 300 s
+    proportional: {max_lag: detect.heartbeat.timeout}
     promotion: {uniform: [1 s, 1.3 s]}
-    source: "sentinel.conf: down-after-milliseconds 30000, quorum 2"
+    source: "sentinel.conf: down-after-milliseconds 30000, quorum 2; replica selection: disconnected for at most ten times that"
     assumed: [promotion]
   group-replication:
     version: MySQL 8.0.21 to 8.4
@@ -282,6 +297,7 @@ failover:
     standby_serves: reads
     source: "administrator's handbook: failover typically within 30 s; User Guide, high availability"
     assumed: [detect, standby_serves]
+    documented: {copy_promotion: "several minutes or longer", backup_retention: "1 day by default"}
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -307,6 +323,7 @@ failover:
     standby_serves: reads
     source: "User Guide: lag typically under 1 s; failover often under 30 s; across regions it must be requested and takes minutes"
     assumed: [detect, promotion.cross_site, standby_serves]
+    documented: {backup_retention: "1 day by default"}
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -320,6 +337,7 @@ failover:
     replication: {synchronous: {drop_after: 0 s}}
     source: "User Guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s"
     assumed: [detect, replication.synchronous.drop_after]
+    documented: {copy_promotion: "several minutes or longer", backup_retention: "1 or 7 days by default"}
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -361,6 +379,7 @@ failover:
     replication: {synchronous: {wait_for: all, drop_after: 0 s}}
     source: "reliability guide: with zone redundancy, a failover typically takes under 30 s and loses no data"
     assumed: [detect, replication.synchronous.wait_for, replication.synchronous.drop_after]
+    documented: {copy_promotion: "up to 60 s", backup_retention: "7 days by default"}
     shapes:
       locally redundant:
         when: {members: 1}
@@ -388,6 +407,7 @@ failover:
     replication: {synchronous: {drop_after: 0 s}}
     source: "reliability guide: a synchronous standby that serves no reads; failover typically takes 60 to 120 s; no failback"
     assumed: [detect, replication.synchronous.drop_after]
+    documented: {copy_lag: "up to 5 min between regions", copy_promotion: "minutes", backup_retention: "7 days by default"}
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -409,6 +429,7 @@ failover:
     replication: {synchronous: {drop_after: 0 s}}
     source: "about high availability: writes reach the disks of two zones; a failover takes about 60 s; no failback"
     assumed: [detect, replication.synchronous.drop_after]
+    documented: {copy_lag: "an RPO of minutes", copy_promotion: "an RTO of minutes", backup_retention: "7 daily backups by default"}
     shapes:
       any:
         service: {replaced_after: 10 min, placement: {within: zone}}
@@ -482,12 +503,18 @@ failover:
         drop_after: 9 s
         drop_lagging_after: {uniform: [30 s, 45 s]}
         drop_on_reset: false
-    partitions: {count: 12, copies: 3}
+    partitions: {count: 12, copies: 3, balance: never}
     failback: immediate
     failback_check: 300 s
     promotion: 0 s
     source: "broker.session.timeout.ms, broker.heartbeat.interval.ms, replica.lag.time.max.ms, min.insync.replicas, leader.imbalance.check.interval.seconds"
-    assumed: [partitions, promotion, step_down]
+    assumed: [partitions.count, partitions.copies, promotion, step_down]
+    shapes:
+      acks=1:
+        when: {replication: asynchronous}
+        in_sync_only: true
+        max_lag: 30 s
+        source: "Kafka, design: only in-sync replicas are elected, whatever acks is; replica.lag.time.max.ms"
 reschedule:
   kubernetes:
     noticed_after: 50 s

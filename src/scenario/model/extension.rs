@@ -8,6 +8,7 @@
 use super::backlog::{Backlog, BacklogDelay};
 use super::contract::AvailabilityExtension;
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
+use super::failover::Balance;
 use super::names::AnyName;
 use super::operations::Response;
 use crate::order::NameOrder;
@@ -129,6 +130,21 @@ pub(crate) struct FailoverExtension {
     /// unless the service is the storage of a `stored_on`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resync_in_order: Option<bool>,
+    /// Asynchronous replicas also leave the in-sync set when they fail, and are not promoted until they rejoin it.
+    #[serde(default)]
+    pub in_sync_only: bool,
+    /// A primary that has dropped every replica from the in-sync set needs no quorum, since none can replace it.
+    #[serde(default)]
+    pub continues_alone: bool,
+    #[serde(default)]
+    pub partitions: PartitionsExtension,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct PartitionsExtension {
+    /// When new primaries are chosen so as to even out the load, instead of in a fixed order.
+    #[serde(default)]
+    pub balance: Balance,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -369,3 +369,17 @@ pub struct Partitions {
     /// The time until a lost copy is rebuilt on another member. By default, it never is.
     pub replaced_after: Option<Span>,
 }
+
+/// When the new primaries of partitions are chosen so as to even out the load.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Balance {
+    /// Each partition moves to its next copy in a fixed order.
+    Never,
+    /// When a member is drained for maintenance.
+    #[default]
+    OnDrain,
+    /// Also in an automatic failover, unless that is an election.
+    Always,
+}

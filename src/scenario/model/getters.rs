@@ -1,7 +1,8 @@
 //! The values of the keys that have no field in a released type.
 
 use super::contract::AvailabilityExtension;
-use super::{AnyName, Backlog, BacklogDelay, Coverage, Objective, Response, Scenario, TotalLoss, WriteLoss};
+use super::extension::FailoverExtension;
+use super::{AnyName, Backlog, BacklogDelay, Balance, Coverage, Objective, Response, Scenario, TotalLoss, WriteLoss};
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, WorkWindow};
 
 impl Scenario {
@@ -109,12 +110,31 @@ impl Scenario {
 
     /// The `failover.failback_at` of a service.
     pub fn failback_window(&self, service: &str) -> Option<WorkWindow> {
-        self.extension().services.get(service)?.failover.as_ref()?.failback_at
+        self.failover_extension(service)?.failback_at
+    }
+
+    /// The `failover.in_sync_only` of a service.
+    pub fn promotes_in_sync_only(&self, service: &str) -> bool {
+        self.failover_extension(service).is_some_and(|failover| failover.in_sync_only)
+    }
+
+    /// The `failover.continues_alone` of a service.
+    pub fn continues_alone(&self, service: &str) -> bool {
+        self.failover_extension(service).is_some_and(|failover| failover.continues_alone)
+    }
+
+    /// The `failover.partitions.balance` of a service.
+    pub fn partition_balance(&self, service: &str) -> Balance {
+        self.failover_extension(service).map(|failover| failover.partitions.balance).unwrap_or_default()
+    }
+
+    fn failover_extension(&self, service: &str) -> Option<&FailoverExtension> {
+        self.extension().services.get(service)?.failover.as_ref()
     }
 
     /// The `failover.resync_in_order` of a service, if it or its product states that.
     pub fn resync_in_order(&self, service: &str) -> Option<bool> {
-        self.extension().services.get(service)?.failover.as_ref()?.resync_in_order
+        self.failover_extension(service)?.resync_in_order
     }
 
     /// The `count` of a place as the file names it. `places` has its numbered sites instead.

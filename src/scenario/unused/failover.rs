@@ -3,7 +3,7 @@
 use super::{REMOVE, Unused};
 use crate::cluster::ClusterShape;
 use crate::model::{
-    Automatic, Detect, Enough, Failback, Failover, Membership, Replication, Scenario, Service, StandbyServes,
+    Automatic, Detect, Enough, Failback, Failover, Membership, Replication, Scenario, Service, StandbyServes, by_size,
 };
 
 pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
@@ -51,7 +51,12 @@ fn decision(unused: &mut Unused, owner: &str, failover: &Failover) {
         owner,
         &[
             (failover.decided_by.is_some(), &["forced_by"], "`decided_by` names who orders a failover", REMOVE),
-            (failover.is_manual(), &["max_failovers", "max_lag", "agree"], MANUAL, REMOVE),
+            (
+                failover.is_manual(),
+                &["max_failovers", "max_lag", "in_sync_only", "continues_alone", "agree"],
+                MANUAL,
+                REMOVE,
+            ),
             (failover.is_manual() && !has_external_votes, &["step_down"], MANUAL, REMOVE),
             (
                 failover.failback == Failback::Never,
@@ -134,6 +139,7 @@ fn data(
     const NO_DATA: &str = "a group without `replication` has no data";
     const REPLICATE: &str = "remove it, or add `replication`";
     let replication = failover.replication.as_ref();
+    let is_synchronous = matches!(replication, Some(Replication::Synchronous(_)));
     let waits_for_majority =
         matches!(replication, Some(Replication::Synchronous(how)) if how.wait_for == Enough::Majority);
     unused.apply(
@@ -141,6 +147,8 @@ fn data(
         &[
             (replication.is_none(), &["shared_storage", "resync_per_hour"], NO_DATA, REPLICATE),
             (replication.is_none() && service.copies.is_empty(), &["diverged", "resync_in_order"], NO_DATA, REPLICATE),
+            (replication.is_none(), &["in_sync_only", "continues_alone"], NO_DATA, REPLICATE),
+            (is_synchronous, &["in_sync_only"], "synchronous replication implies it", REMOVE),
             (
                 !uses_max_lag(failover, shape, write_rate),
                 &["max_lag"],
@@ -150,6 +158,9 @@ fn data(
             (!waits_for_majority, &["write_majority"], "it applies only to `wait_for: majority`", REMOVE),
         ],
     );
+    if by_size(&failover.partitions.count, shape.members).unwrap_or(1) == 1 {
+        unused.add(&format!("{owner}.partitions"), &["balance"], "there is only one partition", REMOVE);
+    }
     if failover.partitions.copies.is_none_or(|copies| copies as usize >= shape.members) && service.members.is_empty() {
         let help = "remove it, or write fewer `copies` than there are members";
         unused.add(&format!("{owner}.partitions"), &["replaced_after"], "every member has a copy already", help);

@@ -173,11 +173,12 @@ impl Cluster {
         }
         let members = view.in_sync(primary).0.with(node);
         let was_empty = !view.has_data(node);
+        let joins_in_sync_set = self.spec.members.contains(node) && view.may_add_replicas(primary);
         if let Replica::CatchingUp(progress) = view.member(node).replica {
             self.synchronize(id, node, primary, progress.is_reseed, environment, at);
         }
         self.partitions[id].members[node].replica = Replica::Current(primary);
-        if self.spec.members.contains(node) {
+        if joins_in_sync_set {
             self.partitions[id].publish(primary, members, self.nodes.links(primary));
         }
         if was_empty && self.spec.size.is_some() && self.lacking(node).next().is_none() {

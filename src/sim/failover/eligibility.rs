@@ -101,6 +101,7 @@ impl PartitionView<'_> {
         }
         match &rules.replication {
             Some(Replication::Synchronous { wait_for, .. }) => self.is_in_sync(node, *wait_for, environment),
+            Some(_) if rules.in_sync_only && !self.newest_in_sync_set(node).contains(node) => Err(Blocker::NotInSync),
             Some(Replication::Asynchronous { .. } | Replication::Batches { .. }) if rules.max_lag == 0.0 => {
                 Err(Blocker::NotInSync)
             }

@@ -15,6 +15,7 @@
 
 mod acknowledgment;
 mod apply;
+mod balancer;
 mod by_node;
 mod cluster;
 pub(super) mod compat;

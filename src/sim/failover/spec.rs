@@ -5,6 +5,7 @@ use crate::system::data::SizeSpec;
 use crate::system::graph::{Id, Table};
 use crate::system::{Group, GroupSpec, How, Node, NodeId, NodeSet, Service, System, Who};
 use hadr_core::event::Subject;
+use hadr_scenario::model::Balance;
 use smallvec::SmallVec;
 
 /// A distinct partition of one service.
@@ -157,6 +158,11 @@ impl ClusterSpec {
 
     pub fn holds_elections(&self) -> bool {
         matches!(self.rules.detect.how, How::Election { .. })
+    }
+
+    /// When the successors of its primaries are chosen by load. One partition has no load to spread.
+    pub fn balance(&self) -> Balance {
+        if self.partitions.len() > 1 { self.rules.balance } else { Balance::Never }
     }
 
     /// Whether the size of its writes or of its data is known.

@@ -47,6 +47,11 @@ impl<T: Copy + PartialEq> Timer<T> {
         self.0.map_or(f64::INFINITY, |(due, _)| due)
     }
 
+    /// None unless it is running.
+    pub(super) fn purpose(&self) -> Option<T> {
+        self.0.map(|(_, purpose)| purpose)
+    }
+
     /// Starts it, unless it is running for the same purpose.
     pub(super) fn start(&mut self, purpose: T, due: f64, wait: ClusterWait, scheduler: &mut Scheduler) {
         if self.0.is_none_or(|(_, running)| running != purpose) {

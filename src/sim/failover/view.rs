@@ -196,6 +196,15 @@ impl<'a> PartitionView<'a> {
         self.holders().filter(|node| self.member(node).replica.is_behind())
     }
 
+    /// Whether a member that has returned is about to get its replica back.
+    pub(crate) fn is_returning_replica(self) -> bool {
+        let planned = self.primary().and_then(|primary| match &self.member(primary).role {
+            Role::Primary(timers) => timers.placement.purpose(),
+            _ => None,
+        });
+        planned.is_some_and(|holders| (holders - self.holders()).intersects(self.layout.holders))
+    }
+
     /// The running members that wait for an operator to discard their writes, each with its primary.
     pub fn diverged(self) -> impl Iterator<Item = (NodeId, NodeId)> {
         let diverged = (self.holders() & self.up()).filter(|node| self.member(node).replica == Replica::Diverged);
@@ -264,7 +273,22 @@ impl<'a> PartitionView<'a> {
 
     /// Whether a primary may go on, and change the in-sync set: it has quorum, or needs none.
     pub fn has_authority(self, primary: NodeId) -> bool {
-        self.has_quorum(primary) || self.spec.rules.step_down.is_infinite() || self.spec.rules.is_ordered
+        let rules = &self.spec.rules;
+        self.has_quorum(primary) || rules.step_down.is_infinite() || rules.is_ordered || self.is_irreplaceable(primary)
+    }
+
+    /// Whether a primary relies on the voters' record that none of its replicas is in sync. External voters must all
+    /// have acknowledged that, since the primary may have had its quorum from a replica that was catching up.
+    fn is_irreplaceable(self, primary: NodeId) -> bool {
+        let informed = (self.quorum.configured() - self.spec.members).with(primary);
+        self.spec.rules.continues_alone && informed.iter().all(|node| self.in_sync(node).0 == NodeSet::only(primary))
+    }
+
+    /// Whether a primary may add replicas to the in-sync set. One that relies on being alone in it must tell the
+    /// voters, because it needs them again from then on.
+    pub(super) fn may_add_replicas(self, primary: NodeId) -> bool {
+        let reaches_monitor = || !self.spec.rules.needs_monitor || !self.monitors(primary).is_empty();
+        !self.is_irreplaceable(primary) || (self.has_quorum(primary) && reaches_monitor())
     }
 
     /// The external voters that a member reaches, even if a dynamic quorum does not count them. For the last primary, a

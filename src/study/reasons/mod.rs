@@ -5,6 +5,7 @@ mod consumer;
 mod data_loss;
 mod deciding;
 mod failovers;
+mod partitions;
 mod recovery;
 mod schedule;
 mod services;

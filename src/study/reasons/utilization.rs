@@ -1,5 +1,6 @@
 //! The reason of a utilization: the state of the pool when it first reaches the judged load.
 
+use super::partitions;
 use crate::failures::case::Case;
 use crate::failures::script::follow_demand;
 use crate::record::{Goal, TrialRecord};
@@ -185,6 +186,14 @@ impl Peak<'_> {
         if !is_consumer {
             factors.extend(self.high_without_failure(load));
         }
+        let is_partitioned = system.graph.pools[PoolId(self.pool)].kind == PoolKind::Partitioned;
+        let split = if is_partitioned {
+            partitions::imbalance(self.pool, load, trial, self.study.scenario)
+        } else {
+            Vec::new()
+        };
+        let is_imbalance_explained = !split.is_empty();
+        factors.extend(split);
         // A standby of the same size adds no capacity, so its absence explains nothing.
         let has_equal_standbys =
             matches!(system.graph.pools[PoolId(self.pool)].kind, PoolKind::Primary(_)) && stated.capacities.is_empty();
@@ -195,7 +204,9 @@ impl Peak<'_> {
         if !is_consumer {
             factors.extend(self.rise(load, trial));
         }
-        factors.extend(self.imbalance(others));
+        if !is_imbalance_explained {
+            factors.extend(self.imbalance(others));
+        }
         if !system.graph.profiled.is_empty() {
             factors.push(Factor::new(FactorKind::Demand, at_time("with the demand", time), None));
         }

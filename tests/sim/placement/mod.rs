@@ -1,5 +1,6 @@
 //! Placement of partitions and instances. Also checks that skipping partitions or reusing trials changes no result.
 
+mod balance;
 mod copies;
 mod partitions;
 mod recovery;

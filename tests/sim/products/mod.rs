@@ -2,6 +2,8 @@
 
 mod profiles;
 mod rules;
+mod stale;
+mod vendor_defaults;
 
 use crate::support::{NEVER, baseline};
 use hadr::results::TrialRecord;

@@ -4,10 +4,11 @@ use super::Decider;
 use crate::failover::eligibility::By;
 use crate::failover::member::{Cause, Role};
 use crate::failover::timing::{jitter, timeout};
+use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
 use crate::system::{How, NodeId, NodeSet};
 use hadr_core::event::EventKind;
-use hadr_scenario::model::Enough;
+use hadr_scenario::model::{Balance, Enough};
 
 impl Decider<'_> {
     /// With `rejoins: false`, a standby must have been connected to the primary, and have had quorum ever since.
@@ -33,7 +34,8 @@ impl Decider<'_> {
     }
 
     /// Without elections, the best candidate takes over: the one in a preferred site, with the newest writes, or else
-    /// the first. A candidate waits for a better one, which may have returned later and not yet suspect the primary.
+    /// the first or the one that evens out the load. A candidate waits for a better one, which may have returned later
+    /// and not yet suspect the primary.
     pub(super) fn take_over(&mut self) {
         if !self.detectors.any_suspects() {
             return;
@@ -43,8 +45,13 @@ impl Decider<'_> {
         let candidates = view.layout.ordered(eligible);
         let Some(initiator) = self.initiator(&candidates, eligible) else { return };
         // The first timeout to expire decides when the failover begins, but not who takes over.
-        let mut earlier = candidates.iter().copied().take_while(|&node| node != initiator);
-        let winner = earlier.find(|&node| self.can_stand_in(node, initiator, eligible)).unwrap_or(initiator);
+        let can_win = |node| node == initiator || self.can_stand_in(node, initiator, eligible);
+        let chosen = if view.spec.balance() == Balance::Always {
+            self.balanced_successor(eligible.filter(can_win))
+        } else {
+            candidates.iter().copied().find(|&node| can_win(node))
+        };
+        let winner = chosen.unwrap_or(initiator);
         self.win(winner, self.highest_term(view.reach(winner)) + 1);
     }
 
@@ -58,27 +65,14 @@ impl Decider<'_> {
 
     /// Whether a candidate can take over in place of the initiator, even if its own timeout is still running.
     fn can_stand_in(&self, node: NodeId, initiator: NodeId, eligible: NodeSet) -> bool {
-        self.view().reaches(initiator, node)
-            && self.detectors[node].misses_primary()
-            && self.is_unopposed(node, eligible)
+        let view = self.view();
+        let expects_message = view.spec.watchers.contains(node) && !self.detectors[node].misses_primary();
+        view.reaches(initiator, node) && !expects_message && self.is_unopposed(node, eligible)
     }
 
     /// Whether the voters agree to a candidate, and it need wait neither for a primary nor for a better candidate.
     fn is_unopposed(&self, node: NodeId, eligible: NodeSet) -> bool {
-        self.is_agreed(node) && !self.expects_primary(node) && !self.reaches_better(node, eligible)
-    }
-
-    /// Whether a candidate reaches another one in a preferred site, or an equally preferred one with newer writes.
-    fn reaches_better(&self, node: NodeId, candidates: NodeSet) -> bool {
-        let view = self.view();
-        let is_better = |other| {
-            if view.is_preferred(other) == view.is_preferred(node) {
-                view.log().is_behind(node, other)
-            } else {
-                view.is_preferred(other)
-            }
-        };
-        (view.reach(node) & candidates).iter().any(is_better)
+        self.is_agreed(node) && !self.expects_primary(node) && !self.view().reaches_better(node, eligible)
     }
 
     /// Whether a voter refuses every candidate, since it does not suspect the primary.
@@ -192,5 +186,19 @@ impl Decider<'_> {
             self.partition().recent_failovers.push(until);
         }
         self.begin_promotion(node, term, Cause::Vote);
+    }
+}
+
+impl PartitionView<'_> {
+    /// Whether a candidate reaches another one in a preferred site, or an equally preferred one with newer writes.
+    pub(super) fn reaches_better(self, node: NodeId, candidates: NodeSet) -> bool {
+        let is_better = |other| {
+            if self.is_preferred(other) == self.is_preferred(node) {
+                self.log().is_behind(node, other)
+            } else {
+                self.is_preferred(other)
+            }
+        };
+        (self.reach(node) & candidates).iter().any(is_better)
     }
 }

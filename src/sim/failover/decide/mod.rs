@@ -3,6 +3,7 @@
 //! A decision starts or cancels a timer at once, since no other node can see that. Anything else is issued as a
 //! `Change`, so that all nodes decide on the same state.
 
+mod balance;
 mod election;
 mod orders;
 mod primary;

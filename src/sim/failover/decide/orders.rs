@@ -4,11 +4,14 @@ use super::Decider;
 use crate::change::Change;
 use crate::failover::eligibility::{By, FailbackState};
 use crate::failover::member::Cause;
+use crate::failover::spec::Environment;
+use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
 use crate::order::NoEffect;
 use crate::system::{NodeId, NodeSet};
 use hadr_core::event::{EventKind, Futility};
 use hadr_core::seconds::WEEK;
+use hadr_scenario::model::Balance;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum OperatorOrder {
@@ -52,13 +55,13 @@ impl Decider<'_> {
         }
     }
 
-    /// Switches over to the best member that follows a primary, and is not about to be shut down itself.
+    /// Switches over to the target that evens out the load, or else to the best one.
     fn drain(&mut self) {
         let view = self.view();
-        let targets = view.candidates(By::Operator, self.environment) & view.spec.members;
-        let is_usable =
-            |node| view.primary_of(node).is_some() && view.has_authority(node) && !self.environment.is_draining(node);
-        match self.best(targets.filter(is_usable)) {
+        let targets = view.drain_targets(self.environment);
+        let balances = view.spec.balance() != Balance::Never;
+        let balanced = if balances { self.balanced_successor(view.fit_for_switchover(targets)) } else { None };
+        match balanced.or_else(|| self.best(targets)) {
             Some(target) => self.switch_over(target),
             None => self.log(|view| EventKind::NoCandidate.of(view.service())),
         }
@@ -227,5 +230,15 @@ impl Decider<'_> {
         }
         self.partition().switchover = None;
         self.begin_promotion(node, term, cause);
+    }
+}
+
+impl PartitionView<'_> {
+    /// The members that follow a primary, and are not about to be shut down themselves.
+    pub(super) fn drain_targets(self, environment: &dyn Environment) -> NodeSet {
+        let targets = self.candidates(By::Operator, environment) & self.spec.members;
+        targets.filter(|node| {
+            self.primary_of(node).is_some() && self.has_authority(node) && !environment.is_draining(node)
+        })
     }
 }

@@ -27,6 +27,9 @@ impl Decider<'_> {
             }
             self.review_placement(primary);
             let view = self.cluster.view(self.id);
+            if !view.may_add_replicas(primary) {
+                continue;
+            }
             let unlisted = view.holders().without(primary) - view.in_sync(primary).0;
             for replica in unlisted.filter(|node| view.member(node).replica == Replica::Current(primary)) {
                 self.scheduler.issue(Change::AddReplica { primary, replica });
@@ -76,17 +79,32 @@ impl Decider<'_> {
         });
     }
 
-    /// A synchronous primary drops unresponsive replicas from the in-sync set, so that writes go on without them.
+    /// A synchronous primary drops unresponsive replicas from the in-sync set, so that writes go on without them. With
+    /// `in_sync_only`, an asynchronous one drops those that the voters miss too; `max_lag` covers the others.
     fn review_unresponsive(&mut self, primary: NodeId) {
         let view = self.view();
-        let Some(Replication::Synchronous { wait_for, drop_after, .. }) = view.spec.rules.replication else { return };
-        if wait_for == Enough::Majority {
-            return;
+        let rules = &view.spec.rules;
+        let listed = || view.in_sync(primary).0.without(primary);
+        match rules.replication {
+            Some(Replication::Synchronous { wait_for: Enough::Majority, .. }) => {}
+            Some(Replication::Synchronous { wait_for, drop_after, .. }) => {
+                let awaited = listed();
+                let answering = view.acknowledgers(primary);
+                let has_enough = matches!(wait_for, Enough::Count(count) if (awaited & answering).len() >= count);
+                self.schedule_drops(primary, awaited - answering, has_enough, drop_after);
+            }
+            _ if rules.in_sync_only => {
+                let is_missed = |node| !view.up().contains(node) || !view.has_quorum(node);
+                let missed = (listed() - view.acknowledgers(primary)).filter(is_missed);
+                self.schedule_drops(primary, missed, false, rules.detect.silence());
+            }
+            _ => {}
         }
-        let awaited = view.in_sync(primary).0.without(primary);
-        let answering = view.acknowledgers(primary);
-        let has_enough = matches!(wait_for, Enough::Count(count) if (awaited & answering).len() >= count);
-        let droppable = self.droppable(primary, awaited - answering, has_enough);
+    }
+
+    /// Starts the timers that drop the `silent` replicas, and cancels those of the others.
+    fn schedule_drops(&mut self, primary: NodeId, silent: NodeSet, has_enough: bool, drop_after: f64) {
+        let droppable = self.droppable(primary, silent, has_enough);
         let plan = |replica| self.plan_drop(primary, replica, has_enough, drop_after);
         let drops: SmallVec<[PlannedDrop; 4]> = droppable.iter().map(plan).collect();
         self.with_timers(primary, |timers, scheduler| {

@@ -1,0 +1,77 @@
+//! Chooses new primaries so that the members have equally many, as far as the replicas allow.
+//!
+//! Only the partitions that need a new primary move. Each plans for all of them when its turn comes, and takes those
+//! that have already chosen as given, so together they reach the best plan.
+
+use super::Decider;
+use crate::failover::balancer::{Balancer, Choice};
+use crate::failover::eligibility::By;
+use crate::failover::spec::Environment;
+use crate::failover::view::PartitionView;
+use crate::system::{NodeId, NodeSet};
+
+impl Decider<'_> {
+    /// The one of some equally fit successors that evens out the load. The order of the partition breaks ties.
+    pub(super) fn balanced_successor(&self, successors: NodeSet) -> Option<NodeId> {
+        let environment = self.environment;
+        let successors = preferring(successors, |node| !environment.is_draining(node));
+        let side = self.view().reach(successors.iter().next()?);
+        let mut balancer = Balancer::new(self.view().spec.members);
+        for partition in self.cluster.partitions.ids() {
+            let view = self.cluster.view(partition);
+            let is_own = partition == self.id;
+            let mut options = if is_own { successors } else { view.next_primaries(side, environment) };
+            // A partition counts where it will stay, or a member that has just returned would get too many.
+            let home = view.layout.home();
+            let can_go_home = options.contains(home) || (!is_own && view.is_synchronized(home));
+            if can_go_home && side.contains(home) && view.fails_back_soon(environment) {
+                options = NodeSet::only(home);
+            }
+            let Some(&target) = view.layout.ordered(options).first() else { continue };
+            let weight = view.layout.weight;
+            if is_own || options.len() > 1 {
+                balancer.add(Choice { partition, weight, options, target });
+            } else {
+                balancer.add_fixed(target, weight);
+            }
+        }
+        balancer.even_out().iter().find(|choice| choice.partition == self.id).map(|choice| choice.target)
+    }
+}
+
+impl PartitionView<'_> {
+    /// The members on one `side` of the network among which the partition will have its primary.
+    fn next_primaries(self, side: NodeSet, environment: &dyn Environment) -> NodeSet {
+        let chosen = self.promoting().iter().next().or(self.state.switchover);
+        let nodes = match (chosen, self.newest(self.primaries() & side)) {
+            (Some(successor), _) => NodeSet::only(successor),
+            (None, Some(primary)) if environment.is_draining(primary) => {
+                self.fit_for_switchover(self.drain_targets(environment))
+            }
+            (None, Some(primary)) => NodeSet::only(primary),
+            (None, None) => {
+                let eligible = self.candidates(By::Vote, environment) - self.state.claimants();
+                let fit = eligible.filter(|node| !self.reaches_better(node, eligible));
+                preferring(fit, |node| !environment.is_draining(node))
+            }
+        };
+        nodes & side & self.spec.members
+    }
+
+    /// The targets that could take over at once. Those in a preferred site rule out the others.
+    pub(super) fn fit_for_switchover(self, targets: NodeSet) -> NodeSet {
+        preferring(targets, |node| self.is_preferred(node)).filter(|node| self.is_synchronized(node))
+    }
+
+    /// Whether the first member takes the role once it is in sync, without waiting for a window.
+    fn fails_back_soon(self, environment: &dyn Environment) -> bool {
+        let rules = &self.spec.rules;
+        rules.failback && rules.failback_window.is_none() && !environment.is_draining(self.layout.home())
+    }
+}
+
+/// The nodes that meet a condition, or all if none does.
+fn preferring(nodes: NodeSet, condition: impl Fn(NodeId) -> bool) -> NodeSet {
+    let preferred = nodes.filter(condition);
+    if preferred.is_empty() { nodes } else { preferred }
+}
