@@ -10,6 +10,8 @@ pub(super) struct Recovery {
     pub service: Service,
     pub start: f64,
     pub end: f64,
+    /// When its promotion began, if `end` is the end of that. The service may still lack a dependency then.
+    pub promotion_start: Option<f64>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -17,6 +19,7 @@ pub(super) struct Recoveries {
     /// In the order of their ends.
     pub done: Vec<Recovery>,
     down_since: BTreeMap<Service, f64>,
+    promoting_since: BTreeMap<Service, f64>,
 }
 
 impl Recoveries {
@@ -26,10 +29,17 @@ impl Recoveries {
             return;
         }
         for &service in serve.changed() {
+            if system.partitions_of(service).any(|group| !serve.partition(group).promoting().is_empty()) {
+                self.promoting_since.entry(service).or_insert(at.now);
+            } else if let Some(since) = self.promoting_since.remove(&service)
+                && let Some(&start) = self.down_since.get(&service)
+            {
+                self.done.push(Recovery { service, start, end: at.now, promotion_start: Some(since) });
+            }
             if !serve.is_whole(service, system, health) {
                 self.down_since.entry(service).or_insert(at.now);
             } else if let Some(start) = self.down_since.remove(&service) {
-                self.done.push(Recovery { service, start, end: at.now });
+                self.done.push(Recovery { service, start, end: at.now, promotion_start: None });
             }
         }
     }

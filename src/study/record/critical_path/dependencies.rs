@@ -40,6 +40,16 @@ impl Dependencies {
         Self(distances(&[affected.into()], affected, system))
     }
 
+    /// What the services on which some runbooks act need, without those services themselves.
+    pub fn of_targets(runbooks: impl Iterator<Item = Runbook>, system: &System) -> Self {
+        let mut origins: Vec<Node> = runbooks.flat_map(|runbook| targets(runbook, system)).collect();
+        origins.retain(|node| matches!(node, Node::Service(_)));
+        let Some(&Node::Service(service)) = origins.first() else { return Self(BTreeMap::new()) };
+        let mut needed = distances(&origins, Affected::Service { service, full: false }, system);
+        needed.retain(|_, distance| *distance > 0);
+        Self(needed)
+    }
+
     pub fn contain(&self, service: Service) -> bool {
         self.0.contains_key(&Node::Service(service))
     }

@@ -8,6 +8,7 @@ use crate::record::baseline::Affected;
 use crate::record::critical_path::{Dependencies, Interruption};
 use hadr_sim::Decision;
 use hadr_sim::system::System;
+use std::cell::LazyCell;
 
 impl Interruption {
     /// Without the wait for the first decision. A repair that comes first takes the place of that decision, or else a
@@ -21,7 +22,7 @@ impl Interruption {
         let mut paused = first.triggered.max(self.start);
         let counted = (paused - self.start) + (self.end - first.made);
         // An automatic recovery takes its time however late the decision is made.
-        if let Some(end) = self.end_of_automatic_recovery(counted, &needed, record, system) {
+        if let Some(end) = self.end_of_automatic_recovery(first, counted, &needed, record, system) {
             paused = paused.max(end);
         }
         if paused >= first.made {
@@ -49,24 +50,34 @@ impl Interruption {
         })
     }
 
-    /// When the last of the `needed` services is back that are down from the start, for longer than `seconds`, and that
-    /// recover without a decision.
+    /// When the last automatic recovery ends of a `needed` service that is down from the start. It counts only if it
+    /// takes longer than `seconds`, or if work that is decided has to wait for it.
     fn end_of_automatic_recovery(
         self,
+        first: Decision,
         seconds: f64,
         needed: &Dependencies,
         record: &TrialRecord,
         system: &System,
     ) -> Option<f64> {
+        let awaited = LazyCell::new(|| {
+            Dependencies::of_targets(self.decisions(needed, record, system).map(|decision| decision.runbook), system)
+        });
         for recovery in record.recoveries.done.iter().rev() {
-            let is_long = recovery.start <= self.start && recovery.end - self.start > seconds;
-            if !is_long || recovery.end > self.end || !needed.contain(recovery.service) {
+            let is_within = recovery.start <= self.start && self.start < recovery.end && recovery.end <= self.end;
+            if !is_within || !needed.contain(recovery.service) {
                 continue;
             }
-            let affected = Affected::Service { service: recovery.service, full: false };
-            let own_needs = Dependencies::of(affected, system);
-            let outage = Self::new(affected, recovery.start, recovery.end);
-            if outage.decisions(&own_needs, record, system).next().is_none() {
+            let is_automatic = match recovery.promotion_start {
+                Some(start) => start < first.made,
+                None => {
+                    let affected = Affected::Service { service: recovery.service, full: false };
+                    let own_needs = Dependencies::of(affected, system);
+                    let outage = Self::new(affected, recovery.start, recovery.end);
+                    outage.decisions(&own_needs, record, system).count() == 0
+                }
+            };
+            if is_automatic && (recovery.end - self.start > seconds || awaited.contain(recovery.service)) {
                 return Some(recovery.end);
             }
         }
