@@ -204,6 +204,8 @@ impl Cluster {
         }
         partition.write_quorum = (partition.write_quorum & holders) | arriving;
         partition.holders = holders;
+        // A replica leaves only once the others have the writes that it has acknowledged.
+        partition.data.last_write.replicas &= holders;
         partition.in_sync.update_all(|known| known.members &= holders);
         partition.data.log.ignore(self.spec.members - holders);
         if matches!(partition.members[primary].role, Role::Primary(_)) {

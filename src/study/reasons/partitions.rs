@@ -29,19 +29,22 @@ struct Split {
     has_bundles: bool,
 }
 
-/// The arithmetic of the split, and then its causes. Empty if the split is even, or does not explain the load, as when
-/// the instances have unequal sizes or users are still signing in.
-pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario: &Scenario) -> Vec<Factor> {
+/// The arithmetic of the split, and then its causes. Empty if the split is even. None if it does not explain the load,
+/// as when the instances have unequal sizes or users are still signing in.
+pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario: &Scenario) -> Option<Vec<Factor>> {
     let name = &trial.system.service(pool).name;
     let stated = &scenario.services[name];
-    let Some(failover) = stated.failover.as_ref().filter(|_| stated.capacities.is_empty()) else { return Vec::new() };
-    let Some(busiest) = load.classes.iter().max_by(|a, b| a.load.total_cmp(&b.load)) else { return Vec::new() };
+    let failover = stated.failover.as_ref().filter(|_| stated.capacities.is_empty())?;
+    let busiest = load.classes.iter().max_by(|a, b| a.load.total_cmp(&b.load))?;
     let split = Split::of(pool, trial);
     let Split { partitions, most, available, .. } = split;
     let expected = load.load * f64::from(most) / f64::from(partitions);
     let explains_load = (busiest.load - expected).abs() <= RELATIVE_ROUNDING * expected;
-    if !explains_load || available == 0 || most * available <= partitions {
-        return Vec::new();
+    if !explains_load || available == 0 {
+        return None;
+    }
+    if most * available <= partitions {
+        return Some(Vec::new());
     }
 
     let factor = |text, key| Factor::new(FactorKind::Imbalance, text, Some(format!("services.{name}.failover.{key}")));
@@ -55,7 +58,7 @@ pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario:
             number(even, 3),
             utilization(even)
         );
-        return vec![factor(text, "partitions")];
+        return Some(vec![factor(text, "partitions")]);
     }
     let bound = if partitions.is_multiple_of(available) { "" } else { "at most " };
     let text = format!("{share}, and {bound}{fewest} on each of {available} would give {}", utilization(fewest.into()));
@@ -72,7 +75,7 @@ pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario:
     if let Some((text, key)) = split.restriction(failover, scenario.partition_balance(name), load) {
         factors.push(factor(text.into(), key));
     }
-    factors
+    Some(factors)
 }
 
 impl Split {

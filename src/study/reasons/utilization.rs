@@ -187,13 +187,10 @@ impl Peak<'_> {
             factors.extend(self.high_without_failure(load));
         }
         let is_partitioned = system.graph.pools[PoolId(self.pool)].kind == PoolKind::Partitioned;
-        let split = if is_partitioned {
-            partitions::imbalance(self.pool, load, trial, self.study.scenario)
-        } else {
-            Vec::new()
-        };
-        let is_imbalance_explained = !split.is_empty();
-        factors.extend(split);
+        let split =
+            if is_partitioned { partitions::imbalance(self.pool, load, trial, self.study.scenario) } else { None };
+        let is_imbalance_explained = split.is_some();
+        factors.extend(split.into_iter().flatten());
         // A standby of the same size adds no capacity, so its absence explains nothing.
         let has_equal_standbys =
             matches!(system.graph.pools[PoolId(self.pool)].kind, PoolKind::Primary(_)) && stated.capacities.is_empty();
