@@ -2,6 +2,7 @@
 
 use crate::support::{Cases, NEVER, Random, assert_says, baseline, read, run_mean_times, sample_size};
 use hadr::Report;
+use hadr::results::Metric;
 use hadr::results::reason::Arithmetic;
 use hadr::sim::engine::Chance;
 use hadr::sim::system::{Level, Service, System};
@@ -91,6 +92,23 @@ objectives: {back: {rto: 1 min, after: incident, of: app}}
     assert_eq!(figure(text, &[]), 2.5 * HOUR);
 }
 
+/// The order is given after 15 min. The standby starts in 30 min once its disks are back, and is promoted in 1 min.
+#[test]
+fn a_cold_standby_starts_after_its_storage() {
+    let text = "
+hadr: 1
+services:
+  san: {stateful: true}
+  db: {instances: 2, stored_on: san, start: 30 min, failover: {automatic: never, standby: cold, promotion: 1 min}}
+users: {staff: {count: 10, enter: db}}
+runbooks: {move: {when: {lost: db}, steps: [{fail_over: db}]}}
+incidents: {it: [{at: 1 h, crash: db/1, for: 9 h}, {at: 1 h, crash: san, for: 2 h}]}
+objectives: {back: {rto: 1 min, after: incident, of: db}}
+";
+    assert_eq!(figure(text, &[]), 151.0 * MINUTE);
+    assert_eq!(figure(text, &["incidents.it.1.at=85 min"]), 176.0 * MINUTE);
+}
+
 #[test]
 fn a_restore_waits_for_its_storage_to_be_set_up() {
     assert_eq!(figure(LOST_ARRAY, &[]), 58.0 * HOUR);
@@ -104,7 +122,9 @@ fn a_storage_that_starts_empty_fails_its_own_objectives() {
         let of_storage = [setup, "objectives.back.of=san"];
         assert_eq!(figure(LOST_ARRAY, &of_storage), f64::INFINITY);
         assert_says(&reason(LOST_ARRAY, &of_storage), &["no copy of the data of san survives"]);
-        assert_eq!(figure(LOST_ARRAY, &[setup, "users.staff.enter=san", "objectives.back.of=staff"]), f64::INFINITY);
+        let direct = run(LOST_ARRAY, &[setup, "users.staff.enter=san", "objectives.back.of=staff"]);
+        let row = direct.rows.iter().find(|row| row.when == "it" && row.metric == Metric::TimeToRecover);
+        assert_eq!([direct.objectives[0].value, row.expect("a recovery time").value], [f64::INFINITY; 2]);
         assert_eq!(figure(LOST_ARRAY, &[setup, RPO, "objectives.kept.of=san"]), f64::INFINITY);
     }
 }

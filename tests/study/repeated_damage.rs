@@ -52,6 +52,10 @@ fn the_loss_is_that_of_the_worst_stated_time() {
         TWICE.must_replace("]}\nobjectives", ", {destroy: db/1, at: 65 h, for: 1 h}]}\nobjectives"),
         TWICE.must_replace("]}\nobjectives", ", {cut: wan, at: 20 h, for: 8 h}]}\nobjectives"),
         TWICE.must_replace("services:", with_guest).must_replace("of: db", "of: vm"),
+        TWICE.must_replace(
+            "users:",
+            "maintenance: {patch: {of: db, every: 1 week, at: Sun 10:00, duration: 1 h}}\nusers:",
+        ),
         corrupted.must_replace("destroy: db/1, at: 31 h, for: 1 h", "corrupt: db, at: 31 h"),
         corrupted.must_replace("destroy: db/1, at: 1 h, for: 1 h", "corrupt: db, at: 1 h"),
     ] {
@@ -100,7 +104,5 @@ fn the_worst_pair_is_a_whole_interval_apart() {
     assert!((44.0..=45.001).contains(&judged), "{judged}");
     let effects = report.stress.iter().flat_map(|stress| &stress.pairs).flat_map(|pair| &pair.effects);
     let losses = effects.filter(|effect| effect.metric == Metric::DataLost).map(|effect| effect.value / HOUR);
-    // The list has only the pairs that lose more than their parts together, which need not include the worst.
-    let listed = losses.fold(0.0, f64::max);
-    assert!((44.0..=judged).contains(&listed), "{listed}");
+    assert_hours(losses.fold(0.0, f64::max), judged);
 }

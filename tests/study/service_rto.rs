@@ -118,6 +118,22 @@ objectives: {back: {rto: 1 h, of: web}}";
     assert_eq!(report.objectives[0].verdict, Held::Missed);
 }
 
+/// Two of three servers have room for 200 of 290 users.
+#[test]
+fn the_refusals_of_a_dependency_count_whoever_loads_it() {
+    let text = "hadr: 1
+services:
+  db: {instances: 3, capacity_each: 100 users, overload: refuse, mttr: {uniform: [4 h, 4 h]}}
+  erp: {needs: db, failures: {}}
+users: {staff: {count: 290, enter: erp}}
+objectives: {back: {rto: 1 h, of: erp}}";
+    for entry in ["enter: erp", "enter: db", "enter: db, needs: erp", "enter: erp, needs: db"] {
+        let text = text.must_replace("enter: erp", entry);
+        assert_eq!(hours(&text), 4.0, "{entry}");
+        assert_eq!(hours(&text.must_replace("290", "190")), 0.0, "{entry}");
+    }
+}
+
 #[test]
 fn requests_that_cannot_reach_a_service_count() {
     for text in [BRANCH, &BRANCH.must_replace("branch, enter: erp", "branch, enter: till")] {

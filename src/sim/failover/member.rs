@@ -44,11 +44,21 @@ pub enum Role {
 #[derive(Clone, Copy)]
 pub struct Promotion {
     pub(super) term: u32,
-    /// Infinite once `Change::Promote` has been issued.
+    /// Infinite while its start is stalled, and once `Change::Promote` has been issued.
     pub(super) due: f64,
     pub(super) cause: Cause,
     /// The former primary that it powers off first.
     pub(super) fencing: Timer<NodeId>,
+    pub(super) startup: Startup,
+}
+
+/// Whether a node has to start before it is promoted.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Startup {
+    Needless,
+    Running,
+    /// It has no storage to start from. The promotion begins again when that is back.
+    Stalled,
 }
 
 /// Why a node is promoted.

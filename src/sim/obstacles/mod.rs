@@ -105,7 +105,7 @@ impl<'a> Search<'a> {
             let fault = match self.crashes.get(&service) {
                 Some(&overload) => Some(Fault::Crashes(overload)),
                 // A storage that has started empty is no obstacle to the services on it.
-                None if visit.chain.len() == 1 && self.trial.serve.empty_start(service).is_some() => {
+                None if visit.chain.len() == 1 && self.trial.serve.has_started_empty(service) => {
                     Some(Fault::AllDataLost)
                 }
                 None => faults::of(service, visit.from, self.required, self.trial),

@@ -50,7 +50,7 @@ impl Storage {
             Origin::Empty => {
                 let data = self.data_mut(store);
                 data.lost = f64::INFINITY;
-                data.empty_start.get_or_insert(at.now);
+                data.has_started_empty = true;
             }
             Origin::Source(_) | Origin::Spared(_) | Origin::Pieces(_) | Origin::Volume => {
                 let data = self.data_mut(store);

@@ -116,8 +116,8 @@ struct Data {
     volume: stored_on::Volume,
     /// Whether a storage below it was down at the last `Storage::review`.
     lacks_storage: bool,
-    /// When it has first started without any data, other than by `start_empty` in the annual estimate.
-    empty_start: Option<f64>,
+    /// Whether it has started without any data, other than by `start_empty` in the annual estimate.
+    has_started_empty: bool,
     restore: Restore,
     /// The probability that one of the attempts that have failed since the last restore would have succeeded.
     success_so_far: f64,
@@ -340,8 +340,8 @@ impl Storage {
         self.data.get(&service).is_some_and(|data| data.damaged_since().is_some())
     }
 
-    pub fn empty_start(&self, service: Service) -> Option<f64> {
-        self.data.get(&service)?.empty_start
+    pub fn has_started_empty(&self, service: Service) -> bool {
+        self.data.get(&service).is_some_and(|data| data.has_started_empty)
     }
 
     /// Each period in which a backup could not be made.

@@ -44,6 +44,19 @@ impl Storage {
         (log.idle.ranges(), log.schedules.iter().map(|schedule| schedule.missed.ranges()).collect())
     }
 
+    /// (`SourceSpec::key`, time): the earliest start of a backup that each of the entered rounds aborts.
+    pub fn aborted_starts(&self, system: &System) -> Vec<(u64, f64)> {
+        let mut all = Vec::new();
+        for (&service, data) in &self.data {
+            let sources = system.service(service).data.iter().flat_map(|spec| &spec.sources);
+            for (source, schedule) in sources.zip(&data.backups.schedules) {
+                let Holds::Backups { lasts, .. } = source.holds else { continue };
+                all.extend(schedule.aborted.ranges().iter().map(|period| (source.key, period.start - lasts)));
+            }
+        }
+        all
+    }
+
     /// A round that a script or a runbook orders shows when the earlier ones were due.
     pub fn note_round(&mut self, maintenance: u32, now: f64) {
         if self.ordered_rounds.iter().all(|due| due.maintenance != maintenance) {

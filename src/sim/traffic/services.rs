@@ -13,6 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 impl Traffic {
     /// The shares of the requests meant for a service that get any service, and full service.
     pub fn served_by(&self, service: Service, system: &System, stages: &Stages) -> Served {
+        // Such a storage works for the services on it, but has none of the data that it is asked for.
+        if stages.serve.has_started_empty(service) {
+            return Served::NONE;
+        }
         let cx = Context::new(system, stages);
         let mut mean = Served::NONE;
         let mut total = 0.0;
@@ -25,7 +29,25 @@ impl Traffic {
                 mean.add_to_mean(if is_sent { impact.served_at(id) } else { Served::NONE }, load, total);
             }
         }
-        if total > 0.0 { mean } else { Idle::new(cx).served(service, system.anywhere()) }
+        if total > 0.0 {
+            return mean;
+        }
+        let refused = |dependency| self.refused_share(dependency, cx);
+        Idle::new(cx, &refused).served(service, system.anywhere())
+    }
+
+    /// The share of the load on a working service for which it has no room.
+    fn refused_share(&self, service: Service, cx: Context) -> f64 {
+        let mut offered = 0.0;
+        let mut refused = 0.0;
+        for id in cx.graph.pools[PoolId(service)].flows.iter() {
+            let flow = &self.pools.flows[id];
+            offered += flow.demand * flow.weight;
+            if flow.waiting > 0.0 && self.impact_in(cx.graph.flows[id].group, cx).refuses(id) {
+                refused += flow.waiting * flow.weight;
+            }
+        }
+        if refused > 0.0 { refused / offered } else { 0.0 }
     }
 
     /// The sites from which the requests for a service come. May contain duplicates.
@@ -38,8 +60,10 @@ impl Traffic {
     /// The services whose `served_by` may have changed in this instant, unless a link or a place has changed.
     pub fn changed_services(&self, system: &System, stages: &Stages) -> Vec<Service> {
         let graph = &system.graph;
-        let mut all = with_dependents(system, stages);
-        all.extend(self.changed_pools.iter().map(|pool| pool.0));
+        let reloaded = self.changed_pools.iter().map(|pool| pool.0);
+        let may_refuse = reloaded.clone().filter(|&service| system.service(service).capacity.is_finite());
+        let mut all = with_dependents(may_refuse, system, stages);
+        all.extend(reloaded);
         for &group in &self.changed_groups {
             all.extend(graph.groups[UserGroupId(group)].flows.iter().map(|&flow| graph.flows[flow].pool.0));
         }
@@ -102,10 +126,12 @@ fn share_of_running(placement: Placement, cx: &Context) -> f64 {
     f64::from(cx.health.up_at(placement)) / f64::from(running.max(1))
 }
 
-/// The services that have changed before traffic, and all that depend on them. A failure of some requests changes no
-/// level, so `serve` does not pass it on.
-fn with_dependents(system: &System, Stages { health, serve, .. }: &Stages) -> Vec<Service> {
+/// These services, those that have changed before traffic, and all that depend on any. A failure of some requests changes
+/// no level, so `serve` does not pass it on.
+fn with_dependents(services: impl Iterator<Item = Service>, system: &System, stages: &Stages) -> Vec<Service> {
+    let Stages { health, serve, .. } = stages;
     let mut open = [serve.changed(), health.gray_changed()].concat();
+    open.extend(services);
     open.extend(health.changed().iter().map(|&instance| system.service_of(instance)));
     let mut found = BTreeSet::new();
     while let Some(service) = open.pop() {

@@ -102,11 +102,7 @@ pub(super) fn run(
         return None;
     }
     context.report(Progress::new(Phase::Planning, 0, 0));
-    let mut from = if settings.start == Start::Settled { warm_up(system) } else { 0.0 };
-    // Components that do not age are still as good as new after a warm-up.
-    if settings.start == Start::Settled || !system.modes.iter().any(|mode| ages(&mode.fails)) {
-        from += longest_test_interval(system, settings.horizon.0);
-    }
+    let from = if settings.start == Start::Settled { warm_up(system) } else { 0.0 };
     let window = Window { from, to: from + whole_years(settings.horizon.0) };
     let counted = Goal::counted(context.goals, system);
     let classes = Classes::new(system, window.to);
@@ -145,29 +141,16 @@ fn whole_years(horizon: f64) -> f64 {
     if (horizon..horizon * 1.001).contains(&years) { years } else { horizon }
 }
 
-/// The warm-up until the steady state, in seconds: twenty repairs, and two lifetimes of components that age.
+/// The warm-up until the steady state, in seconds: twenty repairs, two lifetimes of components that age, and
+/// the interval of a test.
 fn warm_up(system: &System) -> f64 {
     let modes = system.modes.iter().map(|mode| {
         let life = if matches!(mode.fails, Law::Exponential(_)) { 0.0 } else { 2.0 * mode.fails.mean() };
-        life + 20.0 * (mode.repair.mean() + system.mean_response(mode))
+        let hidden = match mode.found {
+            Some(Found::Tested(interval)) if interval.is_finite() => interval,
+            _ => 0.0,
+        };
+        life + hidden + 20.0 * (mode.repair.mean() + system.mean_response(mode))
     });
     modes.filter(|time| time.is_finite()).fold(0.0, f64::max)
-}
-
-fn ages(lifetime: &Law) -> bool {
-    lifetime.mean().is_finite() && !matches!(lifetime, Law::Exponential(_))
-}
-
-/// In seconds, up to the `horizon`. A trial starts between two tests, yet without any hidden failure, so its first
-/// interval is too good.
-fn longest_test_interval(system: &System, horizon: f64) -> f64 {
-    let mut longest = 0.0_f64;
-    for mode in &system.modes {
-        if let Some(Found::Tested(interval)) = mode.found
-            && interval <= horizon
-        {
-            longest = longest.max(interval);
-        }
-    }
-    longest
 }

@@ -4,7 +4,7 @@
 //! damages only if they are whole intervals apart. An *anchor* fixes a schedule: one of its backups begins just after it.
 //!
 //! Moving a schedule earlier ages all its backups, until a further one is complete in time. So the loss is highest where
-//! a backup is just too late for a damage or an outage, and only those anchors are simulated, in all combinations.
+//! a backup is just too late for a damage, an outage or a round of maintenance, and only those anchors are simulated, in all combinations.
 
 use hadr_core::seconds::YEAR;
 use hadr_sim::system::data::Holds;
@@ -139,7 +139,9 @@ fn open_schedules(
     }
     by_storage.retain(|_, services| services.iter().any(|&service| losses[service as usize] > 0.0));
 
-    let gaps = trial.serve.backup_gaps(system);
+    let mut gaps: Vec<(u64, f64)> =
+        trial.serve.backup_gaps(system).iter().map(|gap| (gap.key, gap.starts.start)).collect();
+    gaps.extend(trial.serve.aborted_starts(system));
     let mut schedules = Vec::new();
     for (storage, services) in by_storage {
         for service in services {
@@ -147,7 +149,7 @@ fn open_schedules(
             for (position, (key, every, lasts)) in (below..).zip(open_of(service)) {
                 let of_damages =
                     damages.iter().map(|&(at, damage)| if damage == Damage::Destruction { at - lasts } else { at });
-                let of_outages = gaps.iter().filter(|gap| gap.key == key).map(|gap| gap.starts.start);
+                let of_outages = gaps.iter().filter(|(of, _)| *of == key).map(|&(_, start)| start);
                 let anchors = distinct_anchors(of_damages.chain(of_outages), every);
                 schedules.push(OpenSchedule { key, storage, position, anchors });
             }

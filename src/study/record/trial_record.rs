@@ -12,7 +12,7 @@ use super::services::ServiceCurves;
 use hadr_results::Bottleneck;
 use hadr_sim::engine::on_grid;
 use hadr_sim::journal::Journal;
-use hadr_sim::system::graph::UserGroupSpec;
+use hadr_sim::system::graph::{UserGroupId, UserGroupSpec};
 use hadr_sim::system::{Component, Instance, Service, System, UserGroup, UsersSpec};
 use hadr_sim::traffic::Stages;
 use hadr_sim::{BacklogFigures, Decision, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
@@ -130,8 +130,6 @@ pub struct TrialRecord {
     pub(crate) judged_loads: JudgedLoads,
     /// By service, in seconds: (writes missing on the new primary, writes lost permanently, time in split brain).
     pub data: Vec<(f64, f64, f64)>,
-    /// Each storage that has started without its data, and when it first did.
-    pub(crate) empty_starts: Vec<(Service, f64)>,
     /// The backlog figures of each user group that has a backlog.
     pub(crate) backlogs: Vec<(UserGroup, BacklogFigures)>,
     /// The executed runbooks.
@@ -327,8 +325,6 @@ impl TrialRecord {
         }
         let data = |service| trial.serve.data(service, &trial.at, system, &trial.health);
         self.data = (0..system.services.len() as Service).map(data).collect();
-        let empty_start = |service| Some((service, trial.serve.empty_start(service)?));
-        self.empty_starts = (0..system.services.len() as Service).filter_map(empty_start).collect();
         self.works = trial.people.works.clone();
         self.decisions = trial.people.decisions.clone();
         self.repaired = trial.people.repairs.done.clone();
@@ -369,6 +365,9 @@ impl TrialRecord {
         let system = trial.system;
         let group = &mut self.kinds[user_group as usize];
         let was_down = group.is_down();
+        if was_down && needs_emptied_storage(user_group, trial) {
+            return;
+        }
         // A group that was down is likely to stay so. One traversal then gives both its shares and its wait reasons.
         let shares_and_reasons = if was_down && !self.skips_reasons { phases.with_features(user_group) } else { None };
         let ((served, features), reasons) = match shares_and_reasons {
@@ -400,6 +399,13 @@ impl TrialRecord {
             self.has_overlap = Some(!self.down.is_empty() || !trial.is_fully_in_service());
         }
     }
+}
+
+/// A storage that has started empty works again for the services on it, but its own users stay down.
+fn needs_emptied_storage(user_group: UserGroup, trial: &Trial) -> bool {
+    let graph = &trial.system.graph;
+    let entries = &graph.entries[graph.groups[UserGroupId(user_group)].entries];
+    entries.iter().any(|entry| graph.destinations(entry.edge).all(|pool| trial.serve.has_started_empty(pool.0)))
 }
 
 fn first_no_effects(log: &[LoggedEvent]) -> Vec<LoggedEvent> {
@@ -449,6 +455,9 @@ impl Observer for TrialRecord {
         let follows_ramp = !self.skips_reasons && trial.at.ramps.has_caught_up;
         let stages = trial.stages();
         for &user_group in trial.traffic.changed() {
+            if self.kinds[user_group as usize].is_down() && needs_emptied_storage(user_group, trial) {
+                continue;
+            }
             let served = trial.traffic.served(user_group, trial.system, &stages);
             let count = trial.traffic.active_users(user_group, trial.system);
             let group = &mut self.kinds[user_group as usize];

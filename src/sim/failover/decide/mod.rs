@@ -57,6 +57,7 @@ impl<'a> Decider<'a> {
             return false;
         }
         self.review_rejoins();
+        self.review_cold_starts();
         if self.scheduler.at.orders.len() > orders_before {
             return false;
         }

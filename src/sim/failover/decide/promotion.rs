@@ -8,7 +8,7 @@ use super::Decider;
 use crate::attempts::Action;
 use crate::change::Change;
 use crate::engine::Law;
-use crate::failover::member::{Cause, Promotion, Role};
+use crate::failover::member::{Cause, Promotion, Role, Startup};
 use crate::failover::timing::Timer;
 use crate::failover::view::PartitionView;
 use crate::journal::ClusterWait;
@@ -18,18 +18,24 @@ use hadr_core::event::EventKind;
 impl Decider<'_> {
     /// Starts to promote a node, in the first of its terms from `least` on.
     pub(super) fn begin_promotion(&mut self, node: NodeId, least: u32, cause: Cause) {
+        let now = self.now;
+        let term = self.view().own_term(node, least);
+        let observers = self.view().reach(node);
+        let startup = self.startup_of(node);
+        let mut promotion = Promotion { term, due: f64::INFINITY, cause, fencing: Timer::default(), startup };
+        if startup == Startup::Stalled {
+            return self.partition().begin_promotion(node, promotion, observers);
+        }
+
         let succeeds = self.attempt_promotion(node);
         let view = self.view();
-        let now = self.now;
-        let term = view.own_term(node, least);
-        let observers = view.reach(node);
         let (distribution, wait) =
             if succeeds { view.promotion_time(node) } else { (&view.spec.rules.by_hand, ClusterWait::ManualPromotion) };
-        let startup_seconds = self.cold_start_time(node);
+        let startup_seconds =
+            if startup == Startup::Running { self.environment.start_time(node, self.scheduler.at) } else { 0.0 };
         let mut duration = self.scheduler.at.sample(distribution, view.spec.key_of(node)) + startup_seconds;
 
         // Fencing comes before the other steps, and delays them.
-        let mut promotion = Promotion { term, due: f64::INFINITY, cause, fencing: Timer::default() };
         let mut fenced_at = now;
         let former = self.known_primary(node);
         if let Some(fencing_seconds) = self.fencing_time(node, former) {
@@ -61,11 +67,31 @@ impl Decider<'_> {
         self.scheduler.at.attempt(Action::Promotion(spec.rules.service), spec.rules.success, spec.key_of(node) ^ 2)
     }
 
-    /// Samples the seconds that a cold standby takes to start. One that has returned in this instant has started.
-    fn cold_start_time(&self, node: NodeId) -> f64 {
+    /// A cold standby that has returned in this instant has started.
+    fn startup_of(&self, node: NodeId) -> Startup {
         let view = self.view();
-        let is_cold = view.spec.rules.standby_is_cold && view.nodes.returned_at(node) < self.now;
-        if is_cold { self.environment.start_time(node, self.scheduler.at) } else { 0.0 }
+        if !view.spec.rules.standby_is_cold || view.nodes.returned_at(node) >= self.now {
+            Startup::Needless
+        } else if view.nodes.without_storage().contains(node) {
+            Startup::Stalled
+        } else {
+            Startup::Running
+        }
+    }
+
+    /// Stalls the cold starts that have lost their storage, and begins those again that have it back.
+    pub(super) fn review_cold_starts(&mut self) {
+        for node in self.view().promoting() {
+            let has_storage = !self.view().nodes.without_storage().contains(node);
+            let Role::Promoting(promotion) = &mut self.partition().members[node].role else { continue };
+            let Promotion { term, cause, startup, due, .. } = *promotion;
+            if startup == Startup::Running && due.is_finite() && !has_storage {
+                promotion.startup = Startup::Stalled;
+                promotion.due = f64::INFINITY;
+            } else if startup == Startup::Stalled && has_storage {
+                self.begin_promotion(node, term, cause);
+            }
+        }
     }
 
     /// Handles the timers of a promotion: the end of its fencing, and its own.

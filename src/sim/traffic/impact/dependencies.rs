@@ -89,7 +89,7 @@ impl Impact<'_> {
     }
 
     /// Whether a working pool has no room for some users of a flow.
-    pub(super) fn refuses(&self, id: FlowId) -> bool {
+    pub fn refuses(&self, id: FlowId) -> bool {
         let flow = &self.pools.flows[id];
         let graph = self.cx.graph;
         let works = || self.view_of(id).serving > 0 && !self.views.lacks_dependency(graph.flows[id].view, graph);

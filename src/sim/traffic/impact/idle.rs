@@ -1,7 +1,8 @@
 //! The share of requests that a service without load could serve.
 //!
 //! They are spread evenly over its partitions or working instances, and take the first alternative that works. Nothing
-//! is overloaded or undetected. Where several dependencies fail some requests, those are the same ones as far as possible.
+//! is undetected, and a full dependency refuses the same share of them as of its load.
+//! Where several dependencies fail some requests, those are the same ones as far as possible.
 
 use super::Served;
 use super::gray::error_rate_among;
@@ -12,12 +13,14 @@ use std::collections::BTreeMap;
 
 pub(in crate::traffic) struct Idle<'a> {
     cx: Context<'a>,
+    /// The share of its load that a service refuses.
+    refused: &'a dyn Fn(Service) -> f64,
     known: BTreeMap<(Service, Site), Served>,
 }
 
 impl<'a> Idle<'a> {
-    pub fn new(cx: Context<'a>) -> Self {
-        Self { cx, known: BTreeMap::new() }
+    pub fn new(cx: Context<'a>, refused: &'a dyn Fn(Service) -> f64) -> Self {
+        Self { cx, refused, known: BTreeMap::new() }
     }
 
     /// For callers at a site.
@@ -39,6 +42,7 @@ impl<'a> Idle<'a> {
         } else {
             self.by_instances(service, from)
         };
+        let served = served.and(Served::share(1.0 - (self.refused)(service)));
         self.known.insert((service, from), served);
         served
     }

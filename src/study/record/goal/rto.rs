@@ -7,29 +7,12 @@ use crate::record::{Key, Outcome, TrialRecord};
 use hadr_results::note::Note;
 use hadr_results::{Held, Kind, RtoMark, RtoMarkFields, Verdict};
 use hadr_scenario::model::{Rto, ServedAt, Since};
-use hadr_sim::system::graph::UserGroupId;
-use hadr_sim::system::{Service, System};
+use hadr_sim::system::System;
 
 /// In seconds: an interruption that starts this close to a second failure is caused by it.
 const COINCIDENT_SECONDS: f64 = 1.0;
 
 impl Interruption {
-    /// A storage that starts empty works again for the services on it, but that is no recovery for itself, or for the
-    /// users who enter it.
-    fn unless_emptied(self, record: &TrialRecord, system: &System) -> Self {
-        let is_subject = |storage: Service| match self.affected {
-            Affected::Service { service, .. } => service == storage,
-            Affected::Users { group, .. } | Affected::Feature { group, .. } => {
-                let graph = &system.graph;
-                let entries = &graph.entries[graph.groups[UserGroupId(group as u32)].entries];
-                entries.iter().flat_map(|entry| graph.destinations(entry.edge)).any(|pool| pool.0 == storage)
-            }
-        };
-        let is_cause =
-            |&(storage, time): &(Service, f64)| (self.start..=self.end).contains(&time) && is_subject(storage);
-        if record.empty_starts.iter().any(is_cause) { Self { end: f64::INFINITY, ..self } } else { self }
-    }
-
     /// The part that an RTO covers. A failback counts for an RTO without `after`, and for one on failbacks.
     fn covered_part(self, rto: &Rto, record: &TrialRecord, system: &System) -> Option<Self> {
         let Some(after) = rto.after else { return Some(self) };
@@ -153,7 +136,7 @@ impl Goal<'_> {
         let mut all = Vec::new();
         self.visit_subjects(rto, system, |affected, tolerated| {
             for (start, end) in record.outages(affected, tolerated) {
-                all.push(Interruption::new(affected, start, end).unless_emptied(record, system));
+                all.push(Interruption::new(affected, start, end));
             }
         });
         all
