@@ -405,7 +405,10 @@ impl TrialRecord {
 fn needs_emptied_storage(user_group: UserGroup, trial: &Trial) -> bool {
     let graph = &trial.system.graph;
     let entries = &graph.entries[graph.groups[UserGroupId(user_group)].entries];
-    entries.iter().any(|entry| graph.destinations(entry.edge).all(|pool| trial.serve.has_started_empty(pool.0)))
+    entries.iter().any(|entry| {
+        let mut emptied = graph.destinations(entry.edge).map(|pool| trial.serve.has_started_empty(pool.0));
+        emptied.next() == Some(true) && emptied.all(|is_emptied| is_emptied)
+    })
 }
 
 fn first_no_effects(log: &[LoggedEvent]) -> Vec<LoggedEvent> {
