@@ -18,7 +18,11 @@ services:
     needs: {aurora: {}, cache: {then: limited}}
   node:   {in_each: {eu-west-1: {instances: 6}, eu-central-1: {instances: 3}}, reschedule: kubernetes}
   cache:  {in_each: [eu-west-1, eu-central-1], sla: 99.9 %}
-  aurora: {in: eu-west-1, instances: 3, failover: aurora, copies: eu-central-1}     # the person on call promotes the copy
+  aurora:
+    in: eu-west-1
+    instances: 3
+    failover: {like: aurora, promotion: {cross_site: 5 min}}     # assumed: the vendor says "several minutes or longer"
+    copies: eu-central-1                                         # the person on call promotes it
 
 people:
   on-call: {notice: 10 min, decide: 20 min, hours: Mon-Fri 08:00-18:00, call_in: 1 h}

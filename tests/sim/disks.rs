@@ -106,7 +106,7 @@ incidents: {it: [{at: 1 h, crash: db/1, for: 9 h}, {at: 1 h, crash: san, for: 2 
 objectives: {back: {rto: 1 min, after: incident, of: db}}
 ";
     assert_eq!(figure(text, &[]), 151.0 * MINUTE);
-    assert_eq!(figure(text, &["incidents.it.1.at=85 min"]), 176.0 * MINUTE);
+    assert_eq!(figure(text, &["incidents.it.2.at=85 min"]), 176.0 * MINUTE);
 }
 
 #[test]

@@ -84,7 +84,7 @@ fn each_backup_can_be_oldest_for_another_destruction() {
     assert_hours(hours_lost(&text), 24.0 + 168.0);
 }
 
-/// Within a repair of 31 h, the worst delay is a day, at which 3 h have passed without writes.
+/// Within a repair of 31 h, the worst delay is a day, at which 3.25 h have passed without writes.
 #[test]
 fn the_worst_pair_is_a_whole_interval_apart() {
     let text = "
@@ -101,8 +101,10 @@ fn the_worst_pair_is_a_whole_interval_apart() {
         objectives: {kept: {rpo: {at_most: 1 h, failures: 2}}}";
     let report = Study::new(&model(text)).trials(0).without_annual_estimate().stress().expect("a report");
     let judged = report.objectives[0].value / HOUR;
-    assert!((44.0..=45.001).contains(&judged), "{judged}");
+    assert_hours(judged, 48.0 - 3.25);
     let effects = report.stress.iter().flat_map(|stress| &stress.pairs).flat_map(|pair| &pair.effects);
     let losses = effects.filter(|effect| effect.metric == Metric::DataLost).map(|effect| effect.value / HOUR);
-    assert_hours(losses.fold(0.0, f64::max), judged);
+    // A pair that begins with the fire misses no backup, so it never loses more than its parts and is not listed. One
+    // that begins with the disk can, and has 10 min less of writes because it waits for the repair.
+    assert_hours(losses.fold(0.0, f64::max), judged - 10.0 / 60.0);
 }

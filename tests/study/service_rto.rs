@@ -129,7 +129,8 @@ users: {staff: {count: 290, enter: erp}}
 objectives: {back: {rto: 1 h, of: erp}}";
     for entry in ["enter: erp", "enter: db", "enter: db, needs: erp", "enter: erp, needs: db"] {
         let text = text.must_replace("enter: erp", entry);
-        assert_eq!(hours(&text), 4.0, "{entry}");
+        // Without load, `erp` does not meet the failed server, and is refused only once that has been detected.
+        assert_eq!(hours(&text), if entry == "enter: db" { 3.99 } else { 4.0 }, "{entry}");
         assert_eq!(hours(&text.must_replace("290", "190")), 0.0, "{entry}");
     }
 }

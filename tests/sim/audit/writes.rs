@@ -41,7 +41,14 @@ fn the_writes_of_a_peak_arrive_no_faster_than_their_link_sampled() {
             links: vec![Link { ends: [0, 1], bandwidth: Some(12.5e6) }],
             teams: vec![Team { name: "admin", count: 1, ..Team::default() }],
             services: vec![db],
-            users: vec![Users { name: "staff".into(), enter: "db", demand: 100.0, base_percent, ..Users::default() }],
+            users: vec![Users {
+                name: "staff".into(),
+                enter: "db",
+                demand: 100.0,
+                is_rate: true,
+                base_percent,
+                ..Users::default()
+            }],
             ..Design::default()
         };
         let scripts: Vec<Script> = (0..10).map(|_| generator::script(&design, random)).collect();

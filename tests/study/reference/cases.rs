@@ -56,7 +56,10 @@ fn members_differ_by_their_partitions() {
     let scenario = "
         hadr: 1
         services:
-          db: {instances: 3, capacity_each: 1000 users, failover: {voters: managed, partitions: {count: 4, copies: 2}}}
+          db:
+            instances: 3
+            capacity_each: 1000 users
+            failover: {voters: managed, partitions: {count: 4, copies: 2, balance: never}}
         users: {staff: {count: 1000, enter: db}}
         objectives: {headroom: {utilization: 60%}}";
     assert_missed_with(scenario, 0.75);

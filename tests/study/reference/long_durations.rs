@@ -110,7 +110,7 @@ fn a_slower_repair_does_not_rescue_a_long_round() {
     }
 }
 
-/// From Fri 12:00, 40% of the detections wait for Monday, and 6.5% of all trials take over 70 h. From 10:00, 4% do.
+/// From Fri 12:00, 42.5% of the restores wait for Monday, and 7% of all trials take over 70 h. From 10:00, 4.5% do.
 #[test]
 fn the_likeliest_violation_need_not_be_the_longest() {
     let scenario = "

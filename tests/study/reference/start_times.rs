@@ -49,10 +49,12 @@ fn a_second_failure_can_follow_the_longest_wait_for_a_vendor() {
             instances: 2
             mttr: {uniform: [2 h, 2 h]}
             repair: vendor
-            failover: {decided_by: dba, promotion: 2 min, replication: {asynchronous: {lag: 10 s}}}
+            failover: {decided_by: dba, promotion: 2 min, replication: {asynchronous: {lag: 10 s}}, resync_in_order: false}
         users: {staff: {count: 900, enter: db, demand: {base: 30%, periods: [Mon-Fri 07:00-17:00]}}}
         objectives: {kept: {rpo: LIMIT, failures: 2}}";
     assert_eq!(verdicts(scenario, ["74.7 h", "74.9 h", "74.7 h, hours: Mon-Fri 08:00-18:00"]), [Missed, Met, Missed]);
+    // A replica that applies a log lacks most when its catch-up begins.
+    assert_eq!(verdicts(&scenario.must_replace(", resync_in_order: false", ""), ["67.9 h", "68.1 h"]), [Missed, Met]);
 }
 
 /// A cut in the evening aborts a backup, so a fire can cost two days and 10 min. One in the morning aborts none.

@@ -48,7 +48,8 @@ fn an_rto_finds_the_new_primary_and_an_rpo_the_longest_backlog() {
     let rto = verdict(&mirror("objectives: {own: {rto: {at_most: 1 h, after: primary, then: primary}}}"));
     assert_eq!(rto.verdict, Held::Missed);
     assert_near(rto.value, 4.0 * HOUR, 0.02);
-    // The link is down for 6 h, and the site fails just before the replica has caught up, after a tenth of that.
+    // The link is down for 6 h, and the site fails just before it is back. A replica that copies blocks gains nothing
+    // until it has caught up, after a tenth of that.
     let text = "hadr: 1
 places: [east, west, north]
 links: {wan: {between: [east, west], failures: {cut: {mttr: 6 h}}}}
@@ -56,7 +57,8 @@ people: {dba: {notice: 1 min, decide: 1 min}}
 services: {db: {in: [east, west], failover: {replication: async, decided_by: dba}}}
 users: {staff: {count: 1, enter: db}}
 objectives: {own: {rpo: {at_most: 1 h, after: link, then: site}}}";
-    assert_near(verdict(text).value, 6.6 * HOUR, 0.01);
+    assert_near(verdict(text).value, 6.0 * HOUR, 0.01);
+    assert_near(verdict(&text.must_replace("async,", "async, resync_in_order: false,")).value, 6.6 * HOUR, 0.01);
     assert_eq!(verdict(&text.must_replace("after: link, then: site", "after: site")).verdict, Held::Met);
 }
 

@@ -158,12 +158,20 @@ impl Deviations<'_, '_, '_> {
         Violations { worst, all }
     }
 
-    /// Adds at most `MAX_VIOLATING` of the starts. Those within a minute of each other count as one. There must be
-    /// at least one start.
+    /// Adds at most `MAX_VIOLATING` of the starts. Those within a minute of each other count as one. The rest are thinned
+    /// where they are densest, which keeps the ends of each range: a violation is often likeliest at one of them.
     fn add_evenly_spaced(&mut self, mut starts: Vec<Start>) {
         starts.shared_sort_by(|a, b| a.phase.cmp(&b.phase).then(a.at.total_cmp(&b.at)));
         starts.dedup_by(|later, earlier| later.phase == earlier.phase && later.at - earlier.at < MINUTE);
-        for &start in starts.iter().step_by(starts.len().div_ceil(MAX_VIOLATING)) {
+        while starts.len() > MAX_VIOLATING {
+            let gap_without = |position: usize| {
+                let (earlier, later) = (starts[position - 1], starts[position + 1]);
+                if earlier.phase == later.phase { later.at - earlier.at } else { f64::INFINITY }
+            };
+            let densest = (1..starts.len() - 1).min_by(|&a, &b| gap_without(a).total_cmp(&gap_without(b)));
+            starts.remove(densest.expect("there are more than two starts"));
+        }
+        for start in starts {
             self.add(start);
         }
     }
