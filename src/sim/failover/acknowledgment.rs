@@ -10,7 +10,7 @@ use super::member::Replica;
 use super::partition::LastWrite;
 use super::spec::{Environment, PartitionId};
 use super::view::PartitionView;
-use crate::system::{NodeId, NodeSet};
+use crate::system::{NodeId, NodeSet, Replication};
 
 impl Cluster {
     /// Records which replicas may have acknowledged the last write. Call it when the writes up to `now` are logged,
@@ -54,14 +54,29 @@ impl Cluster {
 
     /// Leaves a disconnected replica what an asynchronous one would have received.
     fn fall_behind(&mut self, id: PartitionId, replica: NodeId, environment: &dyn Environment) {
-        let partition = &mut self.partitions[id];
-        let Replica::Stale(backlog) = partition.members[replica].replica else { return };
-        let last = &mut partition.data.last_write;
-        let lag = self.spec.rules.default_lag + environment.latency(replica, last.primary);
+        let Replica::Stale(backlog) = self.partitions[id].members[replica].replica else { return };
+        let LastWrite { primary, time, .. } = self.partitions[id].data.last_write;
+        let until = self.received_unawaited(replica, primary, environment, backlog.since.max(time));
+        let data = &mut self.partitions[id].data;
         for node in self.spec.volume(replica).with(replica) {
-            partition.data.log.discard_after(node, backlog.since.max(last.time) - lag);
-            last.replicas.set(node, false);
+            data.log.discard_after(node, until);
+            data.last_write.replicas.set(node, false);
         }
+    }
+
+    /// Up to when a synchronous member has the writes at some time, if none has waited for it. Infinite for any other
+    /// replica, since `received_until` has its lag.
+    pub(super) fn received_unawaited(
+        &self,
+        node: NodeId,
+        primary: NodeId,
+        environment: &dyn Environment,
+        time: f64,
+    ) -> f64 {
+        let rules = &self.spec.rules;
+        let is_synchronous = matches!(rules.replication, Some(Replication::Synchronous { .. }))
+            && self.spec.members.includes(NodeSet::only(node).with(primary));
+        if is_synchronous { time - rules.default_lag - environment.latency(node, primary) } else { f64::INFINITY }
     }
 }
 

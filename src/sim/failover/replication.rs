@@ -91,7 +91,11 @@ impl Cluster {
             if is_resyncing && member.backlog.at(at.now) > 0.0 {
                 continue;
             }
-            let until = self.received_until(node, primary, environment, at) - view.link_delay(node, primary, at.now);
+            let mut until =
+                self.received_until(node, primary, environment, at) - view.link_delay(node, primary, at.now);
+            if !view.may_add_replicas(primary) {
+                until = until.min(self.received_unawaited(node, primary, environment, at.now));
+            }
             if is_resyncing {
                 self.partitions[id].members[node].has_unordered_backlog = false;
             }
@@ -113,7 +117,8 @@ impl Cluster {
                 continue;
             }
             let lag = at.now - self.received_until(node, primary, environment, at);
-            let until = view.log().start_of_last(primary, progress.backlog.at(at.now)) - lag;
+            let sent_until = view.log().start_of_last(primary, progress.backlog.at(at.now));
+            let until = (sent_until - lag).min(self.received_unawaited(node, primary, environment, at.now));
             self.partitions[id].data.log.follow(node, primary, until);
             receivers.set(node, true);
         }
