@@ -20,6 +20,8 @@ pub struct Direction {
     pub writes: f64,
     /// Whether the writes follow a demand profile.
     pub varies: bool,
+    /// The services that replicate over it. May contain duplicates.
+    pub senders: Vec<Service>,
     /// The services whose lag grows without bound, because `writes` exceed `bandwidth`.
     pub lagging: Vec<Service>,
 }
@@ -75,6 +77,7 @@ impl LinkUse {
             for &channel in &share.channels {
                 let direction = directions.entry(channel).or_insert_with(|| Direction::idle(channel, system));
                 direction.writes += flow.demand;
+                direction.senders.push(system.failover_group(group).service);
                 direction.varies |= demand_of(group).is_some_and(WriteDemand::has_profile);
             }
             if share.rate.is_some_and(|rate| rate < flow.demand) {
@@ -123,7 +126,16 @@ impl Direction {
     fn idle(Channel { link, is_reversed }: Channel, system: &System) -> Self {
         let spec = system.link(link);
         let [from, to] = if is_reversed { [spec.ends[1], spec.ends[0]] } else { spec.ends };
-        Self { link, from, to, bandwidth: spec.bandwidth, writes: 0.0, varies: false, lagging: Vec::new() }
+        Self {
+            link,
+            from,
+            to,
+            bandwidth: spec.bandwidth,
+            writes: 0.0,
+            varies: false,
+            senders: Vec::new(),
+            lagging: Vec::new(),
+        }
     }
 }
 

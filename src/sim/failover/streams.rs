@@ -120,7 +120,7 @@ impl<'a> PartitionView<'a> {
         }
 
         let mut level = 1.0;
-        if levels.demand.is_some() {
+        if levels.vary() {
             let (oldest, pause) = self.oldest_unsent(primary, stream.backlog, now);
             level = levels.at(oldest);
             stream.even_seconds = levels.next_step(oldest).min(pause) - oldest;

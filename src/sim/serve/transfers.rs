@@ -12,21 +12,24 @@ use crate::health::Health;
 use crate::journal::{ClusterWait, Label};
 use crate::order::{Event, Moment};
 use crate::system::graph::DemandStep;
-use crate::system::writes::{Surge, WriteLevels};
+use crate::system::writes::{Shift, Surge, WriteLevels};
 use crate::system::{Group, Service, System};
 use hadr_core::seconds::WEEK;
+use std::collections::BTreeMap;
 
 /// How the writes of a trial vary. Times are in seconds.
 #[derive(Clone)]
 pub(super) struct WriteSteps {
     surges: Vec<Surge>,
+    shifts: BTreeMap<Service, Vec<Shift>>,
     /// The time until which the shares hold. Infinite if no step can change them.
     pub valid_until: f64,
     scheduled: f64,
 }
 
 impl WriteSteps {
-    pub const NONE: Self = Self { surges: Vec::new(), valid_until: f64::INFINITY, scheduled: f64::INFINITY };
+    pub const NONE: Self =
+        Self { surges: Vec::new(), shifts: BTreeMap::new(), valid_until: f64::INFINITY, scheduled: f64::INFINITY };
 }
 
 /// The outcome of dividing the links.
@@ -55,7 +58,7 @@ impl Serve {
 
     /// A scripted change of demand begins or ends.
     pub(crate) fn step_demand(&mut self, step: DemandStep, now: f64, system: &System) {
-        if !system.has_varying_writes() {
+        if system.usual_writers().next().is_none() {
             return;
         }
         let surges = &mut self.write_steps.surges;
@@ -68,6 +71,17 @@ impl Serve {
             }
         }
         self.write_steps.valid_until = now;
+    }
+
+    /// Returns whether the shift changes the writes of the service, so that the links must be divided again.
+    pub(crate) fn shift_writes(&mut self, service: Service, shift: Shift) -> bool {
+        let steps = &mut self.write_steps;
+        if !shift.differs_from(steps.shifts.get(&service).and_then(|shifts| shifts.last())) {
+            return false;
+        }
+        steps.valid_until = shift.from;
+        steps.shifts.entry(service).or_default().push(shift);
+        true
     }
 
     /// Gives the replicas at the start of a trial the backlogs that the week before has left.
@@ -140,7 +154,9 @@ impl Serve {
             }
         }
         self.storage.set_rates(of_storage.iter().map(|share| share.rate), at);
-        let until = if system.has_varying_writes() { self.next_change(lasts, at.now, system) } else { f64::INFINITY };
+        let do_writes_vary =
+            !self.write_steps.shifts.is_empty() || system.usual_writers().any(|(_, writers)| writers.varies);
+        let until = if do_writes_vary { self.next_change(lasts, at.now, system) } else { f64::INFINITY };
         Division { streams, until, waiting }
     }
 
@@ -166,7 +182,9 @@ impl Serve {
     }
 
     fn write_levels<'a>(&'a self, service: Service, system: &'a System) -> WriteLevels<'a> {
-        WriteLevels { demand: system.write_demand(service), surges: &self.write_steps.surges, graph: &system.graph }
+        let WriteSteps { surges, shifts, .. } = &self.write_steps;
+        let shifts = shifts.get(&service).map_or(&[][..], Vec::as_slice);
+        WriteLevels { usual: system.write_demand(service), shifts, surges, graph: &system.graph }
     }
 
     /// What primaries send to their replicas, and the flow of each stream.
@@ -199,7 +217,7 @@ impl Serve {
         let mut all = Vec::new();
         for cluster in self.clusters.iter() {
             let levels = self.write_levels(cluster.spec().rules.service, system);
-            if levels.demand.is_some()
+            if levels.vary()
                 && let Some(time) = cluster.views().filter_map(|view| view.first_lost_write()).reduce(f64::min)
             {
                 all.push((time, levels.at(time)));

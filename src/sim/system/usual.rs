@@ -1,7 +1,7 @@
 //! What only a trial can tell about the normal operation of a system. `trial::usual` finds it out once, for all trials.
 
 use super::data::UsualBackups;
-use super::writes::WriteDemand;
+use super::writes::{WriteDemand, Writers};
 use super::{Service, System};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -9,8 +9,8 @@ use std::sync::OnceLock;
 /// Each part is unset during the trials that determine it, which then run as if it were empty.
 #[derive(Default)]
 pub(crate) struct Usual {
-    /// By service whose writes vary, and may cross a link with a bandwidth.
-    pub writes: OnceLock<BTreeMap<Service, WriteDemand>>,
+    /// By service whose writes come from users, and may cross a link with a bandwidth.
+    pub writes: OnceLock<BTreeMap<Service, Writers>>,
     /// By service whose backups periodic maintenance can abort.
     pub backups: OnceLock<BTreeMap<Service, UsualBackups>>,
 }
@@ -28,13 +28,15 @@ impl Excess {
 }
 
 impl System {
-    /// None if the service always writes at its `write_rate`.
+    /// None if the service writes at its `write_rate` as long as no users are moved onto it.
     pub(crate) fn write_demand(&self, service: Service) -> Option<&WriteDemand> {
-        self.usual.writes.get()?.get(&service)
+        let writers = self.usual.writes.get()?.get(&service)?;
+        writers.varies.then_some(&writers.usual)
     }
 
-    pub(crate) fn has_varying_writes(&self) -> bool {
-        self.usual.writes.get().is_some_and(|writes| !writes.is_empty())
+    /// Each service whose writes come from users.
+    pub(crate) fn usual_writers(&self) -> impl Iterator<Item = (&Service, &Writers)> {
+        self.usual.writes.get().into_iter().flatten()
     }
 
     /// None unless periodic maintenance can abort a backup of the service.

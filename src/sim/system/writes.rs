@@ -2,38 +2,103 @@
 //!
 //! Times are in seconds since the first Monday 00:00, and negative before a trial.
 
+use super::Service;
 use super::graph::{Graph, Profile, SurgeId, UserGroupId};
 use hadr_core::seconds::WEEK;
 use hadr_scenario::DEMAND_FACTORS;
+use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::Arc;
 
 /// Data loss includes the hours without demand, so these need a volume too.
 const LEAST_LEVEL: f64 = 1e-4;
 
-/// The user groups that write to a service in normal operation.
+/// Levels that differ by less than this are equal but for rounding.
+const LEVEL_TOLERANCE: f64 = 1e-6;
+
+/// By user group: what it causes at its own peak, as a load or as a level.
+pub(crate) type ByGroup = BTreeMap<UserGroupId, f64>;
+
+/// How the writes that a service replicates follow from the load on the services that make them.
+pub(crate) struct Writers {
+    /// Those that users reach in normal operation, each with the level per unit of its load.
+    pub per_load: Vec<(Service, f64)>,
+    /// The level of the others.
+    constant: f64,
+    pub usual: WriteDemand,
+    /// Whether `usual` follows a profile or a surge.
+    pub varies: bool,
+}
+
+impl Writers {
+    /// `shares` has the share of each service in the writes, and `load_on` its load in normal operation. None if no user
+    /// reaches any.
+    pub fn new(shares: &[(Service, f64)], load_on: impl Fn(Service) -> ByGroup, graph: &Graph) -> Option<Self> {
+        let mut per_load = Vec::new();
+        let mut constant = 0.0;
+        for &(writer, share) in shares {
+            let peak = weighted_sum(&load_on(writer), graph).peak();
+            if peak > 0.0 {
+                per_load.push((writer, share / peak));
+            } else {
+                constant += share;
+            }
+        }
+        let groups = levels(&per_load, load_on);
+        let varies = groups.keys().any(|&group| graph.groups[group].varies);
+        (!per_load.is_empty()).then(|| Self {
+            per_load,
+            constant,
+            usual: WriteDemand::new(groups, constant, graph),
+            varies,
+        })
+    }
+
+    /// The demand under the present load. None unless some user group sends more than in normal operation.
+    pub fn shifted(&self, load_on: impl Fn(Service) -> ByGroup, graph: &Graph) -> Option<WriteDemand> {
+        let groups = levels(&self.per_load, load_on);
+        exceeds(&groups, &self.usual.groups).then(|| WriteDemand::new(groups, self.constant, graph))
+    }
+}
+
+fn levels(per_load: &[(Service, f64)], load_on: impl Fn(Service) -> ByGroup) -> ByGroup {
+    let mut levels = ByGroup::new();
+    for &(writer, level) in per_load {
+        for (group, load) in load_on(writer) {
+            *levels.entry(group).or_default() += level * load;
+        }
+    }
+    levels
+}
+
+/// Whether any group has a higher level than in `others`.
+fn exceeds(levels: &ByGroup, others: &ByGroup) -> bool {
+    levels.iter().any(|(group, level)| *level > others.get(group).unwrap_or(&0.0) + LEVEL_TOLERANCE)
+}
+
+/// The user groups that write to a service.
 pub struct WriteDemand {
-    /// Each with the level that it causes at its own peak.
-    groups: Vec<(UserGroupId, f64)>,
+    groups: ByGroup,
     /// The level in a week without a surge.
-    usual: Profile,
+    week: Profile,
 }
 
 impl WriteDemand {
-    pub fn new(groups: Vec<(UserGroupId, f64)>, constant: f64, graph: &Graph) -> Self {
-        let mut usual = weighted_sum(&groups, graph);
+    fn new(groups: ByGroup, constant: f64, graph: &Graph) -> Self {
+        let mut week = weighted_sum(&groups, graph);
         if constant > 0.0 {
-            usual = Profile::sum(&[(1.0, &usual), (constant, &Profile::constant())]);
+            week = Profile::sum(&[(1.0, &week), (constant, &Profile::constant())]);
         }
-        Self { groups, usual }
+        Self { groups, week }
     }
 
     pub fn mean(&self) -> f64 {
-        self.usual.mean()
+        self.week.mean()
     }
 
     /// Whether it varies even without a surge.
     pub fn has_profile(&self) -> bool {
-        self.usual.steps().nth(1).is_some()
+        self.week.steps().nth(1).is_some()
     }
 
     /// The seconds from a time until so many bytes have passed a link beside the usual writes. Rates are in bytes per
@@ -47,8 +112,8 @@ impl WriteDemand {
         let whole_weeks = (bytes / free_in_a_week).floor() * WEEK;
         let mut time = from;
         loop {
-            let free = bandwidth - write_rate * level_of(&self.usual, time);
-            let end = next_step_of(&self.usual, time);
+            let free = bandwidth - write_rate * level_of(&self.week, time);
+            let end = next_step_of(&self.week, time);
             if free > 0.0 && free * (end - time) >= left {
                 return whole_weeks + time - from + left / free;
             }
@@ -59,11 +124,31 @@ impl WriteDemand {
 }
 
 /// The demand of some user groups over a week, each with a weight.
-pub(crate) fn weighted_sum(groups: &[(UserGroupId, f64)], graph: &Graph) -> Profile {
+fn weighted_sum(groups: &ByGroup, graph: &Graph) -> Profile {
     let constant = Profile::constant();
-    let term =
-        |&(group, weight): &(UserGroupId, f64)| (weight, graph.groups[group].profile.as_ref().unwrap_or(&constant));
-    Profile::sum(&groups.iter().map(term).collect::<Vec<_>>())
+    let mut terms = Vec::new();
+    for (&group, &weight) in groups {
+        terms.push((weight, graph.groups[group].profile.as_ref().unwrap_or(&constant)));
+    }
+    Profile::sum(&terms)
+}
+
+/// From this time on, other users reach a service than before.
+#[derive(Clone)]
+pub(crate) struct Shift {
+    pub from: f64,
+    /// See `Writers::shifted`.
+    pub demand: Option<Arc<WriteDemand>>,
+}
+
+impl Shift {
+    /// Whether it changes the demand that an earlier one, or else normal operation, has left.
+    pub fn differs_from(&self, earlier: Option<&Self>) -> bool {
+        match (&self.demand, earlier.and_then(|shift| shift.demand.as_ref())) {
+            (Some(new), Some(old)) => exceeds(&new.groups, &old.groups) || exceeds(&old.groups, &new.groups),
+            (new, old) => new.is_some() || old.is_some(),
+        }
+    }
 }
 
 /// A scripted change of demand that has begun.
@@ -74,43 +159,74 @@ pub(crate) struct Surge {
     pub period: Range<f64>,
 }
 
-/// The levels of one service in one trial.
+/// The levels of one service in one trial. Users who leave do not lower them, since data loss counts that time too.
 #[derive(Clone, Copy)]
 pub(crate) struct WriteLevels<'a> {
-    /// None if the level is always 1.
-    pub demand: Option<&'a WriteDemand>,
+    /// None if the usual level is always 1.
+    pub usual: Option<&'a WriteDemand>,
+    /// In the order of time.
+    pub shifts: &'a [Shift],
     pub surges: &'a [Surge],
     pub graph: &'a Graph,
 }
 
-impl WriteLevels<'_> {
+impl<'a> WriteLevels<'a> {
+    pub fn vary(self) -> bool {
+        self.usual.is_some() || !self.shifts.is_empty()
+    }
+
     pub fn at(self, time: f64) -> f64 {
-        let Some(demand) = self.demand else { return 1.0 };
-        let mut level = level_of(&demand.usual, time);
+        let least = if self.usual.is_some() { LEAST_LEVEL } else { 1.0 };
+        self.demands(time).map(|demand| self.level_under(demand, time)).fold(least, f64::max)
+    }
+
+    /// A bound on the level from a time until the next shift, or until a surge next begins or ends.
+    pub fn highest(self, time: f64) -> f64 {
+        let mut highest: f64 = 1.0;
+        for demand in self.demands(time) {
+            let surge = demand.groups.keys().map(|&group| self.surge_factor(group, time)).fold(1.0, f64::max);
+            highest = highest.max(surge * demand.week.peak());
+        }
+        highest
+    }
+
+    /// When the level may next change, as far as that is known. Infinite if it never does.
+    pub fn next_step(self, time: f64) -> f64 {
+        let mut next = self.shifts.get(self.shifts_until(time)).map_or(f64::INFINITY, |shift| shift.from);
+        for demand in self.demands(time) {
+            // In a surge, the steps of two groups no longer cancel out.
+            for &group in demand.groups.keys() {
+                if let Some(profile) = &self.graph.groups[group].profile {
+                    next = next.min(next_step_of(profile, time));
+                }
+            }
+            for surge in self.surges {
+                let edges = [surge.period.start, surge.period.end];
+                next = edges.into_iter().filter(|&edge| edge > time).fold(next, f64::min);
+            }
+        }
+        next
+    }
+
+    /// The usual demand if it varies, and the shifted one if there is any at a time.
+    fn demands(self, time: f64) -> impl Iterator<Item = &'a WriteDemand> {
+        let shifted = self.shifts[..self.shifts_until(time)].last().and_then(|shift| shift.demand.as_deref());
+        self.usual.into_iter().chain(shifted)
+    }
+
+    fn shifts_until(self, time: f64) -> usize {
+        self.shifts.partition_point(|shift| shift.from <= time)
+    }
+
+    fn level_under(self, demand: &WriteDemand, time: f64) -> f64 {
+        let mut level = level_of(&demand.week, time);
         if !self.surges.is_empty() {
-            for &(group, weight) in &demand.groups {
+            for (&group, weight) in &demand.groups {
                 let usual = self.graph.groups[group].profile.as_ref().map_or(1.0, |profile| level_of(profile, time));
                 level += weight * usual * (self.surge_factor(group, time) - 1.0);
             }
         }
-        level.max(LEAST_LEVEL)
-    }
-
-    /// A bound on the level from a time until a surge next begins or ends.
-    pub fn highest(self, time: f64) -> f64 {
-        let groups = self.demand.iter().flat_map(|demand| &demand.groups);
-        groups.map(|&(group, _)| self.surge_factor(group, time)).fold(1.0, f64::max)
-    }
-
-    /// When the level next changes, as far as that is known. Infinite if it never does.
-    pub fn next_step(self, time: f64) -> f64 {
-        let Some(demand) = self.demand else { return f64::INFINITY };
-        let mut next = if demand.has_profile() { next_step_of(&demand.usual, time) } else { f64::INFINITY };
-        for surge in self.surges {
-            let edges = [surge.period.start, surge.period.end];
-            next = edges.into_iter().filter(|&edge| edge > time).fold(next, f64::min);
-        }
-        next
+        level
     }
 
     fn surge_factor(self, group: UserGroupId, time: f64) -> f64 {

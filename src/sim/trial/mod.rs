@@ -25,6 +25,7 @@ use super::order::{Event, Moment, Provisioning};
 use super::people::People;
 use super::serve::Serve;
 use super::storage::DataStage;
+use super::system::writes::Shift;
 use super::system::{Component, Instance, Service, System};
 use super::traffic::{Lacks, Stages, Traffic, Window};
 use super::watch::Watch;
@@ -274,7 +275,10 @@ impl<'s> Trial<'s> {
             self.move_to(now, options, observer);
             // Deliver all events before the first pass, so that simultaneous failures are processed as one.
             self.deliver_events(options.script);
-            let has_settled = self.stabilize();
+            let mut has_settled = self.stabilize();
+            if self.system.has_bandwidths && has_settled {
+                has_settled = self.shift_writes();
+            }
             let is_stable = has_settled && !self.serve.oscillates && repeats < MAX_PASSES;
             self.after_passes(until);
             observer.after(self);
@@ -315,6 +319,21 @@ impl<'s> Trial<'s> {
                 event => self.dispatch(event, script),
             }
         }
+    }
+
+    /// Makes the writes follow the users who have moved in this instant. Returns whether the state is stable then.
+    #[cold]
+    fn shift_writes(&mut self) -> bool {
+        let system = self.system;
+        let mut has_shifted = false;
+        for (&service, writers) in system.usual_writers() {
+            if writers.per_load.iter().any(|&(writer, _)| self.traffic.has_changed_load(writer)) {
+                let demand = writers.shifted(|writer| self.traffic.writes_by_group(writer, system), &system.graph);
+                has_shifted |=
+                    self.serve.shift_writes(service, Shift { from: self.at.now, demand: demand.map(Arc::new) });
+            }
+        }
+        !has_shifted || self.stabilize()
     }
 
     /// Completes the timeline, schedules the next steps of ramps, and may skip a crash loop up to `until`.

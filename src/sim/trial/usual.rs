@@ -4,8 +4,7 @@
 use super::{Injection, Trial, TrialSetup, Unobserved};
 use crate::storage::excess_age;
 use crate::system::data::{Holds, Recurring, SourceSpec, UsualBackups, UsualRound, worst_times};
-use crate::system::graph::UserGroupId;
-use crate::system::writes::{WriteDemand, weighted_sum};
+use crate::system::writes::Writers;
 use crate::system::{Command, Service, System};
 use crate::traffic::Window;
 use hadr_core::ordering::SharedSort;
@@ -18,21 +17,21 @@ use std::sync::atomic::AtomicBool;
 #[derive(Clone, Copy)]
 pub struct NormalOperation<'s> {
     system: &'s System,
-    writes: &'s BTreeMap<Service, WriteDemand>,
+    writes: &'s BTreeMap<Service, Writers>,
     backups: &'s BTreeMap<Service, UsualBackups>,
 }
 
 impl<'s> NormalOperation<'s> {
     /// The first call for a system runs the trials. The writes come first, since a round waits for replicas to catch up.
     pub fn of(system: &'s System) -> Self {
-        let writes = system.usual.writes.get_or_init(|| write_demands(system));
+        let writes = system.usual.writes.get_or_init(|| usual_writers(system));
         let backups = system.usual.backups.get_or_init(|| usual_backups(system));
         Self { system, writes, backups }
     }
 
     /// Whether the writes over some link with a bandwidth may depend on the time of the week.
     pub fn has_write_profiles(self) -> bool {
-        self.writes.values().any(WriteDemand::has_profile)
+        self.writes.values().any(|writers| writers.usual.has_profile())
     }
 
     /// Whether a maintenance can abort a backup at times that the scenario leaves open.
@@ -63,34 +62,24 @@ impl<'s> NormalOperation<'s> {
     }
 }
 
-fn write_demands(system: &System) -> BTreeMap<Service, WriteDemand> {
-    let graph = &system.graph;
-    let mut demands = BTreeMap::new();
-    if !system.has_bandwidths || system.writers.is_empty() || graph.varying.is_empty() {
-        return demands;
+fn usual_writers(system: &System) -> BTreeMap<Service, Writers> {
+    let mut all = BTreeMap::new();
+    if !system.has_bandwidths || system.writers.is_empty() {
+        return all;
     }
     let stop = AtomicBool::new(false);
     let mut trial = Trial::new(system);
     // The trials of the failures report a system that does not settle.
     _ = trial.reset_to(&TrialSetup::mean_times(&[], &stop), Window::Peak, None);
 
-    for (&service, writers) in &system.writers {
-        let mut groups: Vec<(UserGroupId, f64)> = Vec::new();
-        let mut constant = 0.0;
-        for &(writer, share) in writers {
-            let writes = trial.traffic.writes_by_group(writer, system);
-            let peak = weighted_sum(&writes, graph).peak();
-            if peak > 0.0 {
-                groups.extend(writes.into_iter().map(|(group, amount)| (group, share * amount / peak)));
-            } else {
-                constant += share;
-            }
-        }
-        if groups.iter().any(|&(group, _)| graph.groups[group].varies) {
-            demands.insert(service, WriteDemand::new(groups, constant, graph));
+    for (&service, shares) in &system.writers {
+        if let Some(writers) =
+            Writers::new(shares, |writer| trial.traffic.writes_by_group(writer, system), &system.graph)
+        {
+            all.insert(service, writers);
         }
     }
-    demands
+    all
 }
 
 fn usual_backups(system: &System) -> BTreeMap<Service, UsualBackups> {
