@@ -68,9 +68,10 @@ pub struct LinkCapacity {
     pub to: String,
     /// What the scenario states.
     pub bandwidth: f64,
-    /// The highest weekly mean of the writes within the study's years. A replica catches up only with more bandwidth than that.
+    /// The bandwidth that must be exceeded for the highest writes of the study's years to keep their limit.
     pub needed: f64,
-    /// Its `value` is the share of the bandwidth that the writes take.
+    /// Its `value` is the share of the bandwidth that the writes take, as a weekly mean. Its `limit` is 1, or the
+    /// lower share from which their lag misses an RPO.
     pub headroom: Headroom,
 }
 

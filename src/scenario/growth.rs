@@ -28,6 +28,14 @@ impl Scenario {
         self.users.values().map(|users| self.growth_of(users).unwrap_or(0.0)).reduce(f64::max).unwrap_or(0.0)
     }
 
+    /// Multiplies each `write_rate`.
+    #[doc(hidden)]
+    pub fn scale_writes(&mut self, factor: f64) {
+        for rate in self.services.values_mut().filter_map(|service| service.failover.as_mut()?.write_rate.as_mut()) {
+            rate.0 *= factor;
+        }
+    }
+
     #[doc(hidden)]
     pub fn data_factor(&self, data: &Data, (factor, years): (f64, f64)) -> f64 {
         factor * (1.0 + self.data_growth(data).unwrap_or(0.0)).powf(years)
@@ -61,10 +69,7 @@ impl Scenario {
     /// of writes. Users are a fluid, so a `count` that is no longer whole becomes a `rate` in users.
     #[doc(hidden)]
     pub fn scale_demand(&mut self, demand: (f64, f64)) {
-        let of_writes = demand.0 * (1.0 + self.write_growth()).powf(demand.1);
-        for rate in self.services.values_mut().filter_map(|service| service.failover.as_mut()?.write_rate.as_mut()) {
-            rate.0 *= of_writes;
-        }
+        self.scale_writes(demand.0 * (1.0 + self.write_growth()).powf(demand.1));
         let factors: Vec<f64> = self.sized_data().map(|(_, data)| self.data_factor(data, demand)).collect();
         for (data, factor) in self.services.values_mut().filter_map(|service| service.data.as_mut()).zip(factors) {
             data.size.0 *= factor;

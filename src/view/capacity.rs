@@ -195,12 +195,15 @@ fn urgent_links(result: &Capacity) -> Vec<&LinkCapacity> {
 fn links(report: &Report, result: &Capacity, max_rows: usize) -> Option<Table> {
     let mut table = headroom_table("LINKS", result);
     for link in urgent_links(result).into_iter().take(max_rows) {
-        let figures = [link.headroom.value * link.bandwidth, link.bandwidth].map(data_rate);
+        let figures = [link.headroom.value, link.headroom.limit].map(|share| data_rate(share * link.bandwidth));
         let name = format!("{}, {} to {}", link.name, link.from, link.to);
         table.row(headroom_row(report, result, &name, &link.headroom, figures));
     }
     table.more(result.links.len().saturating_sub(max_rows), "see --full");
     table.note("replicated writes, which grow like the fastest user group");
+    if result.links.iter().any(|link| link.headroom.limit < 1.0) {
+        table.note("a limit below the bandwidth is the weekly mean at which the lag misses an RPO");
+    }
     (!result.links.is_empty()).then_some(table)
 }
 
@@ -346,8 +349,8 @@ pub(super) fn notes(result: &Capacity) -> Vec<String> {
     });
     let full = urgent_links(result).into_iter().filter(|link| link.needed >= link.bandwidth);
     let of_links = full.take(NAMES).map(|LinkCapacity { name, from, to, needed, bandwidth, headroom, .. }| {
-        let when =
-            if headroom.value * bandwidth >= *needed { "today".into() } else { format!("in year {}", result.years) };
+        let grows = headroom.curve.last().is_some_and(|(_, last)| *last > headroom.value);
+        let when = if grows { format!("in year {}", result.years) } else { "today".into() };
         format!(
             "{name} needs more than {} from {from} to {to} {when}; the proposed design keeps its {}.",
             data_rate(*needed),

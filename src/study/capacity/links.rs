@@ -1,44 +1,136 @@
-//! When growth fills a link. All writes grow at one rate, so this needs no search.
+//! When growth outruns a link: its writes no longer fit in a week, or the lag behind it misses an RPO before that.
+//!
+//! All writes grow at one rate. Each direction is searched on its own, so that a miss needs no attribution.
 
+use super::Step;
+use super::probe::Probe;
+use super::reading::Reading;
+use super::root::{self, LEAST, PRECISION, Shape, is_over};
 use crate::record::saturation_of;
+use hadr_core::ordering::CollectTree;
 use hadr_results::saturation::Saturation;
 use hadr_results::{ALWAYS, HeadroomFields, LinkCapacity, LinkCapacityFields};
-use hadr_scenario::Scenario;
-use hadr_sim::LinkUse;
-use hadr_sim::system::System;
+use hadr_scenario::model::Objective;
+use hadr_scenario::{Design, without_place};
+use hadr_sim::system::{Service, System};
+use hadr_sim::{Direction, LinkUse};
+use std::collections::{BTreeMap, BTreeSet};
 
-pub(super) fn headroom(scenario: &Scenario, system: &System, years: u32) -> Vec<LinkCapacity> {
-    let growth = scenario.write_growth();
-    let last_factor = (1.0 + growth).powf(years.into());
+/// The highest factor on the writes that a direction allows, and the failure that limits it.
+#[derive(Clone)]
+struct Limit {
+    factor: f64,
+    when: Option<String>,
+}
+
+/// A link and the services that send over it in one direction. Names have no place, so equal sites share a search.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Route<'s> {
+    link: &'s str,
+    senders: BTreeSet<&'s str>,
+}
+
+pub(super) fn headroom(probe: &Probe, system: &System, years: u32) -> Step<Vec<LinkCapacity>> {
+    let design = probe.pools.design;
+    let directions = LinkUse::new(system).directions;
+    let routes: Vec<Route> = directions.iter().map(|direction| Route::of(direction, system)).collect();
+    let mut rpo_limits = BTreeMap::new();
     let mut all = Vec::new();
-    for direction in &LinkUse::new(system).directions {
-        let Saturation { link, from, to, writes, bandwidth, .. } = saturation_of(direction, system);
-        let utilization = writes / bandwidth;
-        let month = if utilization >= 1.0 {
-            Some(0.0)
-        } else if growth > 0.0 {
-            Some(-12.0 * utilization.ln() / growth.ln_1p())
-        } else {
-            None
-        };
-        let mut curve = Vec::new();
-        for year in 0..=years {
-            curve.push((12.0 * f64::from(year), utilization * (1.0 + growth).powf(year.into())));
+    for (direction, route) in directions.iter().zip(&routes) {
+        let full = Limit { factor: direction.bandwidth / direction.writes, when: Some(ALWAYS.into()) };
+        if !rpo_limits.contains_key(route) {
+            rpo_limits.insert(route, rpo_limit(route.isolate(&routes, design, system), full.factor, probe)?);
         }
-        let headroom = HeadroomFields {
-            value: utilization,
-            limit: 1.0,
-            when: Some(ALWAYS.into()),
-            margin: Some(utilization.recip() - 1.0),
-            month,
-            curve,
-            shortfall: None,
-        }
-        .build();
-        all.push(
-            LinkCapacityFields { name: link, from, to, bandwidth, needed: writes * last_factor.max(1.0), headroom }
-                .build(),
-        );
+        let limit = rpo_limits[route].clone().filter(|limit| limit.factor < full.factor).unwrap_or(full);
+        all.push(link_capacity(saturation_of(direction, system), limit, design.scenario.write_growth(), years));
     }
-    all
+    Ok(all)
+}
+
+impl<'s> Route<'s> {
+    fn of(direction: &Direction, system: &'s System) -> Self {
+        let senders = direction.senders.iter().map(|&service| system.service(service).base.as_str()).collect_tree();
+        Self { link: without_place(&system.link(direction.link).name), senders }
+    }
+
+    /// The design with only its RPOs, and without the bandwidths and the writes of the other `routes`.
+    fn isolate(&self, routes: &[Self], today: &Design, system: &System) -> Design {
+        let mut design = today.clone();
+        design.guesses.clear();
+        let scenario = &mut design.scenario;
+        scenario.retain_objectives(|name, _| matches!(today.scenario.objectives.get(name), Some(Objective::Rpo(_))));
+        for (name, link) in &mut scenario.links {
+            let name = without_place(name);
+            if name != self.link && routes.iter().any(|route| route.link == name) {
+                link.bandwidth = None;
+            }
+        }
+        for service in 0..system.services.len() as Service {
+            let sender = system.service(system.bottom_storage(service)).base.as_str();
+            if !self.senders.contains(sender)
+                && routes.iter().any(|route| route.senders.contains(sender))
+                && let Some(stated) = scenario.services.get_mut(&system.service(service).name)
+                && let Some(failover) = &mut stated.failover
+            {
+                failover.write_rate = None;
+            }
+        }
+        design
+    }
+}
+
+/// None if the writes miss no RPO before they fill the link, which they do at the factor `full`.
+fn rpo_limit(design: Design, full: f64, probe: &Probe) -> Step<Option<Limit>> {
+    if !design.scenario.has_objectives() {
+        return Ok(None);
+    }
+    let read = |factor: f64| {
+        let mut grown = design.clone();
+        grown.scenario.scale_writes(factor);
+        probe.read_objectives(&grown)
+    };
+    let end = full * (1.0 - PRECISION);
+    let start = end.min(1.0);
+    let mut at_risk = read(end)?;
+    at_risk.retain(|_, reading| is_over(reading.ratio()));
+    // An RPO that is missed with hardly any writes is no matter of bandwidth.
+    if !at_risk.is_empty() {
+        let idle = read(start * LEAST)?;
+        at_risk.retain(|name, _| idle.get(name).is_some_and(|reading| !is_over(reading.ratio())));
+    }
+    if at_risk.is_empty() {
+        return Ok(None);
+    }
+
+    let worst = |multiple: f64| -> Step<Reading> {
+        let mut readings = read(start * multiple)?;
+        readings.retain(|name, _| at_risk.contains_key(name));
+        Ok(readings.into_values().max_by(|a, b| a.ratio().total_cmp(&b.ratio())).unwrap_or_default())
+    };
+    let crossing = root::crossing(&|multiple, _| Ok(worst(multiple)?.ratio()), end / start, Shape::Rising)?;
+    let Some(crossing) = crossing else { return Ok(None) };
+    Ok(Some(Limit { factor: start * crossing.within, when: worst(crossing.above)?.when }))
+}
+
+fn link_capacity(today: Saturation, Limit { factor, when }: Limit, growth: f64, years: u32) -> LinkCapacity {
+    let Saturation { link, from, to, writes, bandwidth, .. } = today;
+    let utilization = writes / bandwidth;
+    let month = if factor <= 1.0 {
+        Some(0.0)
+    } else if growth > 0.0 {
+        Some(12.0 * factor.ln() / growth.ln_1p())
+    } else {
+        None
+    };
+    let mut curve = Vec::new();
+    for year in 0..=years {
+        curve.push((12.0 * f64::from(year), utilization * (1.0 + growth).powf(year.into())));
+    }
+    // The ratio is exactly 1 for a link that is full.
+    let limit = factor / (bandwidth / writes);
+    let margin = Some(factor - 1.0);
+    let headroom = HeadroomFields { value: utilization, limit, when, margin, month, curve, shortfall: None }.build();
+    // A lag depends only on the ratio of the writes to the bandwidth.
+    let needed = writes * (1.0 + growth).powf(years.into()).max(1.0) / limit;
+    LinkCapacityFields { name: link, from, to, bandwidth, needed, headroom }.build()
 }

@@ -61,14 +61,13 @@ pub fn run(today: &Design, derive: Derive, years: u32, runner: &Runner, asked: &
             growth,
             max_margin,
             inventory: inventory_of(scenario, &system),
-            links: links::headroom(scenario, &system, years),
             ..Capacity::default().into()
         }
         .build(),
         probe,
         fastest,
     };
-    let report = study.run(derive, runner, asked).unwrap_or_else(|Stopped| {
+    let report = study.run(&system, derive, runner, asked).unwrap_or_else(|Stopped| {
         let mut report = ReportBuilder::new(study.result.inventory.clone());
         describe(&mut report, today, asked);
         report.interrupted = runner.stop.load(Relaxed);
@@ -109,7 +108,8 @@ struct CapacityStudy<'a> {
 impl<'a> CapacityStudy<'a> {
     /// Finds the margins and the plan with mean times, and then runs the planned design with random trials. If those
     /// contradict the search, it starts again with what they have shown.
-    fn run(&mut self, derive: Derive, runner: &Runner, asked: &Asked) -> Step<Report> {
+    fn run(&mut self, system: &System, derive: Derive, runner: &Runner, asked: &Asked) -> Step<Report> {
+        self.result.links = links::headroom(&self.probe, system, self.result.years)?;
         self.probe.judge_today(asked)?;
         let mut corrections = 0;
         loop {

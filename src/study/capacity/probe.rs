@@ -256,6 +256,13 @@ impl<'a> Probe<'a> {
         Ok(reading.unwrap_or(Reading { value: f64::INFINITY, limit: 1.0, when: None }))
     }
 
+    /// The tested objectives of any design, by name.
+    pub fn read_objectives(&self, design: &Design) -> Step<BTreeMap<String, Reading>> {
+        let report = self.run(design, Mode::Actual, Request { is_covered_only: true, ..Request::default() })?;
+        let tested = report.objectives.iter().filter(|verdict| verdict.verdict != Held::Untested);
+        Ok(tested.map(|verdict| (verdict.name.clone(), Reading::of(verdict))).collect_tree())
+    }
+
     /// An invalid design has no readings.
     fn measure(&self, sizes: &Sizes, demand: Demand, mode: Mode, focus: Option<Focus>) -> Step<Readings<'a>> {
         if self.check(sizes).is_err() {

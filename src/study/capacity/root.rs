@@ -5,9 +5,9 @@ use super::reading::Accuracy;
 use std::ops::Range;
 
 /// The relative error of a demand.
-const PRECISION: f64 = 1e-4;
+pub(super) const PRECISION: f64 = 1e-4;
 /// The search for a negative margin ends at this share of the demand.
-const LEAST: f64 = 1.0 / 64.0;
+pub(super) const LEAST: f64 = 1.0 / 64.0;
 /// The longest relative step along a plateau at the limit.
 const PLATEAU_STEP: f64 = 0.02;
 

@@ -206,7 +206,7 @@ fn curves<'a>(lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> {
 fn other_limits(result: &Capacity, lines: &[Line]) -> Vec<String> {
     let hosts = lines.iter().filter(|line| line.pool.is_host);
     let hosts = hosts.filter_map(|line| Some((format!("{} is full", line.name), line.pool.headroom.as_ref()?)));
-    let links = result.links.iter().map(|link| (format!("{} is full", link.name), &link.headroom));
+    let links = result.links.iter().map(|link| (format!("{} is too slow", link.name), &link.headroom));
     let all = hosts
         .chain(links)
         .chain(result.objectives.iter().map(|(name, headroom)| (format!("“{name}” is missed"), headroom)));
