@@ -209,9 +209,7 @@ impl Figure {
     #[doc(hidden)]
     pub fn of(row: &Row) -> Self {
         let measure = Measure::of_row(row.metric, row.feature.as_deref());
-        let is_lag =
-            row.metric == Metric::DisasterDataLoss && row.because.as_deref() == Some(crate::disaster::UNBOUNDED_LAG);
-        let when = if is_lag { Scope::Normal.as_str().into() } else { row.when.clone() };
+        let when = if row.is_due_to_lag() { Scope::Normal.as_str().into() } else { row.when.clone() };
         let id = FigureId { design: None, is_weighted: false, when, of: Some(row.of.clone()), measure };
         Self { id, value: row.value, interval: row.interval, differs: None }
     }

@@ -6,7 +6,7 @@ use super::which::which;
 use super::{csv, terms};
 use hadr_core::ordering::SharedSort;
 use hadr_results::schedule::{Schedule, ServiceFigure};
-use hadr_results::{Held, Metric, Report, Verdict};
+use hadr_results::{Figure, Held, Metric, Report, Verdict};
 use std::collections::BTreeMap;
 
 /// The tasks of each person after the failure `when`, or the worst one, as CSV. Times are h:mm:ss since the failure.
@@ -65,8 +65,11 @@ pub(super) fn by_service(report: &Report) -> Option<Table> {
 }
 
 fn achieved(objective: &Verdict, figure: &ServiceFigure) -> String {
-    let is_all_lost = objective.metric == Metric::DataLost && figure.value.is_infinite();
-    if is_all_lost { "all data".into() } else { clock(figure.value, 0) }
+    if objective.metric != Metric::DataLost || figure.value.is_finite() {
+        return clock(figure.value, 0);
+    }
+    let is_blamed = |judged: Figure| judged.is_unbounded_lag() && judged.id.of.as_ref() == Some(&figure.service);
+    if objective.judged(&[]).is_some_and(is_blamed) { "unbounded".into() } else { "all data".into() }
 }
 
 /// The RTO and the RPO of a service. Of several, each is the one with the worst verdict, and then the strictest.

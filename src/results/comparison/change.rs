@@ -26,6 +26,7 @@ impl Compared {
         let before = self.change.map_or(self.row.value, |change| change.before);
         let render = |value, other| match self.row.metric {
             Metric::PeakLoad => beside(Metric::PeakLoad, "%", 100.0 * value, 100.0 * other),
+            _ if f64::is_infinite(value) && self.row.is_due_to_lag() => "unbounded".into(),
             Metric::DataLost | Metric::DisasterDataLoss if f64::is_infinite(value) => "all data".into(),
             metric => times_beside(value * scale(metric), other * scale(metric)),
         };

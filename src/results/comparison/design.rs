@@ -293,7 +293,11 @@ impl<'a> DesignRows<'a> {
     /// The greatest data loss of any site's destruction, if both designs hold data.
     pub fn disaster_change(&self, first: &Self, matters: f64) -> Option<Compared> {
         let threshold = self.threshold(matters);
-        let (before, row) = first.report.disaster_rows().next().zip(self.report.disaster_rows().next())?;
+        let (before, mut row) = first.report.worst_disaster_row().zip(self.report.worst_disaster_row())?;
+        // A `Change` has no cause, so that of the row explains whichever of the two losses is infinite.
+        if row.value.is_finite() {
+            row.because.clone_from(&before.because);
+        }
         Some(Compared { design: self.title.into(), change: Some(Change::new(&before, &row, threshold)), row })
     }
 

@@ -112,6 +112,9 @@ pub(super) fn axis(series: &Series) -> Scale {
         }
         Metric::Unavailability => Scale::nines(title, &values),
         _ if series.measure.is_frequency() => Scale::frequencies(title, &values),
+        _ if series.known().any(|point| point.figure.is_unbounded_lag()) => {
+            Scale::durations(title, &values, "unbounded")
+        }
         Metric::DataLost | Metric::DisasterDataLoss => Scale::durations(title, &values, "all"),
         _ => Scale::durations(title, &values, "never"),
     }
