@@ -95,3 +95,13 @@ fn the_endpoint_of_an_aurora_writer_instance_gives_a_warning() {
     let is_flagged = |host| warns(&aws(host), "only the cluster endpoint does");
     assert_eq!(["writer.test", "rw.stock.test", "ro.stock.test"].map(is_flagged), [true, false, false]);
 }
+
+#[test]
+fn the_replica_of_a_single_az_database_gets_the_vendors_warning() {
+    let imported = aws("sales.test");
+    let warnings = crate::support::read(&imported.scenario, &[]).warnings.render(false);
+    assert_eq!(warnings.matches("`rds-multi-az`").count(), 1, "{warnings}");
+    assert!(warnings.contains("the promotion of this copy is taken as 5 s"), "{warnings}");
+    // It has no standby, so it is down until AWS has replaced it.
+    assert_entry(&imported, "sales-db", &["instances: 1", "replaced_after: 10 min"]);
+}

@@ -89,8 +89,9 @@ fn read_replicas<'a>(builder: &mut Builder<'a, '_>, service: ServiceId, replicas
         copies.insert(name, json!({"in": stated_zones(replica).first().unwrap_or(&site)}));
     }
     if !copies.is_empty() {
+        // The profile also covers one instance, and knows which defaults of a copy AWS contradicts.
         builder.topology[service]
-            .set("failover", json!({"decided_by": "on-call"}), Origin::Read("read replicas are promoted manually"))
+            .set("failover", "rds-multi-az", Origin::Read("read replicas, which are promoted manually"))
             .set("copies", copies, Origin::Read("replicate_source_db"));
     }
 }
