@@ -38,6 +38,11 @@ pub fn design(random: &mut Random) -> Design {
     if random.one_in(2) {
         add_tiers_and_sizes(&mut design, random);
     }
+    // The laws of work and of servers take a constant demand.
+    let base_percent = maybe(3, &[10, 50], random);
+    for users in design.users.iter_mut().filter(|users| users.is_rate && users.backlog.is_none()) {
+        users.base_percent = base_percent;
+    }
     design
 }
 

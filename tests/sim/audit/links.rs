@@ -196,8 +196,7 @@ impl<'a> Receivers<'a> {
             };
             let to = self.sites(end - 1, end, |_, other| other == server);
             let written_at = self.first_write(partition, end - 1, before.lacks);
-            let at_peak =
-                super::writes::least_at_peak(self.design, self.service, written_at..instants[end].at, arrived);
+            let at_peak = super::writes::least_at_peak(self.design, written_at..instants[end].at, arrived);
             let bytes = at_peak * rate / self.service.partitions() as f64;
             transfers.push(Transfer { kind, receiver, from, to, start, end, bytes });
         }

@@ -7,10 +7,9 @@ use std::ops::Range;
 
 /// The least seconds at the peak rate to which so many seconds of writes from within a period amount.
 ///
-/// Only a service whose one user group enters it has a profile.
-pub fn least_at_peak(design: &Design, service: &Service, period: Range<f64>, seconds: f64) -> f64 {
-    let users = design.users.iter().find(|users| users.enter == service.name);
-    let Some(base) = users.and_then(|users| users.base_percent) else { return seconds };
+/// The lowest profile of the design is a bound for every service.
+pub fn least_at_peak(design: &Design, period: Range<f64>, seconds: f64) -> f64 {
+    let Some(base) = design.users.iter().filter_map(|users| users.base_percent).min() else { return seconds };
     let [from, to] = BUSY_HOURS.map(|hour| hour * HOUR);
     let busy_until = |time: f64| (time / DAY).floor() * (to - from) + time.rem_euclid(DAY).clamp(from, to) - from;
     let quiet = period.end - period.start - (busy_until(period.end) - busy_until(period.start));
