@@ -2,6 +2,7 @@
 
 use super::Checker;
 use crate::data;
+use crate::find::{place_of, site};
 use hadr_core::phrase::quote;
 
 /// A value that may have been left to its default.
@@ -29,11 +30,17 @@ pub(super) fn check(checker: &mut Checker<'_>) {
                 let lag = Value { path, owner, what: "the lag of this copy", help: "state its `lag`" };
                 warn_if_default(checker, &lag, product, text);
             }
+            let own_site = site(scenario, place_of(scenario, copy_name, copy));
+            let is_remote = checker.locations[name.as_str()].iter().all(|spot| site(scenario, spot) != own_site);
             if let Some(text) = &documented.copy_promotion
                 && *copy.promoted_by != *"nobody"
-                && failover.promotion.cross_site.is_none()
+                && !(is_remote && failover.promotion.cross_site.is_some())
             {
-                let help = "state `assume.promotion`, or the `failover.promotion.cross_site` of this service";
+                let help = if is_remote {
+                    "state `assume.promotion`, or the `failover.promotion.cross_site` of this service"
+                } else {
+                    "state `assume.promotion`"
+                };
                 let promotion = Value { path: "assume.promotion", owner, what: "the promotion of this copy", help };
                 warn_if_default(checker, &promotion, product, text);
             }

@@ -48,3 +48,9 @@ fn a_stated_or_unused_value_gets_none() {
         assert!(!found.contains("vendor"), "{settings:?}: {found}");
     }
 }
+
+#[test]
+fn a_time_across_sites_says_nothing_of_a_copy_in_the_same_site() {
+    let settings = ["services.db.copies.replica.in=east", "services.db.failover.promotion.cross_site=5 min"];
+    assert_says(&warnings("rds-multi-az", &settings), &[PROMOTION]);
+}
