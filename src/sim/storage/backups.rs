@@ -4,7 +4,7 @@ use super::rounds::EnteredRounds;
 use crate::deviation::SchedulePhase;
 use crate::engine::Chance;
 use crate::order::Moment;
-use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing};
+use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, abortable};
 use std::ops::Range;
 
 /// In seconds. `to` is infinite while the period is open.
@@ -203,9 +203,11 @@ impl BackupSearch<'_> {
         {
             return Some(from);
         }
+        let running = abortable(began..began + self.lasts);
         for outages in [&self.schedule.missed, &self.schedule.aborted] {
-            if let Some(from) = outages.overlapping(began, began + self.lasts) {
-                return Some(from - self.lasts);
+            if let Some(from) = outages.overlapping(running.start, running.end) {
+                // A backup that ends just as the outage begins is complete, so the search must not step past it.
+                return Some(from - self.lasts + 2.0 * MARGIN_SECONDS);
             }
         }
         self.schedule.unreadable.overlapping(began, began)

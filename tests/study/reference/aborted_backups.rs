@@ -45,6 +45,9 @@ fn patching_that_aborts_a_backup_costs_an_interval() {
         ("maintenance.patching.at: null", 48.5),
         ("services.db.backups.nightly.at: null", 48.5),
         ("maintenance.patching.at: Sat 12:00", 25.0),
+        ("maintenance.patching.at: Sat 23:00", 25.0),
+        ("maintenance.patching.at: Sat 21:30", 25.0),
+        ("maintenance.patching.at: Sat 22:59", 48.5),
         ("maintenance.patching: {every: 1 day, at: Mon-Sun 22:15}", f64::INFINITY),
         ("maintenance.patching.every: 2 weeks, services.db.backups.nightly: {every: 1 week, at: Sat 22:00}", 336.5),
     ] {

@@ -10,7 +10,7 @@ use crate::engine::owner;
 pub use compat::*;
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::model::{self, Scenario};
-pub(crate) use rounds::{MARGIN_SECONDS, worst_times};
+pub(crate) use rounds::{MARGIN_SECONDS, abortable, worst_times};
 pub use rounds::{Recurring, UsualBackups, UsualRound, common_cycle};
 pub(crate) use size::SizeSpec;
 pub(super) use stored_on::track_stored_services;

@@ -91,8 +91,9 @@ impl UsualRound {
     /// Whether a round at each opening would abort the backup of a source that runs for a period.
     pub(crate) fn aborts(&self, source: usize, running: &Range<f64>) -> bool {
         let Some(openings) = self.openings else { return false };
+        let running = abortable(running.clone());
         self.missed[source].iter().any(|missed| {
-            let last_start = openings.before(running.end - missed.start + MARGIN_SECONDS);
+            let last_start = openings.before(running.end - missed.start);
             last_start + missed.end > running.start
         })
     }
@@ -114,7 +115,7 @@ impl UsualRound {
                 let interruption = start + missed.start;
                 let anchor = at.unwrap_or(interruption - lasts + MARGIN_SECONDS);
                 let next = anchor + ((start + missed.end - anchor) / every).ceil() * every;
-                let is_previous_aborted = next - every + lasts >= interruption;
+                let is_previous_aborted = abortable(next - every..next - every + lasts).end >= interruption;
                 if is_previous_aborted {
                     all.push(Recurring { first: next + lasts, every: cycle });
                 }
@@ -122,6 +123,13 @@ impl UsualRound {
         }
         all
     }
+}
+
+/// The part of a running backup that an outage must touch to abort it. One that only adjoins it does not, however the
+/// times are rounded.
+pub(crate) fn abortable(running: Range<f64>) -> Range<f64> {
+    let start = running.start + MARGIN_SECONDS / 2.0;
+    start..start.max(running.end - MARGIN_SECONDS / 2.0)
 }
 
 /// When the newest backup of a source can be oldest. Each further maintenance can abort one more backup after a
