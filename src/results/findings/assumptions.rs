@@ -30,6 +30,7 @@ pub(super) fn decisive(report: &mut Report) -> Vec<Candidate> {
             .chain(path.waits.iter().flat_map(|wait| &wait.parts))
             .filter(|wait| wait.parts.is_empty() && (is_met || wait.ties.is_empty()))
             .collect();
+        let mut deciding = Vec::new();
         for assumption in report.assumed.iter().filter(|assumption| assumption.assumed) {
             let is_set_by = |wait: &&&Wait| wait.key.as_ref().is_some_and(|key| assumption.is_within(&key.path));
             let Some(first) = waits.iter().find(is_set_by) else { continue };
@@ -42,14 +43,17 @@ pub(super) fn decisive(report: &mut Report) -> Vec<Candidate> {
             };
             let changed = if is_met { value + part } else { value - part / 2.0 };
             if (changed <= verdict.limit) != is_met {
-                let kind = WeaknessKind::DecisiveAssumption {
-                    value: assumption.value.clone(),
-                    phase: TimedPhase::of(first.kind),
-                    duration,
-                };
-                let subject = Subject::new(SubjectKind::Objective, &verdict.name);
-                all.push(Candidate { severity: verdict.limit, weakness: kind.of(subject, assumption.path.clone()) });
+                deciding.push((assumption, TimedPhase::of(first.kind), duration));
             }
+        }
+        for &(assumption, phase, duration) in &deciding {
+            // A part that decides by itself says more than the mapping that holds it.
+            if deciding.iter().any(|(part, ..)| part.path != assumption.path && part.is_within(&assumption.path)) {
+                continue;
+            }
+            let kind = WeaknessKind::DecisiveAssumption { value: assumption.value.clone(), phase, duration };
+            let subject = Subject::new(SubjectKind::Objective, &verdict.name);
+            all.push(Candidate { severity: verdict.limit, weakness: kind.of(subject, assumption.path.clone()) });
         }
     }
     for assumption in &mut report.assumed {

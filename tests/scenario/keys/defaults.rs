@@ -162,6 +162,20 @@ fn a_check_from_assume_is_listed_once() {
 }
 
 #[test]
+fn an_assumed_time_that_decides_a_verdict_is_one_finding() {
+    let design = baseline(
+        "hadr: 1
+services: {cache: {instances: 2, failover: elasticache}}
+users: {staff: {count: 100, enter: cache}}
+objectives: {back: {rto: 1 min, after: leader}}",
+    );
+    let findings = run_mean_times(design).findings;
+    let paths: Vec<&str> =
+        findings.iter().map(|found| found.path.as_str()).filter(|path| path.contains(".detect")).collect();
+    assert_eq!(paths, ["services.cache.failover.detect.noticed_after"]);
+}
+
+#[test]
 fn the_assumed_rates_of_the_top_causes_are_key_assumptions() {
     let key = |sections: &str| {
         let report = run(&baseline(&text(sections)), &Asked { trials: Some(0), threads: 1, ..Asked::default() });
