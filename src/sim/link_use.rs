@@ -3,7 +3,7 @@
 use super::bandwidth::{Channel, channels, divide};
 use super::serve::site_of;
 use super::system::data::Holds;
-use super::system::usual::Excess;
+use super::system::excess::Excess;
 use super::system::writes::WriteDemand;
 use super::system::{Group, Link, NodeId, Service, Site, System, Who};
 use super::{NormalOperation, Trial};

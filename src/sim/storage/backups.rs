@@ -1,6 +1,5 @@
 //! Which backups exist. None is simulated as an event: they follow from the schedule and from when it could not run.
 
-use super::rounds::EnteredRounds;
 use crate::deviation::SchedulePhase;
 use crate::engine::Chance;
 use crate::order::Moment;
@@ -100,6 +99,24 @@ impl Schedule {
     pub fn reject(&mut self, point: f64, every: f64) {
         self.unreadable.cover(point - every / 2.0 - MARGIN_SECONDS, point + every / 2.0);
     }
+}
+
+/// A maintenance by its index in `System::maintenance`, and a time at which a round of it is due.
+#[derive(Clone, Copy)]
+pub(super) struct Due {
+    pub maintenance: u32,
+    pub at: f64,
+}
+
+/// Which rounds are in a `BackupLog`.
+#[derive(Clone, Default)]
+pub(super) struct EnteredRounds {
+    /// The start of the last damage. None before the first.
+    pub until: Option<f64>,
+    /// The timing of each maintenance that has been entered.
+    pub timings: Vec<Due>,
+    /// (source, maintenance): the rounds have left the source with an older backup, or with none.
+    pub aborted: Vec<(usize, u32)>,
 }
 
 #[derive(Clone, Default)]

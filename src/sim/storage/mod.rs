@@ -75,7 +75,7 @@ pub(super) struct Storage {
     /// Whether any data has been corrupted in this trial.
     has_corruption: bool,
     /// The first round of each maintenance that has been ordered.
-    ordered_rounds: Vec<rounds::Due>,
+    ordered_rounds: Vec<backups::Due>,
     /// What the clusters have to apply after the current call.
     pub changes: Vec<(Group, Change)>,
 }

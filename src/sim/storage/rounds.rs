@@ -3,12 +3,12 @@
 //! Such a trial has no rounds but those that it orders. When data is damaged, the earlier rounds are therefore entered
 //! in its `BackupLog`: the certain ones always, and the others as they are worst if its phase is `Oldest`.
 
-use super::backups::{BackupLog, Damage};
+use super::backups::{BackupLog, Damage, Due};
 use super::{Storage, Store};
 use crate::deviation::SchedulePhase;
 use crate::order::Moment;
 use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, UsualRound, common_cycle, worst_times};
-use crate::system::usual::Excess;
+use crate::system::excess::Excess;
 use crate::system::{Service, System};
 use hadr_core::seconds::WEEK;
 use std::ops::Range;
@@ -18,24 +18,6 @@ use std::ops::Range;
 const PAST_INTERVALS: f64 = 8.0;
 /// A round that adds less to the data loss is left out, in seconds.
 const LEAST_GAIN: f64 = 0.1;
-
-/// A maintenance by its index in `System::maintenance`, and a time at which a round of it is due.
-#[derive(Clone, Copy)]
-pub(super) struct Due {
-    pub maintenance: u32,
-    pub at: f64,
-}
-
-/// Which rounds are in a `BackupLog`.
-#[derive(Clone, Default)]
-pub(super) struct EnteredRounds {
-    /// The start of the last damage. None before the first.
-    until: Option<f64>,
-    /// The timing of each maintenance that has been entered.
-    timings: Vec<Due>,
-    /// (source, maintenance): the rounds have left the source with an older backup, or with none.
-    pub aborted: Vec<(usize, u32)>,
-}
 
 impl Storage {
     /// When a service has accepted no writes, and by source, when it could make no backup.

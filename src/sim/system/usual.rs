@@ -15,18 +15,6 @@ pub(crate) struct Usual {
     pub backups: OnceLock<BTreeMap<Service, UsualBackups>>,
 }
 
-/// A measure of data loss in normal operation, beyond what its schedule or its stated lag gives. In seconds of writes.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Excess {
-    /// Over all times of the week.
-    pub mean: f64,
-    pub worst: f64,
-}
-
-impl Excess {
-    pub const NONE: Self = Self { mean: 0.0, worst: 0.0 };
-}
-
 impl System {
     /// None if the service writes at its `write_rate` as long as no users are moved onto it.
     pub(crate) fn write_demand(&self, service: Service) -> Option<&WriteDemand> {

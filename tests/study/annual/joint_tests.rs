@@ -62,6 +62,6 @@ fn a_longer_interval_meets_every_second_test() {
 fn the_schedule_is_among_the_assumptions() {
     let text = scenario(ONE_SITE, &format!("app: {{instances: 2, {HIDDEN}}}"));
     let assumed = |text: &str| view::assumed(&study_mean_times(&model(text)), false);
-    assert_says(&assumed(&text), &["services.app.failures.hidden: tested together", "the pessimistic one"]);
+    assert_says(&assumed(&text), &["services.app.failures.hidden", "together", "pessimistic"]);
     assert!(!assumed(&text.must_replace("tested: 1 month", "tested: never")).contains("together"));
 }

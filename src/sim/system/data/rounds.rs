@@ -4,7 +4,7 @@
 //! first one is due, so the starts are *certain* only if every opening has a round.
 
 use super::Holds;
-use crate::system::usual::Excess;
+use crate::system::excess::Excess;
 use hadr_core::seconds::{DAY, WEEK};
 use hadr_core::value::Openings;
 use std::ops::Range;
