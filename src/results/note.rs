@@ -112,6 +112,10 @@ pub enum Note {
     DestructionNotCombined {
         site: String,
     },
+    /// An RPO is met, but the writes to the service `subject` do not rise in the model while a backlog drains.
+    DrainNotCounted {
+        subject: String,
+    },
 }
 
 /// Destroying a component loses up to `loss` seconds of the writes to the service `subject`.
@@ -223,6 +227,9 @@ impl Note {
             }
             Self::DestructionNotCombined { site } => {
                 format!("not covered: pairs that destroy {site}, which has no failure mode with `destroys`")
+            }
+            Self::DrainNotCounted { subject } => {
+                format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
             Self::DisksComeBack(destruction) => format!("only because the disks come back: {}", destruction.text()),
             Self::NeverDestroyed(destruction) => {

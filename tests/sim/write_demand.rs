@@ -34,6 +34,17 @@ fn a_sale_multiplies_the_writes() {
     assert!(report.assumed.iter().any(|one| one.path.ends_with("write_rate") && one.source.contains("usual peak")));
 }
 
+#[test]
+fn a_pass_says_that_a_draining_backlog_does_not_raise_the_writes() {
+    let says_so = |settings: &[&str]| {
+        let verdict =
+            run(SHOP, &[&["services.db.failover.write_rate=60 Mbit/s"], settings].concat()).objectives.remove(0);
+        verdict.note.is_some_and(|note| note.contains("draining backlog"))
+    };
+    assert!(says_so(&["services.db.capacity_each=200 requests/s", "users.shop.backlog=unlimited"]));
+    assert!(!says_so(&[]));
+}
+
 /// The writes of six busy hours take 7.2 h, so the last of them is 1.2 h old when it arrives.
 #[test]
 fn the_worst_lag_comes_when_the_last_write_of_a_peak_arrives() {

@@ -1,6 +1,7 @@
 //! What only a trial can tell about the normal operation of a system. `trial::usual` finds it out once, for all trials.
 
 use super::data::UsualBackups;
+use super::graph::PoolId;
 use super::writes::{WriteDemand, Writers};
 use super::{Service, System};
 use std::collections::BTreeMap;
@@ -25,6 +26,20 @@ impl System {
     /// Each service whose writes come from users.
     pub(crate) fn usual_writers(&self) -> impl Iterator<Item = (&Service, &Writers)> {
         self.usual.writes.get().into_iter().flatten()
+    }
+
+    /// Whether the work of some backlog causes writes that a service replicates.
+    pub fn has_writes_from_backlog(&self, service: Service) -> bool {
+        let graph = &self.graph;
+        for &(writer, _) in self.writers.get(&service).into_iter().flatten() {
+            for flow in graph.pools[PoolId(writer)].flows.iter() {
+                let group = &graph.groups[graph.flows[flow].group];
+                if group.backlog.is_some() && group.writes > 0.0 {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
     /// None unless periodic maintenance can abort a backup of the service.

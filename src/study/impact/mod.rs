@@ -356,6 +356,9 @@ fn judge(
         if let Some(note) = goal.judge_lag(&mut verdict, link_use, system) {
             notes = vec![note];
         }
+        if verdict.verdict == Held::Met {
+            notes.extend(goal.uncounted_drain(link_use, system));
+        }
         if judges_refused_demand(goal, &verdict, outcomes, normal) {
             notes.push(Note::RefusedDemand);
         }

@@ -125,7 +125,7 @@ fn reads_sentence(line: &str) -> bool {
     for access in [".as_deref()", ".as_ref()", ".as_str()", ".unwrap_or_default()", "?"] {
         line = line.replace(access, "");
     }
-    let is_enumerated = line.contains("PLANNED") || line.contains("LIMITS");
+    let is_enumerated = ["PLANNED", "LIMITS", "UNBOUNDED_LAG"].iter().any(|name| line.contains(name));
     let is_searched = |text: &str| SEARCHES.iter().any(|method| line.contains(&format!("{text}.{method}(")));
     let is_compared = |text: &str| [" == ", " != "].iter().any(|sign| line.contains(&format!("{text}{sign}")));
     is_searched("error.to_string()")

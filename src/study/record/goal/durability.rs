@@ -26,9 +26,7 @@ impl Goal<'_> {
         if !self.limits_data_loss() || links.lagging.is_empty() {
             return None;
         }
-        let holders = self.data_services(system).into_iter().map(|service| system.bottom_storage(service));
-        let mut covered: Vec<Service> = holders.flat_map(|service| system.with_members(service)).collect();
-        covered.retain(|&service| !system.is_stateless(service));
+        let covered = self.data_holders(system);
         for direction in &links.directions {
             if let Some(&service) = direction.lagging.iter().find(|service| covered.contains(service)) {
                 verdict.verdict = Held::Missed;
@@ -37,6 +35,25 @@ impl Goal<'_> {
             }
         }
         None
+    }
+
+    /// For an RPO: a service whose writes share a link's bandwidth, and come from a backlog.
+    pub(crate) fn uncounted_drain(&self, links: &LinkUse, system: &System) -> Option<Note> {
+        if !self.limits_data_loss() || links.directions.is_empty() {
+            return None;
+        }
+        let covered = self.data_holders(system);
+        let mut senders = links.directions.iter().flat_map(|direction| &direction.senders);
+        let sender = senders.find(|&&sender| covered.contains(&sender) && system.has_writes_from_backlog(sender))?;
+        Some(Note::DrainNotCounted { subject: system.service(*sender).name.clone() })
+    }
+
+    /// The services that hold the data of the objective's subject.
+    fn data_holders(&self, system: &System) -> Vec<Service> {
+        let storages = self.data_services(system).into_iter().map(|service| system.bottom_storage(service));
+        let mut holders: Vec<Service> = storages.flat_map(|service| system.with_members(service)).collect();
+        holders.retain(|&service| !system.is_stateless(service));
+        holders
     }
 
     /// For an RPO on pairs: a site with its primary data that no failure destroys. After another failure, such a destruction
