@@ -150,7 +150,69 @@ fn users_whose_own_site_is_down_send_no_requests() {
     let text = BRANCH.must_replace("[main, branch]\nlinks", "{main: {failures: {}}, branch: {mttr: 9 h}}\nlinks");
     let verdict = verdict(&text.must_replace("after: link", "after: site"));
     assert_eq!((verdict.verdict, verdict.value), (Held::Met, 0.0));
-    assert_says(&verdict.note.unwrap(), &["users are down for longer", "9 h for shop"]);
+    assert_eq!(verdict.note, None);
+}
+
+/// The release fails requests for 3 h. No user sends any to `erp` or `web` if they enter `other`.
+#[test]
+fn a_service_tolerates_failed_requests_with_and_without_load() {
+    let text = "hadr: 1
+services: {db: {instances: 2}, erp: {needs: {db: {tolerate: 1 h}}}, web: {needs: {erp: {tolerate: 30 min}}}, other: {}}
+bad_releases: {bad: {of: db, fails: 40%, noticed_after: 2 h, rollback: 1 h}}
+users: {staff: {count: 10, enter: web}}
+objectives: {back: {rto: 1 h, of: erp, after: release}}";
+    for entry in ["enter: web", "enter: erp", "enter: db", "enter: other"] {
+        let text = text.must_replace("enter: web", entry);
+        assert_eq!(hours(&text), 2.0, "{entry}");
+        assert_eq!(hours(&text.must_replace("of: erp", "of: web")), 1.5, "{entry}");
+        assert_eq!(hours(&text.must_replace("tolerate: 1 h", "tolerate: 4 h")), 0.0, "{entry}");
+        let degrading = text.must_replace("tolerate: 1 h", "tolerate: 1 h, then: limited");
+        assert_eq!(hours(&degrading), 0.0, "{entry}");
+        assert_eq!(hours(&degrading.must_replace("of: erp", "of: erp, level: full")), 2.0, "{entry}");
+
+        let report = study_mean_times(&model(&text));
+        let Arithmetic::Recovery(path) = &report.reason("back").unwrap().arithmetic else { panic!("no path") };
+        assert_eq!(path.before[0].key.as_ref().unwrap().path, "services.erp.needs.db.tolerate", "{entry}");
+    }
+}
+
+/// Some partitions have no primary for 3.25 h. The refusals last for 4 h, less their detection.
+#[test]
+fn a_service_without_load_tolerates_lost_partitions_and_refusals() {
+    let shards = SHARDS.must_replace("needs: db", "needs: {db: {tolerate: 1 h}}");
+    for entry in ["enter: erp", "enter: other"] {
+        assert_eq!(hours(&shards.must_replace("enter: erp", entry)), 2.25, "{entry}");
+    }
+    let refusals = "hadr: 1
+services:
+  db: {instances: 3, capacity_each: 100 users, overload: refuse, mttr: {uniform: [4 h, 4 h]}}
+  erp: {needs: {db: {tolerate: 1 h}}, failures: {}}
+users: {staff: {count: 290, enter: db}}
+objectives: {back: {rto: 1 h, of: erp}}";
+    assert_eq!(hours(refusals), 2.99);
+    // What fails in normal operation is no longer tolerated.
+    assert_eq!(hours(&refusals.must_replace("290", "400")), f64::INFINITY);
+}
+
+/// `web` takes 9 h to repair, which has nothing to do with `db`. After a site outage, it takes 2 h longer to start.
+#[test]
+fn the_note_on_users_is_about_a_failure_of_a_service_that_they_need() {
+    let text = "hadr: 1
+places: {main: {mttr: 1 h}}
+services: {db: {mttr: 1 h}, web: {needs: db, mttr: 9 h, start: 2 h}}
+users: {staff: {count: 10, enter: web}}
+objectives: {back: {rto: 90 min, of: db, after: instance}}";
+    let note = |text: &str| {
+        let verdict = verdict(text);
+        assert_eq!(verdict.verdict, Held::Met);
+        verdict.note.unwrap_or_default()
+    };
+    assert!(!note(text).contains("users"));
+    let site = text.must_replace("after: instance", "after: site");
+    assert_says(&note(&site), &["users are down for longer", "3 h for staff"]);
+    let optional = site.must_replace("needs: db", "needs: {db: {then: limited}}");
+    assert!(!note(&optional).contains("users"));
+    assert_says(&note(&optional.must_replace("of: db", "of: db, level: full")), &["3 h for staff"]);
 }
 
 #[test]

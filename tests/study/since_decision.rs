@@ -82,6 +82,21 @@ fn an_automatic_failover_beside_a_late_decision_counts() {
     assert_eq!(minutes(&text.must_replace("3 h", "1 min")), 5.0);
 }
 
+/// `db` fails over by itself in 3 h, and nobody needs `wiki`.
+#[test]
+fn the_repair_of_something_else_does_not_shorten_the_time() {
+    let text = TWO_TEAMS
+        .must_replace("decided_by: dba", "voters: managed")
+        .must_replace("  web:", "  wiki: {in: west}\n  web:")
+        .must_replace("after: disaster", "after: incident");
+    for wiki in ["at: 1 h, for: 5 min", "at: 1 h, for: 2 h", "at: 1 h, for: 1 day"] {
+        let incident =
+            format!("\nincidents: {{both: [{{crash: wiki, {wiki}}}, {{at: 2 h, outage: east, for: 2 days}}]}}");
+        let report = study_mean_times(&model(&(text.clone() + &incident)));
+        assert_eq!((report.objectives[0].value / 60.0).floor(), 180.0, "{wiki}");
+    }
+}
+
 /// `cache` is missing from the failure until after the failback, so the users never have full service in between.
 #[test]
 fn a_failback_counts_from_its_own_decision() {

@@ -109,7 +109,7 @@ impl People {
             State::Triggered(due) if conditions.is_triggered => self.try_to_begin(due, conditions, context),
             State::Triggered(due) => {
                 // The trigger has ended before the runbook could begin.
-                if context.stages.health.has_repaired {
+                if !context.stages.health.repaired.is_empty() {
                     let runbook = context.runbook;
                     let triggered = self.runbook_states[runbook].triggered;
                     self.decisions.push(Decision { runbook, triggered, made: context.at.now.min(due), work: None });

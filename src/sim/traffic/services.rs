@@ -32,8 +32,13 @@ impl Traffic {
         if total > 0.0 {
             return mean;
         }
+        self.idle(cx, |idle| idle.served(service, system.anywhere()))
+    }
+
+    /// Asks how requests would fare that nobody sends.
+    pub(super) fn idle<T>(&self, cx: Context, ask: impl FnOnce(&mut Idle) -> T) -> T {
         let refused = |dependency| self.refused_share(dependency, cx);
-        Idle::new(cx, &refused).served(service, system.anywhere())
+        ask(&mut Idle::new(cx, &refused, &self.idle_tolerances))
     }
 
     /// The share of the load on a working service for which it has no room.
@@ -62,7 +67,7 @@ impl Traffic {
         let graph = &system.graph;
         let reloaded = self.changed_pools.iter().map(|pool| pool.0);
         let may_refuse = reloaded.clone().filter(|&service| system.service(service).capacity.is_finite());
-        let mut all = with_dependents(may_refuse, system, stages);
+        let mut all = with_dependents(may_refuse.chain(self.idle_tolerances.services(system)), system, stages);
         all.extend(reloaded);
         for &group in &self.changed_groups {
             all.extend(graph.groups[UserGroupId(group)].flows.iter().map(|&flow| graph.flows[flow].pool.0));

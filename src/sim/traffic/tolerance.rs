@@ -78,6 +78,11 @@ impl Tolerances {
 impl Traffic {
     /// Whether requests of a placement to one of its dependencies have now failed for as long as it tolerates.
     pub(crate) fn ends_tolerance(&self, placement: Placement, need: usize, now: f64, system: &System) -> bool {
+        self.ends_tolerance_of_users(placement, need, now, system)
+            || self.ends_idle_tolerance(placement, need, now, system)
+    }
+
+    pub(super) fn ends_tolerance_of_users(&self, placement: Placement, need: usize, now: f64, system: &System) -> bool {
         let graph = &system.graph;
         self.tolerances.timers.iter().filter(|timer| timer.due == now).any(|timer| {
             let caller = graph.edges[timer.edge].source.map(|branch| &graph.branches[branch]);
@@ -98,6 +103,7 @@ impl Traffic {
             self.review_group(UserGroupId(self.changed_groups[index]), at, system, stages);
         }
         self.tolerances.has_started = true;
+        self.update_idle_tolerances(at, system, stages);
         let Some(expired_before) = expired_before else { return false };
         self.tolerances.expired().iter().any(|edge| !expired_before.contains(edge))
     }

@@ -1,7 +1,7 @@
-//! The services that recover in a trial before anything is repaired, as by a failover, a restore or a restart.
+//! When services recover in a trial, and the repairs that may be the reason.
 
 use hadr_sim::Trial;
-use hadr_sim::system::Service;
+use hadr_sim::system::{Component, Service};
 use std::collections::BTreeMap;
 
 /// A time in which a service, or a partition of it, was down. Times are in seconds on the trial's clock.
@@ -18,6 +18,8 @@ pub(super) struct Recovery {
 pub(super) struct Recoveries {
     /// In the order of their ends.
     pub done: Vec<Recovery>,
+    /// (time, component), in order.
+    pub repairs: Vec<(f64, Component)>,
     down_since: BTreeMap<Service, f64>,
     promoting_since: BTreeMap<Service, f64>,
 }
@@ -25,9 +27,10 @@ pub(super) struct Recoveries {
 impl Recoveries {
     /// Follows each instant. Only a clock that starts at a decision needs the result.
     pub fn observe(&mut self, Trial { system, health, serve, at, .. }: &Trial) {
-        if system.runbooks.is_empty() || health.has_repaired {
+        if system.runbooks.is_empty() {
             return;
         }
+        self.repairs.extend(health.repaired.iter().skip(self.repairs.len()));
         for &service in serve.changed() {
             if system.partitions_of(service).any(|group| !serve.partition(group).promoting().is_empty()) {
                 self.promoting_since.entry(service).or_insert(at.now);

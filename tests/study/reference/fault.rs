@@ -12,6 +12,8 @@ pub type Outcome = Result<Vec<Held>, Stop>;
 pub enum Stop {
     /// The check does not apply, for this reason.
     Skip(&'static str),
+    /// A trial is in a crash loop. The check is repeated with a horizon, which makes every trial affordable.
+    NeedsHorizon,
     Fault(Fault),
 }
 

@@ -155,7 +155,7 @@ impl Judge {
         Ok(cases)
     }
 
-    /// `cases` for each objective. It simulates them too, to give up on a crash loop before the product is asked.
+    /// `cases` for each objective. It simulates them too, to find a crash loop before the product is asked.
     pub fn cases_of_all(&self, pairs: usize, random: &mut Random) -> Result<Vec<Vec<Case>>, Stop> {
         let mut covered = Vec::new();
         for objective in &self.objectives {

@@ -111,6 +111,22 @@ fn run_agrees_on_two_destructions_sampled() {
 }
 
 #[test]
+fn run_agrees_on_times_since_a_decision_sampled() {
+    Check::new("decisions", "run --trials 0", 100).skipping_up_to(0.0).run(
+        |seed| whole_design("decisions", &mut Random::new(seed)),
+        |design, random| compare(design, random, || product::run(design, &[])),
+    );
+}
+
+#[test]
+fn run_agrees_on_crash_loops_sampled() {
+    Check::new("crash-loops", "run --trials 0", 16).skipping_up_to(0.0).run(
+        |seed| whole_design("crash loops", &mut Random::new(seed)),
+        |design, random| compare(design, random, || product::run(design, &[])),
+    );
+}
+
+#[test]
 fn run_agrees_on_combined_schedules_sampled() {
     Check::new("schedules", "run --trials 0", 40)
         .run(|seed| draw_scheduled(seed, 8), |design, random| compare(design, random, || product::run(design, &[])));
@@ -124,6 +140,7 @@ fn run_agrees_on_pairs_that_are_mild_at_their_usual_time() {
             Ok(verdicts) => assert_eq!(verdicts, [Held::Missed]),
             Err(Stop::Fault(fault)) => panic!("{}", fault.text),
             Err(Stop::Skip(reason)) => panic!("{reason}"),
+            Err(Stop::NeedsHorizon) => panic!("a crash loop needs a horizon"),
         }
     });
 }

@@ -10,6 +10,7 @@ mod keys;
 mod tree;
 
 // The judge
+mod decision;
 mod failures;
 mod grid;
 mod judge;

@@ -1,5 +1,6 @@
 //! What the judge records in a trial, beside the product's own record.
 
+use super::decision::History;
 use super::outages::Outages;
 use super::week::is_within;
 use hadr::results::TrialRecord;
@@ -8,7 +9,7 @@ use hadr::sim::system::{Command, Component, Instance, Service, System};
 use hadr::sim::{Observer, ScriptAction, Trial};
 use std::collections::BTreeMap;
 
-/// A trial with more instants is in a crash loop, and too slow for a test.
+/// A trial with more instants is in a crash loop. Without a horizon, it would take too long.
 const MAX_INSTANTS: usize = 5_000;
 /// Marks a load that has not changed.
 const UNCHANGED: f64 = -1.0;
@@ -21,8 +22,13 @@ pub struct Recorder {
     meter: Option<TrialRecord>,
     /// The time of each instant, and the load per instance of each service from then on.
     loads: Vec<(f64, Vec<f64>)>,
-    /// By the name of the RTO. Empty unless normal operation may have outages, or an RTO names a service.
+    /// By the name of the RTO. Empty unless normal operation may have outages, or an RTO names a service or
+    /// counts from the decision.
     pub rtos: BTreeMap<String, Outages>,
+    /// Sampled with `rtos`.
+    pub history: History,
+    /// Whether the trial ends soon enough even in a crash loop.
+    pub has_horizon: bool,
     outages: Vec<Outage>,
     pub instants: usize,
     /// When any instance, service or load has changed last.
@@ -50,6 +56,8 @@ impl Recorder {
             meter: None,
             loads: Vec::new(),
             rtos: BTreeMap::new(),
+            history: History::default(),
+            has_horizon: false,
             outages,
             instants: 0,
             last_change: 0.0,
@@ -62,7 +70,7 @@ impl Recorder {
     }
 
     pub fn is_too_busy(&self) -> bool {
-        self.instants > MAX_INSTANTS
+        !self.has_horizon && self.instants > MAX_INSTANTS
     }
 
     /// When the last repair or the round of maintenance ended; infinite if it never did.
@@ -132,6 +140,9 @@ impl Observer for Recorder {
         self.record.after(trial);
         for outages in self.rtos.values_mut() {
             outages.sample(trial, true);
+        }
+        if !self.rtos.is_empty() {
+            self.history.sample(trial);
         }
         self.raise_actual_peaks(trial);
         self.measure_loads(trial);

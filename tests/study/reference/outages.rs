@@ -3,6 +3,7 @@
 //! The judge samples the affected shares at every instant of two trials, with and without the case, and compares them
 //! slice by slice. It takes nothing from the product's record but the times of failbacks.
 
+use super::decision::Subject;
 use super::week::{HOUR, WEEK};
 use hadr::scenario::model::{Overload, Rto, ServedAt};
 use hadr::scenario::value::Hours;
@@ -27,11 +28,18 @@ pub struct Outages {
     /// The names under `of`.
     names: Vec<String>,
     pub subjects: Vec<Series>,
+    /// Whom each of `subjects` is about.
+    pub owners: Vec<Subject>,
 }
 
 impl Outages {
     pub fn new(rto: &Rto, names: &[&str]) -> Self {
-        Self { rto: rto.clone(), names: names.iter().map(|&name| name.into()).collect(), subjects: Vec::new() }
+        Self {
+            rto: rto.clone(),
+            names: names.iter().map(|&name| name.into()).collect(),
+            subjects: Vec::new(),
+            owners: Vec::new(),
+        }
     }
 
     /// With `is_step`, the shares have been constant since the last sample.
@@ -39,7 +47,8 @@ impl Outages {
         let now = trial.at.now;
         let states = self.states(trial);
         self.subjects.resize_with(states.len(), Series::default);
-        for (series, (shares, tolerated)) in self.subjects.iter_mut().zip(states) {
+        self.owners = states.iter().map(|(owner, ..)| *owner).collect();
+        for (series, (_, shares, tolerated)) in self.subjects.iter_mut().zip(states) {
             if is_step && let Some(&(_, last)) = series.samples.last() {
                 series.samples.push((now, last));
             }
@@ -48,7 +57,7 @@ impl Outages {
         }
     }
 
-    fn states(&self, trial: &Trial) -> Vec<([f64; 2], f64)> {
+    fn states(&self, trial: &Trial) -> Vec<(Subject, [f64; 2], f64)> {
         let system = trial.system;
         let full = self.rto.level == ServedAt::Full;
         let is_named = |name: &str| {
@@ -59,12 +68,12 @@ impl Outages {
             let (served, features) = trial.traffic.features(group, system, &trial.stages());
             if is_named(&spec.name) {
                 let asked = if full { served.full } else { served.some };
-                all.push(([1.0 - served.some, 1.0 - asked], 1.0 - self.rto.until.0));
+                all.push((Subject::Users(group), [1.0 - served.some, 1.0 - asked], 1.0 - self.rto.until.0));
                 continue;
             }
-            for (&feature, share) in spec.features.iter().zip(features) {
+            for (position, (&feature, share)) in spec.features.iter().zip(features).enumerate() {
                 if is_named(&system.features[feature as usize].name) {
-                    all.push(([1.0 - served.some, 1.0 - share], 0.0));
+                    all.push((Subject::Feature(group, position), [1.0 - served.some, 1.0 - share], 0.0));
                 }
             }
         }
@@ -72,7 +81,7 @@ impl Outages {
             for (service, _) in (0..).zip(&system.services).filter(|(_, spec)| is_named(&spec.name)) {
                 let served = trial.traffic.served_by(service, system, &trial.stages());
                 let asked = if full { served.full } else { served.some };
-                all.push(([1.0 - served.some, 1.0 - asked], 1.0 - self.rto.until.0));
+                all.push((Subject::Service(service), [1.0 - served.some, 1.0 - asked], 1.0 - self.rto.until.0));
             }
         }
         all

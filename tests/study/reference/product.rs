@@ -6,6 +6,9 @@ use hadr::results::Verdict;
 use hadr::scenario::Setting;
 use hadr::{Error, Model, Report, Study};
 
+/// hadr says so, and gives no verdict that could be compared.
+pub const BEYOND_LIMITS: &str = "the study exceeds a stated limit of hadr";
+
 pub fn model(design: &Tree, settings: &[Setting]) -> Result<Model, Stop> {
     Model::parse_with("design.yaml", design.file().as_bytes(), settings).map_err(|_| Stop::Skip("an invalid design"))
 }
@@ -32,7 +35,7 @@ pub fn ask_with_default_trials(
         Err(error) => return Err(Fault::new(Problem::NotReproduced, error.to_string()).into()),
     };
     if !report.exceeded_limits.is_empty() {
-        return Err(Stop::Skip("a crash loop"));
+        return Err(Stop::Skip(BEYOND_LIMITS));
     }
     if !report.unsettled.is_empty() {
         return Err(Fault::new(Problem::Unsettled, report.unsettled.join("; ")).into());

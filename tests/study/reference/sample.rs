@@ -12,6 +12,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 const SMALL_PERCENT: f64 = 12.0;
 /// The faults of each kind that are shrunk before they are saved.
 const SHRUNK: u64 = 2;
+/// For a design with a crash loop, which could last for the whole year that a trial has otherwise.
+const HORIZON: &str = "study.incidents.horizon: 1 day";
 
 pub struct Check {
     name: &'static str,
@@ -48,7 +50,10 @@ impl Check {
     /// Verifies the design of each seed. A fault does not end the run.
     pub fn run(&self, design: impl Fn(u64) -> Tree + Sync, verify: impl Fn(&Tree, &mut Random) -> Outcome + Sync) {
         let verify = |design: &Tree, seed: u64| {
-            let caught = catch_unwind(AssertUnwindSafe(|| verify(design, &mut Random::new(seed))));
+            let caught = catch_unwind(AssertUnwindSafe(|| match verify(design, &mut Random::new(seed)) {
+                Err(Stop::NeedsHorizon) => verify(&design.with(HORIZON), &mut Random::new(seed)).map_err(with_horizon),
+                outcome => outcome,
+            }));
             caught.unwrap_or_else(|_| Err(Fault::new(Problem::Panic, "see the message above".into()).into()))
         };
         let cases = Cases::new(self.usual_count());
@@ -112,6 +117,15 @@ impl Check {
     }
 }
 
+/// Makes a fault state the horizon, which its saved design lacks.
+fn with_horizon(stop: Stop) -> Stop {
+    match stop {
+        Stop::Fault(fault) => Fault { text: format!("with {HORIZON}, {}", fault.text), ..fault }.into(),
+        Stop::NeedsHorizon => Fault::new(Problem::Unsettled, "the check drops the horizon".into()).into(),
+        Stop::Skip(_) => stop,
+    }
+}
+
 impl Tally {
     fn add(&mut self, seed: u64, outcome: Outcome) {
         match outcome {
@@ -120,6 +134,7 @@ impl Tally {
                 self.verdicts.extend(verdicts);
             }
             Err(Stop::Skip(reason)) => *self.skipped.entry(reason).or_default() += 1,
+            Err(Stop::NeedsHorizon) => unreachable!("the check has been repeated with one"),
             Err(Stop::Fault(fault)) => self.faults.entry(fault.kind).or_default().push((seed, fault)),
         }
     }

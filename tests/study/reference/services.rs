@@ -61,14 +61,11 @@ fn a_service_without_load_is_down_for_as_long_as_users_would_be_sampled() {
     });
 }
 
-/// A design in which load stops no request, and no dependency is tolerated.
+/// A design in which load stops no request. In every other one, `front` tolerates failures of `orders` for a while.
 fn without_limits(seed: u64) -> Tree {
     let design = draw(seed, Options::Regular, &["partial failures"], usize::MAX);
     let design = design.with("services.front: {overload: null, autoscale: null, sign_in_rate_each: null}");
-    match design.get("services.front.needs.orders.tolerate") {
-        Some(_) => design.with("services.front.needs.orders: {}"),
-        None => design,
-    }
+    if seed.is_multiple_of(2) { design } else { design.with("services.front.needs: {orders: {tolerate: 30 min}}") }
 }
 
 fn one_service(design: &Tree, random: &mut Random) -> String {

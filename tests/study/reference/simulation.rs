@@ -5,12 +5,13 @@ use super::fault::{Fault, Problem, Stop};
 use super::objective::{Figure, Objective};
 use super::observer::Recorder;
 use super::outages::Outages;
+use super::product::BEYOND_LIMITS;
 use super::script::{NO_ACTION, Script};
 use super::week::{WEEK, Windows, next_demand_step};
 use crate::support::NEVER;
-use hadr::results::{Goal, Kind, TrialRecord};
+use hadr::results::{Goal, Kind};
 use hadr::scenario::Scenario;
-use hadr::scenario::model::{self, Overload, Since};
+use hadr::scenario::model::{self, Overload, ServedAt, Since};
 use hadr::sim::engine::{Chance, Law};
 use hadr::sim::system::{Component, Instance, Service, System, Who};
 use hadr::sim::{ScriptAction, Trial, TrialOptions};
@@ -112,16 +113,18 @@ impl Simulation {
         let mut script = Script::new(case, chance, &self.scenario, system);
         let horizon = script.horizon(case, self.windows.delay_recovery());
         let normal = self.normal.get_or_init(|| self.without_failures([0.0, 2.0 * WEEK], 2.0 * WEEK, Chance::Expected));
-        let normal = normal.as_ref().ok_or(Stop::Skip("a crash loop"))?;
+        let normal = normal.as_ref().ok_or(Stop::NeedsHorizon)?;
         let has_autoscaler = self.scenario.services.values().any(|service| service.autoscale.is_some());
-        let times_services = |name: &str| {
-            normal.contains_key(name) && goals.iter().any(|goal| goal.name == name && !goal.watches().is_empty())
+        let has_own_clock = |name: &str| {
+            let times_services = || goals.iter().any(|goal| goal.name == name && !goal.watches().is_empty());
+            normal.get(name).is_some_and(|outages| outages.rto.since == Since::Decision || times_services())
         };
         let may_have_normal_outages = has_autoscaler || normal.values().any(Outages::has_any);
         let is_compared = std::ptr::eq(system, &self.system)
-            && (may_have_normal_outages || normal.keys().any(|name| times_services(name)));
+            && (may_have_normal_outages || normal.keys().any(|name| has_own_clock(name)));
         let run = |script: &Script| {
             let mut recorder = Recorder::new(&script.actions, &watched, system);
+            recorder.has_horizon = self.scenario.study.incidents.horizon.is_some();
             if is_compared {
                 recorder.rtos = self.rtos();
             }
@@ -134,8 +137,12 @@ impl Simulation {
             let result = trial.simulate(&options(&script.actions, chance), horizon, &mut recorder);
             self.instants.set(self.instants.get() + recorder.instants);
             if recorder.is_too_busy() {
-                return Err(Stop::Skip("a crash loop"));
+                return Err(Stop::NeedsHorizon);
             }
+            if trial.events.exceeded.is_some() {
+                return Err(Stop::Skip(BEYOND_LIMITS));
+            }
+            recorder.history.finish(&trial);
             result.map_err(|_| Fault::new(Problem::Unsettled, format!("{case:?} with {chance:?}")))?;
             recorder.record = std::mem::take(&mut recorder.record).finish(&mut trial);
             // Brief peaks come from random phases, so with mean times every load counts.
@@ -170,7 +177,7 @@ impl Simulation {
         let mut control = BTreeMap::new();
         if recorder.rtos.values().any(Outages::has_any) {
             let demand = [script.start(), script.demand_until()];
-            control = self.without_failures(demand, horizon, chance).ok_or(Stop::Skip("a crash loop"))?;
+            control = self.without_failures(demand, horizon, chance).ok_or(Stop::NeedsHorizon)?;
         }
 
         // Load within hours counts until a week after the last repair.
@@ -187,11 +194,11 @@ impl Simulation {
                 None if objective.figure == Figure::Rto && matches!(case, Case::Normal) => {
                     if normal[&objective.name].never_end(objective.hours, system) { f64::INFINITY } else { 0.0 }
                 }
-                None if control.get(&objective.name).is_some_and(|control| {
-                    control.has_any() || (times_services(&objective.name) && has_plain_clock(&control.rto, case))
-                }) =>
+                None if control
+                    .get(&objective.name)
+                    .is_some_and(|control| control.has_any() || has_own_clock(&objective.name)) =>
                 {
-                    recovery_time(case, &recorder.rtos[&objective.name], &control[&objective.name], &recorder.record)?
+                    recovery_time(case, &recorder.rtos[&objective.name], &control[&objective.name], &recorder, system)
                 }
                 None => goal.measure(&recorder.record, system),
                 Some(hours) => {
@@ -221,6 +228,7 @@ impl Simulation {
     fn without_failures(&self, demand: [f64; 2], horizon: f64, chance: Chance) -> Option<BTreeMap<String, Outages>> {
         let mut recorder = Recorder::new(&[], &[], &self.system);
         recorder.rtos = self.rtos();
+        recorder.has_horizon = self.scenario.study.incidents.horizon.is_some();
         let actions = demand.map(|time| (time, NO_ACTION));
         // A system that does not settle is reported when its cases are measured.
         _ = Trial::new(&self.system).simulate(&options(&actions, chance), horizon, &mut recorder);
@@ -257,32 +265,39 @@ impl Simulation {
     }
 }
 
-/// Whether an RTO counts each interruption in full or not at all. Decisions, and a second failure in a failback, can
-/// start its clock later.
-fn has_plain_clock(rto: &model::Rto, case: &Case) -> bool {
-    rto.since == Since::Failure && (rto.after.is_none() || !matches!(case, Case::Pair(..)))
-}
-
 /// The longest interruption that a case adds to those of the `control`, in which nothing fails.
-fn recovery_time(case: &Case, outages: &Outages, control: &Outages, record: &TrialRecord) -> Result<f64, Stop> {
+fn recovery_time(case: &Case, outages: &Outages, control: &Outages, recorder: &Recorder, system: &System) -> f64 {
     let rto = &outages.rto;
-    if rto.since == Since::Decision {
-        return Err(Stop::Skip("a decision that is called off has no public record"));
-    }
+    let full = rto.level == ServedAt::Full;
     let fixed_start = match case {
         Case::Single(Step { cause: Cause::Incident(_), at, .. })
         | Case::Pair(Step { cause: Cause::Maintenance(_), .. }, Step { at, .. }) => Some(*at),
         _ => None,
     };
     let mut longest = 0.0_f64;
-    for (series, normal) in outages.subjects.iter().zip(&control.subjects) {
+    for ((series, normal), &subject) in outages.subjects.iter().zip(&control.subjects).zip(&outages.owners) {
         for (from, to) in series.beyond(normal, fixed_start) {
-            if rto.after.is_none_or(|kind| (kind == Kind::Failback) == record.is_failback(from)) {
-                longest = longest.max(to - from);
-            }
+            let mut failbacks = recorder.record.works.iter().filter(|work| work.gives_back);
+            let failback = failbacks.find(|work| work.decided <= from && from <= work.ended);
+            let start = match (rto.after, failback, case) {
+                (Some(Kind::Failback), None, _) if rto.since == Since::Decision => {
+                    recorder.history.failback_in((from, to), subject, full, system)
+                }
+                (Some(Kind::Failback), ..) => failback.map(|_| from),
+                (None, ..) | (_, None, _) => Some(from),
+                // Of an interruption that begins in a failback, only what a second failure adds counts.
+                (_, Some(_), Case::Pair(_, second)) if (second.at - from).abs() < 1.0 => Some(from),
+                (_, Some(work), Case::Pair(_, second)) if second.at <= to && work.ended < to => Some(work.ended),
+                _ => None,
+            };
+            let Some(start) = start else { continue };
+            longest = longest.max(match rto.since {
+                Since::Failure => to - start,
+                Since::Decision => recorder.history.count((start, to), subject, full, system),
+            });
         }
     }
-    Ok(longest)
+    longest
 }
 
 fn options(script: &[(f64, ScriptAction)], chance: Chance) -> TrialOptions<'_> {

@@ -22,7 +22,7 @@ impl Impact<'_> {
             return flows.iter().any(|&flow| !self.gray_failures(flow).is_empty());
         }
         let has_lasting_errors = flows.iter().any(|&flow| self.has_lasting_errors(flow));
-        has_lasting_errors && self.served_along(routes).some < 1.0 - 1e-9
+        has_lasting_errors && self.served_along(routes).has_failures()
     }
 
     /// The share of the requests along these routes that fail, if that lasts as in `keeps_failing`; otherwise 0.

@@ -7,20 +7,22 @@
 use super::Served;
 use super::gray::error_rate_among;
 use crate::system::graph::PoolId;
-use crate::system::{Group, Instance, Level, Placement, Service, Site, Who};
+use crate::system::{Group, Instance, Level, NeedSpec, Placement, Service, Site, Who};
 use crate::traffic::context::Context;
+use crate::traffic::idle_tolerance::IdleTolerances;
 use std::collections::BTreeMap;
 
 pub(in crate::traffic) struct Idle<'a> {
     cx: Context<'a>,
     /// The share of its load that a service refuses.
     refused: &'a dyn Fn(Service) -> f64,
+    tolerances: &'a IdleTolerances,
     known: BTreeMap<(Service, Site), Served>,
 }
 
 impl<'a> Idle<'a> {
-    pub fn new(cx: Context<'a>, refused: &'a dyn Fn(Service) -> f64) -> Self {
-        Self { cx, refused, known: BTreeMap::new() }
+    pub fn new(cx: Context<'a>, refused: &'a dyn Fn(Service) -> f64, tolerances: &'a IdleTolerances) -> Self {
+        Self { cx, refused, tolerances, known: BTreeMap::new() }
     }
 
     /// For callers at a site.
@@ -45,6 +47,13 @@ impl<'a> Idle<'a> {
         let served = served.and(Served::share(1.0 - (self.refused)(service)));
         self.known.insert((service, from), served);
         served
+    }
+
+    /// For callers at a site. None if no option of the dependency works.
+    pub fn served_by_need(&mut self, need: &NeedSpec, from: Site) -> Option<Served> {
+        let cx = self.cx;
+        let option = cx.serve.options(need).find(|&option| cx.level(option, from) > Level::Nothing)?;
+        Some(self.served(option, from))
     }
 
     fn by_partitions(&mut self, service: Service, from: Site) -> Served {
@@ -112,17 +121,18 @@ impl<'a> Idle<'a> {
         mean.and(Served::share(1.0 - error_rate_among(service, working as usize, serves, &self.cx)))
     }
 
-    /// What its data and its dependencies allow a placement. `tolerate` applies only to one that is wholly down, since
-    /// no timer runs for requests that nobody sends.
+    /// What its data and its dependencies allow a placement.
     fn allowed(&mut self, placement: Placement) -> Served {
         let cx = self.cx;
         let spec = cx.system.placement(placement);
         let mut all = Served::at(cx.serve.fine(placement));
-        for need in &spec.needs {
-            // `Serve::fine` accounts for a dependency without a working option.
-            let mut options = cx.serve.options(need);
-            let Some(option) = options.find(|&option| cx.level(option, spec.site) > Level::Nothing) else { continue };
-            let served = self.served(option, spec.site);
+        for (number, need) in spec.needs.iter().enumerate() {
+            let served = match (self.tolerances.has_expired(placement, number), self.served_by_need(need, spec.site)) {
+                // `Serve::fine` accounts for a dependency that has been down for all of its tolerance.
+                (Some(false), _) | (None, None) => continue,
+                (Some(true), None) => Served::NONE,
+                (_, Some(served)) => served,
+            };
             all.full = all.full.min(served.full);
             if !need.limits {
                 all.some = all.some.min(served.some);

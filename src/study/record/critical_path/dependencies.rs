@@ -54,6 +54,15 @@ impl Dependencies {
         self.0.contains_key(&Node::Service(service))
     }
 
+    /// Whether any of them may need a component. Any link can be on a route.
+    pub fn may_need(&self, component: Component, system: &System) -> bool {
+        match component {
+            Component::Instance(instance) | Component::Work(instance) => self.contain(system.service_of(instance)),
+            Component::Place(_) => touches(component, &self.0, system),
+            Component::Link(_) | Component::Release(_) => true,
+        }
+    }
+
     /// Whether a step of a runbook acts on any of them.
     pub fn are_changed_by(&self, runbook: Runbook, system: &System) -> bool {
         targets(runbook, system).iter().any(|target| self.0.contains_key(target))

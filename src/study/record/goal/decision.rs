@@ -6,6 +6,7 @@
 use crate::record::TrialRecord;
 use crate::record::baseline::Affected;
 use crate::record::critical_path::{Dependencies, Interruption};
+use crate::record::recoveries::Recovery;
 use hadr_sim::Decision;
 use hadr_sim::system::System;
 use std::cell::LazyCell;
@@ -42,12 +43,22 @@ impl Interruption {
         (first.made >= self.start).then_some(Self { start: first.made, ..self })
     }
 
-    /// The decisions on anything `needed` that are made during the interruption, or whose work lasts into it.
+    /// The decisions on anything `needed` that are made during the interruption, or whose work lasts into it. One that is
+    /// called off counts only if a repair may have taken its place.
     fn decisions(self, needed: &Dependencies, record: &TrialRecord, system: &System) -> impl Iterator<Item = Decision> {
         record.decisions.iter().copied().filter(move |decision| {
             let ended = decision.work.map_or(decision.made, |work| record.works[work].ended);
-            decision.made <= self.end && ended > self.start && needed.are_changed_by(decision.runbook, system)
+            decision.made <= self.end
+                && ended > self.start
+                && needed.are_changed_by(decision.runbook, system)
+                && (decision.work.is_some() || self.has_repair(needed, record, system))
         })
+    }
+
+    /// Whether anything `needed` is repaired during the interruption.
+    fn has_repair(self, needed: &Dependencies, record: &TrialRecord, system: &System) -> bool {
+        let mut repairs = record.recoveries.repairs.iter();
+        repairs.any(|&(time, component)| self.start < time && time <= self.end && needed.may_need(component, system))
     }
 
     /// When the last automatic recovery ends of a `needed` service that is down from the start. It counts only if it
@@ -68,20 +79,27 @@ impl Interruption {
             if !is_within || !needed.contain(recovery.service) {
                 continue;
             }
-            let is_automatic = match recovery.promotion_start {
-                Some(start) => start < first.made,
-                None => {
-                    let affected = Affected::Service { service: recovery.service, full: false };
-                    let own_needs = Dependencies::of(affected, system);
-                    let outage = Self::new(affected, recovery.start, recovery.end);
-                    outage.decisions(&own_needs, record, system).count() == 0
-                }
-            };
-            if is_automatic && (recovery.end - self.start > seconds || awaited.contain(recovery.service)) {
+            let counts = recovery.end - self.start > seconds || awaited.contain(recovery.service);
+            if counts && recovery.is_automatic(first, record, system) {
                 return Some(recovery.end);
             }
         }
         None
+    }
+}
+
+impl Recovery {
+    /// Whether it has needed neither a repair nor a decision. `first` is the first decision that it could have needed.
+    fn is_automatic(self, first: Decision, record: &TrialRecord, system: &System) -> bool {
+        let affected = Affected::Service { service: self.service, full: false };
+        let needed = Dependencies::of(affected, system);
+        // Once a promotion has begun, it takes its time whatever is repaired or decided.
+        let outage = Interruption::new(affected, self.start, self.promotion_start.unwrap_or(self.end));
+        let is_decided = match self.promotion_start {
+            Some(start) => start >= first.made,
+            None => outage.decisions(&needed, record, system).next().is_some(),
+        };
+        !is_decided && !outage.has_repair(&needed, record, system)
     }
 }
 

@@ -6,6 +6,7 @@ use crate::record::critical_path::{Dependencies, Interruption};
 use crate::record::{Key, Outcome, TrialRecord};
 use hadr_results::note::Note;
 use hadr_results::{Held, Verdict};
+use hadr_scenario::model::ServedAt;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Service, System};
 use std::collections::BTreeMap;
@@ -52,8 +53,8 @@ impl Goal<'_> {
         values
     }
 
-    /// Beside an RTO of services that is met: the longest interruption of their users in the failures that it covers, if
-    /// that is longer than any of the services. `number` is the objective's index.
+    /// Beside an RTO of services that is met: the longest interruption of users in a covered failure in which a service
+    /// that they need fails requests, if that is longer than the services take. `number` is the objective's index.
     pub(crate) fn users_down_longer(
         &self,
         number: u32,
@@ -61,15 +62,21 @@ impl Goal<'_> {
         outcomes: &[Outcome],
         system: &System,
     ) -> Option<Note> {
-        if !self.limits_recovery() || self.watches().is_empty() || verdict.verdict != Held::Met {
+        let Aim::Rto(rto) = self.objective else { return None };
+        if self.watches().is_empty() || verdict.verdict != Held::Met {
             return None;
         }
-        let of_users = Self { of: Subject::Users(self.user_groups(system)), subjects: Vec::new(), ..*self };
+        let full = rto.level == ServedAt::Full;
+        let users = self.users_by_service(full, system);
         let mut of_services: f64 = 0.0;
         let mut worst: Option<(Interruption, &Outcome)> = None;
         for outcome in outcomes.iter().filter(|outcome| outcome.expected.contains_key(&Key::objective(number))) {
-            of_services = of_services.max(self.measure(&outcome.history, system));
-            if let Some(longest) = of_users.longest_interruption(&outcome.history, system)
+            let record = &outcome.history;
+            of_services = of_services.max(self.measure(record, system));
+            let failing = users.iter().filter(|(service, _)| !record.service_outages(**service, full).is_empty());
+            let groups = failing.flat_map(|(_, groups)| groups).copied().collect();
+            let of_users = Self { of: Subject::Users(groups), subjects: Vec::new(), ..*self };
+            if let Some(longest) = of_users.longest_interruption(record, system)
                 && worst.is_none_or(|(known, _)| longest.duration() > known.duration())
             {
                 worst = Some((longest, outcome));
@@ -82,18 +89,20 @@ impl Goal<'_> {
         is_longer.then(|| Note::UsersDownLonger { subject, when: outcome.disruption.label(), duration })
     }
 
-    /// The user groups that send requests to its services, other than for a feature alone.
-    fn user_groups(&self, system: &System) -> Vec<usize> {
-        let graph = &system.graph;
-        let flows = self.watches().iter().flat_map(|&service| &graph.flows[graph.pools[PoolId(service)].flows]);
-        let mut groups: Vec<usize> = flows.map(|flow| flow.group.0 as usize).collect();
-        groups.sort_unstable();
-        groups.dedup();
-        groups.retain(|&group| {
-            let needed = Dependencies::of(Affected::Users { group, full: true }, system);
-            self.watches().iter().any(|&service| needed.contain(service))
-        });
-        groups
+    /// For each of its services: the user groups that need it, other than for a feature alone. With `full`, those count
+    /// too whom its outage only degrades.
+    fn users_by_service(&self, full: bool, system: &System) -> BTreeMap<Service, Vec<usize>> {
+        let mut users: BTreeMap<Service, Vec<usize>> = BTreeMap::new();
+        for group in 0..system.user_groups().len() {
+            let needed = Dependencies::of(Affected::Users { group, full }, system);
+            for &service in self.watches().iter().filter(|&&service| needed.contain(service)) {
+                let flows = system.graph.pools[PoolId(service)].flows;
+                if system.graph.flows[flows].iter().any(|flow| flow.group.0 as usize == group) {
+                    users.entry(service).or_default().push(group);
+                }
+            }
+        }
+        users
     }
 }
 

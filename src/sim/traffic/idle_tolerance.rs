@@ -1,0 +1,132 @@
+//! The `tolerate` timers for the requests that nobody sends, by which `impact::idle` judges a service without load.
+//!
+//! They follow the rules of `tolerance`, but belong to a placement instead of a user group.
+
+use super::Traffic;
+use super::context::{Context, NEGLIGIBLE, Stages};
+use crate::engine::on_grid;
+use crate::journal::Label;
+use crate::order::{Event, Moment};
+use crate::system::graph::PoolId;
+use crate::system::{Placement, Service, System};
+use hadr_core::ordering::SharedSort;
+use hadr_scenario::model::Overload;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// A placement, and the index of one of its dependencies.
+type Need = (Placement, usize);
+
+#[derive(Clone)]
+pub(super) struct IdleTolerances {
+    /// The tolerated dependencies that can fail requests while they are up, each before those of its callers.
+    needs: Arc<[Need]>,
+    /// When the tolerance of each failing one runs out, in seconds.
+    due: BTreeMap<Need, f64>,
+    /// The time of the last review. None in a trial with random failures, which judges no recovery time.
+    reviewed_at: Option<f64>,
+}
+
+impl IdleTolerances {
+    pub fn new(system: &System) -> Self {
+        let partial = may_fail_in_part(system);
+        let mut needs = Vec::new();
+        for (placement, spec) in (0..).zip(system.placements()) {
+            for (number, need) in spec.needs.iter().enumerate() {
+                if need.tolerate > 0.0 && need.all().any(|option| partial[option as usize]) {
+                    needs.push((placement, number));
+                }
+            }
+        }
+        let depth = |&(placement, _): &Need| system.service(system.placement(placement).service).depth;
+        needs.shared_sort_by(|a, b| depth(a).cmp(&depth(b)));
+        Self { needs: needs.into(), due: BTreeMap::new(), reviewed_at: None }
+    }
+
+    pub fn reset(&mut self) {
+        self.due.clear();
+        self.reviewed_at = None;
+    }
+
+    /// Whether the tolerance of a failing dependency has run out. None if it has no timer.
+    pub fn has_expired(&self, placement: Placement, need: usize) -> Option<bool> {
+        let now = self.reviewed_at?;
+        self.due.get(&(placement, need)).map(|&due| due <= now)
+    }
+
+    /// The services that have a timer.
+    pub fn services(&self, system: &System) -> impl Iterator<Item = Service> {
+        self.due.keys().map(|&(placement, _)| system.placement(placement).service)
+    }
+}
+
+/// By service: whether it, or anything that it calls, can fail some requests while it is up.
+fn may_fail_in_part(system: &System) -> Vec<bool> {
+    let mut open = Vec::new();
+    for (service, spec) in (0..).zip(&system.services) {
+        if spec.fails_in_part || spec.partitions.len() > 1 || spec.overload != Overload::Serve {
+            open.push(service);
+        }
+    }
+    let mut partial = vec![false; system.services.len()];
+    while let Some(service) = open.pop() {
+        if !std::mem::replace(&mut partial[service as usize], true) {
+            let spec = system.service(service);
+            open.extend(spec.callers.iter().map(|&placement| system.placement(placement).service));
+            open.extend(&spec.owners);
+        }
+    }
+    partial
+}
+
+impl Traffic {
+    /// Starts and stops the timers, after those of the user groups.
+    #[inline]
+    pub(super) fn update_idle_tolerances(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+        if self.idle_tolerances.needs.is_empty() || at.has_random_failures {
+            return;
+        }
+        let is_start = self.idle_tolerances.reviewed_at.replace(at.now).is_none();
+        let reviews_all = is_start || stages.health.reach_changed();
+        let changed = if reviews_all { Vec::new() } else { self.changed_services(system, stages) };
+        for &(placement, number) in Arc::clone(&self.idle_tolerances.needs).iter() {
+            let spec = system.placement(placement);
+            if !reviews_all && changed.binary_search(&spec.service).is_err() {
+                continue;
+            }
+            let need = &spec.needs[number];
+            let down_since = stages.serve.lacks(placement, number);
+            let served = self.idle(Context::new(system, stages), |idle| idle.served_by_need(need, spec.site));
+            if down_since.is_none() && !served.is_some_and(|served| served.has_failures()) {
+                self.idle_tolerances.due.remove(&(placement, number));
+                continue;
+            }
+            if self.idle_tolerances.due.contains_key(&(placement, number)) {
+                continue;
+            }
+            let due = match down_since {
+                // `serve` has scheduled the event.
+                Some(since) => on_grid(since + need.tolerate),
+                // What fails at the start has always failed.
+                None if is_start => f64::NEG_INFINITY,
+                None => self.schedule_idle_expiry((placement, number), on_grid(at.now + need.tolerate), at, system),
+            };
+            self.idle_tolerances.due.insert((placement, number), due);
+        }
+    }
+
+    /// Returns `due`.
+    fn schedule_idle_expiry(&self, (placement, number): Need, due: f64, at: &mut Moment, system: &System) -> f64 {
+        if !self.ends_tolerance_of_users(placement, number, due, system) {
+            at.set_timer(due, Event::ToleranceExpired(placement), Label::Tolerance(placement, number as u32));
+        }
+        due
+    }
+
+    /// Whether a placement of a service without load has now had a failing dependency for as long as it tolerates.
+    pub(super) fn ends_idle_tolerance(&self, placement: Placement, need: usize, now: f64, system: &System) -> bool {
+        let flows = system.graph.pools[PoolId(system.placement(placement).service)].flows;
+        self.idle_tolerances.due.get(&(placement, need)) == Some(&now)
+            && flows.iter().all(|flow| self.pools.flows[flow].demand <= NEGLIGIBLE)
+    }
+}
