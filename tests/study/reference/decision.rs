@@ -89,7 +89,8 @@ impl Needs {
                 self.services.contains(&system.service_of(instance))
             }
             Component::Place(_) => self.places(system).into_iter().any(|place| system.contains(component, place)),
-            Component::Link(_) | Component::Release(_) => true,
+            Component::Link(_) => true,
+            Component::Release(_) => false,
         }
     }
 

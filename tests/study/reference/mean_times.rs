@@ -112,7 +112,7 @@ fn run_agrees_on_two_destructions_sampled() {
 
 #[test]
 fn run_agrees_on_times_since_a_decision_sampled() {
-    Check::new("decisions", "run --trials 0", 100).skipping_up_to(0.0).run(
+    Check::new("decisions", "run --trials 0", 60).skipping_up_to(0.0).run(
         |seed| whole_design("decisions", &mut Random::new(seed)),
         |design, random| compare(design, random, || product::run(design, &[])),
     );

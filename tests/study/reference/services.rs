@@ -61,10 +61,13 @@ fn a_service_without_load_is_down_for_as_long_as_users_would_be_sampled() {
     });
 }
 
-/// A design in which load stops no request. In every other one, `front` tolerates failures of `orders` for a while.
+/// A design in which load stops no request and delays nothing. In every other one, `front` tolerates failures of `orders` for a while.
 fn without_limits(seed: u64) -> Tree {
     let design = draw(seed, Options::Regular, &["partial failures"], usize::MAX);
     let design = design.with("services.front: {overload: null, autoscale: null, sign_in_rate_each: null}");
+    // Users who are down write nothing, which would shorten a catch-up and move the failback that follows it.
+    let has_failover = design.get("services.orders.failover").is_some();
+    let design = if has_failover { design.with("services.orders.failover.resync_per_hour: 0 s") } else { design };
     if seed.is_multiple_of(2) { design } else { design.with("services.front.needs: {orders: {tolerate: 30 min}}") }
 }
 

@@ -59,7 +59,8 @@ impl Dependencies {
         match component {
             Component::Instance(instance) | Component::Work(instance) => self.contain(system.service_of(instance)),
             Component::Place(_) => touches(component, &self.0, system),
-            Component::Link(_) | Component::Release(_) => true,
+            Component::Link(_) => true,
+            Component::Release(_) => false,
         }
     }
 
