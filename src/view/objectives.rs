@@ -70,6 +70,21 @@ pub(super) fn overload(report: &Report) -> Option<String> {
     Some(format!("Overload: {}.", overloaded_pool(report)?))
 }
 
+/// Whether each overload is the result of a missed objective, or below that of the same pool.
+#[cfg(feature = "charts")]
+pub(super) fn is_overload_a_miss(report: &Report) -> bool {
+    let overloads = overloads(report);
+    let states = |objective: &Verdict, share: f64, pool: &str| {
+        objective.metric == Metric::Utilization
+            && objective.verdict == Held::Missed
+            && objective.value * FULL >= share
+            && objective.figure.as_ref().is_some_and(|id| id.of.as_deref() == Some(pool))
+    };
+    let is_stated = |share: f64, pool: &str| report.objectives.iter().any(|objective| states(objective, share, pool));
+    let offered = report.standing().overload.iter().map(|row| (row.value, row));
+    overloads.into_iter().chain(offered).all(|(share, row)| is_stated(share, &row.of))
+}
+
 /// `web at 150% after site a`.
 pub(super) fn overloaded_pool(report: &Report) -> Option<String> {
     let mut overloads = overloads(report);

@@ -270,6 +270,8 @@ test("a backlog is drawn and counted", async () => {
 
 test("users and messages are not added", async () => {
   await withPage(address("payments"), async (page) => {
+    // It opens on the overload, while the portal still waits for the ledger.
+    await shows(part(page, "portal@leeds/1"), /▲\s*150%/);
     const ledger = page.locator("[data-service=ledger]");
     for (const share of [0.05, 0.5]) {
       await drag(page, 0.3, share);

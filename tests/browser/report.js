@@ -76,6 +76,7 @@ pageTest("the first screen has all objectives, and the picture of its question",
   assertHas(await onFirstScreen(page, "#impact .lead"), "25,000 users");
   await page.goto(address("estate"));
   assertHas(await onFirstScreen(page, 'figure[aria-label="Recovery time by service"]'), "erp", "crm", "mail");
+  assertHas(await onFirstScreen(page, "#impact .lead"), "users");
   await page.goto(address("one-pool"));
   await onFirstScreen(page, '#impact figure[aria-label="Load"]');
 });
@@ -156,8 +157,8 @@ pageTest(
   async (page) => {
     assertHas(await onFirstScreen(page, ".conclusion"), "FAIL");
     await onFirstScreen(page, "#objectives");
-    await page.locator("#answer .enlarge").click();
-    assert.ok(((await page.locator("#answer svg").boundingBox())?.width ?? 0) >= 1000);
+    await page.locator("#picture .enlarge").click();
+    assert.ok(((await page.locator("#picture svg").boundingBox())?.width ?? 0) >= 1000);
     const shipped = readdirSync("scenarios").flatMap((file) => (file.endsWith(".yaml") ? [file.slice(0, -5)] : []));
     for (const name of [...shipped, "estate", "payments", "markup", "v0.2"]) {
       await page.goto(address(name));

@@ -19,6 +19,8 @@ mod labels;
 #[cfg(feature = "charts")]
 mod load_chart;
 mod meanings;
+#[cfg(feature = "charts")]
+mod moment;
 mod offered;
 #[cfg(feature = "charts")]
 mod opening;

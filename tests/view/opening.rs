@@ -64,3 +64,20 @@ fn without_objectives_the_worst_failures_take_their_place() {
     assert_says(&text, &["no objectives", "Worst failures", "25 users", "3 h", "No load moves"]);
     assert!(!text.contains("PASS"), "{text}");
 }
+
+/// 1,200 users move to 2 servers for 400 each.
+#[test]
+fn an_overload_that_misses_an_objective_has_no_banner_too() {
+    let judged = ERP.must_replace("objectives:\n", "objectives:\n  room: {utilization: 100%}\n");
+    let text = text(&mean_times(&judged));
+    assert_says(&text, &["FAIL room app@dc2 at 150%"]);
+    assert!(!text.contains("Overload:"), "{text}");
+}
+
+#[test]
+fn a_sweep_says_which_design_has_the_verdict() {
+    let design =
+        |servers| (format!("{servers}"), vec![("services.web.instances", format!("{servers}"))], pool(servers));
+    let text = text(&compared(vec![design(3), design(4), design(6)]));
+    assert_says(&text, &["This design: web instances = 3", "2 of 3 designs fail."]);
+}

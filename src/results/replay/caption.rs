@@ -2,8 +2,10 @@
 
 use crate::Held;
 use crate::timeline::TimelineEntry;
+use crate::topology::Caller;
 use hadr_core::event::EventKind;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Captions {
@@ -26,6 +28,9 @@ pub struct Captions {
     /// The failure that all views show by default. None before 0.7.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deciding: Option<String>,
+    /// By service whose load has several units: those of its callers that send only one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub mixed_loads: BTreeMap<String, Vec<CallerUnit>>,
 }
 
 impl Captions {
@@ -34,6 +39,13 @@ impl Captions {
         let deciding = self.failures.iter().find(|failure| self.deciding.as_ref() == Some(&failure.when));
         Some(&deciding.or(self.failures.first())?.when)
     }
+}
+
+/// The unit of the load that a caller sends.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct CallerUnit {
+    pub from: Caller,
+    pub unit: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

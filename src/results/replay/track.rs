@@ -55,6 +55,16 @@ impl Track {
         self.0.iter().skip(1).step_by(2).copied()
     }
 
+    /// The value after all steps at this time.
+    pub fn value_at(&self, at: f64) -> f64 {
+        let past = self.0.iter().step_by(2).take_while(|&&time| time <= at).count();
+        match self.0[2 * past.saturating_sub(1)..] {
+            [from, first, to, last, ..] if past > 0 => first + (last - first) * (at - from) / (to - from),
+            [_, value, ..] => value,
+            _ => 0.0,
+        }
+    }
+
     /// The times of the points before it rises above a limit, and of those at which it is back.
     pub fn crossings(&self, limit: f64) -> impl Iterator<Item = f64> {
         let lines = self.0.windows(4).step_by(2).filter(move |line| (line[1] > limit) != (line[3] > limit));

@@ -24,7 +24,7 @@ pub(super) fn sentence(report: &Report) -> String {
 /// `sentence` without its figures: `This design misses 1 of 2 objectives`.
 #[cfg(feature = "charts")]
 pub fn headline(report: &Report) -> String {
-    if report.stress.is_some() { sentence(report) } else { tally(report) }
+    if report.stress.is_some() { sentence(report).trim_end_matches('.').into() } else { tally(report) }
 }
 
 /// An objective with the worst verdict, and how many have that verdict.
@@ -94,10 +94,13 @@ pub(super) fn all_designs_fail(report: &Report) -> bool {
 
 /// How many of the compared designs fail, if any does.
 pub(super) fn failing_designs(report: &Report) -> Option<String> {
-    let designs = &report.comparison.as_ref()?.designs;
+    let comparison = report.comparison.as_ref()?;
+    let designs = &comparison.designs;
     let failing: Vec<&str> =
         designs.iter().filter(|design| fails(design)).map(|design| terms::design(&design.title)).collect();
-    let names = if failing.len() <= 5 { format!(": {}", failing.join(", ")) } else { String::new() };
+    // The titles in a sweep are bare values, which make no readable list.
+    let has_names = comparison.varies().is_empty();
+    let names = if has_names && failing.len() <= 5 { format!(": {}", failing.join(", ")) } else { String::new() };
     let verb = if failing.len() == 1 { "fails" } else { "fail" };
     (!failing.is_empty())
         .then(|| one_line(&format!("{} of {} {verb}{names}.", failing.len(), plural(designs.len(), "design"))))

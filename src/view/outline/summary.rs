@@ -167,11 +167,9 @@ fn assumptions(report: &Report) -> Vec<Block> {
     let mut settings = Vec::new();
     for assumption in key_assumptions(report) {
         let origin = if assumption.assumed { "assumed" } else { "default" };
-        settings.push(Setting {
-            name: terms::parameter(&assumption.path),
-            value: assumption.value.replace(['{', '}'], ""),
-            origin,
-        });
+        let value =
+            if assumption.value == "null" { "not set".into() } else { assumption.value.replace(['{', '}'], "") };
+        settings.push(Setting { name: terms::parameter(&assumption.path), value, origin });
     }
     let count = match report.assumed.len() {
         0 => assumed::NONE.into(),

@@ -17,18 +17,21 @@ const MOVES: usize = 2;
 pub(super) fn of_failure(report: &Report, summary: &FailureSummary, backticks: Backticks) -> Markup {
     let when = &*summary.failure.name;
     let occasion = verdicts::capitalized(&terms::occasion(report, when));
-    let mut effects = vec![consequences::interruption(summary)];
-    effects.extend(consequences::data_loss(summary));
+    let mut effects = Vec::from_iter(consequences::data_loss(summary));
     effects.extend(consequences::backlog(report, summary));
     let redistribution = report.redistribution.iter().find(|load| load.when == when);
+    if let Some(redistribution) = redistribution {
+        effects.extend(moves(report, redistribution).into_iter().map(|clause| clause + "."));
+    }
     html! {
         h3 { "Deciding failure" small { (backticks.html(&how_often::of_failures(report, when, &[]).unwrap_or_default())) } }
-        p.lead { (backticks.html(&format!("{occasion}: {}", effects.join(" ")))) }
-        @if let Some(redistribution) = redistribution { (moves(report, redistribution, backticks)) (pools(report, redistribution)) }
+        p.lead { (backticks.html(&format!("{occasion}: {}", consequences::interruption(summary)))) }
+        @if !effects.is_empty() { p { (backticks.html(&effects.join(" "))) } }
+        @if let Some(redistribution) = redistribution { (pools(report, redistribution)) }
     }
 }
 
-fn moves(report: &Report, redistribution: &Redistribution, backticks: Backticks) -> Markup {
+fn moves(report: &Report, redistribution: &Redistribution) -> Vec<String> {
     let Redistribution { moves, when, .. } = redistribution;
     let mut parts: Vec<String> = moves.iter().take(MOVES).map(|moved| load::sentence(report, when, moved)).collect();
     if moves.len() > MOVES {
@@ -37,7 +40,7 @@ fn moves(report: &Report, redistribution: &Redistribution, backticks: Backticks)
     if !load::is_telling(redistribution) && moves.is_empty() {
         parts.push("No load moves to other servers".into());
     }
-    html! { @if !parts.is_empty() { p { (backticks.sentences(parts)) } } }
+    parts
 }
 
 /// The pools that have a capacity, the overloaded ones first.

@@ -19,48 +19,89 @@ use maud::{Markup, html};
 const DESIGNS: usize = 8;
 /// The failures that are listed in place of objectives.
 const FAILURES: usize = 6;
-/// More objectives than this fill their column, so the downtime goes to the other.
+/// More rows than this fill the column of the objectives, so the downtime goes to the other.
 const FULL_COLUMN: usize = 8;
-/// Of so many objectives, passes without a caveat are shown only up to this row.
+/// The height of a missed objective with its reason, in rows.
+const ROWS_OF_MISS: usize = 3;
+/// Of more than `FULL_COLUMN` objectives, passes without a caveat are shown only up to this row.
 const SHORT_LIST: usize = 5;
 
 /// `blocks` writes the statements that this screen shares with the other formats.
 pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl Fn(&[Block]) -> Markup) -> Markup {
-    let failures = summarize_failures(report);
-    let deciding_name = which(report, None).ok();
-    let deciding = failures.iter().find(|summary| Some(&*summary.failure.name) == deciding_name);
     let status = scorecards::status(&Scorecard::of(report));
-    let context: Vec<String> = [report.question.clone(), title::inventory(report)].into_iter().flatten().collect();
-    let choice = blocks(summary::other_designs(report).as_slice());
-    let study = match report.comparison.as_ref().filter(|comparison| has_row_for_each(report, comparison)) {
-        Some(comparison) => Some(designs(comparison, &choice, backticks)),
-        None => pictures::of_study(report)
-            .map(|(label, figure)| html! { div.panel #answer { h3 { (label) } (choice) (figure) } }),
-    };
-    let is_long = report.objectives.len() > FULL_COLUMN;
+    let context = [report.question.clone(), swept_values(report), title::inventory(report)];
+    let context: Vec<String> = context.into_iter().flatten().collect();
+    let overload = objectives::overload(report).filter(|_| !objectives::is_overload_a_miss(report));
+    let choice = summary::other_designs(report).map(|choice| blocks(&[choice])).unwrap_or_default();
     html! {
         (blocks(&summary::capacity_result(report)))
         h2.conclusion { @if let Some(status) = status { (badge(status)) " " } span { (backticks.html(&conclusion::headline(report))) } }
         @if !context.is_empty() { p.faint { (backticks.html(&context.join(" · "))) } }
-        @if let Some(overload) = objectives::overload(report) { p.verdict.doubtful { (backticks.html(&overload)) } }
+        @if let Some(overload) = overload { p.verdict.doubtful { (backticks.html(&overload)) } }
         (blocks(&summary::limitations(report)))
-        @if study.is_none() { (choice) }
-        div.answers {
-            div {
-                @if report.objectives.is_empty() { (worst_failures(&failures, backticks)) } @else { (objective_list(report, backticks)) }
-                @if !is_long { (downtime(report, backticks)) }
-            }
-            div {
-                @if let Some(study) = &study { (study) }
-                @if let Some(deciding) = deciding {
-                    div.panel #impact {
-                        (impact::of_failure(report, deciding, backticks))
-                        @if study.is_none() { (pictures::draw(report, &Picture::Timeline(deciding.failure.name.clone()))) }
-                    }
-                }
-                @if is_long { (downtime(report, backticks)) }
+        (answers(report, &choice, backticks))
+    }
+}
+
+/// `This design: web instances = 2`, since the verdict of a sweep is that of only one of its designs.
+fn swept_values(report: &Report) -> Option<String> {
+    let comparison = report.comparison.as_ref()?;
+    let swept = comparison.varies();
+    let results = |card: &Scorecard| {
+        let values: Vec<u64> = card.objectives.iter().map(|objective| objective.value.to_bits()).collect();
+        (card.inventory.as_ref().map(|inventory| inventory.servers), values)
+    };
+    let own = results(&Scorecard::of(report));
+    let has_own_results = |card: &Scorecard| results(card) == own;
+    let design = comparison.designs.iter().find(|design| design.scorecard.as_ref().is_some_and(has_own_results))?;
+    let settings = design.settings.iter().filter(|(path, _)| swept.contains(&path.as_str()));
+    let values: Vec<String> = settings.map(|(path, value)| format!("{} = {value}", terms::parameter(path))).collect();
+    (!values.is_empty()).then(|| format!("This design: {}", values.join(", ")))
+}
+
+/// The panels, in two columns of about the same height. `choice` says which of several designs to take.
+fn answers(report: &Report, choice: &Markup, backticks: Backticks) -> Markup {
+    let failures = summarize_failures(report);
+    let comparison = report.comparison.as_ref().filter(|comparison| has_row_for_each(report, comparison));
+    let designs = comparison.map(|comparison| designs(comparison, choice, backticks));
+    let chart = if designs.is_some() { pictures::of_estate(report) } else { pictures::of_study(report) };
+    let has_picture = designs.is_some() || chart.is_some();
+
+    let deciding_name = which(report, None).ok();
+    let deciding = failures.iter().find(|summary| Some(&*summary.failure.name) == deciding_name);
+    let impact = html! {
+        @if let Some(deciding) = deciding {
+            div.panel #impact {
+                (impact::of_failure(report, deciding, backticks))
+                @if !has_picture { (pictures::draw(report, &Picture::Timeline(deciding.failure.name.clone()))) }
             }
         }
+    };
+    let downtime = downtime(report, backticks);
+    let misses = report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).count();
+    let has_room = report.objectives.len() + (ROWS_OF_MISS - 1) * misses <= FULL_COLUMN;
+
+    let has_objectives = !report.objectives.is_empty();
+    let verdicts =
+        if has_objectives { objective_list(report, backticks) } else { worst_failures(&failures, backticks) };
+    let mut left = vec![verdicts];
+    let mut right = Vec::new();
+    if let Some(chart) = chart {
+        // A chart fills its column, so what comes below it is not on the first screen.
+        right.push(html! { div.panel #picture { @if designs.is_none() { (choice) } (chart) } });
+        let column = if has_room { &mut left } else { &mut right };
+        column.push(impact);
+        right.extend(designs);
+        right.push(downtime);
+    } else {
+        right.extend(designs);
+        right.push(impact);
+        let column = if has_room { &mut left } else { &mut right };
+        column.push(downtime);
+    }
+    html! {
+        @if !has_picture { (choice) }
+        div.answers { @for column in [left, right] { div { @for panel in column { (panel) } } } }
     }
 }
 

@@ -2,11 +2,9 @@
 
 use crate::block::Picture;
 use crate::chart::{Chart, Format, topology};
-use crate::deciding;
 use crate::outline::sensitivity_of;
 use crate::topology::scene::Scene;
 use hadr_results::Report;
-use hadr_results::amount::time;
 use maud::{Markup, PreEscaped, html};
 use std::collections::BTreeSet;
 
@@ -14,19 +12,6 @@ pub(super) fn draw(report: &Report, picture: &Picture) -> Markup {
     let (label, svg) = render(report, picture);
     let class = if matches!(picture, Picture::Topology(_)) { "diagram" } else { "chart" };
     svg.map(|svg| figure(class, label, &svg)).unwrap_or_default()
-}
-
-/// A result stores one state of a failure. If another moment decides, a sentence says so.
-pub(super) fn other_moment(report: &Report, when: &str) -> Option<String> {
-    let drawn = report.topology.as_ref()?.failures.iter().find(|failure| failure.when == when)?;
-    let moment = deciding::moment(report, when)?;
-    let [drawn_at, decided_at] = [drawn.at, moment.at].map(time);
-    (drawn_at != decided_at).then(|| {
-        format!(
-            "The diagram shows the state at {drawn_at}. The deciding moment is at {decided_at}, when {}.",
-            moment.text
-        )
-    })
 }
 
 /// The label and the image.
@@ -46,14 +31,15 @@ fn render(report: &Report, picture: &Picture) -> (&'static str, Result<Vec<u8>, 
         Picture::Sensitivity => ("Sensitivity", chart.tornado()),
         Picture::Timeline(when) => ("Load", chart.timeline(Some(when))),
         Picture::Topology(when) => {
-            let svg = Scene::new(report, when.as_deref()).and_then(|scene| topology::draw(&scene, "", Format::Svg));
+            let scene = Scene::new(report, when.as_deref()).map(Scene::at_deciding_moment);
+            let svg = scene.and_then(|scene| topology::draw(&scene, "", Format::Svg));
             ("Topology", svg.map_err(|error| error.to_string()))
         }
     }
 }
 
-/// The label and the chart that answer the question of a study, a comparison or an estate. None for any other run.
-pub(super) fn of_study(report: &Report) -> Option<(&'static str, Markup)> {
+/// The chart that answers the question of a study, a comparison or an estate. None for any other run.
+pub(super) fn of_study(report: &Report) -> Option<Markup> {
     let chart = Chart::new(report, Format::Svg).in_report();
     let (label, svg) = match &report.comparison {
         _ if report.calibration.is_some() => render(report, &Picture::Backtest),
@@ -62,10 +48,15 @@ pub(super) fn of_study(report: &Report) -> Option<(&'static str, Markup)> {
         _ if report.optimization.is_some() => render(report, &Picture::Cost),
         Some(comparison) if sensitivity_of(comparison).is_some() => render(report, &Picture::Sensitivity),
         Some(_) => render(report, &Picture::Designs),
-        None if is_estate(report) => render(report, &Picture::RecoveryTimes),
-        None => return None,
+        None => return of_estate(report),
     };
-    Some((label, figure("chart", label, &svg.ok()?)))
+    Some(figure("chart", label, &svg.ok()?))
+}
+
+/// When each service of an estate is back. None for any other design.
+pub(super) fn of_estate(report: &Report) -> Option<Markup> {
+    let (label, svg) = is_estate(report).then(|| render(report, &Picture::RecoveryTimes))?;
+    Some(figure("chart", label, &svg.ok()?))
 }
 
 /// Whether an objective covers several services.

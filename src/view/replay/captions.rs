@@ -66,9 +66,8 @@ pub fn captions(report: &Report, recording: &Recording) -> Captions {
         failures.push(caption);
     }
 
-    let mut verdicts: Vec<ObjectiveCaption> =
-        report.objectives.iter().map(|verdict| objective(verdict, report)).collect();
-    verdicts.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(b.used.total_cmp(&a.used)));
+    let mut verdicts: Vec<&Verdict> = report.objectives.iter().collect();
+    verdicts.shared_sort_by(|a, b| a.by_margin(b));
     // Only a study of several designs knows the load that is offered to a pool which refuses users.
     let refusal = |failure: &FailureCaption| {
         Some(format!("Overload: {} {}.", failure.overload.as_ref()?, terms::occasion(report, &failure.when)))
@@ -78,9 +77,10 @@ pub fn captions(report: &Report, recording: &Recording) -> Captions {
         overload,
         inventory: title::inventory(report),
         tally: objectives::tally(report),
-        objectives: verdicts,
+        objectives: verdicts.into_iter().map(|verdict| objective(verdict, report)).collect(),
         failures,
         deciding: deciding::failure(report, &summaries).map(String::from),
+        mixed_loads: super::units::mixed_loads(report, recording),
         simulated: report.losses.len(),
         equal_sites: report.repeated().equal_in_failures().cloned().collect(),
     }

@@ -91,6 +91,7 @@ impl Writer {
             "objectives": captions.objectives,
             "simulated": captions.simulated,
             "equal_sites": captions.equal_sites,
+            "mixed_loads": captions.mixed_loads,
             "trial": trial,
             "structure": recording.structure,
             "instances": recording.instances,

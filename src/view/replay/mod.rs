@@ -3,6 +3,7 @@
 mod captions;
 #[cfg(feature = "charts")]
 mod document;
+mod units;
 
 pub use captions::captions;
 #[cfg(feature = "charts")]

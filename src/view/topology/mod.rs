@@ -3,6 +3,8 @@
 pub(super) mod cards;
 pub(super) mod edges;
 mod mermaid;
+#[cfg(feature = "charts")]
+mod recorded;
 pub(super) mod scene;
 mod text;
 

@@ -1,5 +1,6 @@
 //! A topology in one of its states.
 
+use crate::deciding::Moment;
 use crate::terms;
 use crate::which::which;
 use hadr_core::phrase::{plural, quote};
@@ -32,6 +33,8 @@ pub(crate) struct Scene<'a> {
     /// None: normal operation.
     pub when: Option<&'a str>,
     pub state: State,
+    /// None: the state is the one that the topology stores.
+    pub(super) moment: Option<Moment>,
 }
 
 impl<'a> Scene<'a> {
@@ -42,7 +45,7 @@ impl<'a> Scene<'a> {
             Some(when) => topology.during(when).ok_or_else(|| TopologyError::NotStored(when.into()))?,
             None => topology.normal.clone(),
         };
-        Ok(Self { report, topology, when, state })
+        Ok(Self { report, topology, when, state, moment: None })
     }
 
     pub fn service(&self, name: &str) -> &ServiceState {
@@ -67,7 +70,11 @@ impl<'a> Scene<'a> {
     /// `Normal operation: 2 sites, 4 services, 13 instances`, or the failure and the time of its state.
     pub fn caption(&self) -> String {
         if let Some(failure) = self.topology.failures.iter().find(|failure| Some(&*failure.when) == self.when) {
-            return format!("State {} (at {})", terms::occasion(self.report, &failure.when), time(failure.at));
+            let at = match &self.moment {
+                Some(moment) => format!("{}, when {}", time(moment.at), moment.text),
+                None => time(failure.at),
+            };
+            return format!("State {} (at {at})", terms::occasion(self.report, &failure.when));
         }
         let sites = self.topology.sites.iter().filter(|site| !site.external).count();
         let groups = self.state.services.values().flat_map(|service| &service.instances);

@@ -21,6 +21,8 @@ const SMALL_TILES = 72;
 const TILE_WIDTH = 27;
 const ROLE_WIDTH = 54;
 const LETTER_WIDTH = 7.2;
+/** The guests of a host are only counted if there are more. */
+const GUESTS_NAMED = 3;
 /** @type {TileState[]} */
 const WORST_FIRST = ["down", "blocked", "faulty", "overloaded", "busy", "unrated", "idle", "absent"];
 const STATUS_WORDS = { up: "", degraded: "degraded", corrupted: "data corrupted or lost", down: "unavailable" };
@@ -68,7 +70,8 @@ export function serviceCard(plan, context) {
   const guests = context.playback.design.structure.dependencies
     .filter(({ kind, to }) => kind === "host" && to.includes(service.name))
     .map(({ from }) => localName(from.service ?? "", site));
-  const hosting = guests.length > 0 ? `hosts ${guests.join(", ")}` : "";
+  const hosted = guests.length > GUESTS_NAMED ? `${guests.length} services` : guests.join(", ");
+  const hosting = hosted && `hosts ${hosted}`;
 
   const draw = (/** @type {number} */ time) => {
     const scene = context.playback.services.get(service.name);
@@ -248,11 +251,15 @@ function look(alike, { service, site }, { playback, layout }, time) {
   const amount =
     load > 0 ? `${playback.count(load)} ${isHost ? (service.size_unit ?? "guests") : service.unit}` : "no load";
   const isMixed = load > 0 && mixesUnits(playback, service);
-  const figure = percent || (role || isMixed ? "" : load > 0 ? playback.count(load) : "idle");
+  const shortAmount = isHost && service.size_unit ? amount : playback.count(load);
+  const figure = percent || (role || isMixed ? "" : load > 0 ? shortAmount : "idle");
 
   const isUnavailable = stepAt(playback.services.get(service.name)?.status ?? [], time) === "down";
   if (condition.is_blocked || (isUnavailable && load > 0)) {
-    return { state: "blocked", level: 0, lines: [`⊘ ${role}`.trim()], zone, detail: `up, but cannot serve · ${where}` };
+    // An overload can decide the verdict while the server still waits for a dependency.
+    const overload = (utilization ?? 0) > 1 ? [`▲ ${percent}`] : [];
+    const detail = ["up, but cannot serve", ...overload, where].join(" · ");
+    return { state: "blocked", level: 0, lines: [`⊘ ${role}`.trim(), ...overload], zone, detail };
   }
 
   /** @type {TileState} */

@@ -6,6 +6,8 @@ import { eventMarker } from "./timeline.js";
 /** @import {Design, EventClass, TimelineEvent} from "./types.js" */
 /** @import {Axis} from "./axis.js" */
 
+/** The most lines below a failure for the objectives whose worst case it is. */
+const WORST_CASES = 3;
 /** A longer list of failures gets a filter. */
 const UNFILTERED = 12;
 
@@ -74,10 +76,11 @@ export class FailureList {
       const parts = [element("span", "", name), time, element("small", "", impact)];
       if (caption.frequency) parts.push(element("small", "", caption.frequency));
       if (caption.overload) parts.push(element("small", "overload", `▲ ${caption.overload}`));
-      for (const objective of this.design?.objectives ?? []) {
-        if (objective.when !== when || objective.used === 0) continue;
-        parts.push(element("small", `decides ${objective.verdict}`, `worst case: ${objective.name}`));
-      }
+      const decided = (this.design?.objectives ?? []).filter((other) => other.when === when && other.used > 0);
+      const named = decided.length > WORST_CASES ? decided.slice(0, WORST_CASES - 1) : decided;
+      for (const { name, verdict } of named) parts.push(element("small", `decides ${verdict}`, `worst case: ${name}`));
+      const [next, ...rest] = decided.slice(named.length);
+      if (next) parts.push(element("small", `decides ${next.verdict}`, `and of ${rest.length + 1} more objectives`));
       const node = button("failure", () => this.choose(when), ...parts);
       this.items.set(when, node);
     }

@@ -31,8 +31,7 @@ export class Playback {
     this.percents = new Map(source.percents);
     /** @type {Map<string, Instances[]>} */
     this.byPosition = new Map();
-    /** @type {Map<string, boolean>} By service: what `mixesUnits` has found. */
-    this.mixedUnits = new Map();
+    this.mixedLoads = overlay(design.mixed_loads, {});
   }
 
   /**

@@ -21,6 +21,7 @@
  * @property {Objective[]} objectives
  * @property {number} simulated
  * @property {string[][]} equal_sites
+ * @property {Record<string, {from: Caller, unit: string}[]>} mixed_loads By service with several units: its callers.
  * @property {string} trial
  * @property {Structure} structure
  * @property {Record<string, string[]>} instances

@@ -1,0 +1,60 @@
+//! The units in the load of a service. One that states none counts each user group in the unit of that group.
+
+use hadr_results::Report;
+use hadr_results::replay::Recording;
+use hadr_results::replay::caption::CallerUnit;
+use hadr_results::topology::Caller;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// By service: the callers that send it load at any time.
+type Callers<'a> = BTreeMap<&'a str, BTreeSet<&'a Caller>>;
+
+/// As in `Captions::mixed_loads`.
+pub(super) fn mixed_loads(report: &Report, recording: &Recording) -> BTreeMap<String, Vec<CallerUnit>> {
+    let mut mixed = BTreeMap::new();
+    for pool in report.redistribution.iter().flat_map(|load| &load.pools).filter(|pool| pool.has_mixed_units) {
+        mixed.insert(pool.pool.clone(), Vec::new());
+    }
+    if mixed.is_empty() {
+        return mixed;
+    }
+    let callers = callers(recording);
+    for (service, units) in &mut mixed {
+        for &caller in callers.get(service.as_str()).into_iter().flatten() {
+            let unit = only_unit(caller, &callers, recording);
+            units.extend(unit.map(|unit| CallerUnit { from: caller.clone(), unit: unit.into() }));
+        }
+    }
+    mixed
+}
+
+fn callers(recording: &Recording) -> Callers<'_> {
+    let mut callers = Callers::new();
+    for scene in recording.starts.iter().chain(recording.failures.iter().map(|failure| &failure.changes)) {
+        for (name, service) in &scene.services {
+            callers.entry(name).or_default().extend(service.inbound.iter().map(|flow| &flow.from));
+        }
+    }
+    callers
+}
+
+/// The unit of the user groups whose load a caller passes on. None unless they all have the same.
+fn only_unit<'a>(caller: &'a Caller, callers: &Callers<'a>, recording: &'a Recording) -> Option<&'a str> {
+    let mut unit = None;
+    let mut seen = BTreeSet::new();
+    let mut pending = vec![caller];
+    while let Some(next) = pending.pop() {
+        if !seen.insert(next) {
+            continue;
+        }
+        if let Caller::Service(name) = next {
+            pending.extend(callers.get(name.as_str())?);
+            continue;
+        }
+        let users = recording.structure.users.iter().find(|users| users.name == next.name())?;
+        if *unit.get_or_insert(users.unit.as_str()) != users.unit {
+            return None;
+        }
+    }
+    unit
+}

@@ -1,0 +1,105 @@
+//! The state of a topology at any time of a failure, read from its replay.
+
+use super::scene::Scene;
+use crate::deciding;
+use hadr_results::replay::{Instances, Recording, ServiceScene, Track, TrackId, rounded_time};
+use hadr_results::topology::{
+    InstanceGroup, InstanceGroupFields, ServiceState, ServiceStateFields, State, TrafficFields, UserImpactFields,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl Scene<'_> {
+    /// The same failure at its deciding moment, as the replay opens. It is unchanged if there is no such moment, or no
+    /// replay of it.
+    pub fn at_deciding_moment(self) -> Self {
+        let Some((when, replay)) = self.when.zip(self.report.replay()) else { return self };
+        let Some(moment) = deciding::moment(self.report, when) else { return self };
+        match state_at(&replay.recording, when, rounded_time(moment.at), &self.state) {
+            Some(state) => Self { state, moment: Some(moment), ..self },
+            None => self,
+        }
+    }
+}
+
+/// `stored` is the state at another time of the failure `when`, and supplies the parts that never change.
+/// None if the recording lacks the failure, or this time of it.
+fn state_at(recording: &Recording, when: &str, at: f64, stored: &State) -> Option<State> {
+    let failure = recording.failures.iter().find(|failure| failure.when == when)?;
+    if failure.is_cut_short && at > failure.end {
+        return None;
+    }
+    let frame = Frame { tracks: &recording.tracks, at };
+    let mut state = stored.clone();
+    state.places_down = frame.down(&failure.changes.places_down);
+    state.links_down = frame.down(&failure.changes.links_down);
+    for (name, users) in &failure.changes.users {
+        let [served, degraded, down] = [users.served, users.degraded, users.down].map(|id| frame.value(id));
+        let active = served + degraded + down;
+        state.users.remove(name);
+        if degraded + down > 0.0 {
+            let impact = UserImpactFields { down: down / active, degraded: degraded / active };
+            state.users.insert(name.clone(), impact.build());
+        }
+    }
+    for (name, service) in &failure.changes.services {
+        state.services.insert(name.clone(), frame.service(service, recording.instances.get(name)?));
+    }
+    Some(state)
+}
+
+/// A recording after the events at one time.
+struct Frame<'a> {
+    tracks: &'a [Track],
+    at: f64,
+}
+
+impl Frame<'_> {
+    fn down(&self, parts: &BTreeMap<String, TrackId>) -> BTreeSet<String> {
+        let mut down = BTreeSet::new();
+        for (name, &id) in parts {
+            if self.value(id) > 0.0 {
+                down.insert(name.clone());
+            }
+        }
+        down
+    }
+
+    /// `names` are those of its instances.
+    fn service(&self, scene: &ServiceScene, names: &[String]) -> ServiceState {
+        let mut inbound = Vec::new();
+        for flow in &scene.inbound {
+            let load = self.value(flow.load);
+            if load > 0.0 {
+                let (from_site, to_site) = (flow.from_site.clone(), flow.to_site.clone());
+                inbound.push(TrafficFields { from: flow.from.clone(), from_site, to_site, load }.build());
+            }
+        }
+        let instances = scene.instances.iter().filter_map(|alike| self.group(alike, names)).collect();
+        ServiceStateFields { status: self.step(&scene.status).copied().unwrap_or_default(), instances, inbound }.build()
+    }
+
+    /// It has the name of its first instance. None for unused autoscaling slots.
+    fn group(&self, alike: &Instances, names: &[String]) -> Option<InstanceGroup> {
+        let condition = self.step(&alike.conditions)?.clone()?;
+        let group = InstanceGroupFields {
+            name: names.get(*alike.positions.first()? as usize)?.clone(),
+            count: alike.positions.len() as u32,
+            place: condition.place,
+            status: condition.status,
+            role: condition.role,
+            host: condition.host,
+            load: self.value(alike.load),
+            utilization: alike.utilization.map(|id| self.value(id)),
+        };
+        Some(group.build())
+    }
+
+    /// A saved result can be damaged, and lack the track.
+    fn value(&self, TrackId(position): TrackId) -> f64 {
+        self.tracks.get(position).map_or(0.0, |track| track.value_at(self.at))
+    }
+
+    fn step<'s, T>(&self, steps: &'s [(f64, T)]) -> Option<&'s T> {
+        steps.iter().rfind(|(from, _)| *from <= self.at).map(|(_, value)| value)
+    }
+}
