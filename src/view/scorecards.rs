@@ -108,10 +108,11 @@ impl Column {
         least.map(|at| columns.remove(at)).is_some()
     }
 
-    /// For a chart, whose verdicts name no objectives. A miss is marked with `×`.
+    /// For a chart, whose verdicts name no objectives. A figure that misses an objective says so.
     #[cfg(feature = "charts")]
     pub fn text(&self, point: &Point, layout: Layout) -> String {
-        let mark = if point.verdict() == Some(Held::Missed) { "× " } else { "" };
+        let is_capacity = self.series.measure.metric == Metric::Utilization && self.series.objective().is_none();
+        let mark = if point.verdict() == Some(Held::Missed) && !is_capacity { "FAIL " } else { "" };
         format!("{mark}{}", self.figure(point, layout))
     }
 
@@ -153,16 +154,8 @@ impl Column {
         }
     }
 
-    /// `meanings`, and that of the mark in `text`.
-    #[cfg(feature = "charts")]
-    pub fn legend(columns: &[Self], matters: Option<f64>) -> Vec<String> {
-        let mut points = columns.iter().flat_map(|column| column.series.known());
-        let miss = points.any(|point| point.verdict() == Some(Held::Missed)).then(|| "× misses its target".into());
-        miss.into_iter().chain(Self::meanings(columns, matters)).collect()
-    }
-
     /// What the marks and the short headings of these columns mean.
-    fn meanings(columns: &[Self], matters: Option<f64>) -> Vec<String> {
+    pub fn meanings(columns: &[Self], matters: Option<f64>) -> Vec<String> {
         let any = |has: &dyn Fn(&Self) -> bool| columns.iter().any(has);
         let has_change =
             |judged| any(&|column| (0..column.series.points.len()).any(|at| column.change(at, matters) == judged));

@@ -166,7 +166,7 @@ fn the_recovery_chart_names_who_misses_and_groups_many_by_tier() {
     let svg = |text: &str| {
         String::from_utf8(Chart::new(&study_mean_times(&model(text)), Format::Svg).recovery(None).unwrap()).unwrap()
     };
-    assert_says(&svg(ESTATE), &["RTO missed by 1 of 4 services (erp); the last is back after 9 h", "5:00:00"]);
+    assert_says(&svg(ESTATE), &["RTO missed by 1 of 4 services (erp); all are back after 9 h", "5:00:00"]);
     let more: String = (0..30).map(|number| format!("  a{number}: {{like: wiki}}\n")).collect();
     let names: String = (0..30).map(|number| format!("a{number}, ")).collect();
     let large =

@@ -23,7 +23,7 @@ fn a_dot_marks_the_month_in_which_a_pool_reaches_its_limit() {
     let [(x, y)] = svg.dots(6.0)[..] else { panic!("equal pools share a curve") };
     assert_near(x, svg.text("12").x);
     assert_near(y, svg.limit().1);
-    svg.text("web, api 200%: 4 → 7");
+    svg.text("web, api 200%: 4 → 7 servers");
     svg.text("cache 80%: keep 4");
 }
 

@@ -131,8 +131,8 @@ fn the_best_of_two_thousand_candidates_is_marked() {
 fn recovery_times_and_the_rto_share_an_axis() {
     let report = mean_times(ERP);
     let svg = Svg::new(chart::losses(&report, Format::Svg));
-    let [one, ten] = ["1 min", "10 min"].map(|tick| svg.text(tick).x);
-    let position = |minutes: f64| one + (ten - one) * minutes.log10();
+    let [second, minute] = ["1 s", "1 min"].map(|tick| svg.text(tick).x);
+    let position = |minutes: f64| minute + (minute - second) * minutes.log(60.0);
     assert_near(svg.limit().0, position(60.0));
     assert_near(svg.dots(6.0)[0].0, position(905.0 / 60.0));
     svg.text("Recovery time (log scale)");

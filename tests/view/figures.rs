@@ -120,7 +120,7 @@ fn check_sides_in_rows(svg: &Svg) -> usize {
     let dashes = svg.shapes(DASH);
     let mut checked = 0;
     for (color, is_miss) in [(PASS, false), (RED, true)] {
-        // The check mark at the start of a bar is on a larger dot, which stands for no value.
+        // The check mark after a figure is on a larger dot, which stands for no value.
         let checks = svg.dots(7.0);
         let dots =
             svg.dots_in(color).into_iter().filter(|dot| !checks.contains(dot)).map(|(x, y)| [0.0, y - 6.0, x, y + 6.0]);

@@ -18,7 +18,7 @@ use plotters::style::{Color, RGBColor};
 const CURVES: usize = 10;
 /// The colors of the pools that run out, in that order. The others are gray.
 const COLORS: [RGBColor; 6] = [RED, BLUE, GREEN, PURPLE, OCHER, SKY];
-/// Pixels for the labels at the end of the curves.
+/// The most pixels for the labels at the end of the curves.
 const LABELS: f64 = 400.0;
 
 /// Pools with equal figures share a curve.
@@ -104,10 +104,12 @@ fn draw(area: &Area, curves: &[Curve], end: f64) -> Drawn {
     let values = curves.iter().flat_map(|curve| &curve.headroom.curve).map(|(_, value)| *value);
     let top = 1.08 * values.fold(highest_limit.max(0.01), f64::max);
     let x = month_scale(end);
+    let width_of = |curve: &Curve| curve.letters().width(&curve.names) + curve.letters().width(&curve.figures);
+    let labels = (curves.iter().map(width_of).fold(0.0, f64::max) + 20.0).min(LABELS);
     let frame = Frame {
         left: BODY.left + 90,
         top: BODY.top + 10,
-        right: BODY.right - LABELS as i32,
+        right: BODY.right - labels as i32,
         bottom: BODY.bottom - axis_height(&x),
     };
     let mut plot = Plot::new(area, frame, x, Scale::linear("Utilization", 0.0..top, percent), TEXT)?;
@@ -180,7 +182,7 @@ fn curves<'a>(lines: &[&Line<'a>], end: f64) -> Vec<Curve<'a>> {
         let each = line.each();
         let advice = match line.pool.plan.last() {
             _ if headroom.shortfall.is_some() => ": servers do not fix it".into(),
-            Some(&last) if last != today => format!(": {}{each}", change(today, last)),
+            Some(&last) if last != today => format!(": {} servers{each}", change(today, last)),
             Some(_) => format!(": keep {}{each}", change(today, today)),
             None => String::new(),
         };

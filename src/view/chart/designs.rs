@@ -42,7 +42,7 @@ impl Chart<'_> {
         let about = tradeoff(self.report).unwrap_or(ABOUT.into());
         let mut slide = self.slide(headline(&all, &series, |design| design.title.clone()), &about);
         slide.omit(count - designs.len());
-        slide.notes.extend(Column::legend(&columns, None));
+        slide.notes.extend(Column::meanings(&columns, None));
         slide.legend = panels::colors(&series);
         let table = table(&designs, &columns);
         slide.render(self.format, |area| match &series[..] {

@@ -13,7 +13,7 @@ pub(super) const MOST: usize = 30;
 /// In pixels: the headings above the rows, the labels of the axis below them, and the highest row.
 const HEADINGS: f64 = 24.0;
 const AXIS: f64 = 24.0;
-const ROW: f64 = 68.0;
+const ROW: f64 = 110.0;
 /// In pixels: a line of a remark, the gap between columns, and the bars.
 const LINE: f64 = 19.0;
 const GAP: f64 = 22.0;
@@ -150,11 +150,11 @@ impl Layout {
         for (entry, remarks) in entries.iter().zip(&self.remarks) {
             area.draw(&PathElement::new([(BODY.left, top as i32), (BODY.right, top as i32)], GRID))?;
             // Remarks stay close to their entry, however high its row is.
-            let padding = if remarks.is_empty() { 0.0 } else { ((self.row - 30.0) / 2.0).max(0.0) };
+            let padding = if remarks.is_empty() { 0.0 } else { ((self.row - 36.0) / 2.0).max(0.0) };
             let y = (top + self.row / 2.0) as i32;
             columns.write(area, entry, y)?;
             if let Some(used) = entry.used {
-                let half = (0.3 * self.row).min(12.0) as i32;
+                let half = (0.3 * self.row).min(16.0) as i32;
                 let end = x(axis.position(used)).max(x(0.0) + 2);
                 area.draw(&Rectangle::new([(x(0.0), y - half), (end, y + half)], entry.color.filled()))?;
             }

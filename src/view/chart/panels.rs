@@ -22,6 +22,8 @@ pub(super) const MOST: usize = 4;
 /// In pixels: between panels, and the widest name of a design.
 const GAP: i32 = 34;
 const NAMES: f64 = 190.0;
+/// In pixels: the check mark of a pass, with the space before it.
+const CHECK: f64 = 20.0;
 /// The most lines for the limit of a panel.
 const LIMIT_LINES: usize = 3;
 
@@ -38,7 +40,8 @@ pub(super) fn draw(area: &Area, frame: Frame, designs: &[Contender], all: &[Seri
         let panel = Frame { left: left + index * width, right: left + (index + 1) * width - GAP, ..frame };
         let rows = Scale::categories("", names.iter().cloned()).reversed();
         let rows = if index == 0 { rows } else { rows.unlabeled() };
-        Panel { report, series, letters, has_two_lines, heading_lines }.draw(area, panel, rows)?;
+        Panel { report, series, heading: heading(series, all), letters, has_two_lines, heading_lines }
+            .draw(area, panel, rows)?;
     }
     Ok(())
 }
@@ -62,6 +65,18 @@ fn limit_lines(limit: Limit, end: f64, width: f64) -> Vec<String> {
     NOTE.lines(&text, width + 20.0, LIMIT_LINES)
 }
 
+fn is_pass(point: &Point) -> bool {
+    palette::of_verdict(point.verdict()) == PASS
+}
+
+/// Downtime needs the name of its level only beside that of a feature or a user group.
+fn heading(series: &Series, all: &[Series]) -> String {
+    let measure = &series.measure;
+    let is_whole = measure.conditions.is_empty() && measure.only.is_none() && measure.row_feature().is_none();
+    let is_alone = all.iter().filter(|other| other.measure.is_annual()).count() == 1;
+    if measure.is_annual() && is_whole && is_alone { "downtime".into() } else { terms::series(series) }
+}
+
 fn fine_percent(share: f64) -> String {
     format!("{}%", number(100.0 * share, 2))
 }
@@ -69,6 +84,7 @@ fn fine_percent(share: f64) -> String {
 struct Panel<'a> {
     report: &'a Report,
     series: &'a Series,
+    heading: String,
     letters: Letters,
     /// Whether a downtime has room for its availability below it.
     has_two_lines: bool,
@@ -86,8 +102,9 @@ impl Panel<'_> {
         // An infinite bar is longer than any other, and crosses its limit.
         let longest =
             if ends().any(f64::is_infinite) { 1.25 * limits().fold(finite.max(1.0), f64::max) } else { finite };
-        let label_width =
-            series.known().map(|point| widest(&self.label(point), self.letters)).fold(0.0, f64::max) + 14.0;
+        let width_of =
+            |point: &Point| widest(&self.label(point), self.letters) + if is_pass(point) { CHECK } else { 0.0 };
+        let label_width = series.known().map(width_of).fold(0.0, f64::max) + 14.0;
         let end = axis_end(longest, limits()) / 1.08 / (1.0 - label_width / frame.width()).max(0.3);
         let scale = match series.measure.metric {
             Metric::Utilization | Metric::Breach => Scale::linear(quantity(series), 0.0..end.max(0.01), percent),
@@ -103,8 +120,8 @@ impl Panel<'_> {
         let mut plot = Plot::new(area, body, scale, rows, self.letters)?;
         let end = plot.chart.x_range().end;
         let heading = Letters { size: 17.0, bold: true, ..TEXT };
-        let heading = heading.scaled((frame.width() / heading.width(&terms::series(series))).clamp(0.75, 1.0));
-        let name = heading.name(&one_line(&terms::series(series)), frame.width() + 20.0);
+        let heading = heading.scaled((frame.width() / heading.width(&self.heading)).clamp(0.75, 1.0));
+        let name = heading.name(&one_line(&self.heading), frame.width() + 20.0);
         write(area, &name, (frame.left, frame.top + 9), HPos::Left, heading)?;
         let lines = limit(self.report, series).map(|limit| limit_lines(limit, end, frame.width())).unwrap_or_default();
         for (number, line) in (1..).zip(&lines) {
@@ -122,14 +139,15 @@ impl Panel<'_> {
                 let line = plot.pixel((limit, y)).0;
                 left = if (left - 6..left + label_width as i32 - 10).contains(&line) { line + 7 } else { left };
             }
-            if palette::of_verdict(point.verdict()) == PASS {
-                // A bar can be too short to hold the mark, so that is on a dot at its start.
-                let start = plot.pixel((0.0, y));
-                area.draw(&Circle::new(start, 7, PASS.filled()))?;
-                check_if_pass(area, start, PASS)?;
-                left = left.max(start.0 + 12);
+            let label = self.label(point);
+            let middle = plot.pixel((0.0, y)).1;
+            write(area, &label, (left, middle), HPos::Left, self.letters)?;
+            if is_pass(point) {
+                // A bar can be too short to hold the mark, so that follows the figure.
+                let center = (left + (widest(&label, self.letters) + CHECK) as i32 - 8, middle);
+                area.draw(&Circle::new(center, 7, PASS.filled()))?;
+                check_if_pass(area, center, PASS)?;
             }
-            write(area, &self.label(point), (left, plot.pixel((0.0, y)).1), HPos::Left, self.letters)?;
         }
         Ok(())
     }

@@ -125,8 +125,11 @@ fn title(entries: &[Entry]) -> String {
     let all = plural(entries.len(), "service");
     let lost = entries.iter().filter(|entry| entry.recovery.to.is_infinite()).count();
     let last = entries.iter().map(|entry| entry.recovery.to).fold(0.0, f64::max);
-    let end =
-        if lost > 0 { format!("{lost} without recovery") } else { format!("the last is back after {}", time(last)) };
+    let end = match (lost, entries.len()) {
+        (0, 1) => format!("it is back after {}", time(last)),
+        (0, _) => format!("all are back after {}", time(last)),
+        _ => format!("{lost} without recovery"),
+    };
     match &missed(entries)[..] {
         [] if entries.iter().all(|entry| entry.verdict == Some(Held::Met)) => {
             format!("Every RTO of {all} is met; {end}")
@@ -188,8 +191,10 @@ impl Line<'_> {
             let top = y - HEIGHT / 2.0 + position * each;
             let corners = |from: f64, to: f64| [(from, top), (to, top + each)];
             for (activity, color, _) in ACTIVITIES {
-                for &(from, to, _) in entry.recovery.stages.iter().filter(|stage| stage.2 == activity) {
-                    plot.bar(corners(from, to), color)?;
+                // Adjacent bars of one color would show a seam.
+                let runs = entry.recovery.stages.chunk_by(|a, b| a.2 == b.2 && a.1 == b.0);
+                for run in runs.filter(|run| run[0].2 == activity) {
+                    plot.bar(corners(run[0].0, run[run.len() - 1].1), color)?;
                 }
             }
             if entry.recovery.to.is_infinite() {

@@ -10,6 +10,8 @@ use std::ops::Range;
 
 /// The factor between the ticks of a logarithmic axis.
 const DECADE: f64 = 10.0;
+/// That for times from seconds to hours, where powers of ten are not round in all units.
+const SEXAGESIMAL: f64 = 60.0;
 
 /// One axis. Plotters fixes the kind of coordinates in a chart's type; this chooses it at run time.
 #[derive(Clone)]
@@ -73,10 +75,16 @@ impl Scale {
     /// Logarithmic in seconds. `endless` labels infinity.
     pub fn durations(title: &str, values: &[f64], endless: &str) -> Self {
         let longest = values.iter().copied().filter(|value| value.is_finite()).fold(0.0, f64::max);
-        // The ticks are powers of ten of the unit that makes the longest ones round.
-        let unit = [1.0, 60.0].into_iter().find(|unit| longest <= 100.0 * unit).unwrap_or(HOUR);
-        let decades: Vec<f64> = (-6..=4).map(|power| unit * DECADE.powi(power)).collect();
-        Self::log(title, values, &decades, |value| if value.is_finite() { time(value) } else { endless.into() })
+        let shortest = values.iter().copied().filter(|value| *value > 0.0).fold(longest, f64::min);
+        // Ticks are evenly spaced, and round in the units of the values.
+        let (unit, factor) = match longest {
+            ..=100.0 => (1.0, DECADE),
+            _ if shortest < 60.0 && longest > 600.0 => (1.0, SEXAGESIMAL),
+            ..=600.0 => (60.0, DECADE),
+            _ => (HOUR, DECADE),
+        };
+        let round: Vec<f64> = (-6..=5).map(|power| unit * factor.powi(power)).collect();
+        Self::log(title, values, &round, |value| if value.is_finite() { time(value) } else { endless.into() })
     }
 
     /// Logarithmic in unavailability, labeled with downtime per year and availability.
@@ -111,7 +119,8 @@ impl Scale {
         Self::log(title, &[values, &[1.0]].concat(), &decades, label)
     }
 
-    /// Spans the `round` values, which are a decade apart, around `values`. Zero and infinity get a tick of their own beyond those, if they occur.
+    /// Spans the `round` values, which are a constant factor apart, around `values`. Zero and infinity get a tick of
+    /// their own beyond those, if they occur.
     fn log(title: &str, values: &[f64], round: &[f64], label: impl Fn(f64) -> String) -> Self {
         let finite = || values.iter().copied().filter(|value| value.is_normal() && *value > 0.0);
         let [least, most] =
@@ -121,12 +130,13 @@ impl Scale {
         let mut ticks: Vec<_> = round[first..=last].iter().map(|&tick| (tick, label(tick))).collect();
         let mut extremes = [least.min(round[first]), most.max(round[last])];
         let padding = (extremes[1] / extremes[0]).powf(0.1);
+        let factor = round[1] / round[0];
         if values.contains(&0.0) {
-            extremes[0] /= DECADE;
+            extremes[0] /= factor;
             ticks.insert(0, (extremes[0], label(0.0)));
         }
         if values.contains(&f64::INFINITY) {
-            extremes[1] *= DECADE;
+            extremes[1] *= factor;
             ticks.push((extremes[1], label(f64::INFINITY)));
         }
         let range = extremes[0] / padding..extremes[1] * padding;

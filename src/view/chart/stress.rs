@@ -46,7 +46,7 @@ impl Chart<'_> {
             Some((group, group.pairs.iter().find_map(cell_of)?))
         });
         let title = match greatest {
-            Some((_, cell)) => format!("Greatest risk: {}: {}", cell.pair.label(), effect(self.report, cell.effect)),
+            Some((_, cell)) => format!("Greatest risk: {} ({})", cell.pair.label(), effect(self.report, cell.effect)),
             None if stress.incomplete.is_empty() => "No double failure is worse than its parts".into(),
             None => "No double failure that was tried is worse than its parts".into(),
         };
@@ -134,7 +134,7 @@ fn draw(area: &Area, [rows, columns]: [&[&str]; 2], cells: &[Cell], outlined: Op
     let width = ((BODY.right - left) / columns.len() as i32).min(200);
     let is_upright = widest(columns) + 8 <= width;
     let top = BODY.top + LINE + 10 + if is_upright { LINE } else { widest(columns) };
-    let height = ((BODY.bottom - top) / rows.len() as i32).min(64);
+    let height = ((BODY.bottom - top) / rows.len() as i32).min(88);
     let center =
         |row: usize, column: usize| (left + column as i32 * width + width / 2, top + row as i32 * height + height / 2);
     let corners =
