@@ -177,9 +177,8 @@ impl Report {
 
     /// The findings that can mean that a verdict is wrong. Those of results saved before 0.5 have no kind, and all count.
     #[doc(hidden)]
-    pub fn doubtful_findings(&self) -> impl Iterator<Item = &Finding> {
-        let all = self.findings_with_data();
-        all.filter(|(_, weakness)| weakness.is_none_or(|weakness| weakness.kind.is_doubt())).map(|(finding, _)| finding)
+    pub fn doubtful_findings(&self) -> impl Iterator<Item = (&Finding, Option<&Weakness>)> {
+        self.findings_with_data().filter(|(_, weakness)| weakness.is_none_or(|weakness| weakness.kind.is_doubt()))
     }
 
     /// Whether normal operation has outages, which the figures and curves of a failure leave out.

@@ -139,6 +139,39 @@ pub fn text(notes: &[Note], verdict: &Verdict) -> Option<String> {
     Some(text)
 }
 
+/// A note with a subject and a verb, for a sentence below its objective.
+pub fn clause(note: &Note, verdict: &Verdict) -> String {
+    let text = note.text(verdict);
+    match note {
+        Note::TooClose { trials: 1.., .. }
+        | Note::RepairTimesVary
+        | Note::MaintenanceNotCovered { .. }
+        | Note::WindowsMissed { .. } => format!("it is {text}"),
+        Note::MissedBy { services, of } => {
+            format!("it is missed by {} of {of} services: {}", services.len(), some_of(services, NAMED_SERVICES))
+        }
+        Note::OutsideHours { incidents } => {
+            format!("it does not cover incidents outside its hours: {}", some_of(incidents, NAMED))
+        }
+        Note::OnlySiteNotCovered { site, duration } => {
+            format!("it does not cover {}", only_site_outage(site, *duration))
+        }
+        Note::OutageWithoutFailure { subject, duration } => {
+            format!("it does not count {}", interruption(subject, *duration))
+        }
+        Note::FeaturesBelow { features, has_conditions } => {
+            format!(
+                "it leaves out less available features: {}",
+                worst_features(features, *has_conditions, verdict.limit)
+            )
+        }
+        Note::DestructionNotCombined { site } => format!("it does not cover {}", destroying_pairs(site)),
+        Note::DisksComeBack(destruction) => format!("it covers no destruction: {}", destruction.text()),
+        Note::NeverDestroyed(destruction) => format!("it covers only stated failures: {}", destruction.text()),
+        _ => text,
+    }
+}
+
 impl Note {
     /// What a utilization objective notes, unless it must say why it is inconclusive.
     pub fn of_utilization(verdict: &Verdict) -> Option<Self> {
@@ -149,7 +182,7 @@ impl Note {
     }
 
     /// Whether it is only for readers of the JSON, since views word the figure themselves.
-    pub(super) fn repeats_figure(&self) -> bool {
+    pub fn repeats_figure(&self) -> bool {
         matches!(self, Self::Utilization { .. } | Self::NoOutage { .. } | Self::QueuedLoad { .. })
     }
 
@@ -179,15 +212,10 @@ impl Note {
                 format!("exceeded in maintenance, which it does not cover: {}", some_of(rounds.iter().cloned(), NAMED))
             }
             Self::OnlySiteNotCovered { site, duration } => {
-                // A scenario without `places` has one of this name.
-                let name = if site == "site" { String::new() } else { format!(" {site},") };
-                format!("not covered: an outage of the only site,{name} which lasts {}", time(*duration))
+                format!("not covered: {}", only_site_outage(site, *duration))
             }
             Self::OutageWithoutFailure { subject, duration } => {
-                format!(
-                    "not counted: an interruption of {} ({subject}) that occurs without any failure",
-                    time(*duration)
-                )
+                format!("not counted: {}", interruption(subject, *duration))
             }
             Self::UsersDownLonger { subject, when, duration } => {
                 let lasts =
@@ -222,11 +250,10 @@ impl Note {
                 Span(*window)
             ),
             Self::FeaturesBelow { features, has_conditions } => {
-                let scope = if *has_conditions { " (counting all downtime)" } else { "" };
-                format!("lower, but not covered: {}{scope}", worst_features(features, *limit))
+                format!("lower, but not covered: {}", worst_features(features, *has_conditions, *limit))
             }
             Self::DestructionNotCombined { site } => {
-                format!("not covered: pairs that destroy {site}, which has no failure mode with `destroys`")
+                format!("not covered: {}", destroying_pairs(site))
             }
             Self::DrainNotCounted { subject } => {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
@@ -240,10 +267,25 @@ impl Note {
     }
 }
 
-fn worst_features(features: &[(String, f64)], limit: f64) -> String {
+fn only_site_outage(site: &str, duration: f64) -> String {
+    // A scenario without `places` has one of this name.
+    let name = if site == "site" { String::new() } else { format!(" {site},") };
+    format!("an outage of the only site,{name} which lasts {}", time(duration))
+}
+
+fn interruption(subject: &str, duration: f64) -> String {
+    format!("an interruption of {} ({subject}) that occurs without any failure", time(duration))
+}
+
+fn destroying_pairs(site: &str) -> String {
+    format!("pairs that destroy {site}, which has no failure mode with `destroys`")
+}
+
+fn worst_features(features: &[(String, f64)], has_conditions: bool, limit: f64) -> String {
+    let scope = if has_conditions { " (counting all downtime)" } else { "" };
     let describe =
         |(feature, value): &(String, f64)| format!("{feature} {}", beside(Metric::Unavailability, "1", *value, limit));
-    some_of(features.iter().map(describe), NAMED)
+    some_of(features.iter().map(describe), NAMED) + scope
 }
 
 impl Destruction {

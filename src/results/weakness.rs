@@ -278,7 +278,7 @@ impl Weakness {
     }
 
     /// What is wrong, without keys or options.
-    pub(super) fn statement(&self, report: &Report) -> String {
+    pub fn statement(&self, report: &Report) -> String {
         use WeaknessKind::*;
         let it = &self.subject;
         let failure = |when: &str| with_others(&label::failure(report, when), report.repeated().failure_count(when));

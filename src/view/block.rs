@@ -17,7 +17,7 @@ pub(super) enum Block {
     Warning(String),
     List(Vec<String>),
     Settings(Vec<Setting>),
-    /// A line to copy, which is never wrapped.
+    /// A line to copy, which a terminal breaks only as a shell allows.
     Command {
         purpose: Option<&'static str>,
         line: String,

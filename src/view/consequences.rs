@@ -2,10 +2,12 @@
 
 use super::alike::components;
 use super::failure_summary::{DEGRADED, FailureSummary};
+use super::reason_lines::listed;
 use super::style::TextStyle;
-use super::table::{Ink, Table};
+use super::table::Ink;
 use super::{load, terms};
 use hadr_core::numerals::with_unit;
+use hadr_core::phrase::one_line;
 use hadr_results::Report;
 use hadr_results::amount::{count, lasting, time};
 use hadr_results::failure_name::FailureName;
@@ -22,10 +24,8 @@ pub(super) fn print(report: &Report, summary: &FailureSummary, style: TextStyle)
     if redistribution.is_some_and(|redistribution| redistribution.moves.is_empty()) {
         sentences.push("No load moves to other servers.".into());
     }
-    let mut prose = Table::text(&[""]);
-    prose.row(vec![format!("  {}", sentences.join(" ")).into()]);
-
-    let mut text = style.paragraph(Ink::Heading, &heading(report, summary), 2) + &style.table(&prose);
+    let mut text = style.paragraph(Ink::Heading, &heading(report, summary), 2);
+    text += &style.message(&format!("  {}", one_line(&sentences.join(" "))));
     text.extend(pools.map(|table| style.table(&table)));
     text
 }
@@ -35,7 +35,10 @@ fn heading(report: &Report, summary: &FailureSummary) -> String {
     let occasion = terms::occasion(report, &summary.failure.name);
     let (preposition, rest) = occasion.split_once(' ').unwrap_or((&occasion, ""));
     let heading = format!("{} {rest}", preposition.to_uppercase());
-    let Some(per_year) = summary.occurrence.per_year.filter(|_| !summary.failure.is_sequence()) else { return heading };
+    if summary.failure.is_sequence() {
+        return heading;
+    }
+    let Some(per_year) = summary.occurrence.per_year else { return heading };
     let all = f64::from(components(summary));
     let alike = if all > 1.0 { format!("any of {}: ", count(all)) } else { String::new() };
     let any_time = if FailureName(&summary.failure.name).is_variation() { ", at any time" } else { "" };
@@ -60,7 +63,9 @@ pub(super) fn interruption(summary: &FailureSummary) -> String {
     }
     let stages = summary.stage_texts();
     let mut text = match summary.occurrence.recurring_outage {
-        _ if !stages.is_empty() => format!("Users recover in stages, typically with {}.", stages.join(", ")),
+        _ if !stages.is_empty() => {
+            format!("Users recover in stages, typically with {}.", listed(&stages).unwrap_or_default())
+        }
         Some(outage) if summary.recovery_time.is_infinite() => format!("{affected} down {}.", outage.text()),
         // The demand in each unit has a recovery time of its own.
         _ if summary.affected.len() > 1 && summary.recovery_time.is_finite() => {

@@ -4,8 +4,9 @@ use super::backlog;
 use super::failure_summary::FailureSummary;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line};
+use hadr_results::cut_set::{CauseKind, CutSet};
 use hadr_results::overload::overloads;
-use hadr_results::{Held, Metric, Redistribution, Report, Verdict};
+use hadr_results::{Held, Kind, Metric, Redistribution, Report, Verdict};
 
 /// A load above this share of the peak is at its peak.
 const NEAR_PEAK: f64 = 0.999;
@@ -20,14 +21,15 @@ pub(super) struct Moment {
     pub text: String,
 }
 
-/// The worst case of the first missed objective. Without a miss, it is the first failure with an overload, or else the
-/// worst case of the objective with the least margin. If none of these is a failure, as for an availability, it is the
-/// first of `summaries`.
+/// The worst case of the largest miss, which views list first, or for an annual objective the failure in its main cause.
+/// Without a miss, it is the first failure with an overload, or else the worst case of the objective with the least
+/// margin. If none of these is a simulated failure, it is the first of `summaries`.
 pub(super) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
     let names = || summaries.iter().map(|summary| summary.failure).map(|failure| failure.name.as_str());
     let worst_case = |objective: &Verdict| names().find(|name| objective.when.as_deref() == Some(name));
     if missed(report).next().is_some() {
-        return missed(report).find_map(worst_case).or_else(|| names().next());
+        let explaining = |objective| worst_case(objective).or_else(|| main_cause(report, objective, summaries));
+        return missed(report).find_map(explaining).or_else(|| names().next());
     }
     let overloads = overloads(report);
     let overload = names().find(|name| overloads.iter().any(|(_, row)| row.when == *name) || refuses(report, name));
@@ -56,8 +58,50 @@ pub(super) fn moment(report: &Report, when: &str) -> Option<Moment> {
     peak_load(load, &overload.of)
 }
 
+/// The largest miss comes first.
 fn missed(report: &Report) -> impl Iterator<Item = &Verdict> {
-    report.objectives.iter().filter(|objective| objective.verdict == Held::Missed)
+    let mut all: Vec<&Verdict> =
+        report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
+    all.shared_sort_by(|a, b| a.by_margin(b));
+    all.into_iter()
+}
+
+/// A simulated failure in the largest cut set that has one. Of a loss of data it is the one that loses most, and of
+/// downtime the one with the most impact.
+fn main_cause<'a>(report: &Report, objective: &Verdict, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
+    let id = objective.figure.as_ref()?;
+    let found = if let Some(lost) = report.limited_losses(objective) {
+        let risks =
+            report.data_risks().iter().filter(|risk| risk.lost == lost && id.of.as_ref() == Some(&risk.service));
+        risks.flat_map(|risk| &risk.causes).find_map(|cause| {
+            let parts = summaries.iter().filter(|summary| is_part_of(summary, &cause.cut_set));
+            parts.min_by(|a, b| b.data_loss.total_cmp(&a.data_loss))
+        })
+    } else {
+        let rows = report.rows.iter().filter(|row| id.has_subject_of(row));
+        let mut cut_sets = rows.filter_map(|row| report.cut_set(row));
+        cut_sets
+            .find_map(|cut_set| summaries.iter().find(|summary| summary.has_impact() && is_part_of(summary, &cut_set)))
+    };
+    found.map(|summary| summary.failure.name.as_str())
+}
+
+fn is_part_of(summary: &FailureSummary, cut_set: &CutSet) -> bool {
+    let failure = summary.failure;
+    cut_set.0.iter().any(|cause| {
+        let kinds: &[Kind] = match cause.kind {
+            CauseKind::Instance => &[Kind::Instance, Kind::Leader],
+            CauseKind::Site | CauseKind::OnlySite => &[Kind::Site, Kind::Disaster],
+            CauseKind::Zone => &[Kind::Zone, Kind::Disaster],
+            CauseKind::Link => &[Kind::Link],
+            CauseKind::Release => &[Kind::Release],
+            CauseKind::Outage => &[Kind::Service],
+            CauseKind::Corruption => &[Kind::Data],
+            CauseKind::Maintenance => &[],
+            CauseKind::DataLoss => return summary.data_loss.is_infinite(),
+        };
+        kinds.contains(&failure.kind) && failure.of == cause.subject
+    })
 }
 
 /// Whether a pool refuses users, which the rows show only if its offered load is known.

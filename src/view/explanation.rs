@@ -95,8 +95,7 @@ fn fix_block(explanation: &Explanation, missed: &Verdict, fix: &Fix, opening: &s
     for caveat in &fix.caveats {
         text += &remark(style, &format!("check: {caveat}"));
     }
-    // A command is never wrapped, so that it can be copied.
-    text + &format!("   = try: {}\n", fix.command)
+    text + &style.command(Ink::Plain, "   = try: ", &fix.command, HANG + 4)
 }
 
 fn diff(file: &str, hunks: &[Hunk], color: bool) -> String {

@@ -10,6 +10,7 @@ mod backlog;
 mod block;
 mod calibration;
 mod capacity;
+mod caveats;
 #[cfg(feature = "charts")]
 pub mod chart;
 mod consequences;

@@ -1,5 +1,6 @@
 //! The texts of each verdict, and their complete table.
 
+use super::alike::and_like_it;
 use super::table::{Cell, Ink, Table};
 use super::{how_often, outages, reason_lines, terms};
 use hadr_core::ordering::CollectTree;
@@ -35,7 +36,7 @@ pub(super) fn statistic(report: &Report) -> Option<String> {
     let atypical = report.objectives.iter().filter(is_atypical);
     let names: BTreeSet<String> = atypical.filter_map(reason_lines::judged_percentile).collect_tree();
     let names = names.into_iter().reduce(|all, next| all + " or " + &next)?;
-    Some(format!("a figure after a failure is the {names} of its random trials"))
+    Some(format!("objectives use the {names} of random trials"))
 }
 
 /// How often the failures occur that miss an objective.
@@ -100,7 +101,7 @@ pub(super) fn overloaded_pool(report: &Report) -> Option<String> {
         "at"
     };
     let others = overloads.iter().map(|(_, row)| &row.of).collect_tree::<BTreeSet<_>>().len() - 1;
-    let others = if others > 0 { format!(" (+{})", plural(others, "pool")) } else { String::new() };
+    let others = if others > 0 { format!(" (and {})", plural(others, "other pool")) } else { String::new() };
     let pool = &peak.of;
     let occasion = terms::occasion(report, &peak.when);
     let utilization = beside(Metric::Utilization, "1", utilization, 1.0);
@@ -199,9 +200,9 @@ pub(super) fn violations(report: &Report, objective: &Verdict) -> Option<[String
         None => format!("in {} of {} trials ({})", count(violations), count(trials), percent(violations / trials)),
     };
     // Two failures may overlap only if the first lasts longer than its mean.
-    let mean_times = if worst.mean_times > 0.0 { &mean_times } else { "not" };
+    let mean_times = if worst.mean_times > 0.0 { format!("; the result is {mean_times}") } else { ", but not".into() };
     Some([
-        format!("missed {how_often}; {mean_times} with mean times"),
+        format!("missed {how_often}{mean_times} with mean times"),
         format!("to replay the worst trial, add {timeline} --trial {trial}{command}"),
     ])
 }
@@ -221,7 +222,7 @@ pub(super) fn note(report: &Report, objective: &Verdict) -> Option<String> {
     (!notes.is_empty()).then(|| notes.join("; "))
 }
 
-fn standard_note(objective: &Verdict) -> Option<String> {
+pub(super) fn standard_note(objective: &Verdict) -> Option<String> {
     let standard = match objective.verdict {
         Held::Untested if objective.is_annual() => Some("no year was simulated"),
         Held::Untested => Some("it covers none of the simulated failures"),
@@ -246,7 +247,8 @@ pub(super) fn worst_case(report: &Report, objective: &Verdict) -> Option<String>
         return Some(report.repeated().service_label(worst));
     }
     report.rows.iter().filter(|row| row.metric == Metric::Count).nth(1)?;
-    Some(report.repeated().users_label(id.of.as_ref()?))
+    let users = id.of.as_ref()?;
+    Some(and_like_it(users, report.repeated().user_groups(users)))
 }
 
 /// The complete table of objectives; none if there are none.

@@ -7,7 +7,8 @@ use hadr_core::variants::unmatched_variant;
 use hadr_results::amount::{count, percent, time};
 use hadr_results::frequency::how_often;
 use hadr_results::reason::{
-    Arithmetic, Breakdown, CriticalPath, Factor, LoadRatio, Obstacle, Reason, ScenarioKey, TermKind, Wait, WaitKind,
+    Arithmetic, Breakdown, CriticalPath, Factor, FactorKind, LoadRatio, Obstacle, ObstacleKind, Reason, ScenarioKey,
+    Term, TermKind, Wait, WaitKind,
 };
 use hadr_results::{Report, Statistic, Verdict};
 
@@ -39,9 +40,9 @@ pub(super) fn for_slide(report: &Report, verdict: &Verdict) -> String {
 fn sentences(reason: &Reason, verdict: &Verdict) -> Vec<String> {
     let sentences = match &reason.arithmetic {
         Arithmetic::Recovery(path) => [longest_waits(path), circumstances(path)],
-        Arithmetic::Utilization(load) => [Some(demand(load)), because(&load.factors)],
-        Arithmetic::DataLoss(parts) => [sum("loss", parts), because(&parts.factors)],
-        Arithmetic::Backlog(parts) => [sum("delay", parts), because(&parts.factors)],
+        Arithmetic::Utilization(load) => [Some(demand(load)), None],
+        Arithmetic::DataLoss(parts) => [Some(loss(parts)), None],
+        Arithmetic::Backlog(parts) => delay(parts),
         Arithmetic::Annual(causes) => [shares(causes, verdict), None],
         _ => unmatched_variant(),
     };
@@ -55,8 +56,10 @@ fn longest_waits(path: &CriticalPath) -> Option<String> {
     let total: f64 = waits.iter().map(|wait| wait.duration).sum();
     let longest = waits.first()?;
     let which = if waits.len() == 1 { "The only wait".into() } else { format!("The longest of {} waits", waits.len()) };
+    // The text of a wait for a team has a colon of its own.
+    let link = if longest.kind == WaitKind::BusyTeam { ", in which" } else { ":" };
     let mut text =
-        format!("{which} takes {}: {}.", time(longest.duration), located(&longest.text, longest.key.as_ref()));
+        format!("{which} takes {}{link} {}.", time(longest.duration), located(&longest.text, longest.key.as_ref()));
     if let Some(next) = waits.get(1).filter(|next| next.duration >= NOTABLE_WAIT * total) {
         text += &format!(" Another takes {}: {}.", time(next.duration), next.text);
     }
@@ -72,8 +75,11 @@ fn circumstances(path: &CriticalPath) -> Option<String> {
         let mut names: Vec<&str> = tasks.map(|task| task_name(task, queue)).collect();
         names.dedup();
         sentences.push(format!("The work ahead of it is {}.", some_of(names, NAMED)));
-    } else if let Some(obstacle) = path.obstacles.first() {
-        let start = if longest.is_some() { "Meanwhile," } else { "That is because" };
+    } else if let Some(obstacle) = path.obstacles.first()
+        // A wait for a restore already says that the data is missing.
+        && !(obstacle.kind == ObstacleKind::Data && longest.is_some_and(|wait| wait.kind == WaitKind::Restore))
+    {
+        let start = if longest.is_some() { "Meanwhile," } else { "There is no lasting recovery, because" };
         sentences.push(format!("{start} {}.", located(&obstacle.text, obstacle.key.as_ref())));
     }
     if let Some(wait) = path.before.iter().rfind(|wait| wait.kind == WaitKind::Tolerance) {
@@ -83,40 +89,63 @@ fn circumstances(path: &CriticalPath) -> Option<String> {
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// `A load of 5,000 users goes to 2 instances of web, which have room for 4,000.`
+/// `A load of 5,000 users goes to 2 instances of web, which have room for 4,000, because 2 of 4 are down.`
 fn demand(load: &LoadRatio) -> String {
+    // The first factor is the cause. The time of the demand, which has no key, is not one.
+    let others = load.factors.iter().skip(1).filter(|factor| factor.kind != FactorKind::Demand || factor.key.is_some());
+    let causes = clauses(load.factors.first().into_iter().chain(others));
     let verb = if load.instances == 1 { "has" } else { "have" };
     format!(
-        "A load of {} {} goes to {} of {}, which {verb} room for {}.",
+        "A load of {} {} goes to {} of {}, which {verb} room for {}{}.",
         number(load.offered, 3),
         load.unit,
         plural(load.instances as usize, "instance"),
         load.pool,
-        number(load.capacity, 3)
+        number(load.capacity, 3),
+        causes.map(|causes| format!(", because {causes}")).unwrap_or_default()
     )
 }
 
-/// `The loss is the sum of 24 h (age of backup nightly) and 2 h (until the corruption is noticed).`
-fn sum(figure: &str, parts: &Breakdown) -> Option<String> {
-    if let [only] = &parts.terms[..] {
-        return Some(format!("The {figure} has one cause: {}.", located(&only.text, only.key.as_ref())));
+/// `Service db loses 24 h (age of backup nightly) and 2 h (until the corruption is noticed), because it is corrupt.`
+fn loss(parts: &Breakdown) -> String {
+    let amounts = sum(&parts.terms, |term| {
+        let origin = origin(term.key.as_ref()).map(|origin| format!(", {origin}")).unwrap_or_default();
+        format!("{} ({}{origin})", time(term.value), term.text)
+    });
+    let causes = clauses(&parts.factors).map(|causes| format!(", because {causes}")).unwrap_or_default();
+    match amounts {
+        Some(amounts) => format!("Service {} loses {amounts}{causes}.", parts.subject),
+        None => format!("Service {} loses its data{causes}.", parts.subject),
     }
-    let mut terms: Vec<_> = parts.terms.iter().collect();
+}
+
+/// `The backlog waits 65 min while clearing cannot do the work.`, and the circumstances. A delay without end has only causes.
+fn delay(parts: &Breakdown) -> [Option<String>; 2] {
+    let waits = sum(&parts.terms, |term| {
+        let link = if term.kind == TermKind::Stall { " while" } else { "" };
+        format!("{}{link} {}", time(term.value), located(&term.text, term.key.as_ref()))
+    });
+    let start = if waits.is_some() { "Meanwhile," } else { "It keeps growing, because" };
+    [
+        waits.map(|waits| format!("The backlog waits {waits}.")),
+        clauses(&parts.factors).map(|facts| format!("{start} {facts}.")),
+    ]
+}
+
+/// The largest terms, and the total of the others. None without terms.
+fn sum(terms: &[Term], text: impl Fn(&Term) -> String) -> Option<String> {
+    let mut terms: Vec<&Term> = terms.iter().collect();
     terms.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
     let rest = terms.split_off(NAMED.min(terms.len()));
-    let mut texts = Vec::new();
-    for term in terms {
-        let origin = origin(term.key.as_ref()).map(|origin| format!(", {origin}")).unwrap_or_default();
-        texts.push(format!("{} ({}{origin})", time(term.value), term.text));
-    }
+    let mut texts: Vec<String> = terms.into_iter().map(text).collect();
     if !rest.is_empty() {
         texts.push(format!("{} more", time(rest.iter().map(|term| term.value).sum())));
     }
-    Some(format!("The {figure} is the sum of {}.", listed(&texts)?))
+    listed(&texts)
 }
 
 /// `a, b and c`. None without items.
-fn listed(items: &[String]) -> Option<String> {
+pub(super) fn listed(items: &[String]) -> Option<String> {
     let (last, others) = items.split_last()?;
     Some(if others.is_empty() { last.clone() } else { format!("{} and {last}", others.join(", ")) })
 }
@@ -134,10 +163,10 @@ pub(super) fn chained(obstacle: &Obstacle) -> String {
     format!("{}: {}", obstacle.chain.join(" → "), obstacle.text)
 }
 
-fn because(factors: &[Factor]) -> Option<String> {
-    let clauses: Vec<String> =
-        factors.iter().take(FACTORS).map(|factor| located(&factor.text, factor.key.as_ref())).collect();
-    (!clauses.is_empty()).then(|| format!("That is because {}.", clauses.join(", and ")))
+/// The first factors as one clause. None without factors.
+fn clauses<'a>(factors: impl IntoIterator<Item = &'a Factor>) -> Option<String> {
+    let clauses = factors.into_iter().take(FACTORS).map(|factor| located(&factor.text, factor.key.as_ref()));
+    clauses.reduce(|all, next| all + ", and " + &next)
 }
 
 fn located(text: &str, key: Option<&ScenarioKey>) -> String {

@@ -61,12 +61,15 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
     }
     let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
     lines.extend(horizon_warning(best, &scorecards, &[]));
-    lines.extend(only_by_own_objectives(comparison));
-    lines.extend(missing_hazards(
-        comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))),
-    ));
-    lines.extend(unpriced(scorecards.into_iter()));
+    lines.extend(caveats(comparison));
     lines
+}
+
+/// What limits the verdicts and the costs of the designs, whichever is chosen.
+pub(super) fn caveats(comparison: &Comparison) -> Vec<String> {
+    let designs = || comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
+    let unpriced = unpriced(designs().map(|(_, scorecard)| scorecard));
+    [only_by_own_objectives(comparison), missing_hazards(designs()), unpriced].into_iter().flatten().collect()
 }
 
 fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[&Scorecard]) -> Option<String> {

@@ -39,13 +39,13 @@ fn by_kind(report: &Report) -> Vec<Vec<Found<'_>>> {
     all.chunk_by(|(_, a), (_, b)| topic(a) == topic(b)).map(Vec::from).collect()
 }
 
-/// `staff/presence`, after the design if there are several.
+/// `staff/presence`, with the design if there are several.
 fn subject((run, caveat): &Found) -> String {
-    let mut names = Vec::from_iter(run.design.as_deref().map(terms::design));
-    names.push(&caveat.of);
+    let mut names = vec![&*caveat.of];
     names.extend(caveat.feature.as_deref().map(terms::feature));
     names.extend(caveat.risk.map(|lost| lost.name()));
-    one_line(&names.join("/"))
+    let design = run.design.as_deref().map(|title| format!(" in “{}”", terms::design(title)));
+    one_line(&(names.join("/") + &design.unwrap_or_default()))
 }
 
 /// For the caveats of one kind, the gravest first.
@@ -98,16 +98,21 @@ fn usual_cause(caveat: &Caveat) -> &'static str {
     }
 }
 
-/// The caveats as lines of a screen. Of those that only say that the sample is too small, it has the first.
+/// The caveats as lines of a screen, and how to reach the precision.
 pub(super) fn warnings(report: &Report, style: TextStyle) -> String {
+    let mut sentences = statements(report);
+    sentences.extend(trials_needed(report).map(|trials| format!("Try -P study.year.trials={trials}.")));
+    if sentences.is_empty() { String::new() } else { style.warning(&sentences.join(" ")) }
+}
+
+/// The caveats for a screen. Of those that only say that the sample is too small, it has the first.
+pub(super) fn statements(report: &Report) -> Vec<String> {
     use CaveatKind::{FewOutages, PrecisionMissed, UntriedCombinations};
     let (small_sample, others): (Vec<_>, Vec<_>) = by_kind(report)
         .into_iter()
         .partition(|caveats| matches!(caveats[0].1.kind, PrecisionMissed | FewOutages | UntriedCombinations));
     let shown = small_sample.first().into_iter().chain(&others);
-    let mut sentences: Vec<String> = shown.map(|caveats| statement(caveats) + ".").collect();
-    sentences.extend(trials_needed(report).map(|trials| format!("Try -P study.year.trials={trials}.")));
-    if sentences.is_empty() { String::new() } else { style.warning(&sentences.join(" ")) }
+    shown.map(|caveats| statement(caveats) + ".").collect()
 }
 
 fn trials_needed(report: &Report) -> Option<u32> {

@@ -232,7 +232,10 @@ fn misses(column: &Column, designs: &[(&str, &Scorecard)]) -> Option<String> {
             misses.push(format!("“{}” ({})", terms::design(title), column.figure(point, Layout::Narrow)));
         }
     }
-    let objective = column.series.objective().filter(|_| !misses.is_empty())?;
+    if misses.is_empty() {
+        return None;
+    }
+    let objective = column.series.objective()?;
     Some(format!("“{}” is missed by {}.", objective.name, misses.join(", ")))
 }
 

@@ -23,24 +23,22 @@ impl TextStyle {
 
     pub fn designs(self, report: &Report) -> String {
         let blocks = report.comparison.as_ref().map(|all| super::designs::blocks(all, "DESIGNS", self.detail()));
-        self.write(self.title(report), &blocks.unwrap_or_default()) + &warnings(report, self)
+        self.screen(report, &blocks.unwrap_or_default())
     }
 
     pub fn sweep(self, report: &Report) -> String {
         let Some(comparison) = &report.comparison else { return self.title(report) };
-        self.write(self.title(report), &super::sweep::blocks(comparison, self.detail())) + &warnings(report, self)
+        self.screen(report, &super::sweep::blocks(comparison, self.detail()))
     }
 
     pub fn sensitivity(self, report: &Report) -> String {
         let Some(study) = report.comparison.as_ref().and_then(Sensitivity::new) else { return self.title(report) };
-        let blocks = super::sensitivity::blocks(report, &study, self.detail());
-        self.write(self.title(report), &blocks) + &warnings(report, self)
+        self.screen(report, &super::sensitivity::blocks(report, &study, self.detail()))
     }
 
     pub fn optimization(self, report: &Report) -> String {
         let Some(search) = &report.optimization else { return self.title(report) };
-        let blocks = super::optimization::blocks(report, search, self.detail());
-        self.write(self.title(report), &blocks) + &warnings(report, self)
+        self.screen(report, &super::optimization::blocks(report, search, self.detail()))
     }
 
     pub fn stress(self, report: &Report) -> String {
@@ -67,6 +65,11 @@ impl TextStyle {
     pub fn calibration(self, report: &Report) -> String {
         let Some(fit) = &report.calibration else { return self.title(report) };
         self.write(self.title(report), &super::calibration::blocks(fit, self.detail()))
+    }
+
+    /// The title, the blocks, and the caveats of the annual estimate.
+    fn screen(self, report: &Report, blocks: &[Block]) -> String {
+        self.write(self.title(report), blocks) + &warnings(report, self)
     }
 
     fn detail(self) -> Detail {

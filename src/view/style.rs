@@ -1,7 +1,7 @@
 //! The width and the colors of text.
 
 use super::table::{Ink, Table};
-use super::wrap::wrap;
+use super::wrap::{command, wrap};
 
 /// In columns: the width of redirected output, and of the narrowest terminal that text is fitted to.
 pub(super) const WIDTH: usize = 80;
@@ -28,6 +28,20 @@ impl TextStyle {
     /// Its further lines are indented by `hang`.
     pub(crate) fn paragraph(self, ink: Ink, text: &str, hang: usize) -> String {
         wrap(text, self.width, hang).iter().map(|line| ink.paint(line, self.color) + "\n").collect()
+    }
+
+    /// A message that is fitted to the width. Each of its lines is a paragraph, and keeps its indentation.
+    pub fn message(self, text: &str) -> String {
+        let mut table = Table::text(&[""]);
+        for line in text.lines() {
+            table.row(vec![line.into()]);
+        }
+        self.table(&table)
+    }
+
+    /// A command line that can be copied, after the words `lead`. Its further lines are indented by `hang`.
+    pub(crate) fn command(self, ink: Ink, lead: &str, line: &str, hang: usize) -> String {
+        command(lead, line, self.width, hang).iter().map(|line| ink.paint(line, self.color) + "\n").collect()
     }
 
     pub(crate) fn warning(self, text: &str) -> String {

@@ -69,10 +69,10 @@ impl Terminal {
             }
             Block::Command { purpose, line } => {
                 self.start(Kind::Prose);
-                match purpose {
-                    Some(purpose) => self.line(Ink::Faint, &format!("{purpose}: {line}")),
-                    None => self.line(Ink::Plain, &format!("  {line}")),
-                }
+                self.text += &match purpose {
+                    Some(purpose) => self.style.command(Ink::Faint, &format!("{purpose}: "), line, INDENT),
+                    None => self.style.command(Ink::Plain, &" ".repeat(INDENT), line, INDENT),
+                };
             }
             Block::Table(table) => {
                 self.start(Kind::Table);

@@ -18,13 +18,13 @@ pub fn verdict(report: &Report, color: bool) -> String {
 /// The complete report of any study. It has the sections of `markdown` and of the HTML report, and leaves out no row.
 /// Unlike the other views, it wraps no line.
 pub fn full(report: &Report, color: bool) -> String {
-    TextStyle::new(color).with_width(usize::MAX).full(report)
+    unwrapped(color).full(report)
 }
 
 /// The table of single failures and incidents, without wrapping.
 #[doc(hidden)]
 pub fn failures(report: &Report, color: bool) -> String {
-    TextStyle::new(color).with_width(usize::MAX).failures(report)
+    unwrapped(color).failures(report)
 }
 
 /// The title and variant, followed by warnings if the run was interrupted or a trial was abandoned.
@@ -50,13 +50,13 @@ pub fn sensitivity(report: &Report, color: bool) -> String {
 
 /// The recommendation, the options that reproduce it, and the candidates around it. With `full`, this is [`full`].
 pub fn optimization(report: &Report, full: bool, color: bool) -> String {
-    if full { self::full(report, color) } else { TextStyle::new(color).optimization(report) }
+    study(TextStyle::optimization, report, full, color)
 }
 
 /// The objectives that cover double failures, the pairs that are worse than their parts, and each service's tolerance.
 /// With `full`, this is [`full`], which lists each pair with all its effects.
 pub fn stress(report: &Report, full: bool, color: bool) -> String {
-    if full { self::full(report, color) } else { TextStyle::new(color).stress(report) }
+    study(TextStyle::stress, report, full, color)
 }
 
 /// The result of `hadr stress` in a sentence, and the objectives that cover double failures.
@@ -68,13 +68,13 @@ pub fn stress_verdict(report: &Report, color: bool) -> String {
 /// The margins, the plan, and the verdicts of the proposed design with the options that reproduce it. With `full`, this
 /// is [`full`].
 pub fn capacity(report: &Report, full: bool, color: bool) -> String {
-    if full { self::full(report, color) } else { TextStyle::new(color).capacity(report) }
+    study(TextStyle::capacity, report, full, color)
 }
 
 /// How the rows of the logs were used, the fitted rates, the downtime before and after, and the backtest. With `full`,
 /// this is [`full`], which has every year of the backtest.
 pub fn calibration(report: &Report, full: bool, color: bool) -> String {
-    if full { self::full(report, color) } else { TextStyle::new(color).calibration(report) }
+    study(TextStyle::calibration, report, full, color)
 }
 
 /// Lists all defaults and assumptions by scenario path, starting with those that affect the results.
@@ -96,4 +96,13 @@ pub fn topology(report: &Report, when: Option<&str>, color: bool) -> Result<Stri
 /// The reasons and the fixes, as text.
 pub fn explanation(explanation: &Explanation, color: bool) -> String {
     TextStyle::new(color).explanation(explanation)
+}
+
+/// The `screen` of a study, or with `full` the whole report.
+fn study(screen: fn(TextStyle, &Report) -> String, report: &Report, full: bool, color: bool) -> String {
+    if full { self::full(report, color) } else { screen(TextStyle::new(color), report) }
+}
+
+fn unwrapped(color: bool) -> TextStyle {
+    TextStyle::new(color).with_width(usize::MAX)
 }

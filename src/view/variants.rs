@@ -1,21 +1,29 @@
 //! The variants of a scenario in its summary: the verdict on each, and why.
 
 use super::block::REST;
-use super::designs::changes;
-use super::recommendation::of_comparison;
+use super::recommendation::caveats;
 use super::table::{Cell, Ink, Table};
 use super::{scorecards, terms};
 use hadr_results::amount::beside;
-use hadr_results::{Comparison, Held, Metric, Scorecard, Verdict};
+use hadr_results::{Comparison, Held, Metric, Scorecard, Summary, Verdict};
 
 /// Further variants are listed only if they do not pass.
-const ROWS: usize = 8;
+const ROWS: usize = 5;
 
 /// None unless the first design is the scenario as it is written.
 pub(super) fn table(comparison: &Comparison) -> Option<Table> {
     let (baseline, variants) =
         comparison.designs.split_first().filter(|(first, _)| terms::is_baseline(&first.title))?;
     let mut table = Table::text(&["", "VARIANTS", "cost/year", ""]).with_figures(2..3);
+    let cells = |title: &str, scorecard: Option<&Scorecard>, remark: String| {
+        let (word, ink) = scorecard.and_then(scorecards::status).unwrap_or(("", Ink::Plain));
+        let cost = scorecard.and_then(scorecards::cost).map(|cost| cost.total_text());
+        vec![Cell::new(format!("  {word}"), ink), title.into(), cost.unwrap_or_default().into(), remark.into()]
+    };
+    // A cost means little without that of the baseline.
+    if baseline.scorecard.as_ref().and_then(scorecards::cost).is_some() {
+        table.row(cells(terms::design(&baseline.title), baseline.scorecard.as_ref(), String::new()));
+    }
     let mut hidden = 0;
     for (position, variant) in variants.iter().enumerate() {
         let scorecard = variant.scorecard.as_ref();
@@ -24,20 +32,20 @@ pub(super) fn table(comparison: &Comparison) -> Option<Table> {
             hidden += 1;
             continue;
         }
-        let (word, ink) = scorecard.and_then(scorecards::status).unwrap_or(("", Ink::Plain));
-        let cost = scorecard.and_then(scorecards::cost).map(|cost| cost.total_text());
-        table.row(vec![
-            Cell::new(format!("  {word}"), ink),
-            variant.title.as_str().into(),
-            cost.unwrap_or_default().into(),
-            obstacle.unwrap_or_else(|| changes(baseline, variant)).into(),
-        ]);
+        let remark = obstacle.or_else(|| mended(baseline, variant));
+        table.row(cells(&variant.title, scorecard, remark.unwrap_or_else(|| main_change(comparison, variant))));
     }
     table.more(hidden, REST);
-    for conclusion in of_comparison(comparison) {
-        table.row(vec![format!("  {conclusion}").into()]);
+    for caveat in caveats(comparison) {
+        table.note(&caveat);
     }
     Some(table)
+}
+
+/// `downtime/year 22 min → 69 s (customers)`. The changes of a comparison are in the order of their importance.
+fn main_change(comparison: &Comparison, variant: &Summary) -> String {
+    let change = comparison.changes.iter().find(|change| change.design == variant.title);
+    change.map_or_else(|| variant.says.clone(), |change| change.statement(comparison.is_weighted()))
 }
 
 /// `misses “back” (14 h) and 2 more`, with the objective that is furthest from its limit. None if the design passes.
@@ -51,14 +59,27 @@ fn obstacle(scorecard: &Scorecard) -> Option<String> {
     if worst.verdict != Held::Missed {
         return Some(format!("is not shown to meet “{}”{others}", worst.name));
     }
-    let figure = worst.judged(&scorecard.downtime).map(|figure| {
+    Some(format!("misses {}{others}", with_figure(worst, scorecard)))
+}
+
+/// `meets “back” (5 min)`, for the largest miss of the baseline.
+fn mended(baseline: &Summary, variant: &Summary) -> Option<String> {
+    let missed = baseline.scorecard.as_ref()?.unmet().filter(|objective| objective.verdict == Held::Missed);
+    let worst = missed.min_by(|a, b| a.by_margin(b))?;
+    let scorecard = variant.scorecard.as_ref()?;
+    let same = scorecard.objectives.iter().find(|objective| objective.name == worst.name)?;
+    (same.verdict == Held::Met).then(|| format!("meets {}", with_figure(same, scorecard)))
+}
+
+fn with_figure(objective: &Verdict, scorecard: &Scorecard) -> String {
+    let figure = objective.judged(&scorecard.downtime).map(|figure| {
         let measure = &figure.id.measure;
         let period = match measure.metric {
             Metric::Unavailability if !figure.id.is_weighted => " a year".into(),
             Metric::Breach => format!(" of {}", measure.periods()),
             _ => String::new(),
         };
-        format!(" ({}{period})", terms::amount_beside(&figure, worst.limit))
+        format!(" ({}{period})", terms::amount_beside(&figure, objective.limit))
     });
-    Some(format!("misses “{}”{}{others}", worst.name, figure.unwrap_or_default()))
+    format!("“{}”{}", objective.name, figure.unwrap_or_default())
 }

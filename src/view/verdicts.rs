@@ -1,33 +1,46 @@
 //! The verdict on a screen: each objective as a bar against its limit, with the reason for a miss and every caveat.
 
-use super::objectives::{self, bad_months, endless, has_saturated_link, note, violations, worst_case};
+use super::caveats::clauses;
+use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
 use super::style::TextStyle;
 use super::table::{Cell, Ink, Table};
-use super::{coverage, reason_lines, scope, terms};
+use super::{coverage, reason_lines, terms};
 use hadr_core::numerals::number;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{length, plural};
 use hadr_results::amount::{availability, beside, time, times_beside};
-use hadr_results::contract::{how_many, share_text};
+use hadr_results::contract::share_text;
 use hadr_results::data_risk::estimate_text;
 use hadr_results::overload::{FULL, overloads};
-use hadr_results::{Held, Metric, Report, Scope, Verdict};
+use hadr_results::{Held, Kind, Loss, Metric, Report, Scope, Verdict};
 
 /// The length of a bar that reaches the limit.
 const BAR: usize = 10;
+const BAR_COLUMN: usize = 5;
 
 impl TextStyle {
+    /// The objectives for a screen that has no failure of its own, with how often those occur that miss one.
     pub fn verdict(self, report: &Report) -> String {
+        let notes: Vec<String> =
+            objectives::frequencies(report).into_iter().chain(objectives::statistic(report)).collect();
+        self.objectives(report, &notes)
+    }
+
+    /// The verdict, the table with `notes` below it, any overload, and what no objective covers.
+    pub(super) fn objectives(self, report: &Report, notes: &[String]) -> String {
         let (ink, headline) = headline(report);
         let mut text = self.paragraph(ink, &headline, 2);
         if !report.objectives.is_empty() {
-            let with_bars = Some(table(report, bar)).filter(|table| table.fits_in_one_band(self.width));
-            text += &self.table(&with_bars.unwrap_or_else(|| table(report, |_| String::new())));
+            let mut table = table(report);
+            for note in notes {
+                table.note(&sentence(note));
+            }
+            text += &self.table(&table.narrowed(self.width, &[BAR_COLUMN]));
         }
-        let overload = objectives::overload(report).filter(|_| !is_overload_a_miss(report));
-        for warning in overload.into_iter().chain(coverage::gaps(report)) {
-            text += &self.warning(&warning);
+        if !is_overload_a_miss(report) {
+            text.extend(objectives::overload(report).map(|overload| self.warning(&overload)));
         }
+        text.extend(coverage::gaps(report).iter().map(|gap| self.warning(gap)));
         text
     }
 }
@@ -61,7 +74,7 @@ fn is_overload_a_miss(report: &Report) -> bool {
 }
 
 /// Misses come first, and then the objectives that are nearest to their limits.
-fn table(report: &Report, bar: fn(&Verdict) -> String) -> Table {
+fn table(report: &Report) -> Table {
     let mut all: Vec<&Verdict> = report.objectives.iter().collect();
     all.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(used(b).total_cmp(&used(a))));
     let longest_word = all.iter().map(|objective| length(terms::verdict(objective.verdict).0)).max().unwrap_or(0);
@@ -93,9 +106,6 @@ fn table(report: &Report, bar: fn(&Verdict) -> String) -> Table {
         if let Some([_, replay]) = violations(report, objective) {
             table.note(&format!("{below_name}{}", capitalized(&replay)));
         }
-    }
-    for text in objectives::frequencies(report).into_iter().chain(objectives::statistic(report)) {
-        table.note(&sentence(&text));
     }
     table
 }
@@ -161,8 +171,12 @@ pub(super) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
     if let Some(name) = worst_case(report, objective) {
         // An annual figure names a user group or a service, and not a failure.
         let is_annual = objective.when.as_deref().map(Scope::of) == Some(Scope::Year);
-        let subject = if is_annual { "The most affected" } else { "The worst case" };
-        sentences.push(format!("{subject} is {name}."));
+        let start = if is_annual { "It is worst for" } else { "The worst case is" };
+        // The name of an incident can be a sentence of its own.
+        let is_scripted = |failure: &Loss| failure.kind == Kind::Incident && failure.is_standard();
+        let mut failures = report.losses.iter().filter(|failure| objective.when.as_ref() == Some(&failure.name));
+        let name = if failures.any(is_scripted) { format!("“{name}”") } else { name };
+        sentences.push(format!("{start} {name}."));
     }
     // "Never" and "all data" need no sentence.
     let has_saturated_link = has_saturated_link(report, objective);
@@ -174,9 +188,9 @@ pub(super) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
     if objective.verdict == Held::Missed && !has_saturated_link {
         sentences.extend(reason_lines::lines(report, objective));
     }
-    let pool =
-        objective.figure.as_ref().and_then(|id| id.of.as_ref()).filter(|_| objective.metric == Metric::Utilization);
-    if objective.verdict == Held::Undecided || report.reason(&objective.name).is_none() {
+    let has_reason = objective.verdict == Held::Missed && report.reason(&objective.name).is_some();
+    if objective.metric == Metric::Utilization && !has_reason {
+        let pool = objective.figure.as_ref().and_then(|id| id.of.as_ref());
         sentences.extend(pool.map(|pool| format!("The busiest pool is {pool}.")));
     }
     sentences
@@ -184,19 +198,7 @@ pub(super) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
 
 /// Sentences on what limits a verdict.
 pub(super) fn caveats(report: &Report, objective: &Verdict) -> Vec<String> {
-    let mut texts = Vec::new();
-    if objective.metric == Metric::Unavailability {
-        // The downtime in the table is only that which these conditions count.
-        if objective.figure.as_ref().is_some_and(|id| !id.is_weighted && !id.measure.conditions.is_empty()) {
-            texts.push(format!("the target is {}", report.target_of(objective)));
-        }
-        texts.extend(report.contract(objective).map(|contract| format!("missed in {}", how_many(&contract.missed))));
-    }
-    texts.extend(bad_months(report, objective));
-    texts.extend(note(report, objective));
-    texts.extend(scope::uncovered_loss(report, objective));
-    texts.extend(violations(report, objective).map(|[how_often, _]| how_often));
-    texts.iter().map(|text| sentence(text)).collect()
+    clauses(report, objective).iter().map(|clause| sentence(clause)).collect()
 }
 
 /// For a text that begins with a word of ours, and not with a name.

@@ -1,5 +1,6 @@
 //! The availability table: downtime per user and year.
 
+use super::alike::and_like_it;
 use super::block::REST;
 use super::outages::{by_subject, is_cut_set};
 use super::table::{Cell, Table};
@@ -64,7 +65,7 @@ fn all(report: &Report) -> Vec<Downtime<'_>> {
             let name = match &row.feature {
                 Some(feature) => format!("    {}", terms::feature(feature)),
                 None if is_planned(row) => format!("    {}", terms::cause(report, PLANNED)),
-                None => format!("  {}", report.repeated().users_label(&row.of)),
+                None => format!("  {}", and_like_it(&row.of, report.repeated().user_groups(&row.of))),
             };
             all.push(Downtime { row, cause, name });
         }
@@ -161,7 +162,7 @@ fn add_notes(table: &mut Table, report: &Report, lines: &[Downtime]) {
 }
 
 /// What the annual figures leave out, and how to add it.
-pub(super) fn omitted_causes(report: &Report) -> Option<String> {
+fn omitted_causes(report: &Report) -> Option<String> {
     let is_fitted_by_log = |cause: &_| matches!(cause, OmittedCause::BadChanges | OmittedCause::SoftwareFaults);
     let hint = if report.omitted_causes.iter().any(is_fitted_by_log) { "; see `hadr fit`" } else { "" };
     Some(terms::omitted_causes(report)? + hint)

@@ -47,7 +47,7 @@ fn the_printed_command_keeps_the_options_and_passes() {
     fs::write(&file, &text).unwrap();
     let printed =
         hadr_in(directory.path(), "explain 'my shop.yaml' --variant=-busy --seed 7 -P study.demand=2").exits(0).stdout;
-    let command = printed.lines().find_map(|line| line.strip_prefix("   = try: ")).expect(&printed);
+    let command = crate::support::command_after(&printed, "   = try: ");
     // 2,800 users need 8 servers at 90 %.
     assert_says(command, &["--variant=-busy", "-P study.demand=2", "=9 --seed 7"]);
     assert_says(&crate::support::shell(directory.path(), command).exits(0).stdout, &["2 of 2 objectives met"]);

@@ -7,5 +7,6 @@ mod names;
 mod overwriting;
 #[cfg(feature = "charts")]
 mod serve;
+mod widths;
 #[cfg(unix)]
 mod work_dir;

@@ -89,7 +89,7 @@ mod suggestions {
         for name in AWKWARD {
             let project = Project::new(&pool(name));
             let text = project.hadr(&format!("stress FILE --variant={}", quoted(name))).stdout;
-            let command = between(&text, "to replay one: ", "\n");
+            let command = crate::support::command_after(&text, "to replay one: ");
             project.shell(&format!("{command} --trials 1 -o replay.json"));
             let result = project.result("replay.json");
             assert_eq!(result["variant"], name, "{command}");
@@ -117,11 +117,11 @@ mod suggestions {
                 assert_eq!(result["objectives"][0]["verdict"], "met", "{options}");
             };
             let capacity = project.hadr(&format!("capacity FILE --growth 20% --years 1 {variant}")).stdout;
-            meets_the_objective(between(&capacity, "`hadr run`):\n", "\n"));
+            meets_the_objective(crate::support::command_after(&capacity, "`hadr run`):\n"));
             let key = if name.contains('=') { format!("\"{name}\"") } else { name.to_owned() };
             let sizes = quoted(&format!("services.{key}.instances=3..4"));
             let search = project.hadr(&format!("optimize FILE -P {sizes} {variant}")).stdout;
-            meets_the_objective(&format!("--variant{}", between(&search, "\n  --variant", "\n")));
+            meets_the_objective(&format!("--variant{}", crate::support::command_after(&search, "\n  --variant")));
         }
     }
 

@@ -125,10 +125,10 @@ fn a_disaster_loses_the_age_of_the_newest_surviving_copy() {
     let backup = says(
         STORE,
         &[],
-        &["data loss 24 h", "one cause: age of backup nightly (line 7)", "east destroys the only instance of db"],
+        &["data loss 24 h", "loses 24 h (age of backup nightly, line 7)", "east destroys the only instance of db"],
     );
     assert_terms(&backup, &[(TermKind::CopyAge, 24.0 * HOUR)]);
-    let replica = says(&with_copy(STORE), &[], &["data loss 40 s", "one cause: lag of db/west"]);
+    let replica = says(&with_copy(STORE), &[], &["data loss 40 s", "loses 40 s (lag of db/west"]);
     assert_says(&explained(&replica), &["services.db.copies.dr.lag", "the trial with mean times"]);
     says(STORE, &["services.db.backups.nightly.in=east"], &["data loss all", "backup nightly is destroyed with east"]);
     says(STORE, &["services.db.backups=null", "services.db.restore=null"], &["db has no backup"]);
@@ -167,7 +167,7 @@ fn a_stored_service_loses_what_its_storage_does() {
     says(
         &text,
         &["objectives.goal.rpo.of=vm", "users.staff.enter=vm"],
-        &["data loss 24 h", "one cause: age of backup nightly", "vm is stored on db"],
+        &["data loss 24 h", "loses 24 h (age of backup nightly", "vm is stored on db"],
     );
 }
 

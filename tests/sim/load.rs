@@ -288,7 +288,7 @@ fn each_step_of_an_incident_has_its_own_move() {
 fn the_load_of_a_host_is_its_guests() {
     let report = shipped("unequal-sizes");
     assert_says(
-        &view::timeline(&report, Some("host/1"), false, false).unwrap(),
+        &view::TextStyle::new(false).with_width(140).timeline(&report, Some("host/1"), false).unwrap(),
         &["host/2-3 2 8 (67%) 12 (100%)", "8 instances moved from host/1 to host/2-3"],
     );
     assert_says(

@@ -131,7 +131,7 @@ fn a_service_of_a_list_is_judged_at_the_confidence() {
         .must_replace("count: 1,", "count: 4,")
         .must_replace("duration: 2 h", "duration: {uniform: [0 s, 4 h]}")
         .must_replace("erp: {like: crm}", "erp: {like: crm, restore: {duration: 2.5 h}}");
-    assert_says(&view::verdict(&sampled(&text), false), &["Missed by 1 of 2: crm"]);
+    assert_says(&view::verdict(&sampled(&text), false), &["It is missed by 1 of 2 services: crm"]);
 }
 
 /// The backup is 24 h old at worst, although under 23 h in 95% of the trials.
@@ -183,7 +183,7 @@ fn the_most_urgent_guest_gets_the_room_that_is_left() {
     let texts = ["missed by 1 of 2: lab", "esx has 1 TB for 1.2 TB of guests", "no room on esx for 1 guest: lab/1"];
     assert_says(&view::full(&report, false), &texts);
     let reversed = sampled(&HOSTS.must_replace("tier: 2", "tier: 0"));
-    assert_says(&view::verdict(&reversed, false), &["Missed by 1 of 2: erp"]);
+    assert_says(&view::verdict(&reversed, false), &["It is missed by 1 of 2 services: erp"]);
     assert_eq!(sampled(&HOSTS.must_replace("1 TB", "1.2 TB")).objectives[0].verdict, Held::Met);
 }
 

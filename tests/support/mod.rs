@@ -30,8 +30,16 @@ pub use terms::check_terms;
 /// Asserts that `text` contains each phrase. Any run of whitespace in `text` counts as one space.
 #[track_caller]
 pub fn assert_says(text: &str, phrases: &[&str]) {
-    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let words = text.replace(" \\\n", " ").split_whitespace().collect::<Vec<_>>().join(" ");
     for phrase in phrases {
         assert!(words.contains(phrase), "no `{phrase}` in:\n{text}");
     }
+}
+
+/// The command that follows `lead`, as a user would copy it: with the lines that a backslash continues.
+#[track_caller]
+pub fn command_after<'a>(text: &'a str, lead: &str) -> &'a str {
+    let (_, rest) = text.split_once(lead).unwrap_or_else(|| panic!("no `{lead}` in:\n{text}"));
+    let mut ends = rest.match_indices('\n').map(|(at, _)| &rest[..at]);
+    ends.find(|command| !command.ends_with(" \\")).unwrap_or(rest)
 }

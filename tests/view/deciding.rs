@@ -2,7 +2,7 @@
 
 use super::examples::mean_times;
 use super::svg::Svg;
-use crate::support::{MustReplace, SHIPPED_BASELINES, assert_says};
+use crate::support::{MustReplace, SHIPPED_BASELINES, assert_says, hadr_in, temp_dir};
 use hadr::results::Held;
 use hadr::view::chart::{Chart, Format};
 use hadr::{Report, view};
@@ -54,6 +54,57 @@ fn the_default_of_each_shipped_scenario_decides_a_miss() {
         let default = view::which(report, None).unwrap();
         assert!(cases.is_empty() || cases.contains(&default), "{}: {default}", path.display());
     }
+}
+
+/// By name, the smaller miss comes first.
+#[test]
+fn the_miss_that_is_listed_first_decides() {
+    let report = mean_times(&WIKI.must_replace("objectives: {", "objectives: {back: {rto: 5 h, of: writers}, "));
+    let text = view::answer(&report, false);
+    assert_says(&text, &["2 of 2 objectives missed", "AFTER primary db/1 fails"]);
+    assert!(super::line(&text, "  FAIL  ").contains("kept"), "{text}");
+}
+
+/// The wiki has the failure with the most impact, but no part in these objectives.
+#[test]
+fn an_annual_miss_shows_the_failure_that_causes_it() {
+    let scenario = "
+hadr: 1
+places: {dc: {failures: {}}}
+study: {year: {trials: 20}, incidents: {trials: 1}}
+services:
+  db:
+    backups: {nightly: {every: 1 day, keep: 2 days}}
+    corruptions: {ransomware: {mtbf: 20 years, noticed_after: {exponential: 1 day}}}
+  mail: {}
+  wiki: {mttr: 30 days}
+users: {staff: {count: 1, enter: db}, readers: {count: 1, enter: mail}, writers: {count: 5000, enter: wiki}}
+";
+    for (objective, words) in
+        [("{total_loss: once in 1000 years}", "ransomware"), ("{availability: 99.999%, of: readers}", "mail/1")]
+    {
+        let report = super::simulate(&format!("{scenario}objectives: {{annual: {objective}}}"));
+        assert_eq!(report.objectives[0].verdict, Held::Missed);
+        assert!(view::which(&report, None).unwrap().contains(words), "{}", view::answer(&report, false));
+    }
+}
+
+/// A health check of `web` takes 21 to 31 s, so only random trials miss 28 s. With mean times, nothing is missed, and
+/// the 59 min of the wiki are nearest to their limit.
+#[test]
+fn the_plan_and_the_timeline_show_a_miss_that_only_random_trials_have() {
+    let text = "{hadr: 1, places: {dc: {failures: {}}}, study: {year: {trials: 1}, incidents: {trials: 100}},
+        services: {web: {instances: 2}, wiki: {health_check: none, mttr: {uniform: [59 min, 59 min]}}},
+        users: {staff: {count: 10, enter: web}, writers: {count: 500, enter: wiki}},
+        objectives: {back: {rto: 28 s, of: staff}, slow: {rto: 1 h, of: writers}}}";
+    assert_eq!(view::which(&mean_times(text), None), Ok("instance wiki/1"));
+    let directory = temp_dir();
+    std::fs::write(directory.path().join("s.yaml"), text).unwrap();
+    assert_says(&hadr_in(directory.path(), "run s.yaml").exits(4).stdout, &["AFTER instance web/1 fails"]);
+    assert_says(&hadr_in(directory.path(), "plan s.yaml").exits(0).stdout, &["Recovery plan: instance web/1"]);
+    let timeline = hadr_in(directory.path(), "run s.yaml --timeline").exits(4);
+    assert_says(&timeline.stdout, &["instance web/1 fails"]);
+    assert_eq!(timeline.stderr, "note: the design misses the objective `back`: see `hadr run`\n");
 }
 
 /// `erp` is back after 2 h and the wiki after 12 h, but only `erp` is late.

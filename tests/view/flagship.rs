@@ -33,7 +33,8 @@ fn the_flagship_shows_what_each_mechanism_is_worth() {
         "{text}"
     );
     // Without a witness, the worst failure comes off duty: a call-in of 1 h, 5 min to notice and 10 min to decide.
-    assert_says(&text, &["meets all objectives: baseline", "no witness misses “back end within 5 min” (75 min)"]);
+    assert_says(&text, &["no witness misses “back end within 5 min” (75 min)"]);
+    assert_says(&view::full(&report, false), &["meets all objectives: baseline"]);
 
     let page = view::page(&report);
     let parts = ["This design meets all 7 objectives", "4 of 5 designs fail", "Deciding failure", "Top risks"];

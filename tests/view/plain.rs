@@ -213,8 +213,8 @@ fn a_met_rpo_names_a_larger_loss_outside_its_scope() {
         let text = ERP.must_replace("rpo: 10 s", &format!("rpo: {limit}, after: instance"));
         view::verdict(&mean_times(&text), false)
     };
-    assert_says(&verdict("10 s"), &["PASS writes", "Judged only after an instance failure: site dc1 loses 30 s"]);
-    assert!(!verdict("1 min").contains("Judged only"));
+    assert_says(&verdict("10 s"), &["PASS writes", "It is judged only after an instance failure: site dc1 loses 30 s"]);
+    assert!(!verdict("1 min").contains("It is judged only"));
 }
 
 /// Half the users are back after 1,000 + 100 s, and all 9% later. With twice the users, the difference is 17%.

@@ -23,7 +23,8 @@ fn each_objective_has_its_own_verdict() {
     for objective in &mut report.objectives {
         (objective.verdict, objective.value) = (Held::Undecided, f64::INFINITY);
     }
-    assert_says(&view::answer(&report, false), &["10 servers", "INCONCLUSIVE back recovery never", "all data 10 s"]);
+    assert_says(&view::full(&report, false), &["10 servers"]);
+    assert_says(&view::answer(&report, false), &["INCONCLUSIVE back recovery never", "all data 10 s"]);
 }
 
 #[test]

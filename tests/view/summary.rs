@@ -3,25 +3,104 @@
 use crate::support::{SHIPPED_MODELS, assert_says, model};
 use hadr::phrase::length;
 use hadr::results::{Held, Report};
+use hadr::view::TextStyle;
 use hadr::{Study, view};
+use hadr_results::note;
 
 fn mean_times(text: &str) -> Report {
     Study::new(&model(text)).trials(0).without_annual_estimate().run().expect("a report")
 }
 
+/// The lines of a summary without a row or a caveat of an objective, a warning, or a variant.
+const FIXED_LINES: usize = 23;
+/// The most lines of the reason for a miss, and of all caveats of an objective or one warning.
+const REASON_LINES: usize = 5;
+const CAVEAT_LINES: usize = 3;
+
 #[test]
-fn each_shipped_summary_fits_and_keeps_every_verdict_and_caveat() {
+fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
     for (path, model) in SHIPPED_MODELS.iter() {
-        let model = model.clone().without_variants();
-        let report = Study::new(&model).trials(0).without_annual_estimate().threads(1).run().expect("a report");
-        let text = view::answer(&report, false);
-        assert!(text.lines().all(|line| length(line) <= 80), "{}:\n{text}", path.display());
-        let rows = |word: &str| text.split("\n\n").next().unwrap().matches(&format!("\n  {word} ")).count();
-        for (word, held) in [("PASS", Held::Met), ("FAIL", Held::Missed), ("UNTESTED", Held::Untested)] {
-            assert_eq!(rows(word), report.objectives.iter().filter(|one| one.verdict == held).count(), "{text}");
+        let mut model = model.clone().without_variants();
+        for (path, value) in [("trials", "2"), ("sampling", "plain")] {
+            model = model.set(&format!("study.year.{path}"), value).expect("a setting");
         }
-        for caveat in report.objectives.iter().filter_map(|objective| report.explanation(objective)) {
-            assert_says(&text.to_lowercase(), &[&caveat.to_lowercase()]);
+        let report = Study::new(&model).trials(0).threads(1).run().expect("a report");
+        let count = |held| report.objectives.iter().filter(|one| one.verdict == held).count();
+        for width in [80, 100, 140] {
+            let text = TextStyle::new(false).with_width(width).answer(&report);
+            assert!(text.lines().all(|line| length(line) <= width), "{}:\n{text}", path.display());
+            let rows = |word: &str| text.split("\n\n").next().unwrap().matches(&format!("\n  {word} ")).count();
+            for (word, held) in [("PASS", Held::Met), ("FAIL", Held::Missed), ("UNTESTED", Held::Untested)] {
+                assert_eq!(rows(word), count(held), "{text}");
+            }
+            for objective in &report.objectives {
+                assert!(text.contains(&format!("  {}  ", objective.name)), "{text}");
+                for note in report.notes(objective).iter().filter(|note| !note.repeats_figure()) {
+                    assert_says(&text.to_lowercase(), &[&note::clause(note, objective).to_lowercase()]);
+                }
+            }
+
+            let unmet = report.objectives.len() - count(Held::Met);
+            let caveats = report.objectives.iter().filter(|one| report.explanation(one).is_some()).count();
+            let most = FIXED_LINES + report.objectives.len() + REASON_LINES * unmet + CAVEAT_LINES * caveats;
+            let is_warning = |line: &&str| line.starts_with("! ");
+            let warnings = CAVEAT_LINES * text.lines().filter(is_warning).count();
+            assert!(text.lines().count() <= (most + warnings).min(30 + 2 * report.objectives.len()), "{text}");
+        }
+    }
+}
+
+#[test]
+fn variants_take_a_line_each_and_the_advice_is_in_the_full_report() {
+    let report = mean_times(
+        "{hadr: 1, services: {web: {instances: 2, capacity_each: 80 users, cost_each: $100/year}},
+          users: {staff: {count: 100, enter: web}}, objectives: {room: {utilization: 100%}},
+          incidents: {fire: {crash: web/1, for: 1 h}},
+          what_if: {three: {services: {web: {instances: 3}}}, busy: {users: {staff: {count: 120}}}}}",
+    );
+    let text = view::answer(&report, false);
+    let variants = text.split("\n\n").find(|section| section.starts_with("VARIANTS")).expect(&text);
+    assert_eq!(variants.lines().count(), 4, "{text}");
+    assert_says(
+        variants,
+        &["FAIL baseline $200", "PASS three $300 meets “room” (63%)", "FAIL busy $200 misses “room” (150%)"],
+    );
+    for moved in ["Cheapest design", "SCRIPTED INCIDENTS", "2 servers"] {
+        assert!(!text.contains(moved) && view::full(&report, false).contains(moved), "{moved}\n{text}");
+    }
+}
+
+#[test]
+fn an_assumption_that_decides_a_verdict_stands_below_its_objective() {
+    let report = mean_times(
+        "{hadr: 1, places: {dc: {failures: {}}}, users: {staff: {count: 10, enter: db}}, people: {dba: {notice: 1 min}},
+          services: {db: {instances: 2, failover: {decided_by: dba}}}, objectives: {back: {rto: 10 min}}}",
+    );
+    let text = view::answer(&report, false);
+    assert_says(&text, &["The verdict depends on an assumed 10 min (people.dba.decide)"]);
+    assert!(!text.contains("\n! back"), "{text}");
+}
+
+/// Names of every length put each figure at the end of a line in turn.
+#[test]
+fn no_figure_name_or_option_is_broken() {
+    for letters in 1..28 {
+        let name = format!("the {} fails", "x".repeat(letters));
+        let report = mean_times(&format!(
+            "{{hadr: 1, services: {{web: {{instances: 4, capacity_each: 300 requests/s}}}},
+              users: {{clients: {{rate: 1000 requests/s, enter: web}}}}, incidents: {{{name}: {{crash: web, for: 1 h}}}}}}"
+        ));
+        let timeline = view::timeline(&report, None, false, false).expect("a timeline");
+        let summary = view::answer(&report, false);
+        for row in [&name, "instance web/1 and 3 like it"] {
+            assert!(super::line(&summary, &format!("  {row}  ")).contains(" requests/s  "), "{summary}");
+        }
+        for text in [summary, timeline, TextStyle::new(false).full(&report)] {
+            for (line, next) in text.lines().zip(text.lines().skip(1)) {
+                let unit = next.split([' ', ',', '.', ';']).find(|word| !word.is_empty());
+                assert!(!matches!(unit, Some("requests/s" | "s" | "min" | "h")), "{line}\n{next}");
+                assert!(line.matches('"').count().is_multiple_of(2), "{line}\n{next}");
+            }
         }
     }
 }

@@ -21,8 +21,8 @@ fn a_miss_in_random_trials_gives_its_share_and_replays() {
     let screen = hadr_in(directory.path(), "run s.yaml").exits(4).stdout;
     let worst = run(text).objectives.remove(0).failures.remove(0);
     assert!((f64::from(worst.violations) / f64::from(worst.trials) - 0.3).abs() < 0.05, "{worst:?}");
-    assert_says(&screen, &[&format!("Missed in {} of 1,000 trials", worst.violations), "26 s with mean times"]);
-    let options = super::line(&screen, "To replay").split_once("add ").unwrap().1;
+    assert_says(&screen, &[&format!("It is missed in {} of 1,000 trials", worst.violations), "26 s with mean times"]);
+    let options = super::line(&screen, "--trial ").rsplit("add ").next().unwrap();
     assert_says(&hadr_in(directory.path(), &format!("run s.yaml {options}")).exits(4).stdout, &["recovery time 31 s"]);
 }
 
@@ -33,7 +33,7 @@ const SHOP: &str = "{hadr: 1, users: {staff: {count: 10, enter: web}}, features:
 fn a_pass_names_the_features_below_its_target() {
     let report = run(SHOP);
     assert_eq!(report.objectives[0].verdict, Held::Met);
-    assert_says(&view::answer(&report, false), &["Lower, but not covered: checkout 99"]);
+    assert_says(&view::answer(&report, false), &["It leaves out less available features: checkout 99"]);
     assert_eq!(run(&SHOP.must_replace("sla: 99%", "sla: 99.99%")).objectives[0].note, None);
 }
 
@@ -123,7 +123,7 @@ fn a_recommendation_states_what_it_gives_up() {
         services: {web: {instances: 3, capacity_each: 1000 users, cost_each: $100/year}, search: {instances: 2, cost_each: $50/year}},
         objectives: {back: {rto: {at_most: 1 min, after: instance}}}, what_if: {lean: {services: {search: {instances: 1}}}}}";
     let words = ["objectives: lean (4 servers", "1 server fewer, $50 per year less", "It gives up: find"];
-    assert_says(&view::answer(&run(text), false), &words);
+    assert_says(&view::full(&run(text), false), &words);
     let search = Study::new(&model(text).without_variants())
         .optimize(&[Parameter::new("services.web.instances", [1, 2])])
         .unwrap();

@@ -5,8 +5,13 @@ use std::io::{self, IsTerminal, Write};
 use std::sync::LazyLock;
 use terminal_size::{Height, Width, terminal_size_of};
 
-/// Prints a line to the standard error, ignoring write errors.
+/// Prints a message to the standard error. It is fitted to a terminal, and stays on one line in a log.
 pub fn say(text: &str) {
+    if io::stderr().is_terminal() { say_verbatim(&error_style(false).message(text)) } else { say_verbatim(text) }
+}
+
+/// Prints text that has a layout of its own, or a command to copy, to the standard error. Ignores write errors.
+pub fn say_verbatim(text: &str) {
     let _ = writeln!(io::stderr(), "{}", text.trim_end());
 }
 

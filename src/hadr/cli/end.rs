@@ -1,6 +1,6 @@
 //! Exit codes, and the errors that end a command.
 
-use super::console::say;
+use super::console::{say, say_verbatim};
 use hadr::results::{Capacity, Held, Optimization, Report};
 use hadr::scenario::Problems;
 use hadr::{Analysis, Error, view};
@@ -76,7 +76,7 @@ impl Failure {
     /// Prints the error, unless that has been done.
     pub fn say(&self, color: bool) {
         if !matches!(self.reason, Reason::Limit) {
-            say(&self.render(color));
+            say_verbatim(&self.render(color));
         }
     }
 

@@ -1,6 +1,6 @@
 //! Reads scenarios and saved results.
 
-use super::console::{color, say};
+use super::console::{color, say, say_verbatim};
 use super::end::Failure;
 use super::output::is_result;
 use hadr::results::FormatVersion;
@@ -44,7 +44,7 @@ pub fn with_warnings(model: Model) -> Model {
 
 pub fn warn(problems: &Problems) {
     if problems.iter().next().is_some() {
-        say(&problems.render(color(&io::stderr())));
+        say_verbatim(&problems.render(color(&io::stderr())));
     }
 }
 

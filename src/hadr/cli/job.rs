@@ -57,7 +57,8 @@ impl Job<'_> {
         })
     }
 
-    /// Prints the timeline as soon as it is known. Only the exit code waits for the verdicts, if there are objectives.
+    /// Prints the timeline of a named failure as soon as it is known, and only the exit code waits for the verdicts.
+    /// Without a name, they say which failure decides.
     fn run_timeline(&self, when: Option<&str>) -> Result<End, Failure> {
         let mean_times = || self.study().trials(0).without_annual_estimate();
         let alone = when.map(|when| analyze(mean_times().only(when), &self.analysis)).transpose()?;
@@ -67,24 +68,31 @@ impl Job<'_> {
             Some(report) => report,
             None => analyze(mean_times(), &self.analysis)?,
         };
-        self.sinks.write(&report, &self.analysis)?;
-
-        let objectives = &report.objectives;
         let end = End::without_verdict(&report);
-        if objectives.is_empty() || end != End::Fine {
+        let needs_verdicts = !report.objectives.is_empty() && end == End::Fine;
+        if needs_verdicts && when.is_none() {
+            let judged = analyze(for_verdicts(self.study(), &report), &self.analysis)?;
+            self.sinks.write(&judged, &self.analysis)?;
+            say_unmet(&judged);
+            return Ok(End::of(&judged, &self.analysis));
+        }
+        self.sinks.write(&report, &self.analysis)?;
+        if !needs_verdicts {
             return Ok(end);
         }
-        let mut study = self.study().trials(self.execution.sampling.trials.unwrap_or(1)).until_decided();
-        if !objectives.iter().any(Verdict::is_annual) {
-            study = study.without_annual_estimate();
-        }
-        let judged = analyze(study, &self.analysis)?;
+        let study = self.study().trials(self.execution.sampling.trials.unwrap_or(1)).until_decided();
+        let judged = analyze(for_verdicts(study, &report), &self.analysis)?;
         if judged.interrupted {
             say("Interrupted: the timeline is complete, but the objectives are not judged.");
         }
         say_unmet(&judged);
         Ok(End::of(&judged, &self.analysis))
     }
+}
+
+/// Leaves out the annual estimate, unless an objective of the `preview` needs it.
+pub fn for_verdicts<'a>(study: Study<'a>, preview: &Report) -> Study<'a> {
+    if preview.objectives.iter().any(Verdict::is_annual) { study } else { study.without_annual_estimate() }
 }
 
 /// A timeline has no verdicts, so this explains its exit code. The study may have stopped at the first miss.
@@ -94,7 +102,8 @@ fn say_unmet(report: &Report) {
         End::Undecided => (&[Held::Undecided, Held::Untested], "is not shown to meet"),
         _ => return,
     };
-    if let Some(objective) = report.objectives.iter().find(|objective| verdicts.contains(&objective.verdict)) {
-        say(&format!("note: the design {outcome} the objective `{}`: see `hadr run` for all verdicts", objective.name));
+    let unmet = report.objectives.iter().filter(|objective| verdicts.contains(&objective.verdict));
+    if let Some(objective) = unmet.min_by(|a, b| a.by_margin(b)) {
+        say(&format!("note: the design {outcome} the objective `{}`: see `hadr run`", objective.name));
     }
 }

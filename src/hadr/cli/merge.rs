@@ -1,5 +1,5 @@
 use super::batch;
-use super::console::say;
+use super::console::{say, say_verbatim};
 use super::end::{End, Failure};
 use super::output::quoted;
 use super::supervise::{supervise, warn_unstable};
@@ -40,9 +40,8 @@ impl Merge {
             let count = saved.shards.map_or(0, u32::from);
             let shards: Vec<Shard> = (0..count).filter_map(|index| Shard::new(index, count)).collect();
             let command = self.command(&shards, &options);
-            say(&format!(
-                "More trials are needed for the precision. For another round, run this and merge again:\n{command}"
-            ));
+            say("More trials are needed for the precision. For another round, run this and merge again:");
+            say_verbatim(&command);
         }
         Ok(End::of(&report, &saved.analysis))
     }

@@ -1,6 +1,6 @@
 //! Writes a scenario for the user to edit, without replacing one that exists.
 
-use super::console::say;
+use super::console::say_verbatim;
 use super::end::Failure;
 use super::output::{Output, REPLACE, quoted, refused, suffix};
 use std::fs::File;
@@ -45,5 +45,5 @@ fn exists(path: &Path, help: &str) -> Failure {
 }
 
 pub fn announce(path: &Path) {
-    say(&format!("Wrote {0}. Review it, then simulate it with: hadr run {0}", quoted(path)));
+    say_verbatim(&format!("Wrote {0}. Review it, then simulate it with: hadr run {0}", quoted(path)));
 }

@@ -8,7 +8,7 @@ use hadr::view::TextStyle;
 use hadr::{Report, SavedStudy};
 use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf, absolute};
 
 /// What to do about a scenario that an output would replace.
@@ -75,6 +75,10 @@ impl Output {
 
     pub fn is_file(&self) -> bool {
         self.file.is_some()
+    }
+
+    pub fn is_terminal(&self) -> bool {
+        !self.is_file() && io::stdout().is_terminal()
     }
 
     pub fn style(&self) -> TextStyle {

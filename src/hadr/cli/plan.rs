@@ -1,6 +1,7 @@
 use super::csv::CsvEncoding;
 use super::end::{End, Failure};
 use super::input::read;
+use super::job::for_verdicts;
 use super::options::{Sampling, Selection};
 use super::output::{Output, Overwrite, refused, suffix};
 use super::supervise::analyze;
@@ -68,8 +69,11 @@ impl Plan {
         let study = || self.sampling.study(&model).without_annual_estimate();
         let asked = self.when.as_deref().map(|when| model.failure_name(when));
         let asked = asked.as_deref();
-        // Mean times identify the failure. Only that one gets random trials.
+        // Mean times identify a failure, but only the verdicts say which one decides.
         let mut report = analyze(study().trials(0).replay(asked), &Analysis::Run)?;
+        if asked.is_none() && !report.objectives.is_empty() && End::without_verdict(&report) == End::Fine {
+            report = analyze(for_verdicts(self.sampling.study(&model), &report), &Analysis::Run)?;
+        }
         let when =
             view::which(&report, asked).map_err(|error| Failure::usage(error).or_limit(&report, asked))?.to_owned();
         if !report.interrupted && report.exceeded_limits.is_empty() {
@@ -77,6 +81,7 @@ impl Plan {
         }
         for (format, output) in outputs {
             let text = match format {
+                Format::Plan if output.is_terminal() => output.style().plan(&report, Some(&when), &drill),
                 Format::Plan => view::plan(&report, Some(&when), &drill),
                 Format::Schedule => view::schedule_csv(&report, Some(&when)).map(|sheet| self.csv.encode(sheet)),
                 Format::Targets => Ok(self.csv.encode(view::targets_csv(&report))),

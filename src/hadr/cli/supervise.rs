@@ -1,6 +1,6 @@
 //! Runs studies with a progress bar, warnings and Ctrl-C handling.
 
-use super::console::say;
+use super::console::{say, say_verbatim};
 use super::end::{End, Failure, say_limits};
 use super::input::warn;
 use super::interrupt;
@@ -59,6 +59,6 @@ pub fn run_shard(study: Study, analysis: &Analysis, work_dir: &Path, shard: Shar
     if interrupt::was_received() {
         return Ok(End::Interrupted);
     }
-    say(&format!("Shard {shard} is done. When all are, run: hadr merge {} -o result.json", quoted(work_dir)));
+    say_verbatim(&format!("Shard {shard} is done. When all are, run: hadr merge {} -o result.json", quoted(work_dir)));
     Ok(End::Fine)
 }

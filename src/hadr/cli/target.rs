@@ -1,6 +1,6 @@
 //! Writes a report to each requested file, or to the standard output.
 
-use super::console::{color, error_style, say};
+use super::console::{color, error_style, say, say_verbatim};
 use super::csv::CsvEncoding;
 use super::end::Failure;
 use super::output::{Output, Overwrite, refused, suffix};
@@ -201,10 +201,13 @@ impl Sinks {
 
 /// The verdict on the standard error, for results that go to files.
 pub fn say_verdict(report: &Report, analysis: &Analysis) {
-    say(&match analysis {
-        Analysis::Capacity { .. } => view::capacity_summary(report),
-        Analysis::Compare(_) | Analysis::Sweep(_) | Analysis::Optimize(_) => view::recommendation(report).join("\n"),
-        Analysis::Stress => error_style(color(&io::stderr())).stress_verdict(report),
-        _ => error_style(color(&io::stderr())).verdict(report),
-    });
+    let style = error_style(color(&io::stderr()));
+    match analysis {
+        Analysis::Capacity { .. } => say(&view::capacity_summary(report)),
+        Analysis::Compare(_) | Analysis::Sweep(_) | Analysis::Optimize(_) => {
+            say(&view::recommendation(report).join("\n"))
+        }
+        Analysis::Stress => say_verbatim(&style.stress_verdict(report)),
+        _ => say_verbatim(&style.verdict(report)),
+    }
 }

@@ -1,5 +1,5 @@
-//! A table as text of a given width. Nothing is cut off: cells wrap, and columns that still do not fit continue in
-//! another band below, beside a copy of the first column.
+//! A table as text of a given width. Nothing is cut off: prose wraps, and columns that still do not fit continue in
+//! another band below, beside a copy of the first column. Figures and the names of rows stay on one line.
 
 use super::{Cell, Ink, Table};
 use crate::wrap::{longest_word, wrap};
@@ -13,6 +13,8 @@ const HANG: usize = 2;
 const MARGIN: usize = 16;
 /// No heading is wrapped to fewer columns.
 const HEADING: usize = 12;
+/// A longer cell in a column of figures is prose.
+const LONGEST_FIGURE: usize = 26;
 
 /// The widths down to which cells may wrap.
 #[derive(Clone, Copy)]
@@ -21,11 +23,15 @@ struct Floor {
     figure: usize,
     /// Longer words are split.
     word: usize,
+    /// A name of a row that is no longer than this does not wrap.
+    name: usize,
 }
 
-const ONLY_HEADINGS: Floor = Floor { text: usize::MAX, figure: usize::MAX, word: usize::MAX };
-const ROOMY: Floor = Floor { text: 24, figure: 18, word: 40 };
-const TIGHT: Floor = Floor { text: 16, figure: 12, word: 20 };
+const ONLY_HEADINGS: Floor = Floor { text: usize::MAX, figure: usize::MAX, word: usize::MAX, name: 0 };
+const ROOMY: Floor = Floor { text: 24, figure: 18, word: 40, name: 46 };
+const TIGHT: Floor = Floor { text: 16, figure: 12, word: 20, name: 46 };
+/// Only for a table whose rows could not be told apart in a second band, and for a band of two columns.
+const CRAMPED: Floor = Floor { name: 0, ..TIGHT };
 
 /// The index and the width of each column of a band.
 type Band = Vec<(usize, usize)>;
@@ -62,13 +68,26 @@ impl Table {
         self.least_width(&self.shown_columns(), ROOMY) <= width
     }
 
-    /// Whether its columns can all stand side by side.
-    pub fn fits_in_one_band(&self, width: usize) -> bool {
-        self.least_width(&self.shown_columns(), TIGHT) <= width
+    /// Empties the `optional` columns in turn, until the others can stand side by side.
+    pub fn narrowed(mut self, width: usize, optional: &[usize]) -> Self {
+        for &column in optional {
+            if self.least_width(&self.shown_columns(), TIGHT) > width {
+                for cell in self.rows.iter_mut().filter_map(|row| row.get_mut(column)) {
+                    *cell = Cell::default();
+                }
+            }
+        }
+        self
+    }
+
+    /// The column with the names of the rows. A first column without a heading has only their verdicts.
+    fn names(&self) -> usize {
+        usize::from(self.head[0].text.is_empty())
     }
 
     fn bands(&self, width: usize) -> Vec<Band> {
-        if self.fits_in_one_band(width) {
+        let floor = if self.names() == 0 { TIGHT } else { CRAMPED };
+        if self.least_width(&self.shown_columns(), floor) <= width {
             return vec![self.band(&self.shown_columns(), width)];
         }
         let mut bands = Vec::new();
@@ -98,7 +117,7 @@ impl Table {
     fn band(&self, columns: &[usize], width: usize) -> Band {
         let natural = |at: usize| self.cells_of(at).chain([&self.head[at]]).map(|cell| length(&cell.text)).max();
         let mut widths: Vec<usize> = columns.iter().map(|&at| natural(at).unwrap_or(0)).collect();
-        for floor in [ONLY_HEADINGS, ROOMY, TIGHT] {
+        for floor in [ONLY_HEADINGS, ROOMY, TIGHT, CRAMPED] {
             if line_width(widths.iter().copied()) <= width {
                 break;
             }
@@ -124,7 +143,13 @@ impl Table {
         };
         // The first heading names the table.
         let heading = narrowest(&self.head[column], if column == 0 { limit } else { HEADING });
-        self.cells_of(column).map(|cell| narrowest(cell, limit)).fold(heading, usize::max)
+        let unbroken = match column {
+            _ if column == self.names() => floor.name,
+            _ if self.is_text(column) => 0,
+            _ => LONGEST_FIGURE,
+        };
+        let least = |cell: &Cell| narrowest(cell, if length(&cell.text) <= unbroken { unbroken } else { limit });
+        self.cells_of(column).map(least).fold(heading, usize::max)
     }
 
     /// The lines of one row.

@@ -303,8 +303,8 @@ fn the_ransomware_drill_shows_that_an_offline_backup_pays() {
     let offline = &offline.scorecard.as_ref().expect("a new result has scorecards").data_risks[0];
     assert_risk(risk(&report, "orders", LostData::AllData), outlasts_retention(10.0) / 20.0);
     assert_risk(offline, (-9.0_f64).exp() * 10.0 / 7.0 * (0.7_f64.exp() - 1.0) / 20.0);
-    let screen = view::answer(&report, false);
-    assert_says(&screen, &["Cheapest design that meets all objectives: offline backup", "per year less"]);
+    let full = view::full(&report, false);
+    assert_says(&full, &["Cheapest design that meets all objectives: offline backup", "per year less"]);
 }
 
 #[test]

@@ -157,7 +157,8 @@ fn a_missed_precision_says_how_to_continue() {
     let text = model("two-of-four");
     let report = run(&text, 1, &["study.year.trials=40", "study.year.precision=1 %"]);
     let needed = report.sampling[0].trials_needed.unwrap();
-    for output in [view::answer(&report, false), view::full(&report, false), view::markdown(&report)] {
+    assert!(view::answer(&report, false).contains("Precision ±1% not reached"));
+    for output in [view::full(&report, false), view::markdown(&report)] {
         assert!(
             output.contains("Precision ±1% not reached") && output.contains(&format!("trials={needed}")),
             "{output}"

@@ -1,6 +1,6 @@
 //! The files that are written for a batch scheduler.
 
-use crate::cli::console::say;
+use crate::cli::console::say_verbatim;
 use crate::cli::end::Failure;
 use crate::cli::output::{Output, Overwrite};
 use std::fs;
@@ -25,7 +25,7 @@ impl JobFiles {
         for (path, text) in &files {
             Output::new(Some(path), &[""; 0], Overwrite { force: true })?.write(text.as_bytes())?;
         }
-        say(&self.instructions);
+        say_verbatim(&self.instructions);
         Ok(())
     }
 }
