@@ -1,6 +1,6 @@
 //! The text of every command fits 80 columns, and what it says to copy still works.
 
-use crate::support::{assert_says, command_after, hadr_in, model, temp_dir};
+use crate::support::{MustReplace, assert_says, command_after, hadr_in, model, temp_dir};
 use hadr::Study;
 use hadr::phrase::length;
 use hadr::view::TextStyle;
@@ -36,6 +36,7 @@ const LOG: &str =
 fn every_command_fits_80_columns() {
     let directory = temp_dir();
     std::fs::write(directory.path().join("shop.yaml"), SHOP).unwrap();
+    std::fs::write(directory.path().join("other.yaml"), SHOP.must_replace("A shop", "Another shop")).unwrap();
     std::fs::write(directory.path().join("log.csv"), LOG).unwrap();
     let values = "-P services.storefront-servers.instances=3..4";
     for arguments in [
@@ -49,7 +50,7 @@ fn every_command_fits_80_columns() {
         "run shop.yaml --timeline",
         "explain shop.yaml 'room for the loss of one server'",
         "stress shop.yaml --variant 'one more storefront server in Frankfurt'",
-        "compare shop.yaml",
+        "compare shop.yaml other.yaml",
         &format!("sweep shop.yaml {values}"),
         &format!("optimize shop.yaml {values}"),
         "capacity shop.yaml --growth 20%",

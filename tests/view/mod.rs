@@ -71,7 +71,7 @@ fn the_summary_fits_one_screen() {
     for (name, report) in files.into_iter().chain([("company", company(300))]) {
         let text = view::answer(&report, false);
         assert_output(&format!("{name}.txt"), &text);
-        assert!(text.lines().count() <= 50, "{name} is too long");
+        assert!(text.lines().count() <= 40, "{name} is too long");
         assert!(text.lines().all(|line| line.chars().count() <= 80), "{name} is too wide");
     }
 }
@@ -203,7 +203,7 @@ fn omitted_rows_are_counted() {
     // Only a summary without objectives lists the failures.
     report.objectives.clear();
     let text = view::answer(&report, false);
-    assert!(text.lines().count() <= 50 && text.contains(" more: see --full"), "{text}");
+    assert!(text.lines().count() <= 40 && text.contains(" more: see --full"), "{text}");
 }
 
 #[test]

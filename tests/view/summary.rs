@@ -1,6 +1,6 @@
 //! What the summary of a run must keep, and the width of text.
 
-use crate::support::{SHIPPED_MODELS, assert_says, model};
+use crate::support::{SHIPPED_BASELINES, assert_says, model};
 use hadr::phrase::length;
 use hadr::results::{Held, Report};
 use hadr::view::TextStyle;
@@ -11,23 +11,19 @@ fn mean_times(text: &str) -> Report {
     Study::new(&model(text)).trials(0).without_annual_estimate().run().expect("a report")
 }
 
-/// The lines of a summary without a row or a caveat of an objective, a warning, or a variant.
-const FIXED_LINES: usize = 23;
+/// The lines of a summary besides its objectives and warnings. These reports have no annual estimate and no variants,
+/// for which 8 of the 30 lines are left.
+const FIXED_LINES: usize = 22;
 /// The most lines of the reason for a miss, and of all caveats of an objective or one warning.
 const REASON_LINES: usize = 5;
 const CAVEAT_LINES: usize = 3;
 
 #[test]
 fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
-    for (path, model) in SHIPPED_MODELS.iter() {
-        let mut model = model.clone().without_variants();
-        for (path, value) in [("trials", "2"), ("sampling", "plain")] {
-            model = model.set(&format!("study.year.{path}"), value).expect("a setting");
-        }
-        let report = Study::new(&model).trials(0).threads(1).run().expect("a report");
+    for (path, report) in SHIPPED_BASELINES.iter() {
         let count = |held| report.objectives.iter().filter(|one| one.verdict == held).count();
         for width in [80, 100, 140] {
-            let text = TextStyle::new(false).with_width(width).answer(&report);
+            let text = TextStyle::new(false).with_width(width).answer(report);
             assert!(text.lines().all(|line| length(line) <= width), "{}:\n{text}", path.display());
             let rows = |word: &str| text.split("\n\n").next().unwrap().matches(&format!("\n  {word} ")).count();
             for (word, held) in [("PASS", Held::Met), ("FAIL", Held::Missed), ("UNTESTED", Held::Untested)] {
@@ -45,7 +41,7 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
             let most = FIXED_LINES + report.objectives.len() + REASON_LINES * unmet + CAVEAT_LINES * caveats;
             let is_warning = |line: &&str| line.starts_with("! ");
             let warnings = CAVEAT_LINES * text.lines().filter(is_warning).count();
-            assert!(text.lines().count() <= (most + warnings).min(30 + 2 * report.objectives.len()), "{text}");
+            assert!(text.lines().count() <= (most + warnings).min(30 + report.objectives.len()), "{text}");
         }
     }
 }
