@@ -22,7 +22,7 @@ fn is_promoted(failover: &str, away: u32, absence: &str) -> bool {
     let events =
         format!("{{{absence}, at: {} s, for: {} s}}, {{crash: db/1, at: 1 h, for: 8 h}}", 3600 - away, away + 1);
     let seconds = outage(failover, &events);
-    assert!(seconds < 300.0 || seconds >= REPAIR, "{failover}, {away} s: down for {seconds} s");
+    assert!(!(300.0..REPAIR).contains(&seconds), "{failover}, {away} s: down for {seconds} s");
     seconds < REPAIR
 }
 
