@@ -1,10 +1,10 @@
 //! The backlogs: how large each gets, how long work waits in it, and how long it takes to drain.
 
+use super::alike::and_like_it;
 use super::table::{Cell, Ink, Table};
 use super::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_results::amount::{count, time};
-use hadr_results::repeated::with_others;
 use hadr_results::replay::caption::BacklogCurve;
 use hadr_results::replay::rounded_time;
 use hadr_results::{ALWAYS, Backlog, Metric, Report, Row};
@@ -53,7 +53,7 @@ fn curve(report: &Report, backlog: &Backlog, groups: u32) -> BacklogCurve {
             keeps_growing = grows;
         }
     }
-    let name = with_others(of, groups);
+    let name = and_like_it(of, groups);
     let label = match backlog.peak_backlog {
         f64::INFINITY => format!("{name}: the backlog grows without bound"),
         peak if groups > 1 => format!("{name}: up to {} {unit} wait in each", count(peak)),
@@ -110,7 +110,7 @@ fn table_of(report: &Report, backlogs: &[(&Backlog, u32)]) -> Option<Table> {
             if backlog.when == ALWAYS { "normal operation".into() } else { terms::failure(report, &backlog.when) };
         let mut cells = vec![
             format!("  {when}").into(),
-            with_others(&backlog.of, groups).into(),
+            and_like_it(&backlog.of, groups).into(),
             cell(backlog.peak_backlog, UNBOUNDED, |amount| format!("{} {}", count(amount), backlog.unit)),
             cell(backlog.longest_delay, UNBOUNDED, time),
             cell(backlog.time_to_drain, "never drains", time),

@@ -1,17 +1,17 @@
 //! The deciding failure in the summary: who is down for how long, what is lost, and where the load goes.
 
 use super::alike::components;
-use super::failure_summary::{DEGRADED, FailureSummary};
+use super::failure_summary::{DEGRADED, FailureSummary, summarize_failures};
 use super::reason_lines::listed;
 use super::style::TextStyle;
 use super::table::Ink;
 use super::{load, terms};
 use hadr_core::numerals::with_unit;
 use hadr_core::phrase::one_line;
-use hadr_results::Report;
 use hadr_results::amount::{count, lasting, time};
 use hadr_results::failure_name::FailureName;
 use hadr_results::frequency::how_often;
+use hadr_results::{Metric, Report};
 
 pub(super) fn print(report: &Report, summary: &FailureSummary, style: TextStyle) -> String {
     let when = &*summary.failure.name;
@@ -19,6 +19,7 @@ pub(super) fn print(report: &Report, summary: &FailureSummary, style: TextStyle)
     let telling = redistribution.filter(|redistribution| load::is_telling(redistribution));
     let pools = telling.and_then(|redistribution| load::summary(report, redistribution));
     let mut sentences = vec![interruption(summary)];
+    sentences.extend(worst_time(report, summary));
     sentences.extend(data_loss(summary));
     sentences.extend(backlog(report, summary));
     if redistribution.is_some_and(|redistribution| redistribution.moves.is_empty()) {
@@ -30,11 +31,11 @@ pub(super) fn print(report: &Report, summary: &FailureSummary, style: TextStyle)
     text
 }
 
-/// `AFTER site lisbon fails (once in 43 years)`.
+/// `DECIDING FAILURE: site lisbon fails (once in 43 years)`.
 fn heading(report: &Report, summary: &FailureSummary) -> String {
     let occasion = terms::occasion(report, &summary.failure.name);
-    let (preposition, rest) = occasion.split_once(' ').unwrap_or((&occasion, ""));
-    let heading = format!("{} {rest}", preposition.to_uppercase());
+    let (_preposition, event) = occasion.split_once(' ').unwrap_or(("", &occasion));
+    let heading = format!("DECIDING FAILURE: {event}");
     if summary.failure.is_sequence() {
         return heading;
     }
@@ -79,11 +80,28 @@ pub(super) fn interruption(summary: &FailureSummary) -> String {
     text
 }
 
+/// None unless an RTO judges the same failure at another time, at which users are down for longer.
+pub(super) fn worst_time(report: &Report, summary: &FailureSummary) -> Option<String> {
+    let usual = FailureName(&summary.failure.name).usual();
+    let rtos = || report.objectives.iter().filter(|objective| objective.metric == Metric::TimeToRecover);
+    let mut cases = summarize_failures(report);
+    cases.retain(|case| {
+        let name = &case.failure.name;
+        FailureName(name).usual() == usual && rtos().any(|rto| rto.when.as_ref() == Some(name))
+    });
+    let worst = cases.iter().max_by(|a, b| a.recovery_time.total_cmp(&b.recovery_time))?;
+    if worst.recovery_time <= summary.recovery_time || time(worst.recovery_time) == time(summary.recovery_time) {
+        return None;
+    }
+    let name = terms::failure_with_time(report, &worst.failure.name);
+    Some(format!("At the worst time ({name}), the outage goes on {}.", lasting(worst.recovery_time)))
+}
+
 pub(super) fn data_loss(summary: &FailureSummary) -> Option<String> {
     if summary.data_loss.is_infinite() {
         return Some("A service loses all its data.".into());
     }
-    summary.loses_data().then(|| format!("{} of writes are lost.", time(summary.data_loss)))
+    summary.loses_data().then(|| format!("The data loss is {} of writes.", time(summary.data_loss)))
 }
 
 pub(super) fn backlog(report: &Report, summary: &FailureSummary) -> Option<String> {

@@ -24,11 +24,18 @@ pub(super) struct Moment {
 /// The worst case of the largest miss, which views list first, or for an annual objective the failure in its main cause.
 /// Without a miss, it is the first failure with an overload, or else the worst case of the objective with the least
 /// margin. If none of these is a simulated failure, it is the first of `summaries`.
+///
+/// A view that can show only some failures passes only their summaries, and gets the one that decides among those.
 pub(super) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
     let names = || summaries.iter().map(|summary| summary.failure).map(|failure| failure.name.as_str());
     let worst_case = |objective: &Verdict| names().find(|name| objective.when.as_deref() == Some(name));
     if missed(report).next().is_some() {
-        let explaining = |objective| worst_case(objective).or_else(|| main_cause(report, objective, summaries));
+        let explaining = |objective: &Verdict| {
+            if !report.losses.iter().any(|failure| objective.when.as_ref() == Some(&failure.name)) {
+                return main_cause(report, objective, summaries);
+            }
+            worst_case(objective).or_else(|| worst_miss(objective, summaries))
+        };
         return missed(report).find_map(explaining).or_else(|| names().next());
     }
     let overloads = overloads(report);
@@ -64,6 +71,14 @@ fn missed(report: &Report) -> impl Iterator<Item = &Verdict> {
         report.objectives.iter().filter(|objective| objective.verdict == Held::Missed).collect();
     all.shared_sort_by(|a, b| a.by_margin(b));
     all.into_iter()
+}
+
+/// The failure of `summaries` in which an objective is missed by most.
+fn worst_miss<'a>(objective: &Verdict, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
+    let mut misses: Vec<_> = objective.failures.iter().filter(|case| case.verdict == Held::Missed).collect();
+    misses.shared_sort_by(|a, b| b.value.total_cmp(&a.value));
+    let found = misses.iter().find_map(|case| summaries.iter().find(|summary| summary.failure.name == case.when));
+    found.map(|summary| summary.failure.name.as_str())
 }
 
 /// A simulated failure in the largest cut set that has one. Of a loss of data it is the one that loses most, and of

@@ -4,7 +4,7 @@ use super::phases::slowest;
 use super::terms;
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::{CollectTree, SharedSort};
-use hadr_results::amount::{count, lasting, time};
+use hadr_results::amount::{count, lasting, time, time_in};
 use hadr_results::failure_name::FailureName;
 use hadr_results::findings::until_repaired;
 use hadr_results::occurrence::Occurrence;
@@ -128,7 +128,8 @@ impl<'a> FailureSummary<'a> {
             for &(users, seconds) in stages {
                 let duration = match &endless {
                     Some(text) if seconds.is_infinite() => text.clone(),
-                    _ => lasting(seconds),
+                    _ if seconds.is_infinite() => lasting(seconds),
+                    _ => format!("for {}", distinct_time(seconds, stages)),
                 };
                 let bound = if self.shrinking.contains(&(*unit, users)) { " or more" } else { "" };
                 parts.push(format!("{} down {duration}{bound}", with_unit(users, unit)));
@@ -238,6 +239,13 @@ impl<'a> FailureSummary<'a> {
             self.utilization,
         ]
     }
+}
+
+/// With as many digits as tell it from the other `stages`, which are (users, seconds).
+fn distinct_time(seconds: f64, stages: &[(f64, f64)]) -> String {
+    let others = || stages.iter().map(|stage| stage.1).filter(|other| *other != seconds);
+    let is_distinct = |digits: &i32| others().all(|other| time_in(other, *digits) != time_in(seconds, *digits));
+    time_in(seconds, (2..6).find(is_distinct).unwrap_or(2))
 }
 
 fn with_metric<'a>(rows: &[&'a Row], metric: Metric) -> impl Iterator<Item = &'a Row> {

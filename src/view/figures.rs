@@ -1,9 +1,9 @@
 //! Every row of a report, in a table for each failure.
 
+use super::alike::and_like_it;
 use super::table::{Cell, Table};
 use super::terms;
 use hadr_results::amount::{by_inputs, figure, percent, times, yearly};
-use hadr_results::repeated::with_others;
 use hadr_results::{Metric, Report, Row, Scope};
 use std::collections::BTreeMap;
 
@@ -48,7 +48,7 @@ fn cells(report: &Report, row: &Row, count: u32) -> Vec<Cell> {
     let between: Vec<String> =
         Some(between).filter(|text| !text.is_empty()).into_iter().chain(by_inputs(row)).collect();
     let between = between.join(", ");
-    let subject = with_others(&terms::subject(row), count);
+    let subject = and_like_it(&terms::subject(row), count);
     let name = format!("  {subject}: {}{}", terms::metric(row.metric), because.unwrap_or_default());
     let Some(drawn) = row.drawn else { return [name, figure(row, row.value), between].map(Cell::from).into() };
     let [value, quantiles @ ..] =

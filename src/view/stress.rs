@@ -1,6 +1,6 @@
 //! The result of `hadr stress`.
 
-use super::alike::together;
+use super::alike::{and_like_it, together};
 use super::block::{Block, Detail};
 use super::table::{Cell, Ink, Table};
 use hadr_core::ordering::SharedSort;
@@ -8,7 +8,6 @@ use hadr_core::phrase::{design_options, length, one_line, plural, shell_option, 
 use hadr_core::seconds::YEAR;
 use hadr_core::variants::unmatched_variant;
 use hadr_results::amount::{beside, count, lasting, percent, time};
-use hadr_results::repeated::with_others;
 use hadr_results::stress::{Effect, EffectFields, Equivalent, Phase, Shortfall, Stress, Tolerance, timing};
 use hadr_results::{Metric, Report};
 use hadr_scenario::without_place;
@@ -79,7 +78,7 @@ pub(super) fn conclusion(report: &Report) -> Vec<(Ink, String)> {
     // A pair is not listed merely because it includes a single point of failure, so those are named here.
     let points = report.topology.iter().flat_map(|topology| &topology.single_points);
     let points = report.repeated().counterparts().fold(points, |point| &point.of, |one, other| one.kind == other.kind);
-    let points: Vec<String> = points.into_iter().map(|(point, sites)| with_others(&point.of, sites)).collect();
+    let points: Vec<String> = points.into_iter().map(|(point, sites)| and_like_it(&point.of, sites)).collect();
     if !points.is_empty() {
         let names = one_line(&some_of(points, SINGLE_POINTS));
         lines.push((Ink::Doubtful, format!("Single points of failure, which need no second: {names}.")));
@@ -101,8 +100,7 @@ fn notes(stress: &Stress) -> Vec<String> {
         .any(is_partial)
         .then_some("A share of users is the mean over that time.");
     let merged = stress.merged().iter().any(|group| group.pairs.len() > 1);
-    let merged =
-        merged.then_some("(+n): further pairs with the same effect, counted in \"once in\"; --full lists them.");
+    let merged = merged.then_some("\"once in\" counts all pairs of a row, which --full lists.");
     let levels = (!stress.tolerance.is_empty()).then_some("N+k includes copies, and a manual failover of any length.");
     merged.into_iter().chain(shares).chain(levels).chain([method]).map(Into::into).collect()
 }
@@ -119,7 +117,8 @@ fn pairs(report: &Report, stress: &Stress, detail: Detail) -> Option<Table> {
     };
     let room = detail.width().saturating_sub(lines.iter().map(rest).max().unwrap_or(0) + 8);
     for (group, effects) in &lines {
-        let others = if group.pairs.len() > 1 { format!(" (+{})", group.pairs.len() - 1) } else { String::new() };
+        let others =
+            if group.pairs.len() > 1 { format!(" (and {} more)", group.pairs.len() - 1) } else { String::new() };
         let mut phases: Vec<Phase> =
             group.pairs.iter().flat_map(|pair| pair.effects[0].phases.iter().copied()).collect();
         phases.shared_sort();
@@ -204,7 +203,7 @@ fn tolerance(stress: &Stress, rows: usize) -> Option<Table> {
         let name = match () {
             () if !is_merged => tolerance.service.clone(),
             () if group.len() == places.count() => without_place(&tolerance.service).into(),
-            () => format!("{} (+{})", tolerance.service, group.len() - 1),
+            () => format!("{} and {} more", tolerance.service, group.len() - 1),
         };
         let instances = format!("{}{}", count(tolerance.instances.into()), if is_merged { " each" } else { "" });
         let level =

@@ -97,7 +97,7 @@ fn a_saved_result_gives_the_same_report_and_charts_as_its_scenario() {
 fn a_run_ends_with_the_variants_of_the_file() {
     let stdout = hadr(&format!("run {DESIGNS}")).exits(0).stdout;
     let (_, designs) = stdout.split_once("\nVARIANTS").expect("the file has a variant");
-    assert_says(designs, &["three servers peak utilization 150% → 75% (web) after instance web/1 fails"]);
+    assert_says(designs, &["three servers peak utilization 150% → 75% (web)"]);
     assert!(stdout.lines().count() <= 30, "{stdout}");
     assert!(!hadr(&format!("run {DESIGNS} --variant 'three servers'")).exits(0).stdout.contains("VARIANTS"));
 }

@@ -279,7 +279,7 @@ fn each_step_of_an_incident_has_its_own_move() {
         &timeline,
         &[
             "500 users moved from gateway/1 to gateway/2, the last after 76 s",
-            "at 59 min, 1,000 users moved from gateway/2 to gateway/1, the last after 2.1 min",
+            "1,000 users moved from gateway/2 to gateway/1, the last 2.1 min after the event at 59 min",
         ],
     );
 }

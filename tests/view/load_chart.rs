@@ -168,8 +168,8 @@ fn the_timeline_draws_a_backlog() {
 fn the_timeline_tells_a_full_backlog_from_the_failure_that_fills_it() {
     let svg = Svg::new(chart::timeline(&mean_times(BRANCHES), Some("site hq"), Format::Svg));
     assert_says(&svg.texts()[0].content, &["site hq fails: a full backlog rejects work for 1 h"]);
-    svg.text("uploads@branch-1 (+5): 1 of 1 affected");
-    svg.text("uploads@branch-1 (+5): up to 32,400 orders wait in each; time to drain 4.5 h");
+    svg.text("uploads@branch-1 and 5 like it: 1 of 1 affected");
+    svg.text("uploads@branch-1 and 5 like it: up to 32,400 orders wait in each; time to drain 4.5 h");
     assert!((svg.text("8").x..svg.text("10").x).contains(&svg.text("up to 6 orders/s down").x));
 }
 

@@ -20,6 +20,8 @@ mod labels;
 mod load_chart;
 mod meanings;
 #[cfg(feature = "charts")]
+mod misreadings;
+#[cfg(feature = "charts")]
 mod moment;
 mod offered;
 #[cfg(feature = "charts")]

@@ -95,7 +95,8 @@ fn table(bars: &[Bar], total: f64, verdict: Option<Held>) -> Rows {
     let names = bars.iter().map(|bar| bar.name.clone());
     let table = Rows::new(names).column("Downtime\nper year", bars.iter().map(|bar| time(bar.downtime)));
     let shares = bars.iter().map(|bar| if total > 0.0 { percent(bar.downtime / total) } else { String::new() });
-    table.column("Share", shares).column("", (0..bars.len()).map(|row| Cell::verdict(verdict.filter(|_| row == 0))))
+    let verdicts = (0..bars.len()).map(|row| Cell::verdict(if row == 0 { verdict } else { None }));
+    table.column("Share", shares).column("", verdicts)
 }
 
 /// The feature with the most downtime and its top cause, if that is well above the figure shown.

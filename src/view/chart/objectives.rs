@@ -193,7 +193,9 @@ fn reason(report: &Report, objective: &Verdict) -> Option<String> {
 /// What limits the verdict.
 fn caveats(report: &Report, objective: &Verdict) -> Vec<String> {
     let mut caveats = Vec::from_iter(note(report, objective));
-    if let Some(contract) = report.contract(objective).filter(|_| objective.metric != Metric::Breach) {
+    if objective.metric != Metric::Breach
+        && let Some(contract) = report.contract(objective)
+    {
         let missed = format!("missed in {}", how_many(&contract.missed));
         caveats = vec![[missed].into_iter().chain(caveats).collect::<Vec<_>>().join("; ")];
     }
@@ -203,7 +205,7 @@ fn caveats(report: &Report, objective: &Verdict) -> Vec<String> {
 
 /// For a slide of one objective, which has room for everything.
 fn all_remarks(report: &Report, objective: &Verdict) -> Vec<String> {
-    let statistic = remark(report, objective).filter(|_| report.contract(objective).is_none());
+    let statistic = if report.contract(objective).is_none() { remark(report, objective) } else { None };
     let mut remarks = vec![result(report, objective) + &statistic.map(|text| format!(" ({text})")).unwrap_or_default()];
     remarks.extend(reason(report, objective));
     remarks.extend(note(report, objective));

@@ -1,7 +1,7 @@
 //! When each service is back after a failure: what it waited for, its own recovery, and its RTO.
 
 use super::letters::INK;
-use super::palette::{AMBER, BLUE, RED, SKY, SLATE};
+use super::palette::{AMBER, BLUE, PURPLE, RED, SKY, SLATE};
 use super::plot::Plot;
 use super::request::Chart;
 use super::rows::{Cell, MOST, Rows, positions};
@@ -10,19 +10,29 @@ use super::slide::Drawn;
 use crate::alike::together;
 use crate::terms;
 use crate::timeline::clock;
-use crate::which::which;
+use crate::which::which_drawn;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::amount::time;
+use hadr_results::failure_name::FailureName;
 use hadr_results::schedule::{Activity, Schedule, ServiceRecovery};
 use hadr_results::{Held, Report, Verdict};
 use hadr_scenario::objective_entry;
 use plotters::style::{Color, RGBColor};
 
-const ACTIVITIES: [(Activity, RGBColor, &str); 4] = [
-    (Activity::Decision, SLATE, "detection and decision"),
-    (Activity::Dependency, SKY, "waits for a dependency"),
-    (Activity::BusyTeam, AMBER, "waits for people"),
-    (Activity::Work, BLUE, "its own recovery"),
+/// What the color of a bar stands for.
+#[derive(Clone, Copy, PartialEq)]
+enum Part {
+    Stage(Activity),
+    /// The wait for the end of the failure itself, which a schedule counts as one for a dependency.
+    Repair,
+}
+
+const PARTS: [(Part, RGBColor, &str); 5] = [
+    (Part::Stage(Activity::Decision), SLATE, "detection and decision"),
+    (Part::Repair, PURPLE, "rollback or repair"),
+    (Part::Stage(Activity::Dependency), SKY, "waits for a dependency"),
+    (Part::Stage(Activity::BusyTeam), AMBER, "waits for people"),
+    (Part::Stage(Activity::Work), BLUE, "its own recovery"),
 ];
 
 /// One service with its RTO.
@@ -31,6 +41,8 @@ struct Entry<'a> {
     recovery: &'a ServiceRecovery,
     objective: Option<&'a Verdict>,
     verdict: Option<Held>,
+    /// The failure, without its time.
+    failure: &'a str,
 }
 
 /// One row: a service, or a tier in the order of recovery.
@@ -40,8 +52,8 @@ struct Line<'a> {
 }
 
 impl Chart<'_> {
-    /// The recovery of each service that an RTO names, after the failure `when`. By default, that is the deciding
-    /// failure if it interrupts such services, and otherwise the one that decides most of them. Too many for a slide are grouped by tier.
+    /// The recovery of each service that an RTO names, after the failure `when`. By default, that is the one that
+    /// decides among those with a schedule of such services. Too many for a slide are grouped by tier.
     pub fn recovery(&self, when: Option<&str>) -> Result<Vec<u8>, String> {
         let report = self.report;
         let schedule = schedule(report, when)?;
@@ -53,8 +65,8 @@ impl Chart<'_> {
         }
         let about = format!("Typical recovery after {}", terms::failure(report, &schedule.when));
         let mut slide = self.slide(title(&entries), &about);
-        for (activity, color, name) in ACTIVITIES {
-            if entries.iter().flat_map(|entry| &entry.recovery.stages).any(|stage| stage.2 == activity) {
+        for (part, color, name) in PARTS {
+            if entries.iter().flat_map(Entry::parts).any(|stage| stage.2 == part) {
                 slide.legend.push((color, name.into()));
             }
         }
@@ -74,21 +86,17 @@ impl Chart<'_> {
 }
 
 fn schedule<'a>(report: &'a Report, when: Option<&str>) -> Result<&'a Schedule, String> {
-    let found = match when {
-        Some(_) => report.schedule(which(report, when)?),
-        None => {
-            let deciding = which(report, None).ok().and_then(|name| report.schedule(name));
-            deciding.filter(|schedule| !schedule.services.is_empty()).or(report.schedules().first())
-        }
-    };
+    let drawable = |name: &str| report.schedule(name).filter(|schedule| !schedule.services.is_empty());
+    let name = which_drawn(report, when, |name| drawable(name).is_some())?;
     let help = "this chart needs a failure that interrupts services with an RTO, such as `{rto: 4 h, of: [erp, crm]}`";
-    found.filter(|schedule| !schedule.services.is_empty()).ok_or_else(|| help.into())
+    drawable(name).ok_or_else(|| help.into())
 }
 
 impl<'a> Entry<'a> {
-    fn new(recovery: &'a ServiceRecovery, schedule: &Schedule, report: &'a Report) -> Self {
+    fn new(recovery: &'a ServiceRecovery, schedule: &'a Schedule, report: &'a Report) -> Self {
         let objective = report.objectives.iter().find(|objective| recovery.objective.as_ref() == Some(&objective.name));
-        let mut entry = Self { recovery, objective, verdict: None };
+        let failure = FailureName(&schedule.when).usual();
+        let mut entry = Self { recovery, objective, verdict: None, failure };
         let Some(objective) = objective else { return entry };
         let of_failure = objective.failures.iter().find(|failure| failure.when == schedule.when);
         let of_service = report.service_figures(objective).iter().find(|figure| figure.service == recovery.service);
@@ -97,6 +105,24 @@ impl<'a> Entry<'a> {
             of_failure.map(|failure| failure.verdict).into_iter().chain(of_service.map(|figure| figure.verdict));
         entry.verdict = verdicts.max_by_key(|verdict| verdict.rank());
         entry
+    }
+
+    /// (start, end, part). Only the subject of the longest wait for others is known.
+    fn parts(&self) -> Vec<(f64, f64, Part)> {
+        let stages = self.recovery.stages.iter();
+        let mut parts: Vec<_> = stages.map(|&(from, to, activity)| (from, to, Part::Stage(activity))).collect();
+        if self.recovery.waited_for.as_deref() == Some(self.failure) {
+            let waits = parts.iter_mut().filter(|stage| stage.2 == Part::Stage(Activity::Dependency));
+            if let Some(longest) = waits.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))) {
+                longest.2 = Part::Repair;
+            }
+        }
+        parts
+    }
+
+    /// The seconds that its RTO counts.
+    fn counted(&self) -> Option<f64> {
+        self.objective.map(|_| self.recovery.to - self.recovery.from)
     }
 
     fn deadline(&self) -> Option<f64> {
@@ -168,6 +194,12 @@ fn table(lines: &[Line]) -> Rows {
             None => String::new(),
         }
     };
+    let mut entries = lines.iter().flat_map(|line| &line.entries);
+    let counts_less = entries.any(|entry| entry.objective.is_some() && entry.recovery.from > 0.0);
+    let counted = |line: &Line| match line.entries.iter().filter_map(Entry::counted).reduce(f64::max) {
+        Some(seconds) if counts_less => clock(seconds, 0),
+        _ => String::new(),
+    };
     let verdict = |line: &Line| {
         let mut cell = Cell::verdict(Held::worst(line.entries.iter().filter_map(|entry| entry.verdict)));
         if let (count @ 1.., 2..) = (missed(&line.entries).len(), line.entries.len()) {
@@ -178,6 +210,7 @@ fn table(lines: &[Line]) -> Rows {
     Rows::new(lines.iter().map(|line| line.name.clone()))
         .column("Longest\nwait for", lines.iter().map(|line| last(line).waited_for.unwrap_or_default()))
         .column("Back after\n(h:mm:ss)", lines.iter().map(|line| clock(last(line).to, 0)))
+        .column("The RTO\ncounts", lines.iter().map(counted))
         .column("RTO", lines.iter().map(rto))
         .column("", lines.iter().map(verdict))
 }
@@ -190,10 +223,11 @@ impl Line<'_> {
         for (position, entry) in positions(&self.entries) {
             let top = y - HEIGHT / 2.0 + position * each;
             let corners = |from: f64, to: f64| [(from, top), (to, top + each)];
-            for (activity, color, _) in ACTIVITIES {
+            let parts = entry.parts();
+            for (part, color, _) in PARTS {
                 // Adjacent bars of one color would show a seam.
-                let runs = entry.recovery.stages.chunk_by(|a, b| a.2 == b.2 && a.1 == b.0);
-                for run in runs.filter(|run| run[0].2 == activity) {
+                let runs = parts.chunk_by(|a, b| a.2 == b.2 && a.1 == b.0);
+                for run in runs.filter(|run| run[0].2 == part) {
                     plot.bar(corners(run[0].0, run[run.len() - 1].1), color)?;
                 }
             }

@@ -1,13 +1,12 @@
 //! The causes of the most annual downtime, whichever feature they take down.
 
-use crate::alike::{MANY_PLACES, together};
+use crate::alike::{MANY_PLACES, and_like_it, together};
 use crate::outages::is_cut_set;
 use crate::table::Table;
 use crate::terms;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
 use hadr_results::amount::time;
-use hadr_results::repeated::with_others;
 use hadr_results::{FULL_SERVICE, Report, Row};
 use hadr_scenario::without_place;
 use std::collections::BTreeMap;
@@ -40,7 +39,7 @@ pub(super) fn table(report: &Report, most: usize) -> Option<Table> {
         table.row(vec![
             cause.into(),
             time(row.value * YEAR).into(),
-            with_others(&terms::subject(row), report.repeated().user_groups(&row.of)).into(),
+            and_like_it(&terms::subject(row), report.repeated().user_groups(&row.of)).into(),
         ]);
     }
     (!lines.is_empty()).then_some(table)

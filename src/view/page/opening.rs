@@ -31,7 +31,7 @@ pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl F
     let status = scorecards::status(&Scorecard::of(report));
     let context = [report.question.clone(), swept_values(report), title::inventory(report)];
     let context: Vec<String> = context.into_iter().flatten().collect();
-    let overload = objectives::overload(report).filter(|_| !objectives::is_overload_a_miss(report));
+    let overload = if objectives::is_overload_a_miss(report) { None } else { objectives::overload(report) };
     let choice = summary::other_designs(report).map(|choice| blocks(&[choice])).unwrap_or_default();
     html! {
         (blocks(&summary::capacity_result(report)))
@@ -215,7 +215,9 @@ fn designs(comparison: &Comparison, choice: &Markup, backticks: Backticks) -> Ma
         if misses > 1 {
             text += &format!("; it misses {}", plural(misses - 1, "more objective"));
         }
-        if let Some(peak) = scorecard.unjudged_overload().filter(|_| (word, ink) == terms::OVERLOAD) {
+        if (word, ink) == terms::OVERLOAD
+            && let Some(peak) = scorecard.unjudged_overload()
+        {
             text = format!("{} of its capacity", scorecards::obstacles(scorecard).join(", "));
             share = Some(peak.value);
         }

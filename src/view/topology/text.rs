@@ -2,6 +2,7 @@
 
 use super::cards::{condition, guests, impact, role, utilization};
 use super::scene::{Scene, TopologyError};
+use crate::alike::and_like_it;
 use crate::load;
 use crate::style::TextStyle;
 use crate::table::{Cell, Ink, Table};
@@ -12,7 +13,6 @@ use hadr_core::variants::unmatched_variant;
 use hadr_results::Report;
 use hadr_results::amount::{count, percent, time};
 use hadr_results::overload::FULL;
-use hadr_results::repeated::with_others;
 use hadr_results::topology::{
     Caller, Dependency, DependencyKind, InstanceGroup, Role, Service, SinglePoint, Status, Traffic, Usage,
 };
@@ -72,7 +72,7 @@ fn fold<T>(
 }
 
 fn items(name: &str, count: u32) -> Cell {
-    item(&with_others(name, count))
+    item(&and_like_it(name, count))
 }
 
 fn note(text: &str) -> Vec<Cell> {
@@ -267,7 +267,7 @@ fn cross_site(scene: &Scene) -> Option<Table> {
                 format!("{} {}", count(traffic.load), service.unit)
             };
             Some(vec![
-                item(&format!("{} → {}", with_others(traffic.from.name(), callers), service.name)),
+                item(&format!("{} → {}", and_like_it(traffic.from.name(), callers), service.name)),
                 format!("{from} → {to}").into(),
                 load.into(),
                 percent(traffic.load / total.max(f64::MIN_POSITIVE)).into(),
@@ -297,7 +297,7 @@ fn single_points(scene: &Scene) -> Option<Table> {
     let named = points.iter().zip(single_point_names(points));
     let folded = fold(scene, named, |(point, _)| &point.of, |(one, _), (other, _)| one.kind == other.kind);
     let rows = folded.map(|((point, name), count)| {
-        let name = with_others(&name, count);
+        let name = and_like_it(&name, count);
         let users =
             if point.users.len() > GROUPS_NAMED { plural(point.users.len(), "user group") } else { list(&point.users) };
         let effect = if scene.report.is_buffered(point) {

@@ -84,7 +84,7 @@ impl Series<'_> {
 
     /// The height of the curve, or of the line for the offered load.
     pub fn highest(&self) -> f64 {
-        self.offered.filter(|_| self.is_most_offered).unwrap_or(self.peak())
+        if self.is_most_offered { self.offered.unwrap_or(self.peak()) } else { self.peak() }
     }
 
     /// The names and the peak, in as much detail as fits into `width` pixels.

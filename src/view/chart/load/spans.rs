@@ -1,11 +1,10 @@
 //! The rows of the timeline chart: when each component was down, and when each user group was affected.
 
-use crate::alike::together;
+use crate::alike::{and_like_it, together};
 use crate::chart::palette::{AMBER, RED, SLATE};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, some_of};
 use hadr_results::amount::{count, lasting};
-use hadr_results::repeated::with_others;
 use hadr_results::{Course, Curve, Report};
 use plotters::style::RGBColor;
 
@@ -66,7 +65,7 @@ fn user_groups(report: &Report, course: &Course) -> Vec<Track> {
                 curve.points.last().filter(|last| last[column] > 0.0).map(|last| (last[0], f64::INFINITY, color));
             runs.map(move |run| (run[0][0], run[run.len() - 1][0], color)).chain(open)
         });
-        let name = with_others(&cut(&curve.of, 36), groups);
+        let name = and_like_it(&cut(&curve.of, 36), groups);
         let label = format!("{name}: {} of {} affected", count(most), count(curve.all));
         tracks.push((most, Track { label, spans: spans.collect() }));
     }
