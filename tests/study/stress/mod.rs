@@ -97,10 +97,9 @@ fn each_order_of_a_site_and_a_server_has_the_duration_of_its_first_failure() {
     assert_near(other.per_year, 0.1 * 2.0 * 4.0 * HOUR / YEAR, 0.02);
     // Both orders in both sites: once in 8766 / (2 * 0.2 * 14) = 1,565 years.
     let text = view::stress(&report, false, false);
-    let line = text
-        .lines()
-        .find(|line| line.contains("site east, then web@west (and 3 more)"))
-        .unwrap_or_else(|| panic!("{text}"));
+    // The effect is in the line below this long name.
+    let (_, below) = text.split_once("site east, then web@west (and 3 more)\n").unwrap_or_else(|| panic!("{text}"));
+    let line = below.lines().next().unwrap();
     assert!(line.contains("web@west at 150%") && line.ends_with("1,600 years"), "{line}");
 }
 
