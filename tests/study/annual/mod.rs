@@ -91,6 +91,21 @@ fn further_failures_during_an_outage_are_not_part_of_its_cut_set() {
 }
 
 #[test]
+fn the_start_of_an_instance_is_charged_to_the_failure_that_stopped_it() {
+    for (services, site, cause) in [
+        ("{esx: {instances: 3, reschedule: vmware-ha}, vm: {runs_on: esx, start: 5 min}}", "{failures: {}}", "esx"),
+        ("{vm: {failures: {}, start: 2 h}}", "{mtbf: 1 year, mttr: 10 min}", "the site"),
+    ] {
+        let text = format!(
+            "hadr: 1\nplaces: {{main: {site}}}\nservices: {services}\nusers: {{u: {{count: 100, enter: vm}}}}\nstudy: {{year: {{trials: 4}}}}"
+        );
+        let report = hadr::Study::new(&crate::support::model(&text)).trials(0).run().expect("a report");
+        let causes = cut_sets(&report, "u", None);
+        assert!(causes[0].0.contains(cause) && causes.iter().all(|(name, _)| !name.contains("vm")), "{causes:?}");
+    }
+}
+
+#[test]
 fn plain_sampling_is_chosen_where_outages_are_frequent() {
     let method = |setting| run(&model("two-nines"), 1, &[setting]).sampling[0].method;
     assert_eq!(

@@ -48,12 +48,15 @@ impl Cause {
     }
 
     /// Whether this remains the cause, given what is down now and how the affected share of users has changed.
-    pub fn persists(&self, down: &[Component], trend: Ordering) -> bool {
+    pub fn persists(&self, down: &[Component], trend: Ordering, trial: &Trial) -> bool {
         if self.failed.is_empty() {
             return false;
         }
-        let has_new_failure = down.iter().any(|component| !self.failed.contains(component));
-        let has_repair = self.failed.iter().any(|component| !down.contains(component));
+        let added = || down.iter().filter(|component| !self.failed.contains(component));
+        let has_new_failure = added().any(|&component| !is_starting(component, trial));
+        // A start on another host, or after the repair of a host or a site, is part of the outage that these began.
+        let is_recovering = added().any(|&component| is_starting(component, trial));
+        let has_repair = !is_recovering && self.failed.iter().any(|component| !down.contains(component));
         match (has_new_failure, has_repair) {
             (false, false) => true,
             // A repair changes the cause only if it helps users, and leaves other failures to blame.
@@ -63,6 +66,11 @@ impl Cause {
             (true, true) => false,
         }
     }
+}
+
+/// Whether it is an instance that is down without having failed.
+fn is_starting(component: Component, trial: &Trial) -> bool {
+    matches!(component, Component::Instance(instance) if !trial.health.up(instance)) && !trial.health.is_lost(component)
 }
 
 /// A service whose data users are waiting for.

@@ -460,7 +460,7 @@ impl Account {
             self.repaired_at = None;
         }
 
-        match self.blame(share, down, damage, is_outdated) {
+        match self.blame(share, down, damage, is_outdated, trial) {
             Blame::Unchanged => None,
             Blame::Baseline => Some(Cause::default()),
             Blame::Aftermath => {
@@ -488,10 +488,10 @@ impl Account {
         awaits_restore || has_outlasted_repair()
     }
 
-    fn blame(&self, share: f64, down: &[Component], damage: Option<Damage>, is_outdated: bool) -> Blame {
+    fn blame(&self, share: f64, down: &[Component], damage: Option<Damage>, is_outdated: bool, trial: &Trial) -> Blame {
         if down.is_empty() && damage.is_none() && share <= self.baseline + NEGLIGIBLE_SHARE {
             Blame::Baseline
-        } else if !is_outdated && self.cause.persists(down, share.total_cmp(&self.share)) {
+        } else if !is_outdated && self.cause.persists(down, share.total_cmp(&self.share), trial) {
             Blame::Unchanged
         } else if down.is_empty() {
             Blame::Aftermath
