@@ -45,6 +45,13 @@ fn a_pass_says_that_a_draining_backlog_does_not_raise_the_writes() {
     assert!(!says_so(&[]));
 }
 
+#[test]
+fn the_writes_of_a_group_take_effect_in_its_share_of_the_write_rate() {
+    let is_unused = |setting| read(SHOP, &[setting]).warnings.render(false).contains("`writes` has no effect");
+    assert!(!is_unused("users.batch={rate: 10 requests/s, enter: db, writes: 50%}"));
+    assert!(is_unused("users.shop.writes=50%"));
+}
+
 /// The writes of six busy hours take 7.2 h, so the last of them is 1.2 h old when it arrives.
 #[test]
 fn the_worst_lag_comes_when_the_last_write_of_a_peak_arrives() {

@@ -14,8 +14,11 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
         failover.read_from != ReadFrom::Primary || failover.standby_serves == StandbyServes::Reads
     };
     let separates_reads = groups(scenario).any(serves_reads);
+    let has_write_rate = groups(scenario).any(|failover| failover.write_rate.is_some());
     for (name, users) in &scenario.users {
         let owner = format!("users.{name}");
+        // A `write_rate` is divided among the groups by their writes, and follows no group without any.
+        let weighs_write_rate = has_write_rate && (scenario.users.len() > 1 || users.writes.0 == 0.0);
         unused.apply(
             &owner,
             &[
@@ -26,7 +29,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
                     "add `fallback` or `split`; users `in` a place also go down with it",
                 ),
                 (
-                    !separates_reads && users.writes.0 < 1.0,
+                    !separates_reads && !weighs_write_rate && users.writes.0 < 1.0,
                     &["writes"],
                     "no service treats reads and writes differently",
                     "remove it, or add `read_from` or `standby_serves: reads` to a `failover`",
