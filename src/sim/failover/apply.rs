@@ -52,7 +52,7 @@ impl Cluster {
             Change::ForceWriteQuorum(node) => partition.write_quorum = NodeSet::only(node) & partition.holders,
             Change::Reconcile => {
                 for (node, primary) in self.view(id).diverged().collect::<Vec<_>>() {
-                    self.partitions[id].data.log.follow(node, primary, 0.0);
+                    self.partitions[id].data.log.discard_diverged(node, primary);
                 }
             }
             Change::Degrade { standby, serves } => {

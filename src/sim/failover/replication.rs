@@ -325,7 +325,7 @@ impl Cluster {
         let log = &mut self.partitions[id].data.log;
         let extra = log.lacks(primary, node);
         if extra > 0.0 && (is_reseed || self.spec.rules.diverged == Diverged::Lost) {
-            log.follow(node, primary, 0.0);
+            log.discard_diverged(node, primary);
             if !is_reseed && self.spec.members.contains(node) {
                 self.log_rejoin(node, primary, extra, at);
             }

@@ -76,6 +76,12 @@ impl WriteLog {
         self.truncate();
     }
 
+    /// Discards the writes of a replica that its primary lacks. It receives none, not even those of a backlog from before
+    /// the clock's time 0.
+    pub(super) fn discard_diverged(&mut self, replica: NodeId, primary: NodeId) {
+        self.follow(replica, primary, f64::NEG_INFINITY);
+    }
+
     /// Replaces the segments of a replica after the `common` ones with those of its primary. Each ends at `until`, or
     /// later if the replica already has more of it.
     fn replace_tail(&mut self, replica: NodeId, primary: NodeId, common: usize, until: f64) {

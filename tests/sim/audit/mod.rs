@@ -95,7 +95,11 @@ fn assert_lawful(design: &Design, scripts: &[Script]) {
     let tally = Mutex::new(Tally::default());
     audit(design, scripts, 0, &tally);
     let Tally { violations, .. } = tally.into_inner().expect("no panic while counting");
-    assert!(violations.is_empty(), "{violations:#?}");
+    if let Some((rule, trials)) = violations.first_key_value() {
+        let position = *trials.keys().next().expect("a rule is broken by a trial");
+        let file = save_case("audit.yaml", saved::write(rule, design, &scripts[position as usize]));
+        panic!("{violations:#?}\nthe first is saved in {file}");
+    }
 }
 
 fn audit(design: &Design, scripts: &[Script], first_seed: u64, tally: &Mutex<Tally>) {
