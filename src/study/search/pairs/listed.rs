@@ -17,6 +17,9 @@ use std::collections::BTreeMap;
 
 /// A figure that rises by less than this factor keeps its round delay, by which rows are named.
 const NEW_TIMING: f64 = 1.005;
+/// So many of the highest figures of each metric get the search of an objective, which costs several times as much as
+/// that of their own phases.
+const LEADING: usize = 24;
 
 /// Where an effect stands in the list of `stress`.
 #[derive(Clone, Copy)]
@@ -56,10 +59,12 @@ pub(super) fn raise_to_worst(
     let pair_of = |index: usize| &search.pairs[positions[index]];
     let first_of = |index: usize| &search.firsts.all[pair_of(index).first].case;
     let calendar = &Calendar::new(study.context.system, study.context.goals, true);
-    let work = |study: &FailureStudy, trial: &mut Trial, group: Vec<EffectIndex>| {
+    let groups = groups_of_equal_effects(listed);
+    let work = |study: &FailureStudy, trial: &mut Trial, group: &Vec<EffectIndex>| {
+        let is_leading = is_leading(group[0], &groups, listed);
         let mut raised = Vec::new();
         let mut previous: Option<Timed> = None;
-        for index in group {
+        for &index in group {
             let effect = &listed[index.pair].effects[index.rank];
             let second = pair_of(index.pair).second;
             let search = TimingSearch { second, figure: Figure::Effect(effect), calendar, study, candidates };
@@ -68,14 +73,16 @@ pub(super) fn raise_to_worst(
             let reused = previous.and_then(|other| at_timing_of(&other, &known.first, &search, trial));
             let reused = reused.and_then(|worst| Some((worse_effect(effect, &worst, &search, trial)?, worst)));
             // The effects of a group are equal. If no timing makes this one worse, the rest need no search either.
-            let Some((worse, worst)) = reused.or_else(|| at_worst(effect, &known, &search, trial)) else { break };
+            let Some((worse, worst)) = reused.or_else(|| at_worst(effect, is_leading, &known, &search, trial)) else {
+                break;
+            };
             raised.push(Raised::new(index, effect, known.first, worse, &worst.first));
             previous = Some(worst);
         }
         raised
     };
     let mut raised = Vec::new();
-    study.map_trials(groups_of_equal_effects(listed).into_iter(), work, |found| raised.extend(found));
+    study.map_trials(groups.iter(), work, |found| raised.extend(found));
 
     let mut firsts: Vec<Case> = (0..listed.len()).map(|index| first_of(index).clone()).collect();
     for Raised { index, first, effect } in raised {
@@ -105,6 +112,15 @@ fn groups_of_equal_effects(listed: &[DoubleFailure]) -> Vec<Vec<EffectIndex>> {
     groups.into_values().collect()
 }
 
+/// Whether fewer than `LEADING` groups have a higher figure of the same metric. An infinite one needs no search.
+fn is_leading(index: EffectIndex, groups: &[Vec<EffectIndex>], listed: &[DoubleFailure]) -> bool {
+    let effect_at = |index: EffectIndex| &listed[index.pair].effects[index.rank];
+    let effect = effect_at(index);
+    let is_higher =
+        |other: &&Effect| other.metric == effect.metric && other.value > effect.value && other.value.is_finite();
+    groups.iter().map(|group| effect_at(group[0])).filter(is_higher).count() < LEADING
+}
+
 /// A pair at the worst timing of a like one, if it has the same figure there. It then needs no search of its own.
 fn at_timing_of(other: &Timed, first: &Case, search: &TimingSearch, trial: &mut Trial) -> Option<Timed> {
     let system = search.study.context.system;
@@ -122,10 +138,17 @@ fn at_timing_of(other: &Timed, first: &Case, search: &TimingSearch, trial: &mut 
     are_close(timed.value, other.value).then_some(timed)
 }
 
-/// The effect at the timing that an objective would find. If one failure is as bad on its own there, only the phases of
-/// the effect are searched. None if no timing is worse than the `known` one.
-fn at_worst(effect: &Effect, known: &Timed, search: &TimingSearch, trial: &mut Trial) -> Option<(Effect, Timed)> {
-    for delays in [Delays::Any, Delays::In(&effect.phases)] {
+/// A leading effect at the timing that an objective would find. If one failure is as bad on its own there, and for any
+/// other effect, only its own phases are searched. None if no timing is worse than the `known` one.
+fn at_worst(
+    effect: &Effect,
+    is_leading: bool,
+    known: &Timed,
+    search: &TimingSearch,
+    trial: &mut Trial,
+) -> Option<(Effect, Timed)> {
+    let widest = is_leading.then_some(Delays::Any);
+    for delays in widest.into_iter().chain([Delays::In(&effect.phases)]) {
         let worst = search.worse_than(known, delays, true, trial)?;
         if let Some(worse) = worse_effect(effect, &worst, search, trial) {
             return Some((worse, worst));
