@@ -105,7 +105,8 @@ fn is_part_of(summary: &FailureSummary, cut_set: &CutSet) -> bool {
     let failure = summary.failure;
     cut_set.0.iter().any(|cause| {
         let kinds: &[Kind] = match cause.kind {
-            CauseKind::Instance => &[Kind::Instance, Kind::Leader],
+            // A service with an `sla` fails as a whole.
+            CauseKind::Instance => &[Kind::Instance, Kind::Leader, Kind::Service],
             CauseKind::Site | CauseKind::OnlySite => &[Kind::Site, Kind::Disaster],
             CauseKind::Zone => &[Kind::Zone, Kind::Disaster],
             CauseKind::Link => &[Kind::Link],

@@ -89,6 +89,18 @@ users: {staff: {count: 1, enter: db}, readers: {count: 1, enter: mail}, writers:
     }
 }
 
+#[test]
+fn so_does_one_that_a_managed_service_causes() {
+    let report = super::simulate(
+        "hadr: 1
+study: {year: {trials: 4}, incidents: {trials: 1}}
+services: {app: {instances: 3, needs: login}, login: {sla: 99 %}}
+users: {staff: {count: 1, enter: app}}
+objectives: {annual: {availability: 99.9%}}",
+    );
+    assert_eq!(view::which(&report, None).unwrap(), "service login");
+}
+
 /// A health check of `web` takes 21 to 31 s, so only random trials miss 28 s. With mean times, nothing is missed, and
 /// the 59 min of the wiki are nearest to their limit.
 #[test]
