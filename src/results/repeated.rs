@@ -81,7 +81,7 @@ impl Repeated {
         self.failures.get(name).copied().unwrap_or(1)
     }
 
-    /// `shop@branch-1 (+39)`.
+    /// `shop@branch-1 (and 39 like it)`.
     pub fn users_label(&self, name: &str) -> String {
         with_others(name, self.user_groups(name))
     }
@@ -177,7 +177,7 @@ impl<'r> Counterparts<'r> {
 
 /// The name of the first of so many.
 pub fn with_others(name: &str, count: u32) -> String {
-    if count > 1 { format!("{name} (+{})", count - 1) } else { name.into() }
+    if count > 1 { format!("{name} (and {} like it)", count - 1) } else { name.into() }
 }
 
 impl Report {

@@ -349,7 +349,8 @@ test("a click on a part without a replay shows an equivalent one, and says so", 
 test("the events of equal sites are merged", async () => {
   await withPage(address("retail-chain"), async (page) => {
     await choose(page, "site hq");
-    await shows(page.locator(".event .line"), "store@branch-1 stops after 4 h without router@branch-1 (+39)");
+    const event = "store@branch-1 stops after 4 h without router@branch-1 (and 39 like it)";
+    await shows(page.locator(".event .line"), event);
   });
 });
 

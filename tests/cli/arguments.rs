@@ -354,7 +354,7 @@ fn wait_for(child: &mut Child, condition: impl Fn(&mut Child) -> bool) {
 #[cfg(unix)]
 #[test]
 fn an_interrupt_after_the_timeline_says_that_the_objectives_are_not_judged() {
-    let mut run = command("run tests/fixtures/cli/long-year.yaml --timeline -P objectives.up.availability=99%");
+    let mut run = command("run tests/fixtures/cli/long-year.yaml --timeline web/1 -P objectives.up.availability=99%");
     let mut child = run.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the program starts");
     let mut lines = BufReader::new(child.stdout.as_mut().unwrap()).lines();
     assert!(lines.any(|line| line.unwrap().starts_with("TIME ")));

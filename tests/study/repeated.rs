@@ -322,7 +322,7 @@ fn views_show_equal_sites_once_and_compare_one_that_a_variant_changes() {
     let shown = output("show chain.yaml");
     let timeline = output("run chain.yaml --trials 1 --variant baseline --timeline sales");
     assert_says(&shown, &["line@branch-1 and 39 like it", "shop@branch-1 and 39 like it → sales"]);
-    assert_says(&timeline, &["shop@branch-1: 3 users down (+39)"]);
+    assert_says(&timeline, &["shop@branch-1: 3 users down (and 39 like it)"]);
     assert!(![full, shown, timeline].iter().any(|text| text.contains("branch-3")));
 
     let report: Report = serde_json::from_str(&read_text(directory.path().join("chain.json"))).expect("a result");
