@@ -8,6 +8,7 @@ use super::late;
 use super::timing::{Delays, Figure, Timed, TimingSearch};
 use crate::failures::calendar::{Calendar, within_week};
 use crate::failures::case::Case;
+use crate::failures::schedules;
 use crate::trial::failure_study::FailureStudy;
 use hadr_sim::{Deviation, Trial};
 
@@ -45,8 +46,9 @@ pub(super) fn worst(
         let first = &link.known.first;
         let search =
             TimingSearch { second: link.second, figure: Figure::Objective(objective), calendar, study, candidates };
-        // Only the leading pairs get the full search of starts and delays. The others are tried only as a chain.
-        let worst = if link.is_leading && calendar.matters_to(&search.case(&link.known), system) {
+        // Only the leading pairs get the full search of starts, delays and phases. The others are tried only as a chain.
+        let has_timings = |pair: Case| calendar.matters_to(&pair, system) || schedules::has_phases(&pair, system);
+        let worst = if link.is_leading && has_timings(search.case(&link.known)) {
             search.worse_than(&link.known, Delays::Any, true, trial)
         } else {
             search.chain(first, trial)

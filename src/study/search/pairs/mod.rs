@@ -43,6 +43,9 @@ use timing::Timed;
 /// The report has the worst pairs of each objective, and of `hadr stress`.
 const PER_OBJECTIVE: usize = 3;
 const PER_STRESS: usize = 5;
+/// So many further pairs of an objective get the full search if they damage data. At another start, such a pair can
+/// restore another backup, and take hours instead of minutes.
+const LEADING_WITH_DAMAGE: usize = 24;
 /// The most pairs and delays that get random trials for one objective.
 const SAMPLED: usize = 5_000;
 
@@ -300,21 +303,28 @@ struct CaseBuilder<'a> {
 }
 
 impl CaseBuilder<'_> {
-    /// The chains of each pair in the `covered` trials; only of the worst few if the objective `is_missed` anyway.
+    /// The chains of each pair in the `covered` trials; only of the leading ones if the objective `is_missed` anyway.
     fn chains(&self, covered: &[(&Pair, Worst)], objective: usize, is_missed: bool, is_sampled: bool) -> Vec<Chain> {
         let mut seen = BTreeSet::new();
         let mut links = Vec::new();
+        let mut with_damage = 0;
         for (pair, worst) in covered {
             let first = &self.search.firsts.all[pair.first];
             let key = (&first.step().name, pair.second.key());
             if !seen.contains(&key) {
                 seen.insert(key);
                 let known = Timed { first: first.case.clone(), delay: worst.delay, value: worst.value };
-                links.push(Link { known, second: pair.second, is_leading: links.len() < PER_OBJECTIVE });
+                let mut is_leading = links.len() < PER_OBJECTIVE;
+                if !is_leading && with_damage < LEADING_WITH_DAMAGE {
+                    let case = self.candidates.extend(&first.case, pair.second, worst.delay);
+                    is_leading = case.damages_data(self.study.context.system);
+                    with_damage += usize::from(is_leading);
+                }
+                links.push(Link { known, second: pair.second, is_leading });
             }
         }
         if is_missed {
-            links.truncate(PER_OBJECTIVE);
+            links.retain(|link| link.is_leading);
         }
         chains::worst(&links, objective, is_sampled, self.study, self.candidates)
     }

@@ -132,6 +132,7 @@ impl TimingSearch<'_> {
 
         if matches!(delays, Delays::Any) {
             worst.raise(self.chain(&first, trial));
+            worst.raise(self.early_in_window(&first, delay, trial));
             if self.calendar.has_duty() && first.window(system).is_none() {
                 worst.raise(self.with_delay_of_each_shift(&first, trial));
             }
@@ -141,6 +142,21 @@ impl TimingSearch<'_> {
         if has_moved {
             worst.raise(self.over_delays(&worst.first, delays, trial));
         }
+    }
+
+    /// Tries the first delay of the window that holds `delay` at every start. A replica that catches up is then furthest
+    /// behind, so a recent backup is most likely to be restored in its place.
+    fn early_in_window(&self, first: &Case, delay: f64, trial: &mut Trial) -> Option<Timed> {
+        let FailureStudy { scenario, context, .. } = *self.study;
+        let pair = self.candidates.extend(first, self.second, delay);
+        if !self.calendar.has_backups() || !pair.damages_data(context.system) {
+            return None;
+        }
+        let windows = Windows::after(first, self.candidates, scenario, context, trial);
+        // A failure at the very end of a window comes before the change that ends it.
+        let window = windows.all.iter().find(|window| window.span.start < delay && delay <= window.span.end)?;
+        let early = window.delays.iter().copied().filter(|&other| other < delay).reduce(f64::min)?;
+        self.over_starts(first, early, &|_, _| Some(early), trial)
     }
 
     /// Finds the worst delay in each shift of the operators, and tries it at every start. A single shift is not enough:
