@@ -101,7 +101,7 @@ impl Outages {
             for (from, to) in series.slices(series).into_iter().filter(|&(from, to)| to > WEEK && from < 2.0 * WEEK) {
                 let [_, share] = series.during(from, to);
                 let (from, to) = (from.max(WEEK), to.min(2.0 * WEEK));
-                if share > series.tolerated + ROUNDING {
+                if !series.tolerates(share) {
                     up_since = to;
                 }
                 longest_up = longest_up.max(to - up_since);
@@ -138,7 +138,7 @@ impl Series {
 
         let mut all: Vec<(f64, f64)> = Vec::new();
         for ((from, to), is_charged) in slices.into_iter().zip(is_charged) {
-            if is_charged && self.during(from, to)[1] > self.tolerated + ROUNDING {
+            if is_charged && !self.tolerates(self.during(from, to)[1]) {
                 match all.last_mut() {
                     Some(last) if last.1 == from => last.1 = to,
                     _ => all.push((from, to)),
@@ -170,6 +170,11 @@ impl Series {
         }
         times.push(f64::INFINITY);
         between(&mut times)
+    }
+
+    /// `until: service` tolerates all but a share that is below `ROUNDING`, and must not tolerate a full outage.
+    fn tolerates(&self, share: f64) -> bool {
+        share <= self.tolerated + ROUNDING && share < 1.0 - ROUNDING
     }
 
     fn during(&self, from: f64, to: f64) -> [f64; 2] {
