@@ -45,8 +45,8 @@ impl Balancer {
         loop {
             let mut has_improved = false;
             for member in self.loads.ids() {
-                let own = self.choices.iter().filter(|choice| choice.target == member);
-                let Some(lightest) = own.map(|choice| choice.weight).min() else { continue };
+                let assigned = self.choices.iter().filter(|choice| choice.target == member);
+                let Some(lightest) = assigned.map(|choice| choice.weight).min() else { continue };
                 let is_relieved = self.pass_on(member, lightest, self.loads[member], &mut NodeSet::only(member));
                 has_improved |= is_relieved;
             }

@@ -92,7 +92,10 @@ impl RunbookContext<'_> {
     /// When the operator is there, if they are needed at the time `needed`, and were last there at `last_seen`.
     pub(super) fn presence(&mut self, last_seen: f64, needed: f64) -> f64 {
         let person = self.system.person(self.spec().by);
-        let Some(hours) = person.hours.filter(|_| self.is_bound_to_hours()) else { return needed };
+        let Some(hours) = person.hours else { return needed };
+        if !self.is_bound_to_hours() {
+            return needed;
+        }
         let next_shift = needed + hours.wait(needed);
         let Some(call_in) = &person.call_in else {
             self.at.note_call(needed);

@@ -98,7 +98,7 @@ impl Traffic {
         users * load_per_user * cx.graph.groups[spec.group].peak / self.demand.total(spec.group).max(NEGLIGIBLE)
     }
 
-    /// The users of a flow that is down, including those whom its callers do not pass on because they are down with it.
+    /// The users of a flow that is down, including those that never reach it because its callers are down with it.
     /// `known` has the results so far.
     fn meant_for(&self, id: FlowId, known: &mut BTreeMap<FlowId, f64>, cx: &Context) -> f64 {
         if let Some(&users) = known.get(&id) {

@@ -34,7 +34,10 @@ struct Split {
 pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario: &Scenario) -> Option<Vec<Factor>> {
     let name = &trial.system.service(pool).name;
     let stated = &scenario.services[name];
-    let failover = stated.failover.as_ref().filter(|_| stated.capacities.is_empty())?;
+    let failover = stated.failover.as_ref()?;
+    if !stated.capacities.is_empty() {
+        return None;
+    }
     let busiest = load.classes.iter().max_by(|a, b| a.load.total_cmp(&b.load))?;
     let split = Split::of(pool, trial);
     let Split { partitions, most, available, .. } = split;

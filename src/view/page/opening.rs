@@ -51,9 +51,9 @@ fn swept_values(report: &Report) -> Option<String> {
         let values: Vec<u64> = card.objectives.iter().map(|objective| objective.value.to_bits()).collect();
         (card.inventory.as_ref().map(|inventory| inventory.servers), values)
     };
-    let own = results(&Scorecard::of(report));
-    let has_own_results = |card: &Scorecard| results(card) == own;
-    let design = comparison.designs.iter().find(|design| design.scorecard.as_ref().is_some_and(has_own_results))?;
+    let reported = results(&Scorecard::of(report));
+    let is_reported = |card: &Scorecard| results(card) == reported;
+    let design = comparison.designs.iter().find(|design| design.scorecard.as_ref().is_some_and(is_reported))?;
     let settings = design.settings.iter().filter(|(path, _)| swept.contains(&path.as_str()));
     let values: Vec<String> = settings.map(|(path, value)| format!("{} = {value}", terms::parameter(path))).collect();
     (!values.is_empty()).then(|| format!("This design: {}", values.join(", ")))

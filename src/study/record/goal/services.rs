@@ -89,8 +89,8 @@ impl Goal<'_> {
         is_longer.then(|| Note::UsersDownLonger { subject, when: outcome.disruption.label(), duration })
     }
 
-    /// For each of its services: the user groups that need it, other than for a feature alone. With `full`, those count
-    /// too whom its outage only degrades.
+    /// For each of its services: the user groups that need it, other than for a feature alone. With `full`, this
+    /// includes the groups that its outage only degrades.
     fn users_by_service(&self, full: bool, system: &System) -> BTreeMap<Service, Vec<usize>> {
         let mut users: BTreeMap<Service, Vec<usize>> = BTreeMap::new();
         for group in 0..system.user_groups().len() {
