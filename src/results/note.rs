@@ -67,6 +67,14 @@ pub enum Note {
         #[serde(deserialize_with = "endless")]
         duration: f64,
     },
+    /// An RTO is met because the transfers of these services are paused or throttled. With equal shares of the links,
+    /// the recovery from a failure would take this long.
+    NeedsPause {
+        services: Vec<String>,
+        when: String,
+        #[serde(deserialize_with = "endless")]
+        duration: f64,
+    },
     /// Why the lag of a replica grows without bound.
     SaturatedLink(Saturation),
     /// The services of a list that miss the objective, `of` so many.
@@ -221,6 +229,11 @@ impl Note {
                 let lasts =
                     if duration.is_finite() { format!("typically {}", time(*duration)) } else { "no recovery".into() };
                 format!("users are down for longer: {lasts} for {subject} ({when})")
+            }
+            Self::NeedsPause { services, when, duration } => {
+                let lasts = if duration.is_finite() { time(*duration) } else { "no recovery".into() };
+                let paused = some_of(services, NAMED);
+                format!("only if less urgent transfers are paused ({paused}); otherwise {lasts} ({when})")
             }
             Self::SaturatedLink(saturation) => saturation.to_string(),
             Self::MissedBy { services, of } => {

@@ -1,11 +1,14 @@
 //! The one owner of the links' bandwidth. Replication, catch-up, rebuilds and restores all get their rate here.
 //!
 //! Each direction of a link is divided by max-min fairness, in two rounds. The writes of replicas without a backlog go
-//! first. All other flows, and the writes that did not fit, then divide the rest. Rates are in bytes per second.
+//! first. All other flows, and the writes that did not fit, then divide the rest. In a scenario with tiers, restores and
+//! rebuilds take their part of that rest in the order of their `Turn`. Rates are in bytes per second.
 
 use super::engine::on_grid;
 use super::health::Health;
-use super::system::{Link, Site, System};
+use super::system::urgency::Turn;
+use super::system::{Link, Service, Site, System};
+use hadr_core::ordering::SharedSort;
 use smallvec::SmallVec;
 
 /// A rate that falls short of a demand by less than this fraction satisfies it.
@@ -14,6 +17,7 @@ const RELATIVE_TOLERANCE: f64 = 1e-9;
 /// Data on its way from one site to another.
 #[derive(Clone, Copy)]
 pub(super) struct Flow {
+    pub service: Service,
     pub from: Site,
     pub to: Site,
     /// How many equal flows it stands for.
@@ -22,6 +26,8 @@ pub(super) struct Flow {
     pub demand: f64,
     /// Whether it carries only new writes.
     pub is_steady: bool,
+    /// None for replication, which is never paused.
+    pub turn: Option<Turn>,
 }
 
 impl Flow {
@@ -50,6 +56,17 @@ pub(super) struct Share {
     pub channels: SmallVec<[Channel; 2]>,
     /// None if no link limits it.
     pub rate: Option<f64>,
+    pub hold: Option<Hold>,
+}
+
+/// Why a flow gets less than an equal share.
+#[derive(Clone, Copy)]
+pub(super) struct Hold {
+    pub link: Link,
+    /// The most urgent service that uses that link.
+    pub behind: Service,
+    /// Whether it gets nothing.
+    pub is_paused: bool,
 }
 
 impl Share {
@@ -73,7 +90,7 @@ pub(super) fn divide(flows: &[Flow], system: &System, health: &Health) -> Vec<Sh
             Some((_, share)) => share.channels.clone(),
             None => channels(flow.from, flow.to, system, health),
         };
-        shares.push(Share { channels, rate: None });
+        shares.push(Share { channels, rate: None, hold: None });
     }
     let capacities: Vec<f64> = system.links.iter().flat_map(|link| [link.bandwidth; 2]).collect();
     allocate(flows, &mut shares, capacities);
@@ -114,7 +131,65 @@ fn allocate(flows: &[Flow], shares: &mut [Share], mut capacities: Vec<f64>) {
         }
         others.push(index);
     }
-    fill(others, flows, shares, &mut capacities);
+    let mut turns = others.iter().filter_map(|&index| flows[index].turn);
+    let first = turns.next();
+    if turns.all(|turn| Some(turn) == first) {
+        fill(others, flows, shares, &mut capacities);
+    } else {
+        fill_by_urgency(others, flows, shares, &capacities);
+    }
+}
+
+/// `fill` for flows with different turns. Replication gets an equal share with the transfers that are not paused.
+fn fill_by_urgency(open: Vec<usize>, flows: &[Flow], shares: &mut [Share], free: &[f64]) {
+    fill(open.clone(), flows, shares, &mut free.to_vec());
+    let equal_rates: Vec<Option<f64>> = shares.iter().map(|share| share.rate).collect();
+
+    let (mut transfers, replication): (Vec<usize>, Vec<usize>) =
+        open.into_iter().partition(|&index| flows[index].turn.is_some());
+    transfers.shared_sort_by_key(|&index| flows[index].turn);
+    fill_in_turn(&transfers, flows, shares, free.to_vec());
+    if !replication.is_empty() {
+        let running = transfers.iter().filter(|&&index| shares[index].rate > Some(0.0));
+        let sharing = running.chain(&replication).copied().collect();
+        fill(sharing, flows, shares, &mut free.to_vec());
+        let mut left = free.to_vec();
+        for &index in &replication {
+            let rate = shares[index].rate.unwrap_or(0.0);
+            shares[index].grant(rate, &mut left);
+        }
+        fill_in_turn(&transfers, flows, shares, left);
+    }
+
+    for &index in &transfers {
+        if shares[index].rate < equal_rates[index].map(|rate| rate * (1.0 - RELATIVE_TOLERANCE)) {
+            shares[index].hold = find_hold(index, &transfers, flows, shares);
+        }
+    }
+}
+
+/// Gives each turn what the earlier ones leave. The `transfers` are sorted by turn.
+fn fill_in_turn(transfers: &[usize], flows: &[Flow], shares: &mut [Share], mut free: Vec<f64>) {
+    let initial = free.clone();
+    for equals in transfers.chunk_by(|&a, &b| flows[a].turn == flows[b].turn) {
+        fill(equals.to_vec(), flows, shares, &mut free);
+        // What rounding leaves of a full channel would keep a later transfer running.
+        for channel in equals.iter().flat_map(|&index| &shares[index].channels) {
+            if free[channel.index()] < initial[channel.index()] * RELATIVE_TOLERANCE {
+                free[channel.index()] = 0.0;
+            }
+        }
+    }
+}
+
+/// The first of the `transfers`, which are sorted by turn, that goes before a flow and sends on one of its channels.
+fn find_hold(index: usize, transfers: &[usize], flows: &[Flow], shares: &[Share]) -> Option<Hold> {
+    let share = &shares[index];
+    let earlier = transfers.iter().take_while(|&&other| flows[other].turn < flows[index].turn);
+    earlier.filter(|&&other| shares[other].rate > Some(0.0)).find_map(|&other| {
+        let channel = shares[other].channels.iter().find(|channel| share.channels.contains(channel))?;
+        Some(Hold { link: channel.link, behind: flows[other].service, is_paused: share.rate == Some(0.0) })
+    })
 }
 
 /// Progressive filling: raises the rates of the `open` flows together, until each has its demand or fills a channel.
@@ -220,8 +295,8 @@ mod tests {
         let mut all = Vec::new();
         for &(links, demand, is_steady) in flows {
             let channels = links.iter().map(|&link| Channel { link, is_reversed: false }).collect();
-            shares.push(Share { channels, rate: None });
-            all.push(Flow { from: 0, to: 1, weight: 1.0, demand, is_steady });
+            shares.push(Share { channels, rate: None, hold: None });
+            all.push(Flow { service: 0, from: 0, to: 1, weight: 1.0, demand, is_steady, turn: None });
         }
         allocate(&all, &mut shares, vec![100.0, 100.0, 30.0, 30.0]);
         shares.iter().map(|share| share.rate).collect()

@@ -23,4 +23,5 @@ mod shortcuts;
 mod since_decision;
 mod stress;
 mod tiers;
+mod urgency;
 mod winner;

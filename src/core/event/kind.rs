@@ -34,6 +34,10 @@ pub enum EventKind {
     RepairBegun {
         by: String,
     },
+    /// The person leaves a repair for a more urgent task.
+    RepairInterrupted {
+        by: String,
+    },
     Repaired,
     RolledBack,
     /// A scripted failure ends.
@@ -174,6 +178,17 @@ pub enum EventKind {
     RestoreFailed {
         from: String,
     },
+    /// A restore or a rebuild leaves a link to that of the more urgent service `behind`.
+    TransferPaused {
+        link: String,
+        behind: String,
+    },
+    /// It goes on with less than an equal share.
+    TransferThrottled {
+        link: String,
+        behind: String,
+    },
+    TransferResumed,
     /// The subject is a server that was down or cut off when a restore ended.
     RestoreMissed,
     DataRestored {

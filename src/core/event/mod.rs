@@ -24,6 +24,11 @@ pub struct TimelineEvent {
 }
 
 impl EventKind {
+    /// Whether a transfer is paused or throttled.
+    pub fn holds_transfer(&self) -> bool {
+        matches!(self, Self::TransferPaused { .. } | Self::TransferThrottled { .. })
+    }
+
     pub fn of(self, subject: Subject) -> TimelineEvent {
         TimelineEvent { kind: self, subject }
     }

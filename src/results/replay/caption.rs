@@ -163,6 +163,8 @@ impl TimelineEntry {
             DataDestroyed | DataCorrupted | RunbookAborted { .. } | PromotionAborted { .. } => EventClass::Failure,
             RestoreFailed { .. } | StepRetried { .. } | ToleranceEnded { .. } | HostsFull => EventClass::Failure,
             RunbookBegun { .. } | Ordered { .. } | RepairBegun { .. } | MaintenanceBegun => EventClass::Operator,
+            RepairInterrupted { .. } | TransferPaused { .. } | TransferThrottled { .. } => EventClass::Operator,
+            TransferResumed => EventClass::Operator,
             Repaired | RolledBack | Back | Restarted | Replaced | ReplacedElsewhere { .. } => EventClass::Recovery,
             Started | StartedOnHost { .. } | Promoted { .. } | DataRestored { .. } => EventClass::Recovery,
             DataRebuilt => EventClass::Recovery,

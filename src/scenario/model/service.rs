@@ -36,7 +36,7 @@ pub struct Service {
     #[schemars(skip)]
     #[doc(hidden)]
     pub size_unit: Option<String>,
-    /// People and hosts serve the lowest tier first, with all that it needs. A service without one comes last.
+    /// People, links and hosts serve the lowest tier first, with all that it needs. A service without one comes last.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
     pub tier: Option<u32>,

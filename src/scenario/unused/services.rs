@@ -34,6 +34,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
     let needs_restores = scenario.needs_restores();
     let has_contention = scenario.people.values().any(|team| team.count.is_some())
         || !scenario.spares.is_empty()
+        || scenario.links.values().any(|link| link.bandwidth.is_some())
         || scenario.services.values().any(|pool| pool.reschedule.is_some() && pool.capacity_each.is_some());
     let mut inherits_check = false;
     for (name, service) in &scenario.services {
@@ -55,7 +56,7 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
             unused.add(
                 &owner,
                 &["tier"],
-                "nothing waits for people, spares or room on a host",
+                "nothing waits for people, spares, a link or room on a host",
                 "remove it, or give a team a `count`",
             );
         }

@@ -25,6 +25,7 @@ pub struct Stream {
     pub demand: f64,
     /// Whether the replica has no backlog.
     pub is_steady: bool,
+    pub is_rebuild: bool,
     /// The rate of new writes at the usual peak.
     pub peak_writes: f64,
     /// 0 in a rebuild.
@@ -99,6 +100,7 @@ impl<'a> PartitionView<'a> {
             // A backlog takes all the bandwidth that it can get.
             demand: if is_steady { writes } else { f64::INFINITY },
             is_steady,
+            is_rebuild: false,
             peak_writes,
             backlog: 0.0,
             bytes_per_second: 0.0,
@@ -107,6 +109,7 @@ impl<'a> PartitionView<'a> {
         };
         match member.replica {
             Replica::CatchingUp(progress) if progress.is_rebuild() => {
+                stream.is_rebuild = true;
                 stream.bytes_per_second = progress.rebuild_rate * share;
                 stream.demand = stream.bytes_per_second + writes;
                 return Some(stream);

@@ -82,6 +82,12 @@ pub enum ServiceWait {
         link: Link,
         is_shared: bool,
     },
+    /// A transfer leaves a link to that of a more urgent service, and with `has_others` to further ones after that.
+    Paused {
+        link: Link,
+        behind: Service,
+        has_others: bool,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -74,6 +74,23 @@ impl Journal {
         self.assignments.push(Assignment { task, team, ready, start: now, end });
     }
 
+    /// For a task that has just been resumed: since when it has been either in progress or waiting for a busy team, and
+    /// those waits, each with its end. `work` is the label of its progress.
+    pub(super) fn interrupted_work(&self, task: Task, work: Label, now: f64) -> (f64, Vec<(f64, Label)>) {
+        let mut start = now;
+        let mut parts = Vec::new();
+        let mut assignments = self.assignments.iter().rev().filter(|assignment| assignment.task == task).peekable();
+        while let Some(later) = assignments.next()
+            && let Some(earlier) = assignments.peek().filter(|earlier| earlier.end == later.ready)
+        {
+            parts.push((later.start, Label::Task(task, later.team, TaskWait::BusyTeam)));
+            parts.push((earlier.end, work));
+            start = earlier.start;
+        }
+        parts.reverse();
+        (start, parts)
+    }
+
     pub(super) fn release(&mut self, task: Task, now: f64) {
         if let Some(assignment) = self.assignments.iter_mut().rfind(|assignment| assignment.task == task) {
             assignment.end = now;

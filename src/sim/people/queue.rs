@@ -1,54 +1,65 @@
-//! In a scenario with tiers, runbooks queue for a person, and the most urgent gets the next one who is free.
+//! Runbooks queue for a person of a limited team. The most urgent gets the next one who is free, or who is busy with a
+//! repair that can wait.
 //!
 //! People are assigned only once all else in an instant has settled, so that the end of one task can make a more urgent
 //! one ready first.
 
 use super::steps::RunbookContext;
+use super::triage::{Claim, Triage};
 use super::{People, State};
 use crate::order::Moment;
 use crate::storage::Services;
-use crate::system::tiers::Tier;
-use crate::system::{Level, Person, Runbook, Service, System, When};
-use crate::traffic::Stages;
+use crate::system::{Person, Runbook, System, When};
+use crate::traffic::{Stages, Traffic};
 
 impl People {
-    /// Whether the tasks of a team take their turn by tier.
     pub(super) fn has_queue(team: Person, system: &System) -> bool {
-        system.tiers.are_stated() && system.person(team).count < u32::MAX
+        system.person(team).count < u32::MAX
     }
 
-    /// Takes the most urgent runbook that has a free person out of the queue.
-    pub(super) fn take_from_queue(&mut self, at: &Moment, system: &System, stages: &Stages) -> Option<Runbook> {
-        let mut unavailable = Vec::new();
-        for &(tier, runbook) in &self.queue {
-            let team = system.runbook(runbook).by;
-            if unavailable.contains(&team) {
+    /// Takes the most urgent runbook that can have a person out of the queue.
+    pub(super) fn take_from_queue(
+        &mut self,
+        at: &Moment,
+        system: &System,
+        stages: &Stages,
+        traffic: &Traffic,
+    ) -> Option<Runbook> {
+        let triage = Triage::new(&self.runbook_states, at.now, system, stages, traffic);
+        let mut refused: Vec<Claim> = Vec::new();
+        for &(urgency, runbook) in &self.queue {
+            let claim = triage.claim(runbook);
+            let is_as_strong = |other: &Claim| {
+                other.team == claim.team && other.urgency <= claim.urgency && (other.is_failover || !claim.is_failover)
+            };
+            if refused.iter().any(is_as_strong) {
                 continue;
             }
-            if self.can_spare_person(team, tier, at, system, stages) {
-                self.queue.remove(&(tier, runbook));
+            if self.can_spare_person(claim, triage, at, system) {
+                self.queue.remove(&(urgency, runbook));
                 return Some(runbook);
             }
-            unavailable.push(team);
+            refused.push(claim);
         }
         None
     }
 
-    /// Whether a team has a free person for a task of this tier. One is kept free for each more urgent runbook that is
-    /// being decided, and for each repair that a more urgent service needs in order to work.
-    fn can_spare_person(&self, team: Person, tier: Tier, at: &Moment, system: &System, stages: &Stages) -> bool {
-        let free = (system.person(team).count - self.busy[team]) as usize;
+    /// Whether a team has a person for a runbook. More urgent repairs get the free ones first, and one is kept for each
+    /// more urgent runbook that is being decided.
+    fn can_spare_person(&self, claim: Claim, triage: Triage, at: &Moment, system: &System) -> bool {
+        let team = claim.team;
+        let mut available = (system.person(team).count - self.busy[team]) as usize;
+        if available > 0 {
+            let for_repairs = self.repairs.count_ready_before(claim, triage, at, system);
+            if for_repairs >= available {
+                return false;
+            }
+            available -= for_repairs;
+        }
+        available += self.repairs.interruptible(claim, triage, at.now, system).count();
 
-        let is_more_urgent = |&other: &Runbook| system.tiers.of_runbook(other) < tier;
-        let kept_for_runbooks = self.being_decided(team, at.now, system).filter(is_more_urgent).take(free).count();
-
-        let is_urgent_outage = |&service: &Service| {
-            system.tiers.of_service(service) < tier
-                && stages.serve.level(service, system.anywhere(), system, stages.health) == Level::Nothing
-        };
-        let kept_for_repairs = self.repairs.ready_for(team, at, system).into_iter().filter(is_urgent_outage).count();
-
-        kept_for_runbooks + kept_for_repairs < free
+        let is_more_urgent = |&other: &Runbook| triage.of_runbook(other) < claim.urgency;
+        self.being_decided(team, at.now, system).filter(is_more_urgent).take(available).count() < available
     }
 
     /// The runbooks that a team has noticed, and will begin once it has decided.

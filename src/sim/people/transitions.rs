@@ -5,6 +5,7 @@
 
 use super::staff::Staff;
 use super::steps::{RunbookContext, StepOutcome};
+use super::triage::Triage;
 use super::{Decision, People, RunbookState, Source, State, Work};
 use crate::journal::{Task, TaskWait};
 use crate::order::Event;
@@ -18,8 +19,10 @@ struct Conditions {
     /// It has not begun, and its trigger holds.
     is_triggered: bool,
     is_failback_due: bool,
-    /// It occupies an operator already, or may take a free one.
+    /// It occupies an operator already, or may take one.
     has_operator: bool,
+    /// The position of the repair from which it would take that operator, since nobody is free.
+    interrupts: Option<usize>,
 }
 
 /// Whether a runbook is running, or is called to run by a trigger that still holds.
@@ -75,7 +78,7 @@ impl People {
         if was_active && next == State::Idle {
             self.end_execution(runbook, context.at.now);
         }
-        self.update_assignment(before, next, context);
+        self.update_assignment(before, next, conditions.interrupts, context);
 
         let has_stopped_working = next != before && !next.occupies_operator();
         if was_active && has_stopped_working {
@@ -94,9 +97,21 @@ impl People {
         let is_triggered = !state.has_begun()
             && context.trigger_holds(&self.runbook_states[context.runbook], is_failback_due)
             && !self.awaits_failback(context);
-        let staff = Staff::new(&mut self.busy, context.system);
-        let has_operator = state.occupies_operator() || (may_take_operator && staff.has_free(context.spec().by));
-        Conditions { is_triggered, is_failback_due, has_operator }
+        let has_free = Staff::new(&mut self.busy, context.system).has_free(context.spec().by);
+        let interrupts = if may_take_operator && !has_free { self.repair_to_interrupt(context) } else { None };
+        let has_operator = state.occupies_operator() || (may_take_operator && has_free) || interrupts.is_some();
+        Conditions { is_triggered, is_failback_due, has_operator, interrupts }
+    }
+
+    /// The position of the least urgent repair that has to give way to a runbook.
+    fn repair_to_interrupt(&self, context: &RunbookContext) -> Option<usize> {
+        let triage = self.triage(context);
+        let repairs = self.repairs.interruptible(triage.claim(context.runbook), triage, context.at.now, context.system);
+        repairs.max().map(|(_, position)| position)
+    }
+
+    fn triage<'a>(&'a self, context: &'a RunbookContext) -> Triage<'a> {
+        Triage::new(&self.runbook_states, context.at.now, context.system, context.stages, context.traffic)
     }
 
     /// Makes one transition. Returns `None` if there is nothing more to do for now.
@@ -272,11 +287,24 @@ impl People {
     }
 
     /// Takes or releases the operator of a runbook that changes its state.
-    fn update_assignment(&mut self, before: State, next: State, context: &mut RunbookContext) {
+    fn update_assignment(
+        &mut self,
+        before: State,
+        next: State,
+        interrupts: Option<usize>,
+        context: &mut RunbookContext,
+    ) {
         let team = context.spec().by;
         let mut staff = Staff::new(&mut self.busy, context.system);
         match (before.occupies_operator(), next.occupies_operator()) {
-            (false, true) => staff.assign(team),
+            (false, true) => {
+                if let Some(position) = interrupts {
+                    self.repairs.interrupt(position, &mut staff, context.at, context.system);
+                    // Another team may be able to go on with it.
+                    self.repairs.calls = true;
+                }
+                staff.assign(team);
+            }
             (true, false) => {
                 staff.release(team);
                 self.runbook_states[context.runbook].attendance.time = context.at.now;
@@ -320,7 +348,8 @@ impl People {
     /// Has a runbook advanced again when an operator is free, or a duplicate has ended.
     fn wait_in_line(&mut self, has_operator: bool, context: &mut RunbookContext) {
         if !has_operator && Self::has_queue(context.spec().by, context.system) {
-            self.queue.insert((context.system.tiers.of_runbook(context.runbook), context.runbook));
+            let urgency = self.triage(context).of_runbook(context.runbook);
+            self.queue.insert((urgency, context.runbook));
         } else {
             self.waiting.push(context.runbook);
         }

@@ -51,6 +51,14 @@ impl<'a> Outages<'a> {
         Hypothesis { outages: self, repaired, known: BTreeMap::new() }.works(service, from)
     }
 
+    /// Whether it has a fault of its own, or any of its partitions lacks full service.
+    pub fn is_impaired(self, service: Service, from: Site) -> bool {
+        let Self { serve, system, health, .. } = self;
+        let lacks_primary =
+            |group| serve.server(group, from, system, health).is_none_or(|(_, level)| level < Level::Full);
+        self.has_own_fault(service, from) || system.partitions_of(service).any(lacks_primary)
+    }
+
     /// Whether it has too few instances, no reachable primary, or no data.
     fn has_own_fault(self, service: Service, from: Site) -> bool {
         let Self { serve, system, health, .. } = self;

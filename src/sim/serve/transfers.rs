@@ -3,8 +3,8 @@
 //! The shares change whenever the writes follow a step of demand. Such a step has an event only while something waits
 //! for a link. Otherwise the next instant replays the steps since the last one, because nothing can have noticed them.
 
-use super::Serve;
 use super::connectivity::Sites;
+use super::{Outages, Serve};
 use crate::bandwidth::{Flow, divide};
 use crate::engine::{TICK, on_grid};
 use crate::failover::Stream;
@@ -12,6 +12,7 @@ use crate::health::Health;
 use crate::journal::{ClusterWait, Label};
 use crate::order::{Event, Moment};
 use crate::system::graph::DemandStep;
+use crate::system::urgency::{Restores, Turn};
 use crate::system::writes::{Shift, Surge, WriteLevels};
 use crate::system::{Group, Service, System};
 use hadr_core::seconds::WEEK;
@@ -138,8 +139,16 @@ impl Serve {
 
     fn divide_links(&mut self, at: &mut Moment, system: &System, health: &Health) -> Division {
         let (streams, mut flows) = self.streams(at.now, system, health);
-        flows.extend(self.storage.flows(at.now));
+        flows.extend(self.storage.flows(at.now, system));
+        if at.has_equal_shares {
+            for flow in &mut flows {
+                flow.turn = None;
+            }
+        }
         let shares = divide(&flows, system, health);
+        if at.story.is_some() {
+            self.holds.update(&flows, &shares);
+        }
         let (of_streams, of_storage) = shares.split_at(streams.len());
         let mut waiting = of_storage.iter().any(|share| share.rate.is_some()).then_some(Label::Demand);
         let mut lasts = f64::INFINITY;
@@ -153,7 +162,7 @@ impl Serve {
                 lasts = lasts.min(stream.keeps_pace_for(carried));
             }
         }
-        self.storage.set_rates(of_storage.iter().map(|share| share.rate), at);
+        self.storage.set_rates(of_storage.iter(), at);
         let do_writes_vary =
             !self.write_steps.shifts.is_empty() || system.usual_writers().any(|(_, writers)| writers.varies);
         let until = if do_writes_vary { self.next_change(lasts, at.now, system) } else { f64::INFINITY };
@@ -193,22 +202,40 @@ impl Serve {
         let mut flows = Vec::new();
         for cluster in self.clusters.iter().filter(|cluster| cluster.spec().has_transfers()) {
             let sites = Sites::of(cluster.spec(), system, health);
-            let levels = self.write_levels(cluster.spec().rules.service, system);
+            let service = cluster.spec().rules.service;
+            let levels = self.write_levels(service, system);
+            let mut rebuild_turn = None;
             for id in cluster.spec().partitions.ids() {
                 for stream in cluster.view(id).streams(now, levels) {
-                    let Stream { weight, demand, is_steady, .. } = stream;
+                    let Stream { weight, demand, is_steady, is_rebuild, .. } = stream;
+                    if is_rebuild && rebuild_turn.is_none() && system.tiers.are_stated() {
+                        rebuild_turn = self.turn_of_rebuild(service, now, system, health);
+                    }
                     flows.push(Flow {
+                        service,
                         from: sites.site(stream.primary),
                         to: sites.site(stream.replica),
                         weight,
                         demand,
                         is_steady,
+                        turn: rebuild_turn.filter(|_| is_rebuild),
                     });
                     streams.push((cluster.spec().group(id), stream));
                 }
             }
         }
         (streams, flows)
+    }
+
+    /// A group that lacks a quorum or a synchronous replica waits for its rebuild.
+    fn turn_of_rebuild(&self, service: Service, now: f64, system: &System, health: &Health) -> Option<Turn> {
+        let is_awaited = Outages { serve: self, system, health, now }.is_impaired(service, system.anywhere());
+        system.turn(if is_awaited { Restores::Service } else { Restores::Redundancy }, service)
+    }
+
+    /// Call it at the end of each instant of a trial with a timeline.
+    pub(crate) fn log_holds(&mut self, at: &mut Moment, system: &System) {
+        self.holds.log(at, system);
     }
 
     /// For each service whose writes vary, and that has lost some: when the first of those was made, and their level

@@ -4,10 +4,11 @@ use super::restore::{Plan, Progress, Restore};
 use super::sources::Origin;
 use super::transfer::{Purpose, Transfer};
 use super::{Shard, Storage, Store};
-use crate::bandwidth::Flow;
+use crate::bandwidth::{Flow, Share};
 use crate::order::Moment;
 use crate::system::data::SizeSpec;
-use crate::system::{Instance, Site, Who};
+use crate::system::urgency::Restores;
+use crate::system::{Instance, Site, System, Who};
 use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
 use std::collections::BTreeSet;
@@ -34,27 +35,29 @@ struct Batch {
 
 impl Storage {
     /// The restores and rebuilds that are copying data.
-    pub fn flows(&self, now: f64) -> impl Iterator<Item = Flow> {
-        let transfers = self.data.values().flat_map(|data| {
+    pub fn flows(&self, now: f64, system: &System) -> impl Iterator<Item = Flow> {
+        self.data.iter().flat_map(move |(&service, data)| {
             let restore = match &data.restore {
                 Restore::Running(run) if matches!(run.progress, Progress::Until(_)) => &run.transfers[..],
                 _ => &[],
             };
-            restore.iter().chain(data.rebuilds.values())
-        });
-        transfers.filter(move |transfer| transfer.is_sending(now)).map(Transfer::flow)
+            let restores = restore.iter().map(|transfer| (transfer, Restores::Service));
+            let rebuilds = data.rebuilds.values().map(|transfer| (transfer, Restores::Redundancy));
+            let sending = restores.chain(rebuilds).filter(move |(transfer, _)| transfer.is_sending(now));
+            sending.map(move |(transfer, restores)| transfer.flow(service, system.turn(restores, service)))
+        })
     }
 
-    /// Gives each of `flows` its bytes per second; none if no link limits it.
-    pub fn set_rates(&mut self, mut rates: impl Iterator<Item = Option<f64>>, at: &mut Moment) {
+    /// Gives each of `flows` its share.
+    pub fn set_rates<'s>(&mut self, mut shares: impl Iterator<Item = &'s Share>, at: &mut Moment) {
         let now = at.now;
         for (&service, data) in &mut self.data {
             let mut set_rate = |transfer: &mut Transfer, purpose: Purpose| {
                 if !transfer.is_sending(now) {
                     return;
                 }
-                let rate = rates.next().expect("each flow has a rate");
-                let has_end_moved = transfer.set_rate(rate, now);
+                let share = shares.next().expect("each flow has a share");
+                let has_end_moved = transfer.set_share(share, now);
                 if has_end_moved {
                     transfer.set_timer(transfer.last_byte(), purpose, service, at);
                     transfer.set_timer(transfer.end(), purpose, service, at);

@@ -1,9 +1,10 @@
 //! The progress of one copy of data with a size.
 
 use super::Store;
-use crate::bandwidth::{Flow, Unsent};
+use crate::bandwidth::{Flow, Hold, Share, Unsent};
 use crate::journal::{Label, ServiceWait};
 use crate::order::{Event, Moment};
+use crate::system::urgency::Turn;
 use crate::system::{Link, Service, Site};
 
 /// A rate that is lower by less than this fraction differs only by rounding.
@@ -25,6 +26,18 @@ pub(super) struct Transfer {
     link: Option<Link>,
     /// What has limited its rate since it was resumed.
     limit: Limit,
+    /// Since when it has left its link to a more urgent transfer.
+    yielding: Option<(f64, Hold)>,
+    /// The times in which it has done so since it was resumed.
+    yielded: Option<Yielded>,
+}
+
+#[derive(Clone, Copy)]
+struct Yielded {
+    seconds: f64,
+    first: Hold,
+    /// Whether it has waited for other services than that of `first` too.
+    has_others: bool,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -56,6 +69,8 @@ impl Transfer {
             resumed: 0.0,
             link: None,
             limit: Limit::Throughput,
+            yielding: None,
+            yielded: None,
         }
     }
 
@@ -68,6 +83,8 @@ impl Transfer {
         let rate = self.throughput.min(store.health.bandwidth(store.system, self.from, self.to));
         self.bytes = Unsent::new(self.bytes.at(at.now), rate, at.now);
         self.resumed = at.now;
+        self.yielding = None;
+        self.yielded = None;
         self.limit = if rate < self.throughput { Limit::Link(rate) } else { Limit::Throughput };
         if at.story.is_some() && store.system.has_bandwidths {
             let bandwidth = |link: &Link| store.system.link(*link).bandwidth;
@@ -89,7 +106,12 @@ impl Transfer {
             Purpose::EmptyStart => ServiceWait::EmptyStart,
             Purpose::Rebuild => copying,
         };
-        let waits = [(self.last_byte(), Label::Service(service, copying)), (time, Label::Service(service, rest))];
+        // All its pauses are one wait, which comes first, so that its bytes are one wait too.
+        let (seconds, paused) = self.yielded.map_or((0.0, copying), |Yielded { seconds, first, has_others }| {
+            (seconds, ServiceWait::Paused { link: first.link, behind: first.behind, has_others })
+        });
+        let waits = [(self.resumed + seconds, paused), (self.last_byte(), copying), (time, rest)];
+        let waits = waits.map(|(end, wait)| (end, Label::Service(service, wait)));
         at.set_timer_since(self.resumed, Event::ServiceTimer(service), &waits);
     }
 
@@ -98,10 +120,17 @@ impl Transfer {
         self.bytes.set_rate(0.0, now);
     }
 
-    /// Sets the bytes per second; none if no link limits it. Returns whether that has changed its end.
-    pub fn set_rate(&mut self, rate: Option<f64>, now: f64) -> bool {
+    /// Returns whether the share has changed its end.
+    pub fn set_share(&mut self, &Share { rate, hold, .. }: &Share, now: f64) -> bool {
+        if let Some((since, first)) = self.yielding.filter(|&(since, _)| since < now) {
+            let yielded = self.yielded.get_or_insert(Yielded { seconds: 0.0, first, has_others: false });
+            yielded.seconds += now - since;
+            yielded.has_others |= first.behind != yielded.first.behind;
+        }
+        self.yielding = hold.filter(|hold| hold.is_paused).map(|hold| (now, hold));
+
         let alone = if let Limit::Link(rate) = self.limit { rate } else { self.throughput };
-        if rate.is_some_and(|rate| rate < alone * (1.0 - RELATIVE_RATE_TOLERANCE)) {
+        if self.yielding.is_none() && rate.is_some_and(|rate| rate < alone * (1.0 - RELATIVE_RATE_TOLERANCE)) {
             self.limit = Limit::SharedLink;
         }
         self.bytes.set_rate(rate.unwrap_or(self.throughput), now)
@@ -116,7 +145,7 @@ impl Transfer {
         self.last_byte() > now
     }
 
-    pub fn flow(&self) -> Flow {
-        Flow { from: self.from, to: self.to, weight: 1.0, demand: self.throughput, is_steady: false }
+    pub fn flow(&self, service: Service, turn: Option<Turn>) -> Flow {
+        Flow { service, from: self.from, to: self.to, weight: 1.0, demand: self.throughput, is_steady: false, turn }
     }
 }

@@ -1,4 +1,4 @@
-//! How urgent the recovery of each service and runbook is. A dependency is as urgent as its most urgent caller.
+//! The tier of each service and runbook. A dependency is as urgent as its most urgent caller.
 
 use super::graph::Table;
 use super::{Command, Component, Runbook, Service, System};
@@ -10,8 +10,8 @@ use std::collections::BTreeSet;
 pub(crate) struct Tier(u32);
 
 impl Tier {
-    const FIRST: Self = Self(0);
-    const LAST: Self = Self(u32::MAX);
+    pub const FIRST: Self = Self(0);
+    pub const LAST: Self = Self(u32::MAX);
 }
 
 /// Empty if the scenario states no tier.

@@ -341,6 +341,7 @@ impl<'s> Trial<'s> {
     fn after_passes(&mut self, until: f64) {
         if self.at.story.is_some() {
             self.log_ended_tolerances();
+            self.serve.log_holds(&mut self.at, self.system);
         }
         if self.is_projected {
             self.project();

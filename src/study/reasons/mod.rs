@@ -6,6 +6,7 @@ mod data_loss;
 mod deciding;
 mod failovers;
 mod partitions;
+mod pauses;
 mod recovery;
 mod schedule;
 mod services;
@@ -43,6 +44,7 @@ pub(super) fn add(study: &FailureStudy, outcomes: &[Outcome], asked_trial: Optio
             report.set_reason(number, reason);
         }
         services::add(study, outcomes, number, report);
+        pauses::add_note(study, outcomes, number, trial.as_ref(), report);
     }
 }
 

@@ -201,6 +201,10 @@ impl Influence {
 
         if spec.failure_modes().any(|mode| system.mode_of(mode).crew.is_some()) {
             self.add(element, Element::Staff);
+            // The repair of a member is more urgent while no other stands in for it.
+            for &owner in &spec.owners {
+                self.add(Element::Service(owner), Element::Staff);
+            }
         }
         if system.has_bandwidths && (spec.group().is_some() || system.sizes.contains_key(&service)) {
             self.add(element, Element::Network);

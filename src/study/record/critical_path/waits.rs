@@ -177,6 +177,13 @@ impl Setting<'_> {
                 let text = format!("{} over {name} at {share}{}", self.data(service), data_rate(*bandwidth));
                 (Restore, text, format!("links.{name}.bandwidth"))
             }
+            ServiceWait::Paused { link, behind, has_others } => {
+                let name = &self.system.link(link).name;
+                let others = if has_others { " and others" } else { "" };
+                let text =
+                    format!("the transfer of {it} over {name} is paused for {}{others}", self.service_name(behind));
+                (Restore, text, format!("links.{name}.bandwidth"))
+            }
         };
         Term::new(it, term)
     }

@@ -1,0 +1,157 @@
+//! How urgent each task of the operators is, by what it would restore now. No duration counts, since nobody knows
+//! when a repair will end.
+
+use super::{RunbookState, State};
+use crate::serve::Outages;
+use crate::system::graph::Table;
+use crate::system::tiers::Tier;
+use crate::system::urgency::{Restores, Urgency};
+use crate::system::{
+    Command, Component, FailureMode, Instance, Level, Person, Runbook, RunbookSpec, Service, Site, System, When,
+};
+use crate::traffic::{Stages, Traffic};
+
+#[derive(Clone, Copy)]
+pub(super) struct Triage<'a> {
+    runbook_states: &'a Table<Runbook, RunbookState>,
+    outages: Outages<'a>,
+    traffic: &'a Traffic,
+}
+
+/// What entitles a runbook to the person of a repair.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Claim {
+    pub team: Person,
+    pub urgency: Urgency,
+    pub is_failover: bool,
+}
+
+impl Claim {
+    /// A failover is short, and so interrupts an equally urgent repair too.
+    pub fn interrupts(self, repair: Urgency) -> bool {
+        self.urgency < repair || (self.is_failover && self.urgency == repair)
+    }
+}
+
+impl<'a> Triage<'a> {
+    pub fn new(
+        runbook_states: &'a Table<Runbook, RunbookState>,
+        now: f64,
+        system: &'a System,
+        stages: &Stages<'a>,
+        traffic: &'a Traffic,
+    ) -> Self {
+        Self { runbook_states, outages: Outages { serve: stages.serve, system, health: stages.health, now }, traffic }
+    }
+
+    pub fn of_runbook(self, runbook: Runbook) -> Urgency {
+        let system = self.outages.system;
+        let is_routine = |service| !self.outages.is_impaired(service, system.anywhere());
+        let restores = match system.runbook(runbook).when {
+            When::Back(service) if is_routine(service) => Restores::Redundancy,
+            When::Apart(group) if is_routine(system.failover_group(group).service) => Restores::Redundancy,
+            _ => Restores::Service,
+        };
+        Urgency::new(restores, system.tiers.of_runbook(runbook))
+    }
+
+    pub fn claim(self, runbook: Runbook) -> Claim {
+        let spec = self.outages.system.runbook(runbook);
+        let moves_away = |command| matches!(command, Command::FailOver(_) | Command::Repoint(..));
+        let is_failover = matches!(spec.when, When::Lost(_) | When::Leaderless(..)) && commands(spec).any(moves_away);
+        Claim { team: spec.by, urgency: self.of_runbook(runbook), is_failover }
+    }
+
+    /// `crew` are the teams that can do the repair.
+    pub fn of_repair(self, mode: FailureMode, crew: &[Person]) -> Urgency {
+        let Outages { system, health, .. } = self.outages;
+        let component = system.failure_mode(mode).component();
+        let tier = system.tiers.of_component(component, system);
+        if system.mode_of(mode).gray.is_some() {
+            return Urgency::new(Restores::Service, tier);
+        }
+        // Any service can depend on a place or a link.
+        let any_waiting = |from: Site| {
+            let waiting = (0..system.services.len() as Service).filter(|&one| self.awaits_repair(one, from, crew));
+            waiting.map(|service| system.urgency(Restores::Service, service)).min()
+        };
+        let most_urgent = match component {
+            Component::Instance(instance) | Component::Work(instance) => self.of_instance(instance, crew),
+            Component::Place(_) => any_waiting(system.anywhere()),
+            Component::Link(link) => {
+                let [a, b] = system.link(link).ends;
+                if health.can_reach(a, b) { None } else { [a, b].into_iter().filter_map(any_waiting).min() }
+            }
+            Component::Release(_) => Some(Urgency::new(Restores::Service, Tier::FIRST)),
+        };
+        most_urgent.unwrap_or(Urgency::new(Restores::Redundancy, tier))
+    }
+
+    /// None if the instance and its guests would only add redundancy.
+    fn of_instance(self, instance: Instance, crew: &[Person]) -> Option<Urgency> {
+        let Outages { system, health, .. } = self.outages;
+        let service = system.service_of(instance);
+        let own = if self.awaits_repair(service, system.anywhere(), crew) {
+            Some(system.urgency(Restores::Service, service))
+        } else {
+            self.is_overloaded(service).then(|| system.urgency(Restores::Capacity, service))
+        };
+        health.guests_of(instance).iter().filter_map(|&guest| self.of_instance(guest, crew)).chain(own).min()
+    }
+
+    /// Whether the instances that are left have more load than they can carry.
+    fn is_overloaded(self, service: Service) -> bool {
+        let Outages { system, health, .. } = self.outages;
+        let spec = system.service(service);
+        if spec.capacity.is_infinite() {
+            return false;
+        }
+        let running = health.up_for(system.anywhere(), spec, system);
+        running > 0 && self.traffic.coming(service, system) > spec.capacity * f64::from(running)
+    }
+
+    /// Whether only a repair brings a service back: no other member stands in for it, and the crew has not decided on a
+    /// runbook that recovers it.
+    fn awaits_repair(self, service: Service, from: Site, crew: &[Person]) -> bool {
+        let Outages { serve, system, health, .. } = self.outages;
+        if !self.outages.is_impaired(service, from) || self.has_runbook(service, crew) {
+            return false;
+        }
+        let owners = &system.service(service).owners;
+        let misses_member =
+            |&owner: &Service| serve.level(owner, from, system, health) < Level::Full && !self.has_runbook(owner, crew);
+        owners.is_empty() || owners.iter().any(misses_member)
+    }
+
+    fn has_runbook(self, service: Service, crew: &[Person]) -> bool {
+        let Outages { system, now, .. } = self.outages;
+        for (runbook, spec) in (0..).zip(&system.runbooks) {
+            let is_decided = match self.runbook_states[runbook].state {
+                State::Idle => false,
+                State::Triggered(due) => due <= now,
+                _ => true,
+            };
+            if is_decided && crew.contains(&spec.by) && recovers(runbook, service, system) {
+                return true;
+            }
+        }
+        false
+    }
+}
+
+fn commands(spec: &RunbookSpec) -> impl Iterator<Item = Command> {
+    spec.steps.iter().flat_map(|step| &step.commands).copied()
+}
+
+/// Whether an order of a runbook brings a service back, or moves its callers elsewhere.
+fn recovers(runbook: Runbook, service: Service, system: &System) -> bool {
+    commands(system.runbook(runbook)).any(|command| match command {
+        Command::FailOver(group) | Command::RemoveWitness(group) | Command::Reconcile(group) => {
+            system.failover_group(group).service == service
+        }
+        Command::Restore(target) => target == service,
+        Command::Repoint(from, to) => from == service && to != service,
+        Command::Redirect(_) => system.service(service).runbooks.contains(&runbook),
+        Command::FailBack(_) | Command::Maintain(_) | Command::Fail(_) | Command::Start(_) => false,
+    })
+}

@@ -1,0 +1,47 @@
+//! Logs when the transfers of a service are paused or throttled for more urgent ones, and when they are resumed.
+
+use crate::bandwidth::{Flow, Hold, Share};
+use crate::order::Moment;
+use crate::system::{Service, System};
+use hadr_core::event::EventKind;
+use std::collections::BTreeMap;
+
+/// Empty unless the trial records a timeline.
+#[derive(Clone, Default)]
+pub(super) struct Holds {
+    /// By service that has a restore or a rebuild on a link.
+    current: BTreeMap<Service, Option<Hold>>,
+    /// `current` at the end of the last instant.
+    logged: BTreeMap<Service, Option<Hold>>,
+}
+
+impl Holds {
+    pub fn update(&mut self, flows: &[Flow], shares: &[Share]) {
+        self.current.clear();
+        for (flow, share) in flows.iter().zip(shares).filter(|(flow, _)| flow.turn.is_some()) {
+            let hold = self.current.entry(flow.service).or_default();
+            *hold = hold.or(share.hold);
+        }
+    }
+
+    /// Call it at the end of an instant, since transfers that begin together change the shares one after the other.
+    pub fn log(&mut self, at: &mut Moment, system: &System) {
+        for (&service, &hold) in &self.current {
+            let before = self.logged.get(&service).copied().flatten();
+            if hold.map(|hold| hold.is_paused) == before.map(|hold| hold.is_paused) {
+                continue;
+            }
+            let kind = hold.map_or(EventKind::TransferResumed, |hold| {
+                let link = system.link(hold.link).name.clone();
+                let behind = system.service(hold.behind).name.clone();
+                if hold.is_paused {
+                    EventKind::TransferPaused { link, behind }
+                } else {
+                    EventKind::TransferThrottled { link, behind }
+                }
+            });
+            at.log_event(|| kind.of(system.service_subject(service)));
+        }
+        self.logged.clone_from(&self.current);
+    }
+}
