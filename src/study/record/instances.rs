@@ -12,6 +12,7 @@ use hadr_sim::system::{
 use hadr_sim::traffic::{ClassLoad, InstanceState, Origin};
 use hadr_sim::{DataStage, Trial};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// A service with more instances does not name the host of each.
 pub(super) const HOSTS_NAMED: usize = 32;
@@ -182,7 +183,8 @@ fn role_in_group(instance: Instance, group: Group, trial: &Trial) -> Role {
     if service.partitions.len() > 1 {
         let replicated = replicated_partitions(instance, trial);
         let list = |groups: &[Group]| {
-            PartitionListFields { count: groups.len() as u32, numbers: ranges(groups, group) }.build()
+            let indices = partition_indices(groups, service.partitions.clone(), trial);
+            PartitionListFields { count: indices.len() as u32, numbers: ranges(&indices, 0) }.build()
         };
         return Role::Partitions { primary: list(&led), replica: list(&replicated) };
     }
@@ -194,6 +196,20 @@ fn role_in_group(instance: Instance, group: Group, trial: &Trial) -> Role {
         Some(Replication::Synchronous { .. }) => Role::SyncReplica,
         Some(_) => Role::AsyncReplica,
     }
+}
+
+/// The partitions, counted from 0, for which some of `all` groups of a service stand. `groups` are sorted.
+fn partition_indices(groups: &[Group], all: Range<Group>, trial: &Trial) -> Vec<u32> {
+    let mut indices = Vec::new();
+    let mut first = 0;
+    for group in all {
+        let end = first + trial.serve.partition(group).layout.weight;
+        if groups.binary_search(&group).is_ok() {
+            indices.extend(first..end);
+        }
+        first = end;
+    }
+    indices
 }
 
 /// The partitions of which an instance is a primary.

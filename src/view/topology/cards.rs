@@ -168,6 +168,9 @@ pub(crate) fn role(role: &Role) -> String {
         Role::Disconnected => "disconnected",
         Role::Witness => "witness",
         Role::Host => "host",
+        Role::Partitions { primary, replica } if primary.count == 0 && replica.count > 0 => {
+            return format!("replica of {}", plural(replica.count as usize, "partition"));
+        }
         Role::Partitions { primary, replica } => {
             return format!(
                 "primary for {} of {} partitions",
