@@ -8,6 +8,7 @@ mod counts;
 mod diff;
 mod links;
 mod operations;
+mod partitions;
 mod premises;
 mod protection;
 mod redundancy;
@@ -28,7 +29,7 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest.
-const RULES: [Rule; 20] = [
+const RULES: [Rule; 21] = [
     operations::tiers,
     counts::people,
     counts::hosts,
@@ -37,6 +38,7 @@ const RULES: [Rule; 20] = [
     operations::duty,
     operations::rollouts,
     operations::fallbacks,
+    partitions::copies,
     clusters::witness_moves,
     redundancy::member_moves,
     clusters::automatic_failovers,

@@ -9,7 +9,7 @@ use super::backlog::{Backlog, BacklogDelay};
 use super::contract::AvailabilityExtension;
 use super::data_loss::{LossLimit, TotalLoss, WriteLoss};
 use super::failover::Balance;
-use super::names::AnyName;
+use super::names::{AnyName, PlaceName};
 use super::operations::Response;
 use crate::order::NameOrder;
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, Share, WorkWindow};
@@ -145,6 +145,9 @@ pub(crate) struct PartitionsExtension {
     /// When new primaries are chosen so as to even out the load, instead of in a fixed order.
     #[serde(default)]
     pub balance: Balance,
+    /// The sites whose members vote and hold copies, but become primary only if no member elsewhere can.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub passive_in: Vec<PlaceName>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -2,6 +2,7 @@
 
 use super::contract::AvailabilityExtension;
 use super::extension::FailoverExtension;
+use super::names::PlaceName;
 use super::{AnyName, Backlog, BacklogDelay, Balance, Coverage, Objective, Response, Scenario, TotalLoss, WriteLoss};
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, WorkWindow};
 
@@ -126,6 +127,17 @@ impl Scenario {
     /// The `failover.partitions.balance` of a service.
     pub fn partition_balance(&self, service: &str) -> Balance {
         self.failover_extension(service).map(|failover| failover.partitions.balance).unwrap_or_default()
+    }
+
+    /// The `failover.partitions.passive_in` of a service.
+    pub fn passive_sites(&self, service: &str) -> &[PlaceName] {
+        self.failover_extension(service).map_or(&[], |failover| &failover.partitions.passive_in)
+    }
+
+    /// Whether a site is in the `failover.partitions.passive_in` of a service.
+    #[doc(hidden)]
+    pub fn is_passive_in(&self, service: &str, site: &str) -> bool {
+        self.passive_sites(service).iter().any(|passive| **passive == *site)
     }
 
     fn failover_extension(&self, service: &str) -> Option<&FailoverExtension> {

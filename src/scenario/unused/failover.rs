@@ -159,7 +159,10 @@ fn data(
         ],
     );
     if by_size(&failover.partitions.count, shape.members).unwrap_or(1) == 1 {
-        unused.add(&format!("{owner}.partitions"), &["balance"], "there is only one partition", REMOVE);
+        const ONE_PARTITION: &str = "there is only one partition";
+        unused.add(&format!("{owner}.partitions"), &["balance"], ONE_PARTITION, REMOVE);
+        let help = "remove it: the first member is the primary, and `prefer_local` keeps the role in its site";
+        unused.add(&format!("{owner}.partitions"), &["passive_in"], ONE_PARTITION, help);
     }
     if failover.partitions.copies.is_none_or(|copies| copies as usize >= shape.members) && service.members.is_empty() {
         let help = "remove it, or write fewer `copies` than there are members";

@@ -30,6 +30,14 @@ pub enum FailbackState {
     Blocked(Blocker),
 }
 
+/// What speaks for the site of a candidate, in order of importance. The greatest goes first.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct SitePreference {
+    pub is_active: bool,
+    /// Whether it is the site of the last primary, and the rules prefer that.
+    is_local: bool,
+}
+
 impl PartitionView<'_> {
     pub fn eligible(self, node: NodeId, by: By, environment: &dyn Environment) -> Result<(), Blocker> {
         match by {
@@ -261,9 +269,20 @@ impl PartitionView<'_> {
         self.spec.rules.same_site(node.0, self.last_primary().0)
     }
 
-    /// Whether a node goes first because of its site.
-    pub(super) fn is_preferred(self, node: NodeId) -> bool {
-        self.spec.rules.locality != Locality::Ignored && self.is_local(node)
+    /// How far ahead a node goes because of its site. Where there is a passive site, a node that has missed writes does
+    /// not go ahead at all, so none are lost for the sake of staying in the active site.
+    pub(super) fn preference(self, node: NodeId) -> SitePreference {
+        if !self.spec.passive().is_empty() && self.has_missed_writes(node) {
+            return SitePreference::default();
+        }
+        let is_local = self.spec.rules.locality != Locality::Ignored && self.is_local(node);
+        SitePreference { is_active: self.spec.active.contains(node), is_local }
+    }
+
+    /// Whether a replica is known to lack more than the usual lag of its replication.
+    fn has_missed_writes(self, node: NodeId) -> bool {
+        let is_behind = || self.member(node).replica.is_behind() || self.known_backlog(node) > WRITE_TOLERANCE_SECONDS;
+        self.spec.has_data() && node != self.last_primary() && is_behind()
     }
 }
 

@@ -40,6 +40,8 @@ pub struct ClusterSpec {
     pub all: NodeSet,
     /// The nodes that can become primary without an operator.
     pub members: NodeSet,
+    /// The members outside the passive sites. Without a passive site, all nodes.
+    pub active: NodeSet,
     /// The disaster-recovery replicas.
     pub copies: NodeSet,
     /// The copies that an operator may promote.
@@ -98,6 +100,7 @@ impl ClusterSpec {
         let all = NodeSet::range(0..rules.nodes.len() as Node);
         let members = NodeSet::range(0..rules.members);
         let voters: NodeSet = rules.voters.iter().copied().map(NodeId).collect();
+        let passive = members.filter(|node| rules.domains.get(node.index()).is_some_and(|domain| domain.is_passive));
         let members_watch = matches!(rules.detect.how, How::Election { .. }) || rules.is_ordered;
         let layout = |(number, group): (u64, Group)| Layout::new(system.failover_group(group), number << 32);
         Some(Self {
@@ -106,6 +109,7 @@ impl ClusterSpec {
             subjects: rules.nodes.iter().map(|node| system.node_subject(node.who)).collect(),
             all,
             members,
+            active: if passive.is_empty() { all } else { members - passive },
             copies: NodeSet::range(rules.members..rules.members + rules.copies),
             promotable: NodeSet(rules.promoted),
             voters,
@@ -122,6 +126,12 @@ impl ClusterSpec {
     #[inline]
     pub fn data_nodes(&self) -> NodeSet {
         self.members | self.copies
+    }
+
+    /// The members in the passive sites.
+    #[inline]
+    pub fn passive(&self) -> NodeSet {
+        self.members - self.active
     }
 
     #[inline]

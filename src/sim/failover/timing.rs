@@ -98,7 +98,7 @@ impl NodeTimers {
 }
 
 /// The random part of an election timeout, in whole ticks. With mean times, the first of n candidates gets 1/(n+1) of
-/// the spread, the second 2/(n+1), and so on.
+/// the spread, the second 2/(n+1), and so on. Active and passive members do not compete.
 pub(super) fn jitter(
     spec: &ClusterSpec,
     layout: &Layout,
@@ -109,7 +109,8 @@ pub(super) fn jitter(
 ) -> f64 {
     let share = match chance {
         Chance::Expected => {
-            let candidates = layout.ordered(spec.members.without(primary));
+            let side = if spec.active.contains(node) { spec.members & spec.active } else { spec.passive() };
+            let candidates = layout.ordered(side.without(primary));
             let position = candidates.iter().position(|&member| member == node).unwrap_or(0);
             (position + 1) as f64 / (candidates.len() + 1) as f64
         }

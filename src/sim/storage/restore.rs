@@ -376,7 +376,7 @@ impl Storage {
             store.services.restore_targets(group, store.system, store.health)
         };
         let mut nodes = view.layout.ordered(nodes);
-        nodes.shared_sort_by_key(|&node| view.primary() != Some(node));
+        nodes.shared_sort_by_key(|&node| (view.primary() != Some(node), !view.spec.active.contains(node)));
         nodes.into_iter().map(|node| store.instance_of(group, node)).collect()
     }
 

@@ -7,17 +7,27 @@ use super::{Place, Site};
 pub(crate) struct Domain {
     pub site: Site,
     pub zone: Place,
+    /// Whether its site is passive for the service.
+    pub is_passive: bool,
+}
+
+/// What speaks against a further copy in a domain, in order of importance.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Overlap {
+    in_site: u32,
+    is_passive: bool,
+    in_zone: u32,
 }
 
 impl Domain {
     /// How many of these copies share its site, and its zone. The next copy goes where this is least.
-    pub fn overlap(self, copies: impl Iterator<Item = Self>) -> (u32, u32) {
+    pub fn overlap(self, copies: impl Iterator<Item = Self>) -> Overlap {
         let mut in_site = 0;
         let mut in_zone = 0;
         for copy in copies {
             in_site += u32::from(copy.site == self.site);
             in_zone += u32::from(copy.zone == self.zone);
         }
-        (in_site, in_zone)
+        Overlap { in_site, is_passive: self.is_passive, in_zone }
     }
 }

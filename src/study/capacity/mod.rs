@@ -4,6 +4,7 @@
 
 mod allowance;
 mod links;
+mod passive;
 mod plan;
 mod probe;
 mod reading;

@@ -7,7 +7,6 @@ use super::root::{self, Shape, is_over};
 use super::search::{AMPLE, Search};
 use super::sizes::{Key, Pool, Sizes};
 use hadr_results::PoolSize;
-use hadr_scenario::model::Overload;
 use hadr_sim::system::System;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -312,17 +311,12 @@ impl<'a> Planner<'_, 'a> {
         Ok(None)
     }
 
-    /// The pools that can grow, and whose size can delay users: by a limit on sign-ins, by refusing, by crashing or by
-    /// a backlog.
+    /// The pools that can grow, and whose size can delay users.
     fn recovery_levers(self, sizes: &Sizes) -> Vec<Pool> {
         let pools = &self.probe.pools;
         let mut levers = Vec::new();
         for pool in pools.all() {
-            let service = pools.service(pool);
-            if service.sign_in_rate_each.is_some()
-                || service.overload != Overload::Serve
-                || self.probe.consumers.contains(&pool)
-            {
+            if self.probe.can_delay_users(pool) {
                 levers.extend(pools.levers(pool));
             }
         }

@@ -18,7 +18,7 @@ use hadr_results::exceeded::{Exceeded, ExceededKind};
 use hadr_results::note::Note;
 use hadr_results::overload::above_capacity;
 use hadr_results::{Disruption, Held, Loss, Metric, Report, Verdict};
-use hadr_scenario::model::{AnyName, Coverage, Objective, Utilization};
+use hadr_scenario::model::{AnyName, Coverage, Objective, Overload, Utilization};
 use hadr_scenario::{Design, without_place};
 use hadr_sim::system::{Service, System};
 use std::cell::{Cell, RefCell};
@@ -142,7 +142,7 @@ impl<'a> Probe<'a> {
             gauges.push(Gauge::Recovery(name));
         }
 
-        Self {
+        let mut probe = Self {
             gauges,
             queued,
             consumers,
@@ -162,7 +162,29 @@ impl<'a> Probe<'a> {
             needs_all_defaults: Cell::new(false),
             latest: RefCell::default(),
             pools,
+        };
+        probe.pools.side_limits = probe.pools.all().map(|pool| probe.side_limits(pool)).collect();
+        probe
+    }
+
+    /// The objectives that cover a pool. The default limit counts if there are none, or if a lack of servers after any
+    /// failure could prolong a recovery.
+    fn side_limits(&self, pool: Pool) -> Vec<Utilization> {
+        let has_recoveries = self.gauges.iter().any(|gauge| matches!(gauge, Gauge::Recovery(_)));
+        let needs_default = self.limits[pool].len() == 1 || (has_recoveries && self.can_delay_users(pool));
+        let mut limits = Vec::new();
+        for (_, objective) in self.limits[pool].iter().skip(usize::from(!needs_default)) {
+            if let Objective::Utilization(limit) = objective {
+                limits.push(limit.clone());
+            }
         }
+        limits
+    }
+
+    /// Whether the size of a pool can delay users: by a limit on sign-ins, by refusing, by crashing or by a backlog.
+    pub fn can_delay_users(&self, pool: Pool) -> bool {
+        let service = self.pools.service(pool);
+        service.sign_in_rate_each.is_some() || service.overload != Overload::Serve || self.consumers.contains(&pool)
     }
 
     pub fn shape(&self, gauge: Gauge) -> Shape {

@@ -1,10 +1,11 @@
 //! The design with other numbers of instances, and the settings that give it.
 
+use super::passive::Sides;
 use hadr_core::ordering::SharedSort;
 use hadr_results::{PoolSize, PoolSizeFields};
-use hadr_scenario::find::{carriers, ground, host_pools, said};
+use hadr_scenario::find::{carriers, ground, host_pools, said, site};
 use hadr_scenario::hosts::Hosting;
-use hadr_scenario::model::{Instances, PlaceName, Service};
+use hadr_scenario::model::{Instances, PlaceName, Service, Utilization};
 use hadr_scenario::without_place;
 use hadr_scenario::{Design, Scenario, Setting};
 
@@ -47,6 +48,8 @@ pub(super) struct Pools<'a> {
     pub today: Sizes,
     /// By pool: the host pools that it runs on.
     pub hosts: Vec<Vec<Pool>>,
+    /// By pool: the limits that decide which side grows, if it has a passive site.
+    pub side_limits: Vec<Vec<Utilization>>,
     derive: Derive<'a>,
 }
 
@@ -61,7 +64,8 @@ impl<'a> Pools<'a> {
         }
         names.shared_sort_by_key(|name| scenario.order.service(name));
 
-        let mut pools = Self { design, names, today: Vec::new(), hosts: Vec::new(), derive };
+        let side_limits = vec![vec![Utilization::within_capacity()]; names.len()];
+        let mut pools = Self { design, names, today: Vec::new(), hosts: Vec::new(), side_limits, derive };
         for pool in pools.all() {
             let service = pools.service(pool);
             let hosts = host_pools(scenario, service).into_iter().filter_map(|host| pools.find(host)).collect();
@@ -235,18 +239,39 @@ impl<'a> Pools<'a> {
         format!("{{{}}}", counts.join(", "))
     }
 
-    /// Counts that the file states per place grow in proportion.
+    /// Counts that the file states per place grow in proportion, among the places that may grow.
     fn per_place(&self, pool: Pool, total: u32) -> Option<Vec<(&'a str, u32)>> {
         let stated = self.design.counts_per_place.get(self.names[pool])?;
         let mut counts: Vec<(&str, u32)> = stated.iter().map(|(place, count)| (place.as_str(), *count)).collect();
         for _ in self.today[pool].instances..total {
             // Each new instance goes to the place that has grown least.
             let growth = |at: usize| f64::from(counts[at].1) / f64::from(stated[at].1);
-            let in_use = (0..stated.len()).filter(|&at| stated[at].1 > 0);
-            let least = in_use.min_by(|&a, &b| growth(a).total_cmp(&growth(b)))?;
+            let least =
+                self.growing_places(pool, &counts).into_iter().min_by(|&a, &b| growth(a).total_cmp(&growth(b)))?;
             counts[least].1 += 1;
         }
         Some(counts)
+    }
+
+    /// The positions in `counts` that may get the next instance: those in use, and of a group with one active site
+    /// only those on the side that is shorter of servers.
+    fn growing_places(&self, pool: Pool, counts: &[(&str, u32)]) -> Vec<usize> {
+        let scenario = &self.design.scenario;
+        let in_use: Vec<usize> = (0..counts.len()).filter(|&at| counts[at].1 > 0).collect();
+        if scenario.passive_sites(self.names[pool]).is_empty() {
+            return in_use;
+        }
+        let site_at = |at: usize| site(scenario, counts[at].0).unwrap_or_default();
+        let (passive, active): (Vec<usize>, Vec<usize>) =
+            in_use.iter().partition(|&&at| scenario.is_passive_in(self.names[pool], site_at(at)));
+        let has_one_active_site =
+            active.first().is_some_and(|&first| active.iter().all(|&at| site_at(at) == site_at(first)));
+        if passive.is_empty() || !has_one_active_site {
+            return in_use;
+        }
+        let members = |side: &[usize]| side.iter().map(|&at| counts[at].1).sum::<u32>();
+        let sides = Sides { active: members(&active), passive: members(&passive) };
+        if sides.is_passive_shorter(&self.side_limits[pool]) { passive } else { active }
     }
 
     /// The scenario with these sizes. It is not checked, so its guests need not fit on their hosts.

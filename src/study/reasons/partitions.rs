@@ -7,7 +7,7 @@ use hadr_results::reason::{Factor, FactorKind};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{Balance, Detect, Failback, Failover};
 use hadr_sim::Trial;
-use hadr_sim::system::{Service, Who};
+use hadr_sim::system::{NodeId, Service, Who};
 use hadr_sim::traffic::PoolLoad;
 use std::collections::BTreeMap;
 
@@ -19,8 +19,12 @@ struct Split {
     partitions: u32,
     /// The partitions of the busiest instance.
     most: u32,
-    /// The instances that can be a primary.
+    /// The instances that can be a primary, without those that are `passive`.
     available: u32,
+    /// The passive instances that could be a primary, if none of them is.
+    passive: u32,
+    /// Whether `available` has both active and passive instances.
+    spans_sides: bool,
     /// The partitions whose first member is available, but not their primary.
     displaced: u32,
     /// Whether an instance is unavailable without having been drained.
@@ -29,8 +33,8 @@ struct Split {
     has_bundles: bool,
 }
 
-/// The arithmetic of the split, and then its causes. Empty if the split is even. None if it does not explain the load,
-/// as when the instances have unequal sizes or users are still signing in.
+/// The arithmetic of the split, and then its causes. Empty if all instances have equal shares. None if it does not
+/// explain the load, as when the instances have unequal sizes or users are still signing in.
 pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario: &Scenario) -> Option<Vec<Factor>> {
     let name = &trial.system.service(pool).name;
     let stated = &scenario.services[name];
@@ -46,11 +50,16 @@ pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario:
     if !explains_load || available == 0 {
         return None;
     }
+    let factor = |text, key| Factor::new(FactorKind::Imbalance, text, Some(format!("services.{name}.failover.{key}")));
+    let mut factors = Vec::new();
+    if split.passive > 0 {
+        let verb = if split.passive == 1 { "is" } else { "are" };
+        factors.push(factor(format!("{} more {verb} idle in a passive site", split.passive), "partitions.passive_in"));
+    }
     if most * available <= partitions {
-        return Some(Vec::new());
+        return Some(factors);
     }
 
-    let factor = |text, key| Factor::new(FactorKind::Imbalance, text, Some(format!("services.{name}.failover.{key}")));
     let utilization = |held: f64| percent(busiest.load / busiest.capacity * held / f64::from(most));
     let share = format!("the busiest has {most} of {}", plural(partitions as usize, "partition"));
     let fewest = partitions.div_ceil(available);
@@ -61,11 +70,12 @@ pub(super) fn imbalance(pool: Service, load: &PoolLoad, trial: &Trial, scenario:
             number(even, 3),
             utilization(even)
         );
-        return Some(vec![factor(text, "partitions")]);
+        factors.push(factor(text, "partitions"));
+        return Some(factors);
     }
     let bound = if partitions.is_multiple_of(available) { "" } else { "at most " };
     let text = format!("{share}, and {bound}{fewest} on each of {available} would give {}", utilization(fewest.into()));
-    let mut factors = vec![factor(text, "partitions")];
+    factors.push(factor(text, "partitions"));
     if split.displaced > 0 {
         let (state, key) = match failover.failback {
             Failback::Never => ("never fail back", "failback"),
@@ -103,10 +113,14 @@ impl Split {
             }
             has_bundles |= partition.layout.weight > 1;
         }
+        let uses_passive = by_primary.keys().any(|&node| first.spec.passive().contains(NodeId(node)));
+        let sharing = if uses_passive { available } else { available & first.spec.active };
         Self {
             partitions: by_primary.values().sum(),
             most: by_primary.values().copied().max().unwrap_or(0),
-            available: available.len(),
+            available: sharing.len(),
+            passive: (available - sharing).len(),
+            spans_sides: uses_passive && available.intersects(first.spec.active),
             displaced,
             has_failure: (available | drained) != first.spec.members,
             has_bundles,
@@ -116,7 +130,9 @@ impl Split {
     /// What limits the choice of a new primary, with its key.
     fn restriction(&self, failover: &Failover, balance: Balance, load: &PoolLoad) -> Option<(&str, &str)> {
         let instances: usize = load.classes.iter().map(|class| class.instances.len()).sum();
-        if self.has_failure && matches!(failover.detect, Detect::Election(_)) {
+        if self.spans_sides {
+            Some(("a passive site takes only the partitions that the active one cannot", "partitions.passive_in"))
+        } else if self.has_failure && matches!(failover.detect, Detect::Election(_)) {
             Some(("each partition elects its own primary", "detect"))
         } else if balance == Balance::Never || (self.has_failure && balance == Balance::OnDrain) {
             Some(("each partition moves to its next copy in a fixed order", "partitions.balance"))

@@ -114,6 +114,8 @@ pub struct Failover {
     pub write_rate: Option<f64>,
     /// Their number. Each has two replicas.
     pub partitions: Option<usize>,
+    /// The site whose members only hold replicas of the partitions.
+    pub passive_site: Option<Site>,
     pub read_from: Option<&'static str>,
     /// Further keys, which no law reads.
     pub keys: Vec<String>,

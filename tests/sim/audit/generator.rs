@@ -127,7 +127,9 @@ fn add_store(design: &mut Design, number: usize, random: &mut Random) {
         let is_inside = |link: &Link| link.ends.iter().all(|end| service.instances.contains(end));
         let has_bandwidth = design.links.iter().any(|link| link.bandwidth.is_some() && is_inside(link));
         let write_rate = if has_bandwidth { random.pick(&[None, Some(2e6), Some(5e6), Some(20e6)]) } else { None };
-        service.failover = Some(Failover { write_rate, ..failover(members, random) });
+        let rules = failover(members, random);
+        let passive_site = rules.partitions.and_then(|count| passive_site(&service.instances, count));
+        service.failover = Some(Failover { write_rate, passive_site, ..rules });
     }
     service.store = Some(store(&service, design.sites, random));
     design.services.push(service);
@@ -140,6 +142,13 @@ fn add_store(design: &mut Design, number: usize, random: &mut Random) {
         base_percent: None,
         backlog: maybe(6, &[None, Some(200_000.0)], random).map(|limit| Backlog { limit, drain: Some(250.0) }),
     });
+}
+
+/// The second of two sites, if the first has a member for each partition. The laws need all partitions to be distinct.
+fn passive_site(members: &[Site], partitions: usize) -> Option<Site> {
+    let (active, others): (Vec<Site>, Vec<Site>) = members.iter().partition(|&&site| site == members[0]);
+    let second = *others.first()?;
+    (active.len() >= partitions && others.iter().all(|&site| site == second)).then_some(second)
 }
 
 fn failover(members: usize, random: &mut Random) -> Failover {
@@ -165,6 +174,7 @@ fn failover(members: usize, random: &mut Random) -> Failover {
         replication,
         write_rate: None,
         partitions,
+        passive_site: None,
         read_from: if partitions.is_none() { maybe(3, &["replicas", "all"], random) } else { None },
         keys,
     }

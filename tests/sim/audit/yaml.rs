@@ -103,7 +103,8 @@ fn failover(failover: &Failover, service: &str) -> String {
         Decision::Runbook { .. } => keys.push(format!("decided_by: move-{service}")),
     }
     keys.extend(failover.write_rate.map(|rate| format!("write_rate: {}", data_rate(rate))));
-    keys.extend(failover.partitions.map(|count| format!("partitions: {{count: {count}, copies: 2}}")));
+    let passive = failover.passive_site.map(|site| format!(", passive_in: {}", SITES[site])).unwrap_or_default();
+    keys.extend(failover.partitions.map(|count| format!("partitions: {{count: {count}, copies: 2{passive}}}")));
     keys.extend(failover.read_from.map(|readers| format!("read_from: {readers}")));
     keys.extend_from_slice(&failover.keys);
     entry("failover", &keys)

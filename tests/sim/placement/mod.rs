@@ -3,6 +3,7 @@
 mod balance;
 mod copies;
 mod partitions;
+mod passive;
 mod recovery;
 
 use crate::support::{self, NEVER, run, run_failures};

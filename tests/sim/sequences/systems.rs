@@ -64,6 +64,11 @@ pub fn draw(seed: u64, random: &mut Random) -> (String, String, Vocabulary) {
         if seed.is_multiple_of(SIZED_EVERY) {
             text = text.must_replace("db: {in:", "db: {data: {size: 2 TB, throughput: 1 TB/h}, in:");
         }
+        // Half of the partitioned groups get a passive site, if they can have one.
+        let with_passive_site = text.replace("{count: 4, copies: 2}", "{count: 4, copies: 3, passive_in: b}");
+        if seed % 2 == 1 && with_passive_site != text && Vocabulary::of(&with_passive_site).is_some() {
+            text = with_passive_site;
+        }
         if let Some(vocabulary) = Vocabulary::of(&text) {
             return (profile, text, vocabulary);
         }

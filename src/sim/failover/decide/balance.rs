@@ -60,7 +60,8 @@ impl PartitionView<'_> {
 
     /// The targets that could take over at once. Those in a preferred site rule out the others.
     pub(super) fn fit_for_switchover(self, targets: NodeSet) -> NodeSet {
-        preferring(targets, |node| self.is_preferred(node)).filter(|node| self.is_synchronized(node))
+        let best = targets.iter().map(|node| self.preference(node)).max();
+        targets.filter(|node| Some(self.preference(node)) == best && self.is_synchronized(node))
     }
 
     /// Whether the first member takes the role once it is in sync, without waiting for a window.

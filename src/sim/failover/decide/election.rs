@@ -98,7 +98,7 @@ impl Decider<'_> {
     /// A member that suspects the primary stands for election after a random delay.
     pub(super) fn hold_elections(&mut self) {
         let view = self.view();
-        let eligible = if self.detectors.any_suspects() { self.eligible_standbys() } else { NodeSet::EMPTY };
+        let eligible = if self.detectors.any_suspects() { self.contenders() } else { NodeSet::EMPTY };
         for node in view.holders() {
             let view = self.view();
             let detector = self.detectors[node];
@@ -116,6 +116,28 @@ impl Decider<'_> {
                 self.partition().stand_for_election(node, due);
             }
         }
+    }
+
+    /// The standbys that may stand for election. A passive member leaves that to an active one that can be elected.
+    fn contenders(&self) -> NodeSet {
+        let view = self.view();
+        let eligible = self.eligible_standbys();
+        if !eligible.intersects(view.spec.passive()) {
+            return eligible;
+        }
+        let favorites = eligible.filter(|node| view.preference(node).is_active && self.can_be_elected(node));
+        eligible - view.spec.passive().filter(|node| view.reach(node).intersects(favorites))
+    }
+
+    /// Whether a node is going to stand, and will get enough votes once the timeouts have expired.
+    fn can_be_elected(&self, node: NodeId) -> bool {
+        let view = self.view();
+        let needs_agreement = view.spec.rules.agree != Some(Enough::Count(1));
+        let refuses = |voter: NodeId| {
+            (needs_agreement && self.detectors[voter].sees_primary()) || self.has_newer_data(voter, node)
+        };
+        !self.detectors[node].sees_primary()
+            && view.votes(node).filter(|voter| !refuses(voter)).len() >= view.votes_needed()
     }
 
     /// When the current election timeout of a node expires.
@@ -144,7 +166,7 @@ impl Decider<'_> {
         self.partition().withdraw(node);
         let view = self.view();
         let now = self.now;
-        if !self.detectors[node].suspects || !self.eligible_standbys().contains(node) || self.expects_primary(node) {
+        if !self.detectors[node].suspects || !self.contenders().contains(node) || self.expects_primary(node) {
             return;
         }
         let answering = view.votes(node).filter(|voter| voter == node || !self.objects(voter));
@@ -170,11 +192,13 @@ impl Decider<'_> {
     }
 
     fn grants_vote(&self, voter: NodeId, candidate: NodeId, term: u32) -> bool {
+        let has_voted = self.view().state.voted.get(voter) >= term;
+        !has_voted && !self.has_newer_data(voter, candidate)
+    }
+
+    fn has_newer_data(&self, voter: NodeId, candidate: NodeId) -> bool {
         let view = self.view();
-        let has_voted = view.state.voted.get(voter) >= term;
-        let has_newer_data =
-            || view.holders().contains(voter) && view.has_data(voter) && view.log().is_behind(candidate, voter);
-        !has_voted && !has_newer_data()
+        view.holders().contains(voter) && view.has_data(voter) && view.log().is_behind(candidate, voter)
     }
 
     fn win(&mut self, node: NodeId, term: u32) {
@@ -192,12 +216,10 @@ impl Decider<'_> {
 impl PartitionView<'_> {
     /// Whether a candidate reaches another one in a preferred site, or an equally preferred one with newer writes.
     pub(super) fn reaches_better(self, node: NodeId, candidates: NodeSet) -> bool {
+        let own = self.preference(node);
         let is_better = |other| {
-            if self.is_preferred(other) == self.is_preferred(node) {
-                self.log().is_behind(node, other)
-            } else {
-                self.is_preferred(other)
-            }
+            let preference = self.preference(other);
+            if preference == own { self.log().is_behind(node, other) } else { preference > own }
         };
         (self.reach(node) & candidates).iter().any(is_better)
     }

@@ -71,7 +71,8 @@ impl Decider<'_> {
     /// candidate to succeed it, keeps the role and is given what it lacks.
     fn fail_over(&mut self) {
         let view = self.view();
-        let best = self.best(view.candidates(By::Operator, self.environment) - view.primaries());
+        let candidates = view.candidates(By::Operator, self.environment) - view.primaries();
+        let best = self.best(view.site_switchover_targets(candidates)).or_else(|| self.best(candidates));
         if let Some(primary) = view.starved_primary()
             && (best.is_none() || view.has_authority(primary))
         {
@@ -108,7 +109,7 @@ impl Decider<'_> {
     /// The candidate in a preferred site, then the one that lacks the fewest writes, then the first.
     fn best(&self, candidates: NodeSet) -> Option<NodeId> {
         let view = self.view();
-        let by_site = |a, b| view.is_preferred(b).cmp(&view.is_preferred(a));
+        let by_site = |a, b| view.preference(b).cmp(&view.preference(a));
         let by_writes = |a, b| view.log().lacks_most(a).total_cmp(&view.log().lacks_most(b));
         view.layout.ordered(candidates).into_iter().min_by(|&a, &b| by_site(a, b).then_with(|| by_writes(a, b)))
     }
@@ -234,6 +235,13 @@ impl Decider<'_> {
 }
 
 impl PartitionView<'_> {
+    /// An order to leave a working primary in an active site is a datacenter switchover, to one of these candidates.
+    fn site_switchover_targets(self, candidates: NodeSet) -> NodeSet {
+        let active_writers = self.writers() & self.spec.active;
+        let follows = |node| self.primary_of(node).is_some_and(|primary| active_writers.contains(primary));
+        (candidates & self.spec.passive()).filter(follows)
+    }
+
     /// The members that follow a primary, and are not about to be shut down themselves.
     pub(super) fn drain_targets(self, environment: &dyn Environment) -> NodeSet {
         let targets = self.candidates(By::Operator, environment) & self.spec.members;

@@ -1,0 +1,77 @@
+//! The passive sites of partitioned groups: each has members and gets copies, and another site is active.
+
+use super::Checker;
+use crate::cluster;
+use crate::find::{find, grounds, home, site, stand};
+use crate::hosts::Hosting;
+use crate::model::{Partitions, Scenario, by_size};
+use crate::without_place;
+use hadr_core::ordering::CollectTree;
+use hadr_core::phrase::quote;
+use std::collections::BTreeSet;
+
+/// It needs the place of every member, which is known only in a design without errors.
+pub fn check(checker: &mut Checker<'_>) {
+    let scenario = checker.scenario;
+    if checker.problems.errors() > 0 {
+        return;
+    }
+    for (name, service) in &scenario.services {
+        // With one partition, the key is unused.
+        if let Some(failover) = &service.failover
+            && !scenario.passive_sites(name).is_empty()
+            && by_size(&failover.partitions.count, cluster::size(scenario, service)) > Some(1)
+        {
+            group(checker, name, &failover.partitions);
+        }
+    }
+}
+
+fn group(checker: &mut Checker<'_>, name: &str, partitions: &Partitions) {
+    let scenario = checker.scenario;
+    let path = format!("services.{name}.failover.partitions");
+    let key = format!("{path}.passive_in");
+    let base = quote(without_place(name));
+    let members = member_sites(scenario, name);
+    for (at, place) in (1..).zip(scenario.passive_sites(name)) {
+        let entry = format!("{key}.{at}");
+        if let Some(site) = site(scenario, place).filter(|site| **site != **place) {
+            let help = format!("only a whole site can be passive: write {}", quote(site));
+            checker.error(&entry, format!("{} is a zone", quote(place)), help);
+        } else if !members.contains(&&**place) {
+            let help = "give it `instances` there, or name another site";
+            checker.error(&entry, format!("{base} has no member in {}", quote(place)), help);
+        }
+    }
+
+    let Some(first_active) = members.iter().find(|site| !scenario.is_passive_in(name, site)) else {
+        let help = "leave out the site that normally carries the load";
+        return checker.error(&key, format!("every member of {base} is passive"), help);
+    };
+    if members[0] != *first_active {
+        let message = format!("the first member of {base} starts as a primary, but {} is passive", quote(members[0]));
+        checker.error(&key, message, format!("list {} first among its places or members", quote(first_active)));
+    }
+    let sites = members.iter().copied().collect_tree::<BTreeSet<_>>().len();
+    if partitions.copies.is_some_and(|copies| (copies as usize) < sites) {
+        let message = format!("{base} has too few copies of each partition for its {sites} sites");
+        checker.error(&format!("{path}.copies"), message, format!("a passive site needs `copies` of {sites} or more"));
+    }
+}
+
+/// The site in which each member of a group starts.
+fn member_sites<'s>(scenario: &'s Scenario, name: &str) -> Vec<&'s str> {
+    let service = &scenario.services[name];
+    if !service.members.is_empty() {
+        let here = service.in_each.keys().next().map(String::as_str);
+        let members = service.members.iter().flat_map(|member| find(scenario, member, here).unwrap_or_default());
+        return members.filter_map(|member| site(scenario, home(scenario, member)?)).collect();
+    }
+    if service.runs_on.is_some() {
+        let hosting = Hosting::new(scenario);
+        let hosts = hosting.guests.get(name).into_iter().flatten();
+        return hosts.filter_map(|&host| site(scenario, &hosting.hosts[host].place)).collect();
+    }
+    let zones = grounds(scenario, service);
+    (0..service.stated()).filter_map(|instance| site(scenario, stand::<String>(&zones, instance))).collect()
+}
