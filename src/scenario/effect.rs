@@ -61,10 +61,17 @@ fn lineage<'n, 't>(section: &'n Node<'t>, name: &'n str) -> impl Iterator<Item =
     std::iter::successors(entry(name), move |(_, definition)| entry(definition.get("like")?.text()?)).take(100)
 }
 
-/// `null` for a value that comes from `like`: it removes only what is written in place.
+/// The entry from which another inherits the value at a path, unless it states that itself.
+pub fn source_of<'n>(keys: &[&'n str], tree: &'n Node<'_>) -> Option<&'n str> {
+    let [section, name, rest @ ..] = keys else { return None };
+    let mut ancestors = lineage(tree.get(section)?, name).skip(1);
+    ancestors.find(|(_, other)| !rest.is_empty() && other.descend(rest).is_some()).map(|(source, _)| source)
+}
+
+/// `null` for a value that comes from `like`: in a variant, it removes only what is written in place.
 fn inherited(keys: &[&str], value: &Node<'_>, tree: &Node<'_>) -> Option<String> {
-    let ([section, name, rest @ ..], Kind::Null) = (keys, &value.kind) else { return None };
-    let (source, _) = lineage(tree.get(section)?, name).skip(1).find(|(_, other)| other.descend(rest).is_some())?;
+    let ([section, _, rest @ ..], Kind::Null, None) = (keys, &value.kind, tree.descend(keys)) else { return None };
+    let source = source_of(keys, tree)?;
     Some(format!("the value comes from `like`: set {}", code(&format!("{section}.{source}.{}", rest.join(".")))))
 }
 

@@ -24,11 +24,13 @@ mod effect;
 mod equal_sites;
 mod expand;
 mod failure_rate;
+mod families;
 #[doc(hidden)]
 pub mod find;
 mod growth;
 mod guess;
 pub mod guest_size;
+mod heirs;
 mod hint;
 #[doc(hidden)]
 pub mod hosts;

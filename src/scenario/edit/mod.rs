@@ -4,6 +4,8 @@ pub mod difference;
 mod setting;
 mod written;
 
+pub(crate) use setting::long_form;
+
 use super::json;
 use super::problem::Problems;
 use super::read::{Document, is_json, read};

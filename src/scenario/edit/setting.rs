@@ -7,7 +7,7 @@ use crate::normalize::Normalizer;
 use crate::problem::{File, Problems};
 use crate::setting::Setting;
 use crate::tree::{Entry, Kind, Node};
-use crate::{path, shape, yaml};
+use crate::{effect, path, shape, yaml};
 use hadr_core::ordering::SharedSort;
 
 impl Source {
@@ -30,7 +30,8 @@ impl Source {
                 source = source.with(&keys[..depth], &long_form(file.descend(&keys[..depth])?))?;
             }
         }
-        let is_inherited = !variant.is_empty() && steps.last()?.value().is_some();
+        let is_inherited = !variant.is_empty() && steps.last()?.value().is_some()
+            || effect::source_of(&keys[keys.len() - steps.len()..], &file).is_some();
         if setting.value == "null" && !is_inherited {
             let (name, owner) = keys.split_last()?;
             return source.without_comment(&keys).without_name(owner, name);
@@ -49,7 +50,7 @@ impl Source {
 }
 
 /// A normalized value as YAML on one line, with its keys in the order of the file.
-fn long_form(node: &Node<'_>) -> String {
+pub(crate) fn long_form(node: &Node<'_>) -> String {
     let mut entries: Vec<&Entry<'_>> = match &node.kind {
         Kind::Text(text) => return scalar(text),
         Kind::List(items) => return format!("[{}]", items.iter().map(long_form).collect::<Vec<_>>().join(", ")),
