@@ -3,6 +3,7 @@
 //!
 //! This crate is internal to `hadr`, and can change in any release.
 
+mod accepted_overload;
 mod alike;
 mod answer;
 mod assumed;

@@ -1,5 +1,6 @@
 //! The result of a search for the cheapest design.
 
+use super::accepted_overload;
 use super::block::{Block, Detail, Picture};
 use super::recommendation::{Statement, of_search};
 use super::scorecards;
@@ -27,6 +28,7 @@ pub(super) fn blocks(report: &Report, search: &Optimization, detail: Detail) -> 
         let hint = "There was no other design to try. `hadr explain` searches for a change that passes.";
         blocks.push(Block::Paragraph(Ink::Plain, hint.into()));
     }
+    blocks.extend(accepted_overload::blocks(report, search));
     blocks.push(Block::chart(Picture::Cost, [table(search, detail)]));
     blocks
 }
