@@ -1,4 +1,5 @@
-//! What `hadr explain` prints: each reason, and after it the changes that pass.
+//! What `hadr explain` prints: all reasons, and then the changes that pass. The text only grows during the
+//! search for these, so it can be printed in parts.
 
 use super::style::TextStyle;
 use super::table::Ink;
@@ -21,12 +22,17 @@ impl TextStyle {
         }
         for objective in &explanation.objectives {
             parts.push(self.explained(&explanation.report, &objective.verdict));
+        }
+        for objective in &explanation.objectives {
+            let subject =
+                (explanation.objectives.len() > 1).then(|| format!("for {}, ", quote(&objective.verdict.name)));
+            let subject = subject.unwrap_or_default();
             for (number, fix) in objective.fixes.iter().enumerate() {
-                let opening = if number == 0 { "help: " } else { "note: alternatively, " };
-                parts.push(fix_block(explanation, &objective.verdict, fix, opening, self));
+                let opening = if number == 0 { format!("help: {subject}") } else { "note: alternatively, ".into() };
+                parts.push(fix_block(explanation, &objective.verdict, fix, &opening, self));
             }
             if objective.searched && objective.fixes.is_empty() {
-                parts.push(no_fix(&explanation.report, objective, self));
+                parts.push(no_fix(&explanation.report, objective, &subject, self));
             }
         }
         parts.extend(explanation.figures.iter().map(|figure| figure_block(&explanation.measured, figure, self)));
@@ -150,9 +156,9 @@ fn cost(report: &Report, fix: &Fix) -> String {
     text
 }
 
-fn no_fix(report: &Report, objective: &ExplainedObjective, style: TextStyle) -> String {
-    let note = "note: no fix found among the variants, counts, standard edits and shorter times";
-    let mut text = style.paragraph(Ink::Plain, note, HANG);
+fn no_fix(report: &Report, objective: &ExplainedObjective, subject: &str, style: TextStyle) -> String {
+    let note = format!("note: {subject}no fix found among the variants, counts, standard edits and shorter times");
+    let mut text = style.paragraph(Ink::Plain, &note, HANG);
     let worst = report.losses.iter().find(|failure| objective.verdict.when.as_ref() == Some(&failure.name));
     let mut conditions = objective.verdict.figure.iter().flat_map(|figure| &figure.measure.conditions);
     if let Some(incident) = worst.filter(|failure| failure.kind == Kind::Incident && failure.is_standard())

@@ -103,6 +103,39 @@ fn optimize_without_candidates_points_to_explain() {
     assert_says(&run(OBJECTIVES, "optimize shop.yaml").exits(4).stdout, &["hadr explain"]);
 }
 
+#[test]
+fn null_removes_a_value_that_comes_from_like() {
+    let directory = temp_dir();
+    let text = SHOP.must_replace("\nusers:", "\n  api: {like: web}\nusers:") + OBJECTIVES;
+    fs::write(directory.path().join("shop.yaml"), text.must_replace("enter: web", "enter: api")).unwrap();
+    hadr_in(directory.path(), "run shop.yaml").exits(4);
+    let unlimited = "-P services.api.capacity_each=null -P objectives.headroom=null";
+    assert!(!hadr_in(directory.path(), &format!("run shop.yaml {unlimited}")).exits(0).stdout.contains("125%"));
+}
+
+/// The database is overloaded while the cache fails over, whatever the number of web servers.
+#[cfg(unix)]
+#[test]
+fn optimize_shows_how_to_accept_an_overload() {
+    let directory = temp_dir();
+    let text = "hadr: 1
+services:
+  app: {instances: 2, capacity_each: 2000 users, needs: {cache: {then: limited}, db: {load: 10%, load_without: {cache: 100%}}}}
+  cache: {instances: 2, failover: {quorum: 1}}
+  db: {sla: 99.99%, capacity_each: 1000 users}
+users: {staff: {count: 2400, enter: app}}
+objectives: {headroom: {utilization: {at_most: 100%, of: app}}}
+study: {year: {trials: 1}}";
+    fs::write(directory.path().join("a.yaml"), text).unwrap();
+    let command = "optimize a.yaml -P services.app.instances=2..3";
+    let printed = hadr_in(directory.path(), command).exits(4).stdout;
+    let option = printed.lines().find(|line| line.contains("-P objectives.")).expect(&printed);
+    assert_says(
+        &crate::support::shell(directory.path(), &format!("hadr {command} {option}")).exits(0).stdout,
+        &["app=3"],
+    );
+}
+
 /// Runs hadr beside `shop.yaml`, which ends with `more`.
 fn run(more: &str, arguments: &str) -> Outcome {
     let directory = temp_dir();

@@ -3,8 +3,9 @@
 use crate::support::{MustReplace, assert_says, files, model, read_text, sample_size};
 use hadr::results::Held;
 use hadr::results::explanation::{ExplainedObjective, Fix};
-use hadr::{Inquiry, Model, Study};
+use hadr::{Event, Inquiry, Model, Study, view};
 use std::collections::BTreeSet;
+use std::sync::Mutex;
 
 /// Two of three servers carry 1,000 users at 125 %, and three of four at 83 %.
 const POOL: &str = "\
@@ -23,6 +24,20 @@ services:
   orders: {mttr: 4 h}
 users: {staff: {count: 1000, enter: web}}
 objectives: {back: {rto: 5 min}}
+";
+
+/// Restoring either application takes one of two people 4 h.
+const ESTATE: &str = "\
+hadr: 1
+places: [prod, dr]
+people: {team: {count: 2}}
+services:
+  mail: {in: prod, backups: {offsite: {every: 1 day, in: dr}}, restore: {to: dr, duration: 4 h, decided_by: team}}
+  ledger: {like: mail}
+users: {writers: {count: 10, enter: mail}, clerks: {count: 10, enter: ledger}}
+objectives:
+  kept: {rpo: 1 min, after: disaster, of: ledger}
+  back: {rto: 3 h, after: disaster, of: ledger}
 ";
 
 /// Each file says why it fails, and has a line `# fix of OBJECTIVE: SETTING; SETTING` for each objective.
@@ -115,10 +130,70 @@ fn a_back_end_is_not_duplicated_without_failover() {
 }
 
 #[test]
-fn a_fix_names_the_services_that_inherit_it() {
+fn a_fix_leaves_the_services_that_are_like_its_own() {
     let text = POOL.must_replace("\nusers:", "\n  api: {like: web}\nusers:");
-    let fix = assert_fix(&text, "", "headroom", "services.web.instances=4");
-    assert_eq!(fix.caveats, ["through `like`, this also changes api"]);
+    let fix = assert_fix(&text, "", "headroom", "services.web.instances=4; services.api.instances=3");
+    assert_eq!(fix.inventory.servers, 7);
+}
+
+#[test]
+fn a_new_copy_keeps_the_work_of_its_team_and_names_what_it_assumes() {
+    let copy = |name: &str| {
+        format!(
+            "services.{name}.copies.dr={{in: dr, promoted_by: team}}; services.{name}.failover.decided_by=team; \
+             services.{name}.failover.promotion.cross_site=4 h"
+        )
+    };
+    let heir = assert_fix(ESTATE, "", "kept", &copy("ledger"));
+    assert_says(&heir.caveats.concat(), &["4 h of work by team", "`copies.dr.lag: 1 s` of ledger"]);
+    // 15 min to notice and decide, and the promotion.
+    let back = heir.objectives.iter().find(|verdict| verdict.name == "back").unwrap();
+    assert!((back.value / 3600.0 - 4.25).abs() < 0.05, "{back:?}");
+
+    let confined = copy("mail") + "; services.ledger.copies=null; services.ledger.failover=null";
+    let parent = assert_fix(&ESTATE.must_replace("of: ledger}\n  back", "of: mail}\n  back"), "", "kept", &confined);
+    assert_eq!(parent.inventory.servers, heir.inventory.servers);
+}
+
+#[test]
+fn shorter_work_is_a_requirement_of_the_service_that_misses() {
+    let fix = assert_fix(ESTATE, "", "back", "services.ledger.restore.duration=2 h");
+    assert_eq!(fix.requirements, ["`services.ledger.restore.duration: 2 h` instead of 4 h"]);
+    // No restore is that fast.
+    let fixes = explain(&model(&ESTATE.must_replace("rto: 3 h", "rto: 40 min")), "back").fixes;
+    assert_says(&fixes[0].changes.concat(), &["add a copy of ledger"]);
+    assert_says(&fixes[0].requirements.concat(), &["cross_site: 20 min` instead of the 4 h of work by team"]);
+}
+
+#[test]
+fn a_setting_comes_before_a_site_and_a_server_before_larger_ones() {
+    let fixes = |name: &str, objective: &str| {
+        explain(&model(&read_text(format!("tests/fixtures/fixes/{name}.yaml"))), objective).fixes
+    };
+    let quorum = fixes("two-plus-one", "back");
+    assert_eq!(quorum[0].settings[0].to_string(), "services.db.failover.forced_by=on-call");
+    assert_says(&quorum[1].changes.concat(), &["tiebreaker"]);
+    let pool = fixes("front-ends", "headroom");
+    assert_eq!(pool[0].changes, ["run 4 instances of pool instead of 3"]);
+    assert_says(&pool[1].requirements.concat(), &["capacity_each"]);
+}
+
+#[test]
+fn all_reasons_are_out_before_the_search_begins() {
+    let model = model(&POOL.must_replace("{headroom:", "{tight: {utilization: 70%}, headroom:"));
+    // The text of each event; none for a simulation of the search.
+    let events = Mutex::new(Vec::new());
+    let study = Study::new(&model).threads(1).on_event(|event| match event {
+        Event::Explanation(so_far) => events.lock().unwrap().push(Some(view::explanation(so_far, false))),
+        Event::FixSearch { .. } => events.lock().unwrap().push(None),
+        _ => {}
+    });
+    let whole = view::explanation(&study.explain(&Inquiry::default()).unwrap(), false);
+    let events = events.lock().unwrap();
+    let first = events[0].as_ref().unwrap();
+    assert_eq!((first.matches("FAIL").count(), first.contains("help:")), (2, false), "{first}");
+    assert!(events[1].is_none() && events.iter().flatten().all(|text| whole.starts_with(text.as_str())));
+    assert_says(&whole, &["help: for `tight`, run 5 instances", "help: for `headroom`, run 4 instances"]);
 }
 
 #[test]

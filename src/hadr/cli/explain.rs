@@ -3,9 +3,11 @@ use super::end::{End, Failure};
 use super::input::{read, saved_result, with_warnings};
 use super::options::{Sampling, Selection};
 use super::output::Output;
-use super::supervise::{supervise, warn_unstable};
+use super::supervise::{supervise_with, warn_unstable};
 use clap::Args;
+use hadr::results::explanation::Explanation;
 use hadr::{Inquiry, view};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 /// Show the arithmetic behind a verdict, and find a change that meets a missed objective
 ///
@@ -38,23 +40,33 @@ impl Explain {
             inquiry = inquiry.without_fixes();
         }
         let bytes = read(&self.file)?;
+        let output = Output::STANDARD;
+        // The bytes of the text that are out already. After an error, the last write tries again and reports it.
+        let printed = AtomicUsize::new(0);
+        let print = |so_far: &Explanation| {
+            if matches!(self.format, Format::Text) {
+                let text = output.style().explanation(so_far);
+                if output.write(&text.as_bytes()[printed.load(Relaxed)..]).is_ok() {
+                    printed.store(text.len(), Relaxed);
+                }
+            }
+        };
         let mut end = End::Fine;
         let explanation = if let Some(report) = saved_result(&self.file, &bytes)? {
             self.selection.check_saved_result()?;
             inquiry.answer_from(report)?
         } else {
             let model = with_warnings(self.selection.parse(&self.file, &bytes)?);
-            let explanation = supervise(self.sampling.study(&model), |study| study.explain(&inquiry))?;
+            let explanation = supervise_with(self.sampling.study(&model), &print, |study| study.explain(&inquiry))?;
             end = End::without_verdict(&explanation.report);
             explanation
         };
         warn_unstable(&explanation.report);
-        let output = Output::STANDARD;
         let text = match self.format {
             Format::Text => output.style().explanation(&explanation),
             Format::Json => view::explanation_json(&explanation),
         };
-        output.write(text.as_bytes())?;
+        output.write(&text.as_bytes()[printed.into_inner()..])?;
         Ok(end)
     }
 }

@@ -65,6 +65,13 @@ impl Bar {
         }
     }
 
+    /// Names the objective for which a fix is searched, and counts the simulations for it.
+    pub fn start_probe(&self, objective: &str, tried: usize) {
+        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        state.design = format!("fix for {}, try {}: ", cut(&one_line(objective), 16), tried + 1);
+        state.phase = None;
+    }
+
     /// Hides the bar while something else is printed.
     pub fn suspend(&self, print: impl FnOnce()) {
         self.bar.suspend(print);

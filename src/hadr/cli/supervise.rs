@@ -7,16 +7,24 @@ use super::interrupt;
 use super::output::quoted;
 use super::progress::Bar;
 use hadr::phrase::plural;
+use hadr::results::explanation::Explanation;
 use hadr::{Analysis, Event, Report, SavedStudy, Shard, Study};
 use std::path::Path;
 
 pub fn supervise<T>(study: Study, work: impl FnOnce(&Study) -> T) -> T {
+    supervise_with(study, &|_| {}, work)
+}
+
+/// `print` gets each explanation in progress, while the bar is hidden.
+pub fn supervise_with<T>(study: Study, print: &(dyn Fn(&Explanation) + Sync), work: impl FnOnce(&Study) -> T) -> T {
     let bar = Bar::new();
     let on_event = |event: Event| match event {
         Event::Design { title, number, of } => bar.start_design(title, number, of),
         Event::Progress(progress) => bar.update(progress),
         Event::Preview(report) => bar.show_preview(report),
         Event::Failures(report) => bar.show_failures(report),
+        Event::Explanation(so_far) => bar.suspend(|| print(so_far)),
+        Event::FixSearch { objective, tried } => bar.start_probe(objective, tried),
         _ => bar.suspend(|| announce(event)),
     };
     interrupt::simulating(|stop| work(&study.cancel_on(stop).on_event(on_event)))

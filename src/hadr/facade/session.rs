@@ -4,6 +4,7 @@ use super::analysis::Entry;
 use super::baseline::Baseline;
 use hadr_core::checkpoint::{Checkpoint, Defect, Role, Shard, Store};
 use hadr_results::Error;
+use hadr_results::explanation::Explanation;
 use hadr_results::standing::Standing;
 use hadr_results::{Report, ReportBuilder};
 use hadr_scenario::Problems;
@@ -34,6 +35,16 @@ pub enum Event<'a> {
     /// A design's single failures and incidents are done; its annual estimate follows. The cost in the report's
     /// inventory does not include downtime yet.
     Failures(&'a Report),
+    /// An explanation before each of its searches for fixes: all reasons, and the fixes so far. Its text is the
+    /// beginning of the final one.
+    Explanation(&'a Explanation),
+    /// The search for a fix begins another simulation.
+    FixSearch {
+        /// The name of the missed objective.
+        objective: &'a str,
+        /// How many simulations this search has finished.
+        tried: usize,
+    },
     /// Warnings about a design of a sweep.
     Warnings(&'a Problems),
     /// A design of a sensitivity study is invalid.

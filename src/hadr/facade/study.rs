@@ -242,7 +242,11 @@ impl<'a> Study<'a> {
         let on_progress = &|progress| on_event(Event::Progress(progress));
         let asked = Asked { seed, trials, threads: self.threads, ..Asked::default() };
         let covers_sites = self.model.designs().iter().any(|design| design.is_judged_on_sites());
-        explain::run(self.model, inquiry, &Simulator { asked, covers_sites, skips_year, stop: self.stop, on_progress })
+        explain::run(
+            self.model,
+            inquiry,
+            &Simulator { asked, covers_sites, skips_year, stop: self.stop, on_progress, on_event },
+        )
     }
 
     /// Runs any kind of study.

@@ -35,7 +35,7 @@ const DATA_WORDS: [&str; 18] = [
 pub(crate) struct Clues<'a> {
     pub(super) design: &'a Design,
     pub(super) scenario: &'a Scenario,
-    /// The times and rates that the file states.
+    /// The times and rates that the file states, also at the path of each entry that inherits them.
     pub(super) stated: Vec<Setting>,
     pub(super) report: &'a Report,
     pub(super) verdict: &'a Verdict,
@@ -49,17 +49,23 @@ pub(crate) struct Clues<'a> {
 impl<'a> Clues<'a> {
     pub fn new(
         design: &'a Design,
-        stated: Vec<Setting>,
+        mut stated: Vec<Setting>,
         report: &'a Report,
         verdict: &'a Verdict,
         reason: Option<&'a Reason>,
     ) -> Self {
         let scenario = &design.scenario;
+        // The settings of earlier remedies are among them, and need not be times.
+        stated.retain(|input| input.scaled(1.0).is_some());
+        for input in stated.clone() {
+            let heirs = design.sharers(&input.path).into_iter().skip(1);
+            stated.extend(heirs.map(|(_, path)| Setting { path, value: input.value.clone() }));
+        }
         let mut waits = Vec::new();
         if let Some(Reason { arithmetic: Arithmetic::Recovery(path), .. }) = reason {
-            for wait in &path.waits {
-                waits.extend([wait].into_iter().chain(&wait.ties).chain(&wait.parts));
-            }
+            waits.extend(path.waits.iter().flat_map(|wait| [wait].into_iter().chain(&wait.ties)));
+            // Of equally long tasks, that of the service which misses comes first.
+            waits.extend(path.waits.iter().flat_map(|wait| &wait.parts));
         }
         waits.shared_sort_by(|a, b| b.duration.total_cmp(&a.duration));
         let failed =
@@ -89,12 +95,19 @@ impl<'a> Clues<'a> {
         }
     }
 
-    /// The services that the reason names, then those that fail themselves, with a host or with a place.
+    /// Whether the figure may include the time for which a group cannot choose a primary.
+    pub(super) fn may_lack_primary(&self) -> bool {
+        let is_vacancy = |obstacle: &Obstacle| matches!(obstacle.kind, ObstacleKind::Quorum | ObstacleKind::Primary);
+        self.verdict.metric != Metric::TimeToRecover || self.obstacles.iter().any(is_vacancy)
+    }
+
+    /// The services that the reason or the objective names, then those that fail themselves, with a host or with a place.
     pub(super) fn services(&self) -> Vec<(&'a str, &'a Service)> {
         let mut names: Vec<&str> = Vec::new();
         names.extend(self.obstacles.iter().filter_map(|obstacle| obstacle.chain.last()).map(String::as_str));
         names.extend(self.waits.iter().map(|wait| service_of(&wait.subject)));
         names.extend(self.verdict.figure.as_ref().and_then(|figure| figure.of.as_deref()));
+        names.extend(self.scenario.subjects_of(&self.verdict.name));
         names.extend(self.failed.iter().map(String::as_str));
         for (name, service) in &self.scenario.services {
             if self.loses_instance(name) || self.failed_places().any(|place| self.share_in(service, place) > 0.0) {
@@ -178,6 +191,12 @@ impl<'a> Clues<'a> {
         format!("services.{}.{keys}", key(self.owner(service, keys)))
     }
 
+    /// The same path, as `stated` and the assumptions have it.
+    pub(super) fn stated_path(&self, service: &str, keys: &str) -> String {
+        let first = keys.split('.').next().unwrap_or(keys);
+        self.design.service_path(service, first) + &keys[first.len()..]
+    }
+
     /// Whether a second instance would need replication and failover. Many scenarios do not declare their data, so
     /// this errs on the side of yes: a single server at the end of a chain of dependencies counts too.
     pub(super) fn may_hold_data(&self, name: &str) -> bool {
@@ -200,6 +219,13 @@ pub(crate) fn obstacles(reason: Option<&Reason>) -> &[Obstacle] {
         Some(Reason { arithmetic: Arithmetic::Recovery(path), .. }) => &path.obstacles,
         _ => &[],
     }
+}
+
+/// The key of a wait in the entry that waits, which may inherit it through `like`.
+pub(super) fn own_path(design: &Design, wait: &Wait) -> Option<String> {
+    let path = &wait.key.as_ref()?.path;
+    let own = design.sharers(path).into_iter().find(|(name, _)| *name == without_place(service_of(&wait.subject)));
+    Some(own.map_or_else(|| path.clone(), |(_, path)| path))
 }
 
 /// `web` for the instance `web/2`.

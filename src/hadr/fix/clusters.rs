@@ -3,6 +3,7 @@
 use super::clues::Clues;
 use super::counts::placed;
 use super::remedy::{Edit, Remedy, distinct, key, list, new_name};
+use super::work::automated;
 use hadr_results::Metric;
 use hadr_results::reason::ObstacleKind;
 use hadr_scenario::draft::scalar;
@@ -22,7 +23,7 @@ pub(super) fn witness_moves(clues: &Clues) -> Vec<Remedy> {
         // `witness: PLACE` declares no service, so only one of these is valid.
         let implied = (name == format!("{cluster}-witness")).then(|| clues.path(cluster, "failover.witness"));
         for path in implied.into_iter().chain([clues.path(name, "in")]) {
-            all.push(Remedy::design([edit.clone().set(path, scalar(&target))]));
+            all.push(Remedy::new([edit.clone().set(path, scalar(&target))]));
         }
     }
     all
@@ -39,7 +40,7 @@ pub(super) fn third_zones(clues: &Clues) -> Vec<Remedy> {
         if zones.len() == 2 {
             zones.push(new_name("third-zone", |name| find::site(clues.scenario, name).is_some()));
             let edit = Edit::new(format!("spread the servers of {site} over a third zone"));
-            all.push(Remedy::design([edit.set(format!("places.{}.zones", key(site)), list(&zones))]));
+            all.push(Remedy::new([edit.set(format!("places.{}.zones", key(site)), list(&zones))]));
         }
     }
     all
@@ -66,7 +67,7 @@ pub(super) fn automatic_failovers(clues: &Clues) -> Vec<Remedy> {
             );
         }
         if failover.decided_by.is_some() {
-            edit = edit.set(clues.path(name, "failover.decided_by"), "null");
+            edit = automated(clues, name, edit.set(clues.path(name, "failover.decided_by"), "null"));
         }
         // What the profile of a product rules out stays so.
         if failover.automatic != Automatic::Anywhere
@@ -94,7 +95,7 @@ pub(super) fn automatic_failovers(clues: &Clues) -> Vec<Remedy> {
             edit = with_witness(clues, name, &spots, edit);
         }
         if !edit.settings.is_empty() {
-            all.push(Remedy::design([edit]));
+            all.push(Remedy::new([edit]));
         }
     }
     all
@@ -103,9 +104,9 @@ pub(super) fn automatic_failovers(clues: &Clues) -> Vec<Remedy> {
 /// Two instances that may hold data are a primary and its mirror, and never a plain pool.
 pub(super) fn with_failover(clues: &Clues, name: &str, spots: &[String], mut edit: Edit) -> Edit {
     edit.text += ", mirrored and failing over automatically";
-    let edit = edit
+    let edit = automated(clues, name, edit)
         .set(clues.path(name, "failover.replication"), "synchronous")
-        .caveat("the product must support synchronous mirroring; its failover gets default times".into());
+        .caveat("the product must support synchronous mirroring".into());
     with_witness(clues, name, spots, edit)
 }
 

@@ -27,7 +27,7 @@ pub(super) fn people(clues: &Clues) -> Vec<Remedy> {
     }
     let mut all = Vec::new();
     for (section, name, old) in stocks {
-        all.push(Remedy::design(larger(old as usize).map(|new| {
+        all.push(Remedy::new(larger(old as usize).map(|new| {
             Edit::new(format!("give {name} {new} {section} instead of {old}"))
                 .set(format!("{section}.{}.count", key(name)), new)
         })));
@@ -53,7 +53,7 @@ pub(super) fn scaling_limits(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
     for (name, service) in full_pools(clues) {
         let Some(autoscale) = &service.autoscale else { continue };
-        all.push(Remedy::design(larger(autoscale.max as usize).map(|max| {
+        all.push(Remedy::new(larger(autoscale.max as usize).map(|max| {
             let text =
                 format!("let {} scale to {max} instances instead of {}", clues.owner(name, "autoscale"), autoscale.max);
             with_hosts(clues, name, max, Edit::new(text).set(clues.path(name, "autoscale.max"), max))
@@ -91,7 +91,10 @@ pub(super) fn full_pools<'a>(clues: &Clues<'a>) -> Vec<(&'a str, &'a Service)> {
 pub(super) fn scales_out(clues: &Clues, name: &str) -> bool {
     let service = &clues.scenario.services[name];
     let shares_load = match &service.failover {
-        Some(failover) => failover.writers == Writers::All || failover.read_from != ReadFrom::Primary,
+        Some(failover) => {
+            let has_partitions = failover.partitions.count.iter().any(|count| *count > 1);
+            has_partitions || failover.writers == Writers::All || failover.read_from != ReadFrom::Primary
+        }
         None => !clues.may_hold_data(name) || service.stated() > 1,
     };
     shares_load && service.sla.is_none() && service.members.is_empty()
@@ -106,10 +109,10 @@ pub(super) fn grown(clues: &Clues, name: &str) -> Vec<Remedy> {
     let owner = clues.owner(name, "instances");
     let Some(places) = clues.design.counts_per_place.get(name) else {
         let counts = (service.initial_count() + 1..=service.stated()).chain(larger(service.stated()));
-        return vec![Remedy::design(counts.map(|count| resized(clues, name, count)))];
+        return vec![Remedy::new(counts.map(|count| resized(clues, name, count)))];
     };
     let in_place = |(place, old): &(String, u32)| {
-        Remedy::design(larger(*old as usize).map(|new| {
+        Remedy::new(larger(*old as usize).map(|new| {
             Edit::new(format!("run {new} instances of {owner} in {place} instead of {old}"))
                 .set(clues.path(name, &format!("instances.{}", key(place))), new)
         }))

@@ -42,7 +42,7 @@ pub(super) fn links(clues: &Clues) -> Vec<Remedy> {
         let edit = Edit::new(format!("add a link between {} and {}", ends[0], ends[1]))
             .set(format!("links.{}", key(&name)), format!("{{{}}}", keys.join(", ")))
             .caveat(INDEPENDENT.into());
-        all.push(Remedy::design([edit]));
+        all.push(Remedy::new([edit]));
         taken.push(name);
     }
     all
@@ -55,5 +55,5 @@ fn beside_implied_link(clues: &Clues) -> Option<Remedy> {
     let has_failed = clues.scenario.links.is_empty() && names.iter().any(|name| clues.failed.contains(name));
     let link = format!("{{between: {}}}", list(&[one, other]));
     let edit = Edit::new(format!("connect {one} and {other} by two links")).caveat(INDEPENDENT.into());
-    has_failed.then(|| Remedy::design([edit.set("links.wan-1".into(), &link).set("links.wan-2".into(), &link)]))
+    has_failed.then(|| Remedy::new([edit.set("links.wan-1".into(), &link).set("links.wan-2".into(), &link)]))
 }

@@ -2,10 +2,12 @@
 //!
 //! No edit changes demand, failure rates, repair times, incidents or objectives, which would "fix" almost anything.
 
+mod assumptions;
 mod clues;
 mod clusters;
 mod counts;
 mod diff;
+mod failover;
 mod links;
 mod operations;
 mod partitions;
@@ -14,7 +16,9 @@ mod protection;
 mod redundancy;
 mod remedy;
 mod requirements;
+mod work;
 
+pub(crate) use assumptions::assumed_values;
 pub(crate) use clues::{Clues, obstacles};
 pub(crate) use diff::hunks;
 pub(crate) use premises::changes_premises;
@@ -28,29 +32,34 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 /// Proposes remedies, the most likely first.
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
-/// From the smallest kind of change to the largest.
-const RULES: [Rule; 21] = [
-    operations::tiers,
-    counts::people,
-    counts::hosts,
-    counts::scaling_limits,
-    counts::pools,
-    operations::duty,
-    operations::rollouts,
-    operations::fallbacks,
-    partitions::copies,
-    clusters::witness_moves,
-    redundancy::member_moves,
-    clusters::automatic_failovers,
-    protection::backups,
-    protection::copies,
-    protection::synchronous_replication,
-    links::links,
-    redundancy::instances,
-    clusters::third_zones,
-    redundancy::second_site,
-    requirements::times,
-    requirements::capacities,
+/// From the smallest kind of change to the largest, each with what it usually takes.
+const RULES: [(Means, Rule); 26] = [
+    (Means::Setting, failover::failbacks),
+    (Means::Setting, operations::tiers),
+    (Means::Setting, failover::forced_failovers),
+    (Means::Setting, counts::scaling_limits),
+    (Means::Setting, operations::rollouts),
+    (Means::Setting, operations::fallbacks),
+    (Means::Setting, requirements::configured_times),
+    (Means::Setting, protection::synchronous_replication),
+    (Means::Addition, counts::people),
+    (Means::Addition, counts::hosts),
+    (Means::Addition, counts::pools),
+    (Means::Addition, operations::duty),
+    (Means::Addition, partitions::copies),
+    (Means::Addition, clusters::witness_moves),
+    (Means::Addition, redundancy::member_moves),
+    (Means::Addition, clusters::automatic_failovers),
+    (Means::Addition, redundancy::local_instances),
+    (Means::Addition, protection::backups),
+    (Means::Addition, protection::copies),
+    (Means::Conditional, protection::quicker_copies),
+    (Means::Addition, links::links),
+    (Means::Addition, redundancy::instances),
+    (Means::Place, clusters::third_zones),
+    (Means::Place, redundancy::second_site),
+    (Means::Requirement, requirements::times),
+    (Means::Requirement, requirements::capacities),
 ];
 
 /// The groups of remedies to try. Each rule gives its remedies alone, and then together: of tied paths, shortening one
@@ -59,10 +68,10 @@ pub(crate) fn remedies(clues: &Clues, means: &[Means]) -> Vec<Vec<Remedy>> {
     let (alone, together) = if clues.verdict.is_annual() { TRIED_ANNUALLY } else { TRIED };
     let mut groups = Vec::new();
     let mut last = Vec::new();
-    for rule in RULES {
+    for (usual, rule) in RULES {
         let mut distinct: Vec<Remedy> = Vec::new();
         for remedy in rule(clues) {
-            if means.contains(&remedy.means) && !remedy.edits.is_empty() && !distinct.contains(&remedy) {
+            if remedy.means(usual).is_some_and(|own| means.contains(&own)) && !distinct.contains(&remedy) {
                 distinct.push(remedy);
             }
         }
@@ -70,7 +79,7 @@ pub(crate) fn remedies(clues: &Clues, means: &[Means]) -> Vec<Vec<Remedy>> {
         groups.extend(distinct.iter().take(alone).map(|remedy| vec![remedy.clone()]));
         match &distinct[..] {
             // One requirement of any kind is easier to meet than several together.
-            [first, _, ..] if first.means == Means::Requirement => last.push(distinct),
+            [_, _, ..] if usual == Means::Requirement => last.push(distinct),
             [_, _, ..] => groups.push(distinct),
             _ => {}
         }

@@ -19,7 +19,7 @@ pub(super) fn duty(clues: &Clues) -> Vec<Remedy> {
             if person.call_in.is_some() {
                 edit = edit.set(format!("people.{}.call_in", key(name)), "null");
             }
-            all.push(Remedy::design([edit]));
+            all.push(Remedy::new([edit]));
         }
     }
     all
@@ -29,7 +29,7 @@ pub(super) fn rollouts(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
     for (name, release) in &clues.scenario.bad_releases {
         if release.rollout.is_none() && clues.failed.contains(name) {
-            all.push(Remedy::design(["10 min", "30 min", "1 h"].map(|every| {
+            all.push(Remedy::new(["10 min", "30 min", "1 h"].map(|every| {
                 Edit::new(format!("roll out {name} in stages, one instance every {every}"))
                     .set(format!("bad_releases.{}.rollout", key(name)), format!("{{instances: 1, every: {every}}}"))
             })));
@@ -49,7 +49,7 @@ pub(super) fn fallbacks(clues: &Clues) -> Vec<Remedy> {
             find::each(scenario, without_place(&users.enter)).into_iter().find(|(other, _)| *other != &*users.enter);
         if is_lost && let Some((other, _)) = other {
             let edit = Edit::new(format!("let {name} fall back to {other}"));
-            all.push(Remedy::design([edit.set(format!("users.{}.fallback", key(name)), scalar(other))]));
+            all.push(Remedy::new([edit.set(format!("users.{}.fallback", key(name)), scalar(other))]));
         }
     }
     all
@@ -79,5 +79,5 @@ pub(super) fn tiers(clues: &Clues) -> Vec<Remedy> {
             edit = edit.set(format!("services.{}.tier", key(name)), tier);
         }
     }
-    vec![Remedy::design([edit])]
+    vec![Remedy::new([edit])]
 }

@@ -13,7 +13,7 @@ pub(super) fn copies(clues: &Clues) -> Vec<Remedy> {
         }
         let owner = clues.owner(name, "failover.partitions.copies");
         let most = (old + 2).min(service.initial_count() as u32);
-        all.push(Remedy::design((old + 1..=most).map(|new| {
+        all.push(Remedy::new((old + 1..=most).map(|new| {
             Edit::new(format!("keep {new} copies of each partition of {owner} instead of {old}"))
                 .set(clues.path(name, "failover.partitions.copies"), new)
         })));

@@ -2,6 +2,8 @@
 
 use super::clues::Clues;
 use super::remedy::{Edit, Remedy, key, new_name};
+use super::requirements::{LEAST_CONFIGURED, shorter};
+use super::work::{ON_CALL, Work, of_new_copy, operator};
 use hadr_results::reason::ObstacleKind;
 use hadr_scenario::draft::scalar;
 use hadr_scenario::model::{Replication, Service};
@@ -20,7 +22,7 @@ pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {
         if service.backups.is_empty() {
             let place = refuge.as_ref().map(|place| format!(", in: {}", scalar(place))).unwrap_or_default();
             let to = refuge.as_ref().map(|place| format!(" to {place}")).unwrap_or_default();
-            all.push(Remedy::design(["24 h", "12 h", "4 h", "1 h"].map(|every| {
+            all.push(Remedy::new(["24 h", "12 h", "4 h", "1 h"].map(|every| {
                 let edit = Edit::new(format!("back up {base}{to} every {every}"))
                     .set(clues.path(name, "backups.periodic"), format!("{{every: {every}{place}}}"));
                 if clues.design.states(&format!("services.{name}.restore.decided_by")) {
@@ -33,35 +35,64 @@ pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {
         let Some(refuge) = refuge else { continue };
         for (backup, _) in service.backups.iter().filter(|(_, backup)| backup.place.as_deref() != Some(&refuge)) {
             let edit = Edit::new(format!("keep the backup {backup} of {base} in {refuge}"));
-            all.push(Remedy::design([
-                edit.set(clues.path(name, &format!("backups.{}.in", key(backup))), scalar(&refuge))
-            ]));
+            all.push(Remedy::new(
+                [edit.set(clues.path(name, &format!("backups.{}.in", key(backup))), scalar(&refuge))],
+            ));
         }
         if !clues.is_about_data() && service.runs_on.is_none() && service.recovery_place().is_none() {
             let edit = Edit::new(format!("restore {base} to new servers in {refuge}"));
-            all.push(Remedy::design([edit.set(clues.path(name, "restore.to"), scalar(&refuge))]));
+            all.push(Remedy::new([edit.set(clues.path(name, "restore.to"), scalar(&refuge))]));
         }
     }
     all
 }
 
+/// A copy outside the failed place. Its promotion takes as long as the recovery that the file states.
 pub(super) fn copies(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
     for (name, service) in with_data(clues) {
-        let Some(refuge) = refuge(clues, service) else { continue };
-        if service.copies.iter().all(|(copy, spec)| spec.place.as_deref().unwrap_or(copy) != refuge) {
-            let copy = new_name("dr", |copy| service.copies.contains_key(copy));
-            let mut edit = Edit::new(format!("add a copy of {} in {refuge}", without_place(name)))
-                .set(clues.path(name, &format!("copies.{copy}")), format!("{{in: {}}}", scalar(&refuge)))
-                .caveat("a new copy has the default lag and promotion time, and `on-call` promotes it".into());
-            // A copy needs a primary.
-            if service.failover.is_none() && service.stated() == 1 {
-                edit = edit.set(clues.path(name, "failover.decided_by"), "on-call");
-            }
-            all.push(Remedy::design([edit]));
+        let Some((mut edit, promotion)) = new_copy(clues, name, service) else { continue };
+        if let Some(Work { person, time }) = of_new_copy(clues, name) {
+            let is_guessed = clues.design.guessed().any(|guess| guess.is_within(&time.path));
+            let source = if is_guessed { "guessed" } else { "stated" };
+            let caveat = format!("promoting a copy is taken to need the {source} {} of work by {person}", time.value);
+            edit = edit.set(promotion, &time.value).caveat(caveat);
         }
+        all.push(Remedy::new([edit]));
     }
     all
+}
+
+/// A copy that is promoted in less time than the recovery that the file states.
+pub(super) fn quicker_copies(clues: &Clues) -> Vec<Remedy> {
+    let mut all = Vec::new();
+    for (name, service) in with_data(clues).into_iter().filter(|_| !clues.is_about_data()) {
+        let Some(((edit, path), work)) = new_copy(clues, name, service).zip(of_new_copy(clues, name)) else { continue };
+        all.push(Remedy::new(shorter(work.time, LEAST_CONFIGURED, 0.0).into_iter().map(|time| {
+            let requirement = format!("`{path}: {time}` instead of the {} of work by {}", work.time.value, work.person);
+            edit.clone().set(path.clone(), time).requiring(requirement)
+        })));
+    }
+    all
+}
+
+/// The edit, and the path that sets the time of its promotion. None if there is no place for a copy, or it has one.
+fn new_copy(clues: &Clues, name: &str, service: &Service) -> Option<(Edit, String)> {
+    let refuge = refuge(clues, service)?;
+    if service.copies.iter().any(|(copy, spec)| spec.place.as_deref().unwrap_or(copy) == refuge) {
+        return None;
+    }
+    let copy = new_name("dr", |copy| service.copies.contains_key(copy));
+    let person = operator(clues, name);
+    let promoter = if person == ON_CALL { String::new() } else { format!(", promoted_by: {}", scalar(person)) };
+    let mut edit = Edit::new(format!("add a copy of {} in {refuge}, which {person} promotes", without_place(name)))
+        .set(clues.path(name, &format!("copies.{copy}")), format!("{{in: {}{promoter}}}", scalar(&refuge)));
+    // A copy needs a primary.
+    if service.failover.is_none() && service.stated() == 1 {
+        edit = edit.set(clues.path(name, "failover.decided_by"), scalar(person));
+    }
+    let is_site = clues.scenario.places.contains_key(&refuge);
+    Some((edit, if is_site { clues.path(name, "failover.promotion.cross_site") } else { "assume.promotion".into() }))
 }
 
 pub(super) fn synchronous_replication(clues: &Clues) -> Vec<Remedy> {
@@ -72,7 +103,7 @@ pub(super) fn synchronous_replication(clues: &Clues) -> Vec<Remedy> {
             let edit = Edit::new(format!("replicate {} synchronously", clues.owner(name, "failover")))
                 .set(clues.path(name, "failover.replication"), "synchronous")
                 .caveat("each write then waits for a replica; that latency is not simulated".into());
-            all.push(Remedy::design([edit]));
+            all.push(Remedy::new([edit]));
         }
     }
     all

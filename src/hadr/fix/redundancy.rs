@@ -2,11 +2,11 @@
 
 use super::clues::Clues;
 use super::clusters::{cluster_of_witness, third_place, votes_alone, with_failover, with_witness};
-use super::counts::{assuming_no_data, grown, larger, placed, resized};
+use super::counts::{assuming_no_data, grown, larger, placed, resized, scales_out};
 use super::remedy::{Edit, Remedy, key, new_name};
 use hadr_results::reason::ObstacleKind;
 use hadr_scenario::draft::scalar;
-use hadr_scenario::model::Enough;
+use hadr_scenario::model::{Enough, Service};
 use hadr_scenario::{find, without_place};
 
 /// Moves a spare member of a group out of the place that fails. Any other service would only fail elsewhere.
@@ -19,16 +19,27 @@ pub(super) fn member_moves(clues: &Clues) -> Vec<Remedy> {
             && let Some(target) = clues.peers(lost).first()
         {
             let edit = Edit::new(format!("move {name} from {lost} to {target}"));
-            all.push(Remedy::design([edit.set(clues.path(name, "in"), scalar(target))]));
+            all.push(Remedy::new([edit.set(clues.path(name, "in"), scalar(target))]));
         }
     }
     all
 }
 
+/// `instances`, without the services whose data would have to leave a failed place.
+pub(super) fn local_instances(clues: &Clues) -> Vec<Remedy> {
+    let mut services = clues.services();
+    services.retain(|(name, service)| !clues.may_hold_data(name) || clues.lost_with(service).is_none());
+    further_instances(clues, services)
+}
+
 /// Further instances of a service that a failure takes down: outside the failed place, if it is one.
 pub(super) fn instances(clues: &Clues) -> Vec<Remedy> {
+    further_instances(clues, clues.services())
+}
+
+fn further_instances(clues: &Clues, services: Vec<(&str, &Service)>) -> Vec<Remedy> {
     let mut all = Vec::new();
-    for (name, service) in clues.services().into_iter().filter(|(name, _)| can_grow(clues, name)) {
+    for (name, service) in services.into_iter().filter(|(name, _)| can_grow(clues, name)) {
         let count = service.initial_count();
         let needs_majority = service.failover.as_ref().is_some_and(votes_alone) && count > 2;
         let fatal_share = if needs_majority { 0.5 } else { 1.0 };
@@ -49,16 +60,16 @@ pub(super) fn instances(clues: &Clues) -> Vec<Remedy> {
             continue;
         } else if let Some(failover) = &service.failover {
             // A further mirror does not make up for a witness, or for an operator.
-            if failover.witness.is_none() && !failover.is_manual() && !clues.design.counts_per_place.contains_key(name)
-            {
+            let gains = failover.witness.is_none() || scales_out(clues, name);
+            if gains && !failover.is_manual() && !clues.design.counts_per_place.contains_key(name) {
                 let counts = (count + 1..=count + 3).filter(|count| !votes_alone(failover) || count % 2 == 1);
-                all.push(Remedy::design(counts.map(|count| resized(clues, name, count))));
+                all.push(Remedy::new(counts.map(|count| resized(clues, name, count))));
             }
         } else if count == 1 && clues.may_hold_data(name) {
             let spots = [0, 1].map(|instance| find::stand(&grounds, instance).clone());
             let edit =
                 Edit::new(format!("add a standby of {}", without_place(name))).set(clues.path(name, "instances"), 2);
-            all.push(Remedy::design([with_failover(clues, name, &spots, edit)]));
+            all.push(Remedy::new([with_failover(clues, name, &spots, edit)]));
         } else if count <= service.min_available as usize + 1 || clues.lacks(name, ObstacleKind::Instances) {
             for mut remedy in grown(clues, name) {
                 // Many more would only dilute the failure of one.
@@ -84,7 +95,7 @@ pub(super) fn second_site(clues: &Clues) -> Vec<Remedy> {
         edit = edit.set(format!("places.{}", key(site)), "{}");
     }
     edit = edit.set(format!("places.{}", key(&second)), "{}");
-    let mut all = vec![Remedy::design([edit])];
+    let mut all = vec![Remedy::new([edit])];
     all.extend(scenario.services.keys().map(|name| spread(clues, name, site, &second)));
     // With two sites, the file is valid only if every service names its places.
     let mut whole = Edit::new(String::new());
@@ -92,10 +103,11 @@ pub(super) fn second_site(clues: &Clues) -> Vec<Remedy> {
     for remedy in all {
         let Some(part) = remedy.edits.into_iter().next() else { return Vec::new() };
         texts.push(part.text);
+        whole.requirement = whole.requirement.or(part.requirement);
         whole.settings.extend(part.settings);
         whole.caveats.extend(part.caveats);
     }
-    vec![Remedy::design([Edit { text: texts.join("; "), ..whole }])]
+    vec![Remedy::new([Edit { text: texts.join("; "), ..whole }])]
 }
 
 fn can_grow(clues: &Clues, name: &str) -> bool {
@@ -117,7 +129,7 @@ fn spread(clues: &Clues, name: &str, lost: &str, target: &str) -> Remedy {
         placed(clues, name, places, count, Edit { text, ..edit })
     };
     let edit = Edit::new(String::new());
-    Remedy::design(match &service.failover {
+    Remedy::new(match &service.failover {
         Some(failover) if votes_alone(failover) && count > 2 => {
             let (edit, third) = third_place(clues, &places, edit);
             places.push(third);

@@ -1,26 +1,41 @@
 //! An edit, a remedy that has edits of several strengths, and a plan that combines remedies.
 
-use hadr_scenario::Setting;
+use hadr_core::phrase::some_of;
 use hadr_scenario::draft::scalar;
+use hadr_scenario::{Design, Setting};
 
+/// What a remedy takes, in the order in which an architect would consider it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Means {
-    /// Something to build or to staff.
-    Design,
+    /// Something to configure.
+    Setting,
+    /// Something to build or to staff in the existing places.
+    Addition,
+    /// A new site or zone.
+    Place,
     /// A time or a capacity, which may be out of reach.
     Requirement,
+    /// An addition that helps only if work which the file states gets shorter.
+    Conditional,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Edit {
+    /// What to change. Empty if the edit is only a value to achieve.
     pub text: String,
+    /// What follows "it passes with".
+    pub requirement: Option<String>,
     pub settings: Vec<Setting>,
     pub caveats: Vec<String>,
 }
 
 impl Edit {
     pub fn new(text: String) -> Self {
-        Self { text, settings: Vec::new(), caveats: Vec::new() }
+        Self { text, ..Self::default() }
+    }
+
+    pub fn requiring(self, requirement: String) -> Self {
+        Self { requirement: Some(requirement), ..self }
     }
 
     pub fn set(mut self, path: String, value: impl ToString) -> Self {
@@ -36,14 +51,31 @@ impl Edit {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Remedy {
-    pub means: Means,
     /// Alternatives, from the mildest to the strongest.
     pub edits: Vec<Edit>,
 }
 
 impl Remedy {
-    pub fn design(edits: impl IntoIterator<Item = Edit>) -> Self {
-        Self { means: Means::Design, edits: edits.into_iter().collect() }
+    pub fn new(edits: impl IntoIterator<Item = Edit>) -> Self {
+        Self { edits: edits.into_iter().collect() }
+    }
+
+    /// Only its first edit, if that is the smallest of several additions.
+    pub fn mildest(&self) -> Option<Self> {
+        let [first, _, ..] = &self.edits[..] else { return None };
+        first.requirement.is_none().then(|| Self::new([first.clone()]))
+    }
+
+    /// `usual` is what its rule takes. None without an edit.
+    pub fn means(&self, usual: Means) -> Option<Means> {
+        let edit = self.edits.last()?;
+        Some(if edit.requirement.is_some() && !edit.text.is_empty() {
+            Means::Conditional
+        } else if edit.settings.iter().any(|setting| setting.path.starts_with("places.")) {
+            Means::Place
+        } else {
+            usual
+        })
     }
 }
 
@@ -72,17 +104,32 @@ impl Plan {
         plan
     }
 
-    pub fn settings(&self) -> Vec<Setting> {
+    /// Its settings, and those that leave the entries which are `like` a changed one as they are.
+    pub fn settings_for(&self, design: &Design) -> Vec<Setting> {
+        let mut settings = self.settings();
+        settings.extend(design.confining(&settings).into_iter().map(|(_, setting)| setting));
+        settings
+    }
+
+    fn settings(&self) -> Vec<Setting> {
         distinct(self.edits().flat_map(|edit| edit.settings.clone()))
     }
 
-    pub fn caveats(&self) -> Vec<String> {
-        distinct(self.edits().flat_map(|edit| edit.caveats.clone()))
+    pub fn caveats(&self, design: &Design) -> Vec<String> {
+        let mut caveats = distinct(self.edits().flat_map(|edit| edit.caveats.clone()));
+        let heirs = distinct(design.confining(&self.settings()).into_iter().map(|(heir, _)| heir));
+        if !heirs.is_empty() {
+            caveats.push(format!("the other settings keep `like` from passing the change on to {}", some_of(heirs, 3)));
+        }
+        caveats
     }
 
-    pub fn texts(&self, means: Means) -> Vec<String> {
-        let remedies = self.remedies.iter().filter(|remedy| remedy.means == means);
-        remedies.filter_map(|remedy| Some(remedy.edits.last()?.text.clone())).collect()
+    pub fn changes(&self) -> Vec<String> {
+        self.edits().map(|edit| edit.text.clone()).filter(|text| !text.is_empty()).collect()
+    }
+
+    pub fn requirements(&self) -> Vec<String> {
+        self.edits().filter_map(|edit| edit.requirement.clone()).collect()
     }
 
     fn edits(&self) -> impl Iterator<Item = &Edit> {

@@ -1,8 +1,8 @@
 //! Shorter times and higher capacities. Nobody can just decide on these, so they are worded as requirements.
 
-use super::clues::Clues;
+use super::clues::{Clues, own_path};
 use super::counts::{full_pools, scales_out};
-use super::remedy::{Edit, Means, Remedy, distinct, key, overlap};
+use super::remedy::{Edit, Remedy, distinct, key, overlap};
 use hadr_core::numerals::magnitude;
 use hadr_core::seconds::{DAY, HOUR};
 use hadr_core::value::Span;
@@ -13,14 +13,34 @@ use hadr_scenario::{Setting, without_place};
 
 /// The keys of times that are a matter of configuration, and can be cut to this share.
 const CONFIGURED: [&str; 7] = ["every", "ttl", "evict_after", "restart_first", "interval", "lag", "tested"];
-const LEAST_CONFIGURED: f64 = 0.005;
+pub(super) const LEAST_CONFIGURED: f64 = 0.005;
 /// The same share for the time that work takes.
 const LEAST_WORK: f64 = 0.2;
+/// The keys of times that need only be set, and are tried before anything is added.
+const SETTINGS: [&str; 3] = ["every", "ttl", "evict_after"];
+/// Backups that are more frequent than this are an engineering task, in seconds.
+const USUAL_BACKUP_INTERVAL: f64 = HOUR;
 /// Keys on a path that make its value a premise, or that gain nothing by being shorter.
 const FIXED: [&str; 9] = ["failures", "outages", "mtbf", "mttr", "afr", "tolerate", "keep", "turnaround", "repair"];
 const CAPACITY_FACTORS: [f64; 7] = [1.25, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0];
 
+pub(super) fn configured_times(clues: &Clues) -> Vec<Remedy> {
+    // These rarely decide an annual figure, and each estimate is costly.
+    if clues.verdict.is_annual() {
+        return Vec::new();
+    }
+    shorter_times(clues, &|path| {
+        let least = if path.contains(".backups.") { USUAL_BACKUP_INTERVAL } else { 0.0 };
+        SETTINGS.contains(&last_key(path)).then_some(least)
+    })
+}
+
 pub(super) fn times(clues: &Clues) -> Vec<Remedy> {
+    shorter_times(clues, &|_| Some(0.0))
+}
+
+/// `least` gives the fewest seconds for the time at a path, or none to leave it as it is.
+fn shorter_times(clues: &Clues, least: &dyn Fn(&str) -> Option<f64>) -> Vec<Remedy> {
     let defaults =
         clues.design.assumed.iter().map(|default| Setting { path: default.path.clone(), value: default.value.clone() });
     let mut inputs: Vec<Setting> = clues.stated.iter().cloned().chain(defaults).collect();
@@ -30,10 +50,17 @@ pub(super) fn times(clues: &Clues) -> Vec<Remedy> {
         // A short form states the value at a shorter path.
         let related = inputs.iter().filter(|input| overlap(&input.path, &path));
         for input in related {
-            all.push(requirement(clues, &input.path, &input.value, shorter(input, floor(input, &inputs))));
+            let Some(least) = least(&input.path) else { continue };
+            let share = if CONFIGURED.contains(&last_key(&input.path)) { LEAST_CONFIGURED } else { LEAST_WORK };
+            let values = shorter(input, share, least.max(floor(input, &inputs)));
+            all.push(requirement(clues, &input.path, &input.value, values));
         }
     }
     all
+}
+
+fn last_key(path: &str) -> &str {
+    path.rsplit('.').next().unwrap_or(path)
 }
 
 /// The least seconds that make sense for a time: periodic work must pause for as long as it runs.
@@ -50,7 +77,14 @@ fn timed_paths(clues: &Clues) -> Vec<String> {
         Metric::TimeToRecover => {
             let is_premise = |kind| matches!(kind, WaitKind::Repair | WaitKind::NextEvent | WaitKind::Demand);
             let waits = clues.waits.iter().filter(|wait| !is_premise(wait.kind));
-            return waits.filter_map(|wait| Some(wait.key.as_ref()?.path.clone())).collect();
+            paths.extend(waits.clone().filter_map(|wait| own_path(clues.design, wait)));
+            // The reason is about one of the objective's services, and those that are `like` it may miss too.
+            let subjects = clues.scenario.subjects_of(&clues.verdict.name);
+            let sharers = waits.flat_map(|wait| &wait.key).flat_map(|key| clues.design.sharers(&key.path));
+            let judged =
+                sharers.filter(|(name, _)| subjects.len() != 1 && (subjects.is_empty() || subjects.contains(name)));
+            paths.extend(judged.map(|(_, path)| path));
+            return paths;
         }
         Metric::Utilization => &[],
         _ if clues.is_about_data() => &["backups", "copies", "failover.replication", "restore.noticed_after"],
@@ -62,19 +96,19 @@ fn timed_paths(clues: &Clues) -> Vec<String> {
         }
     };
     for (name, _) in clues.services() {
-        paths.extend(keys.iter().map(|key| clues.design.locate(&format!("services.{name}.{key}")).path));
+        paths.extend(keys.iter().map(|key| clues.stated_path(name, key)));
     }
     paths
 }
 
-/// Round values below a time, the longest first. A distribution keeps its shape.
-fn shorter(input: &Setting, floor: f64) -> Vec<String> {
+/// Round values below a time, the longest first, down to a `share` of it and to `floor` seconds. A distribution keeps
+/// its shape.
+pub(super) fn shorter(input: &Setting, share: f64, floor: f64) -> Vec<String> {
     if input.value.starts_with('{') {
         return [0.75, 0.5, 0.25].iter().filter_map(|&factor| Some(input.scaled(factor)?.value)).collect();
     }
     let Ok(Span(old)) = input.value.parse() else { return Vec::new() };
-    let is_configured = input.path.rsplit('.').next().is_some_and(|key| CONFIGURED.contains(&key));
-    let least = old * if is_configured { LEAST_CONFIGURED } else { LEAST_WORK };
+    let least = old * share;
     let sixtieths = &[45.0, 30.0, 20.0, 15.0, 10.0, 5.0, 3.0, 2.0, 1.0][..];
     let hours = &[18.0, 12.0, 8.0, 6.0, 4.0, 3.0, 2.0, 1.5, 1.0][..];
     let units = [(DAY, &[30.0, 14.0, 7.0, 3.0, 2.0, 1.0][..]), (HOUR, hours), (60.0, sixtieths), (1.0, sixtieths)];
@@ -82,15 +116,17 @@ fn shorter(input: &Setting, floor: f64) -> Vec<String> {
     round.filter(|new| (least.max(floor)..old).contains(new)).map(|new| Span(new).to_string()).collect()
 }
 
-/// The capacity of what cannot have more instances, the rates at which data and backlogs move, and the retention of backups.
+/// The capacity of what may have no more instances, the rates at which data and backlogs move, and the retention of backups.
 pub(super) fn capacities(clues: &Clues) -> Vec<Remedy> {
     let scenario = clues.scenario;
     let mut all = Vec::new();
     let mut raise = |path: String, old: f64, text: &dyn Fn(f64) -> String| {
         all.push(requirement(clues, &path, &text(old), CAPACITY_FACTORS.map(|factor| text(old * factor)).into()));
     };
-    for (name, service) in full_pools(clues).into_iter().filter(|(name, _)| !scales_out(clues, name)) {
-        if let Some(capacity) = &service.capacity_each {
+    for (name, service) in full_pools(clues) {
+        // A product or its partitions limit the size of a cluster.
+        let is_limited = service.failover.is_some() || !scales_out(clues, name);
+        if is_limited && let Some(capacity) = &service.capacity_each {
             raise(clues.path(name, "capacity_each"), capacity.value, &|value| amount(value, &capacity.unit));
         }
     }
@@ -133,11 +169,11 @@ fn requirement(clues: &Clues, path: &str, old: &str, values: Vec<String>) -> Rem
     let is_assumed = clues.design.assumed.iter().any(|default| default.assumed && default.path == path);
     let is_scripted = clues.verdict.when.as_ref().is_some_and(|when| clues.scenario.incidents.contains_key(when));
     let edit = |new: String| {
-        let mut edit = Edit::new(format!("`{path}: {new}` instead of {old}")).set(path.into(), new);
-        if is_scripted && path.rsplit('.').next() == Some("every") {
+        let mut edit = Edit::default().requiring(format!("`{path}: {new}` instead of {old}")).set(path.into(), new);
+        if is_scripted && last_key(path) == "every" {
             edit = edit.caveat("this holds for the incident's own time; at another, the copy can be older".into());
         }
         if is_assumed { edit.caveat(format!("`{path}` is only assumed, so measure it first")) } else { edit }
     };
-    Remedy { means: Means::Requirement, edits: values.into_iter().map(edit).collect() }
+    Remedy::new(values.into_iter().map(edit))
 }

@@ -1,13 +1,14 @@
 //! Chooses the fixes of a missed objective, and confirms each with a full run.
 
-use super::search::{Search, edited, has_new_overload, is_reliable};
+use super::search::{Reach, Search, edited, has_new_overload, is_reliable};
 use super::simulator::Simulator;
 use crate::facade::baseline::Baseline;
 use crate::facade::model::{Model, is_same};
-use crate::fix::{Means, Plan, changes_premises, hunks};
+use crate::fix::{Means, Plan, assumed_values, changes_premises, hunks};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{design_options, one_line, some_of};
 use hadr_results::explanation::{Fix, FixFields, Hunk};
+use hadr_results::reason::Reason;
 use hadr_results::{Held, Inventory, Report, Verdict};
 use hadr_scenario::edit::Source;
 use hadr_scenario::edit::difference::changed_paths;
@@ -16,27 +17,48 @@ use hadr_scenario::{Design, Setting, without_place};
 use hadr_sim::system::System;
 use hadr_study::record::inventory_of;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// The most remedies in one fix.
 const DEPTH: usize = 3;
+const ALL: &[Means] = &[Means::Setting, Means::Addition, Means::Place, Means::Requirement, Means::Conditional];
+/// The passes of a search. Each is named by the last of its `first`, and an alternative takes only that.
+const PASSES: [Reach; 6] = [
+    Reach { first: &[Means::Setting], further: &[], depth: 1 },
+    Reach { first: &[Means::Setting, Means::Addition], further: &[Means::Setting, Means::Addition], depth: DEPTH },
+    Reach { first: &[Means::Place], further: &[Means::Setting, Means::Addition, Means::Place], depth: DEPTH },
+    Reach { first: &[Means::Requirement], further: &[], depth: 1 },
+    Reach { first: &[Means::Conditional], further: &[], depth: 1 },
+    Reach { first: ALL, further: ALL, depth: DEPTH },
+];
+
+/// What a fix needs of the full run of its design.
+#[derive(Clone)]
+struct Outcome {
+    verdicts: Vec<Verdict>,
+    /// By objective.
+    reasons: BTreeMap<String, Reason>,
+    inventory: Inventory,
+}
 
 pub(super) struct Fixer<'a> {
     model: &'a Model,
     /// The full run of the unchanged design.
-    report: &'a Report,
+    report: Rc<Report>,
     simulator: &'a Simulator<'a>,
-    /// By the digest of a design: its verdicts and inventory in a full run; none if it makes something worse.
-    confirmed: BTreeMap<String, Option<(Vec<Verdict>, Inventory)>>,
+    /// By the digest of a design: its full run; none if it makes something worse.
+    confirmed: BTreeMap<String, Option<Outcome>>,
 }
 
 impl<'a> Fixer<'a> {
-    pub fn new(model: &'a Model, report: &'a Report, simulator: &'a Simulator<'a>) -> Self {
-        Self { model, report, simulator, confirmed: BTreeMap::new() }
+    pub fn new(model: &'a Model, report: Report, simulator: &'a Simulator<'a>) -> Self {
+        Self { model, report: Rc::new(report), simulator, confirmed: BTreeMap::new() }
     }
 
     /// The first fix that is found, and one of a later kind that needs only a single remedy.
     pub fn fixes(&mut self, objective: &str) -> Vec<Fix> {
-        let mut search = Search::new(self.model, self.report, objective, self.simulator);
+        let report = Rc::clone(&self.report);
+        let mut search = Search::new(self.model, &report, objective, self.simulator);
         let mut found: Vec<(Model, Fix)> = Vec::new();
         for variant in self.variants() {
             if search.passes(&variant)
@@ -46,16 +68,18 @@ impl<'a> Fixer<'a> {
                 break;
             }
         }
-        let passes: [(&[Means], usize); 3] =
-            [(&[Means::Design], DEPTH), (&[Means::Requirement], 1), (&[Means::Design, Means::Requirement], DEPTH)];
-        for (means, depth) in passes {
-            // An alternative is not worth further annual estimates.
-            let wanted = if search.is_annual() || means.len() > 1 { 1 } else { 2 };
-            if found.len() >= wanted {
-                break;
+        let mut found_by = None;
+        for reach in PASSES {
+            // An alternative is not worth further annual estimates, and a new place is none to an addition.
+            let is_enough = search.is_annual()
+                || reach.first == ALL
+                || reach.first == [Means::Place] && found_by == Some(Means::Addition);
+            if found.len() >= if is_enough { 1 } else { 2 } {
+                continue;
             }
-            let depth = if found.is_empty() { depth } else { 1 };
-            search.run(means, depth, &mut |model, plan| {
+            let own = &reach.first[reach.first.len() - 1..];
+            let reach = if found.is_empty() { reach } else { Reach { first: own, depth: 1, ..reach } };
+            let is_found = search.run(reach, &mut |model, plan| {
                 if found.iter().any(|(other, _)| self.repeats(other.design(), model.design())) {
                     return true;
                 }
@@ -63,6 +87,9 @@ impl<'a> Fixer<'a> {
                 found.push((model.clone(), fix));
                 true
             });
+            if is_found {
+                found_by = Some(own[0]);
+            }
         }
         found.into_iter().map(|(_, fix)| fix).collect()
     }
@@ -91,8 +118,8 @@ impl<'a> Fixer<'a> {
         known.iter().all(|path| new.contains(path)) && inventory(later).rank() >= inventory(earlier).rank()
     }
 
-    /// The verdicts and the inventory of a changed design. None if the change makes something worse.
-    fn run_in_full(&self, design: &Design, adds_site: bool) -> Option<(Vec<Verdict>, Inventory)> {
+    /// The full run of a changed design. None if the change makes something worse.
+    fn run_in_full(&self, design: &Design, adds_site: bool) -> Option<Outcome> {
         let after = self.simulator.full_run(design);
         let is_acceptable = if adds_site {
             // With a second site, the objectives cover an outage of the first, so the original is judged on it too.
@@ -100,13 +127,15 @@ impl<'a> Fixer<'a> {
             original.cover_only_site();
             is_no_worse(&self.simulator.full_run(&original), &after)
         } else {
-            is_no_worse(self.report, &after)
+            is_no_worse(&self.report, &after)
         };
         if !is_acceptable {
             return None;
         }
         let verdicts = after.objectives.iter().map(Verdict::brief).collect();
-        Some((verdicts, after.inventory?.detached()))
+        let reason = |verdict: &Verdict| Some((verdict.name.clone(), after.reason(&verdict.name)?.clone()));
+        let reasons = after.objectives.iter().filter_map(reason).collect();
+        Some(Outcome { verdicts, reasons, inventory: after.inventory?.detached() })
     }
 
     /// The fix, if a full run meets the objective. `fixed` is a variant, or the model with the edits of `plan`.
@@ -118,7 +147,7 @@ impl<'a> Fixer<'a> {
             let outcome = self.run_in_full(design, adds_site);
             self.confirmed.insert(digest.clone(), outcome);
         }
-        let (objectives, inventory) = self.confirmed[&digest].clone()?;
+        let Outcome { verdicts: objectives, reasons, inventory } = self.confirmed[&digest].clone()?;
         let is_met = objectives.iter().any(|verdict| verdict.name == objective && verdict.verdict == Held::Met);
         if !is_met {
             return None;
@@ -126,17 +155,21 @@ impl<'a> Fixer<'a> {
 
         let price = |inventory: &Inventory| inventory.cost.as_ref().map(|cost| cost.infrastructure);
         let old_price = self.report.inventory.as_ref().and_then(price).unwrap_or(0.0);
-        let settings = plan.settings();
-        let mut caveats: Vec<String> =
-            plan.caveats().into_iter().chain(self.inherited_edits(design, &settings)).collect();
+        let original = self.model.design();
+        let settings = plan.settings_for(original);
+        let mut caveats = plan.caveats(original);
+        caveats.extend(self.inherited_edits(design, &settings));
+        if !settings.is_empty() {
+            caveats.extend(assumed_values(original, design, &settings, reasons.get(objective)));
+        }
         if adds_site {
             caveats.push("with a second site in use, the objectives cover site outages too".into());
         }
         Some(
             FixFields {
                 variant: (design.name != self.model.design().name).then(|| design.name.clone()),
-                changes: plan.texts(Means::Design),
-                requirements: plan.texts(Means::Requirement),
+                changes: plan.changes(),
+                requirements: plan.requirements(),
                 caveats,
                 diff: self.diff(fixed, &settings).unwrap_or_default(),
                 command: self.command(fixed),
@@ -149,7 +182,7 @@ impl<'a> Fixer<'a> {
         )
     }
 
-    /// A caveat if the settings change services that they do not name.
+    /// A caveat if the settings change services that they do not name, as when one merges an object of its own with theirs.
     fn inherited_edits(&self, fixed: &Design, settings: &[Setting]) -> Option<String> {
         let before = self.model.design();
         let paths: Vec<String> =

@@ -8,6 +8,7 @@ mod simulator;
 pub(super) use simulator::Simulator;
 
 use super::model::Model;
+use super::session::Event;
 use fixes::Fixer;
 use hadr_core::phrase::{instead, one_line};
 use hadr_core::spelling::folded;
@@ -99,9 +100,11 @@ pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
     if inquiry.skips_fixes {
         return Ok(explanation);
     }
-    let mut fixer = Fixer::new(model, &explanation.report, simulator);
-    for objective in &mut explanation.objectives {
-        if objective.verdict.verdict == Held::Missed && !simulator.is_stopped() {
+    let mut fixer = Fixer::new(model, explanation.report.clone(), simulator);
+    for position in 0..explanation.objectives.len() {
+        if explanation.objectives[position].verdict.verdict == Held::Missed && !simulator.is_stopped() {
+            (simulator.on_event)(Event::Explanation(&explanation));
+            let objective = &mut explanation.objectives[position];
             objective.fixes = fixer.fixes(&objective.verdict.name);
             objective.searched = !simulator.is_stopped();
         }

@@ -1,11 +1,13 @@
 //! Searches for remedies that together meet one objective.
 //!
-//! Each remedy is first probed at full strength on the deciding case. If that helps, the next worst case suggests
-//! further remedies, depth first. A plan that passes everywhere is then relaxed: each remedy is bisected to its mildest
-//! edit that still passes, or dropped. Counts are not monotonic, so that edit passes but need not be the least.
+//! Each remedy is probed on the deciding case: an addition at its smallest, and then any at full strength. If that
+//! helps, the next worst case suggests further remedies, depth first. A plan that passes everywhere is then relaxed:
+//! each remedy is bisected to its mildest edit that still passes, or dropped. Counts are not monotonic, so
+//! that edit passes but need not be the least.
 
 use super::simulator::Simulator;
 use crate::facade::model::Model;
+use crate::facade::session::Event;
 use crate::fix::{Clues, Means, Plan, Remedy, obstacles, remedies};
 use hadr_core::ordering::SharedSort;
 use hadr_results::overload::{above_capacity, overloads};
@@ -28,6 +30,17 @@ const NEAR_BEST: f64 = 1.25;
 /// Gets a design that passes its probes, and returns whether the search can end.
 type Accept<'f> = &'f mut dyn FnMut(&Model, &Plan) -> bool;
 
+/// The remedies that one pass combines.
+#[derive(Clone, Copy)]
+pub(super) struct Reach<'m> {
+    /// What the first remedy may take.
+    pub first: &'m [Means],
+    /// The same for those that follow it.
+    pub further: &'m [Means],
+    /// The most remedies.
+    pub depth: usize,
+}
+
 pub(super) struct Search<'a> {
     model: &'a Model,
     report: &'a Report,
@@ -48,10 +61,10 @@ impl<'a> Search<'a> {
         self.missed.is_annual()
     }
 
-    /// Combines up to `depth` remedies of these `means`.
-    pub fn run(&mut self, means: &[Means], depth: usize, accept: Accept) {
+    /// Returns whether a fix was accepted.
+    pub fn run(&mut self, reach: Reach, accept: Accept) -> bool {
         self.probes_left = if self.is_annual() { ANNUAL_PROBES } else { PROBES };
-        self.extend((&Plan::default(), self.model, self.report), means, depth, accept);
+        self.extend((&Plan::default(), self.model, self.report), reach, accept)
     }
 
     /// Whether a design meets the objective in every case, without a new overload.
@@ -68,8 +81,7 @@ impl<'a> Search<'a> {
     fn extend(
         &mut self,
         (plan, model, report): (&Plan, &Model, &Report),
-        means: &[Means],
-        depth: usize,
+        Reach { first, further, depth }: Reach,
         accept: Accept,
     ) -> bool {
         let verdict = self.verdict(report);
@@ -80,15 +92,22 @@ impl<'a> Search<'a> {
         let clues = Clues::new(model.design(), model.stated(), report, verdict, reason);
 
         let mut helpful = Vec::new();
-        for group in remedies(&clues, means) {
+        for group in remedies(&clues, first) {
             if self.is_over() {
                 return false;
             }
+            // One more often suffices, and a much larger pool is slow to simulate.
+            let mildest: Option<Vec<Remedy>> = group.iter().map(Remedy::mildest).collect();
+            if let Some((plan, model)) = mildest.filter(|_| !self.is_annual()).and_then(|mild| self.add(plan, mild))
+                && self.meets(&model, case)
+                && self.offer(plan, accept)
+            {
+                return true;
+            }
             let Some((plan, model)) = self.add(plan, group) else { continue };
             let after = self.probe(&model, case);
-            if self.verdict(&after).verdict == Held::Met && self.passes(&model) {
-                let relaxed = self.relax(plan);
-                if self.build(&relaxed).is_some_and(|model| accept(&model, &relaxed)) {
+            if self.meets(&model, case) {
+                if self.offer(plan, accept) {
                     return true;
                 }
             } else if depth > 1 && self.is_progress(before, &after) {
@@ -103,11 +122,23 @@ impl<'a> Search<'a> {
                 return false;
             }
             let report = self.probe(model, None);
-            if self.extend((plan, model, &report), means, depth - 1, accept) {
+            if self.extend((plan, model, &report), Reach { first: further, further, depth: depth - 1 }, accept) {
                 return true;
             }
         }
         false
+    }
+
+    /// `passes`, but first in the case that decided so far.
+    fn meets(&mut self, model: &Model, case: Option<&str>) -> bool {
+        let report = self.probe(model, case);
+        self.verdict(&report).verdict == Held::Met && self.passes(model)
+    }
+
+    /// Relaxes a plan that passes, and returns whether it is accepted.
+    fn offer(&mut self, plan: Plan, accept: Accept) -> bool {
+        let relaxed = self.relax(plan);
+        self.build(&relaxed).is_some_and(|model| accept(&model, &relaxed))
     }
 
     fn is_over(&self) -> bool {
@@ -161,14 +192,16 @@ impl<'a> Search<'a> {
 
     /// None if the edits give an error or a new warning.
     fn build(&self, plan: &Plan) -> Option<Model> {
-        let model = edited(self.model, &self.model.design().name, &plan.settings());
+        let model = edited(self.model, &self.model.design().name, &plan.settings_for(self.model.design()));
         model.filter(|model| model.warnings().beyond(self.model.warnings()).next().is_none())
     }
 
     /// An edit can rename a case, as when an instance becomes a primary. Then all cases are judged.
     fn probe(&mut self, model: &Model, case: Option<&str>) -> Rc<Report> {
         let key = (scenario_digest(&model.design().scenario), case.map(String::from));
+        let tried = self.probes.len();
         let report = Rc::clone(self.probes.entry(key).or_insert_with(|| {
+            (self.simulator.on_event)(Event::FixSearch { objective: &self.missed.name, tried });
             self.probes_left = self.probes_left.saturating_sub(1);
             Rc::new(self.simulator.probe(model.design(), self.missed, case))
         }));

@@ -1,5 +1,6 @@
 //! The runs that an explanation needs: full ones, and cheap probes of one objective.
 
+use crate::facade::session::Event;
 use hadr_results::{Report, Verdict};
 use hadr_scenario::{Design, Scenario};
 use hadr_study::{Asked, Progress, Runner};
@@ -12,6 +13,7 @@ pub(in crate::facade) struct Simulator<'a> {
     pub skips_year: bool,
     pub stop: &'a AtomicBool,
     pub on_progress: &'a (dyn Fn(Progress) + Sync),
+    pub on_event: &'a (dyn Fn(Event) + Sync),
 }
 
 impl Simulator<'_> {

@@ -1,0 +1,72 @@
+//! Who recovers a service today, and how long that takes. An edit that recovers it in another way keeps both, or says
+//! that it needs them to change.
+
+use super::clues::Clues;
+use super::remedy::Edit;
+use hadr_scenario::Setting;
+
+pub(super) const ON_CALL: &str = "on-call";
+
+/// A time that the file states for the recovery of a service.
+pub(super) struct Work<'c> {
+    pub person: &'c str,
+    pub time: &'c Setting,
+}
+
+/// The person whom the file names for the recovery of a service, or else for that of another.
+pub(super) fn operator<'a>(clues: &Clues<'a>, name: &str) -> &'a str {
+    let others = || clues.scenario.services.keys().find_map(|other| named_operator(clues, other));
+    named_operator(clues, name).or_else(others).unwrap_or(ON_CALL)
+}
+
+fn named_operator<'a>(clues: &Clues<'a>, name: &str) -> Option<&'a str> {
+    let service = &clues.scenario.services[name];
+    let mut people: Vec<&str> = Vec::new();
+    if let Some(failover) = &service.failover {
+        let decider = failover.decided_by.as_deref();
+        people
+            .extend(decider.map(|decider| clues.scenario.runbooks.get(decider).map_or(decider, |runbook| &runbook.by)));
+        people.extend(failover.forced_by.as_deref());
+    }
+    people.extend(service.copies.values().map(|copy| &*copy.promoted_by));
+    people.extend(service.restore.iter().map(|restore| &*restore.decided_by));
+    people.into_iter().find(|person| *person != ON_CALL && clues.scenario.people.contains_key(*person))
+}
+
+/// What the promotion of a new copy takes at least: that of a member, or else the work of a team. None if the file
+/// states a time for copies, or no time at all.
+pub(super) fn of_new_copy<'c>(clues: &'c Clues, name: &str) -> Option<Work<'c>> {
+    let is_stated =
+        clues.design.states("assume.promotion") || stated(clues, name, "failover.promotion.cross_site").is_some();
+    let promotion = stated(clues, name, "failover.promotion.duration");
+    let promotion = promotion.map(|time| Work { person: operator(clues, name), time });
+    promotion.or_else(|| of_team(clues, name)).filter(|_| !is_stated)
+}
+
+/// Makes an automatic failover a requirement if it replaces the work of a team.
+pub(super) fn automated(clues: &Clues, name: &str, edit: Edit) -> Edit {
+    match of_team(clues, name) {
+        Some(Work { person, time }) => {
+            edit.requiring(format!("a failover of {name} without the {} of work by {person}", time.value))
+        }
+        None => edit,
+    }
+}
+
+/// The manual promotion, or else the restore, if it keeps one of a limited number of people busy.
+fn of_team<'c>(clues: &'c Clues, name: &str) -> Option<Work<'c>> {
+    let service = &clues.scenario.services[name];
+    let (person, keys) = match &service.failover {
+        Some(failover) => (failover.decided_by.as_deref()?, "failover.promotion.duration"),
+        None => (&*service.restore.as_ref()?.decided_by, "restore.duration"),
+    };
+    clues.scenario.people.get(person)?.count?;
+    Some(Work { person, time: stated(clues, name, keys)? })
+}
+
+/// The time that a service states or inherits, also in a short form.
+fn stated<'c>(clues: &'c Clues, name: &str, keys: &str) -> Option<&'c Setting> {
+    let path = clues.stated_path(name, keys);
+    let short_form = path.strip_suffix(".duration").filter(|owner| owner.ends_with(".promotion"));
+    clues.stated.iter().find(|input| input.path == path || Some(&*input.path) == short_form)
+}
