@@ -51,6 +51,12 @@ pub enum WeaknessKind {
         needs: String,
         needed_rto: f64,
     },
+    /// The subject needs a service with a looser RPO than its own.
+    LooserRpo {
+        rpo: f64,
+        needs: String,
+        needed_rpo: f64,
+    },
     /// No host of the subject has room for these instances.
     UnplacedGuests {
         when: String,
@@ -234,7 +240,7 @@ impl WeaknessKind {
             | AssumedRepair { .. }
             | StretchedCluster { .. }
             | TransientPeak { .. } => Rank::Observed,
-            LooserDependency { .. } | UnplacedGuests { .. } => Rank::Estate,
+            LooserDependency { .. } | LooserRpo { .. } | UnplacedGuests { .. } => Rank::Estate,
             GuessedCause { .. } => Rank::GuessedCause,
             GuessedEntry { .. } => Rank::GuessedEntry,
             ImpliedLinks { .. } => Rank::ImpliedLinks,
@@ -299,6 +305,9 @@ impl Weakness {
             }
             LooserDependency { rto, needs, needed_rto } => {
                 format!("{it} has an RTO of {}, but needs {needs}, whose RTO is {}", time(*rto), time(*needed_rto))
+            }
+            LooserRpo { rpo, needs, needed_rpo } => {
+                format!("{it} has an RPO of {}, but needs {needs}, whose RPO is {}", time(*rpo), time(*needed_rpo))
             }
             UnplacedGuests { when, guests } => format!(
                 "{}: no room on {it} for {}: {}",

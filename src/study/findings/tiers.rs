@@ -1,4 +1,4 @@
-//! The findings on an estate of many services: a dependency with a looser RTO, and guests that fit on no host.
+//! The findings on an estate of many services: a dependency with a looser RTO or RPO, and guests that fit on no host.
 
 use crate::record::{Goal, Outcome};
 use hadr_core::event::{EventKind, Subject};
@@ -8,50 +8,65 @@ use hadr_results::weakness::{Weakness, WeaknessKind};
 use hadr_sim::system::{Place, Service, System};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Each service that needs one with a looser RTO, directly or through others. Only the loosest is named.
+/// The objectives of one kind that name each service.
+type GoalsByService<'a> = BTreeMap<Service, Vec<&'a Goal<'a>>>;
+
+/// Each service that needs one with a looser RTO, directly or through others, and then likewise for RPOs.
 pub(crate) fn looser_dependencies(goals: &[Goal], system: &System) -> Vec<Weakness> {
-    let mut rtos: BTreeMap<Service, Vec<&Goal>> = BTreeMap::new();
-    for goal in goals.iter().filter(|goal| goal.limits_recovery()) {
+    let mut rtos = GoalsByService::new();
+    let mut rpos = GoalsByService::new();
+    for goal in goals {
         for &service in goal.watches() {
-            rtos.entry(service).or_default().push(goal);
+            if goal.limits_recovery() {
+                rtos.entry(service).or_default().push(goal);
+            } else if goal.limits_data_loss() && !system.is_stateless(service) {
+                rpos.entry(service).or_default().push(goal);
+            }
         }
     }
+    let of_rto = |rto, needs, needed_rto| WeaknessKind::LooserDependency { rto, needs, needed_rto };
+    let of_rpo = |rpo, needs, needed_rpo| WeaknessKind::LooserRpo { rpo, needs, needed_rpo };
+    [loosest(&rtos, of_rto, system), loosest(&rpos, of_rpo, system)].concat()
+}
+
+/// Names only the loosest dependency of each service. `kind` takes the limit, that dependency, and its limit.
+fn loosest(goals: &GoalsByService, kind: fn(f64, String, f64) -> WeaknessKind, system: &System) -> Vec<Weakness> {
     let mut findings = Vec::new();
-    for &service in rtos.keys() {
-        let largest = conflicts(service, &rtos, system).into_iter().max_by(|a, b| a.gap().total_cmp(&b.gap()));
-        let Some(Conflict { rto, needed, needed_rto }) = largest else { continue };
+    for &service in goals.keys() {
+        let largest = conflicts(service, goals, system).into_iter().max_by(|a, b| a.gap().total_cmp(&b.gap()));
+        let Some(Conflict { limit, needed, needed_limit }) = largest else { continue };
         let spec = system.service(service);
-        let kind = WeaknessKind::LooserDependency { rto, needs: system.service(needed).name.clone(), needed_rto };
+        let kind = kind(limit, system.service(needed).name.clone(), needed_limit);
         findings.push(kind.of(Subject::service(&spec.name), format!("services.{}.needs", spec.base)));
     }
     findings
 }
 
-/// A dependency whose RTO is longer than that of the service that needs it. Both are in seconds.
+/// A dependency whose limit is higher than that of the service that needs it. Both are in seconds.
 struct Conflict {
-    rto: f64,
+    limit: f64,
     needed: Service,
-    needed_rto: f64,
+    needed_limit: f64,
 }
 
 impl Conflict {
     fn gap(&self) -> f64 {
-        self.needed_rto - self.rto
+        self.needed_limit - self.limit
     }
 }
 
-/// Compares each RTO of a service with the strictest one that each dependency has for the same failures.
-fn conflicts(service: Service, rtos: &BTreeMap<Service, Vec<&Goal>>, system: &System) -> Vec<Conflict> {
+/// Compares each objective of a service with the strictest one that each dependency has for the same failures.
+fn conflicts(service: Service, goals: &GoalsByService, system: &System) -> Vec<Conflict> {
     let mut conflicts = Vec::new();
     for needed in all_dependencies(service, system) {
-        let Some(needed_goals) = rtos.get(&needed) else { continue };
-        for goal in &rtos[&service] {
+        let Some(needed_goals) = goals.get(&needed) else { continue };
+        for goal in &goals[&service] {
             let comparable = needed_goals.iter().filter(|other| other.has_scope_of(goal));
             let strictest = comparable.map(|other| other.limit()).reduce(f64::min);
-            if let Some(needed_rto) = strictest
-                && needed_rto > goal.limit()
+            if let Some(needed_limit) = strictest
+                && needed_limit > goal.limit()
             {
-                conflicts.push(Conflict { rto: goal.limit(), needed, needed_rto });
+                conflicts.push(Conflict { limit: goal.limit(), needed, needed_limit });
             }
         }
     }
