@@ -67,6 +67,7 @@ pub fn run(today: &Design, derive: Derive, years: u32, runner: &Runner, asked: &
         .build(),
         probe,
         fastest,
+        below_today: BTreeMap::new(),
     };
     let report = study.run(&system, derive, runner, asked).unwrap_or_else(|Stopped| {
         let mut report = ReportBuilder::new(study.result.inventory.clone());
@@ -103,6 +104,8 @@ struct CapacityStudy<'a> {
     spill_order: Vec<Option<usize>>,
     /// The highest growth of any user group or data; 0 if none grows.
     fastest: f64,
+    /// For each RTO or delay that random trials miss today: the demand at which they meet it, if any.
+    below_today: BTreeMap<Gauge<'a>, Option<Crossing>>,
     result: Capacity,
 }
 
@@ -112,6 +115,9 @@ impl<'a> CapacityStudy<'a> {
     fn run(&mut self, system: &System, derive: Derive, runner: &Runner, asked: &Asked) -> Step<Report> {
         self.result.links = links::headroom(&self.probe, system, self.result.years)?;
         self.probe.judge_today(asked)?;
+        if asked.trials != Some(0) {
+            self.try_less_demand()?;
+        }
         let mut corrections = 0;
         loop {
             self.result.settings.clear();
@@ -136,6 +142,27 @@ impl<'a> CapacityStudy<'a> {
         }
     }
 
+    /// Finds the margins of the RTOs and delays that are missed today, with random trials. What these add to today's
+    /// mean times, such as the tail of a repair, may be gone once the servers suffice.
+    fn try_less_demand(&mut self) -> Step<()> {
+        for gauge in self.probe.gauges.clone() {
+            let Gauge::Recovery(name) = gauge else { continue };
+            if !is_over(self.ratio(gauge, Demand::TODAY, Accuracy::Exact)?) {
+                continue;
+            }
+            let (at_least_demand, ratio) = self.probe.judge_at(name, root::LEAST, Accuracy::Exact)?;
+            let mut crossing = None;
+            if !is_over(ratio) {
+                let at_factor = |factor, accuracy| self.probe.judge_at(name, factor, accuracy).map(|(_, ratio)| ratio);
+                crossing = root::crossing(&at_factor, 1.0 + self.result.max_margin, Shape::Rising)?;
+                // Less demand has much the same effect as more servers.
+                self.probe.allow_for(&at_least_demand);
+            }
+            self.below_today.insert(gauge, crossing);
+        }
+        Ok(())
+    }
+
     /// Corrects what the search has assumed where the random trials of the last design contradict it. Returns whether
     /// they do.
     fn allow_for_chance(&mut self, report: &Report, plan: &Plan) -> bool {
@@ -144,12 +171,12 @@ impl<'a> CapacityStudy<'a> {
             let Gauge::Recovery(name) = gauge else { continue };
             let Some(verdict) = report.objectives.iter().find(|verdict| verdict.name == name) else { continue };
             let Some(forecast) = self.probe.forecast(verdict) else { continue };
-            let is_too_low = forecast.value < verdict.value;
-            if !is_too_low {
-                continue;
-            }
-            let is_missed = verdict.verdict == Held::Missed && !plan.shortfalls.contains_key(&gauge);
-            if is_missed || forecast.value < (1.0 - MISJUDGED) * verdict.value {
+            let has_shortfall = plan.shortfalls.contains_key(&gauge);
+            let is_missed = verdict.verdict == Held::Missed && !has_shortfall;
+            let tolerance = if is_missed { 0.0 } else { MISJUDGED };
+            let is_too_low = forecast.value < (1.0 - tolerance) * verdict.value;
+            let is_too_high = verdict.verdict == Held::Met && has_shortfall && is_over(forecast.ratio());
+            if is_too_low || is_too_high {
                 self.probe.allow_for(verdict);
                 is_corrected = true;
             }
@@ -189,7 +216,10 @@ impl<'a> CapacityStudy<'a> {
 
     fn headroom(&self, gauge: Gauge<'a>) -> Step<Headroom> {
         let at_factor = |factor, accuracy| self.ratio(gauge, Demand::scaled(factor), accuracy);
-        let crossing = root::crossing(&at_factor, 1.0 + self.result.max_margin, self.probe.shape(gauge))?;
+        let crossing = match self.below_today.get(&gauge) {
+            Some(&crossing) => crossing,
+            None => root::crossing(&at_factor, 1.0 + self.result.max_margin, self.probe.shape(gauge))?,
+        };
         let month = self.month_of_limit(gauge, crossing.as_ref())?;
         let today = self.read(gauge, Demand::TODAY, Accuracy::Exact)?;
 

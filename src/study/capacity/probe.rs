@@ -206,7 +206,6 @@ impl<'a> Probe<'a> {
     /// Judges today's design with random trials, so that today's readings agree with a run.
     pub fn judge_today(&mut self, asked: &Asked) -> Step<()> {
         let mut design = self.pools.design.clone();
-        design.guesses.clear();
         let is_time =
             |name: &str| self.gauges.iter().any(|gauge| matches!(gauge, Gauge::Recovery(rto) if *rto == name));
         let objectives = &self.pools.design.scenario.objectives;
@@ -215,17 +214,34 @@ impl<'a> Probe<'a> {
         if asked.trials == Some(0) || !design.scenario.has_objectives() {
             return Ok(());
         }
-        let request = Request { is_covered_only: true, ..Request::default() };
-        let mut runner = Runner { skips_year: true, request, ..Runner::new(self.runner.stop) };
-        let report = runner.run(&design, &Asked { trials: Some(1), verdicts_only: true, ..asked.clone() });
-        if report.interrupted {
-            return Err(Stopped);
-        }
+        let report = self.judge(design, Accuracy::Exact)?;
         for verdict in report.objectives.iter().filter(|verdict| verdict.metric != Metric::Utilization) {
             self.allow_for(verdict);
         }
         self.allow_for_loads(&report);
         Ok(())
+    }
+
+    /// The verdict of an RTO or a delay with today's servers and a share of today's demand, and its ratio to the limit.
+    /// No allowance stands in for its random trials.
+    pub fn judge_at(&self, name: &str, factor: f64, accuracy: Accuracy) -> Step<(Verdict, f64)> {
+        let mut design = self.pools.design.clone();
+        design.scenario.retain_objectives(|other, _| other == name);
+        design.scenario.scale_demand((factor, 0.0));
+        let report = self.judge(design, accuracy)?;
+        let verdict = by_name(&report)[name];
+        let ratio = if self.is_endless(verdict, &report) { f64::INFINITY } else { Reading::of(verdict).ratio() };
+        Ok((verdict.clone(), ratio))
+    }
+
+    /// An estimate has only mean times.
+    fn judge(&self, mut design: Design, accuracy: Accuracy) -> Step<Report> {
+        design.guesses.clear();
+        let request = Request { is_covered_only: true, ..Request::default() };
+        let mut runner = Runner { skips_year: true, request, ..Runner::new(self.runner.stop) };
+        let trials = Some(u32::from(accuracy == Accuracy::Exact));
+        let report = runner.run(&design, &Asked { trials, ..self.asked.clone() });
+        if report.interrupted { Err(Stopped) } else { Ok(report) }
     }
 
     /// Returns whether this is the first report whose random trials raise a utilization. That discards the readings.
@@ -420,13 +436,18 @@ impl<'a> Probe<'a> {
 
     fn recovery(&self, verdict: &Verdict, report: &Report) -> Reading {
         let mean_times = Reading::of(verdict);
-        if !report.exceeded_limits.is_empty() || self.overflows(verdict, report) {
+        if self.is_endless(verdict, report) {
             return Reading { value: f64::INFINITY, ..mean_times };
         }
         match self.forecast(verdict) {
             Some(forecast) if forecast.value > mean_times.value => forecast,
             _ => mean_times,
         }
+    }
+
+    /// Whether an RTO or a delay counts as infinite, whatever its value.
+    fn is_endless(&self, verdict: &Verdict, report: &Report) -> bool {
+        !report.exceeded_limits.is_empty() || self.overflows(verdict, report)
     }
 
     /// Whether a delay is kept only because a full backlog rejects the work that its consumers have no capacity for.

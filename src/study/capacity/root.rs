@@ -40,6 +40,7 @@ pub(super) enum Shape {
 }
 
 /// The highest demand within the limit, and one above it.
+#[derive(Clone, Copy)]
 pub(super) struct Crossing {
     pub within: f64,
     pub above: f64,
