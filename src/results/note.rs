@@ -110,7 +110,7 @@ pub enum Note {
         features: Vec<(String, f64)>,
         has_conditions: bool,
     },
-    /// An RPO is met only because none of its failures destroys data.
+    /// An RPO is met, but covers no destruction, which would break it.
     DisksComeBack(Destruction),
     /// What an RPO is exposed to, if it is untested or covers only other destructions.
     Exposed(Destruction),
@@ -271,7 +271,7 @@ impl Note {
             Self::DrainNotCounted { subject } => {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
-            Self::DisksComeBack(destruction) => format!("only because the disks come back: {}", destruction.text()),
+            Self::DisksComeBack(destruction) => format!("not covered: {}", destruction.text()),
             Self::NeverDestroyed(destruction) => {
                 format!("not covered, since no stated failure does it: {}", destruction.text())
             }

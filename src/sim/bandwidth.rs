@@ -38,7 +38,7 @@ impl Flow {
 }
 
 /// One direction of a link.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Channel {
     pub link: Link,
     /// Whether it runs from the second end of the link to the first.

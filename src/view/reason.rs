@@ -217,8 +217,11 @@ fn annual_table(sum: &Breakdown, verdict: &Verdict) -> Table {
 }
 
 fn with_factors(mut table: Table, factors: &[Factor]) -> Table {
-    for (position, factor) in factors.iter().enumerate() {
-        table.row(row(&[if position == 0 { "why" } else { "" }, &factor.text], factor.key.as_ref()));
+    for alike in factors.chunk_by(|a, b| a.is_remark == b.is_remark) {
+        let heading = if alike[0].is_remark { "also" } else { "why" };
+        for (position, factor) in alike.iter().enumerate() {
+            table.row(row(&[if position == 0 { heading } else { "" }, &factor.text], factor.key.as_ref()));
+        }
     }
     table
 }

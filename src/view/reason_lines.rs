@@ -63,6 +63,11 @@ fn longest_waits(path: &CriticalPath) -> Option<String> {
     if let Some(next) = waits.get(1).filter(|next| next.duration >= NOTABLE_WAIT * total) {
         text += &format!(" Another takes {}: {}.", time(next.duration), next.text);
     }
+    // A parallel path can join this one at any later wait.
+    let mut ties = path.waits.iter().filter(|wait| wait.from >= longest.from).flat_map(|wait| &wait.ties);
+    if let Some(tie) = ties.find(|tie| tie.from < longest.from + longest.duration) {
+        text += &format!(" A parallel wait is tied with it: {}.", tie.text);
+    }
     Some(text)
 }
 
@@ -163,9 +168,10 @@ pub(super) fn chained(obstacle: &Obstacle) -> String {
     format!("{}: {}", obstacle.chain.join(" → "), obstacle.text)
 }
 
-/// The first factors as one clause. None without factors.
+/// The first causes among the factors, as one clause. None without causes.
 fn clauses<'a>(factors: impl IntoIterator<Item = &'a Factor>) -> Option<String> {
-    let clauses = factors.into_iter().take(FACTORS).map(|factor| located(&factor.text, factor.key.as_ref()));
+    let causes = factors.into_iter().filter(|factor| !factor.is_remark);
+    let clauses = causes.take(FACTORS).map(|factor| located(&factor.text, factor.key.as_ref()));
     clauses.reduce(|all, next| all + ", and " + &next)
 }
 

@@ -14,6 +14,7 @@ mod exemptions;
 mod fixes;
 mod never_fails;
 mod optimize;
+mod reasons;
 mod reference;
 mod repeated;
 mod repeated_damage;

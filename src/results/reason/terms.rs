@@ -98,6 +98,9 @@ pub struct Factor {
     /// None if no key causes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<ScenarioKey>,
+    /// Whether it only describes the situation: the figure would be no lower without it. Remarks follow the causes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_remark: bool,
 }
 
 /// What a factor is about.
@@ -135,7 +138,12 @@ impl Term {
 impl Factor {
     #[doc(hidden)]
     pub fn new(kind: FactorKind, text: String, path: Option<String>) -> Self {
-        Self { kind, text, key: path.map(ScenarioKey::new) }
+        Self { kind, text, key: path.map(ScenarioKey::new), is_remark: false }
+    }
+
+    #[doc(hidden)]
+    pub fn into_remark(self) -> Self {
+        Self { is_remark: true, ..self }
     }
 }
 

@@ -4,14 +4,17 @@
 //! also holds for the end of a wait for a host, a vote, a link or a dependency. Times are in seconds, on the clock's grid.
 
 mod label;
+mod links;
 
 pub use label::{
     ClusterWait, FailureWait, InstanceWait, Label, MaintenanceWait, ServiceWait, Task, TaskWait, UsersWait,
 };
+pub(crate) use links::LinkUser;
+pub use links::{FullLink, LinkHistory};
 
 use super::engine::on_grid;
 use super::system::Person;
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -20,13 +23,23 @@ pub struct Journal {
     pub timers: Vec<LoggedTimer>,
     /// In the order in which they began.
     pub assignments: Vec<Assignment>,
-    /// Since when each task has lacked only a free person.
-    queued: BTreeMap<Task, f64>,
+    pub links: LinkHistory,
+    queued: BTreeMap<Task, Queued>,
+}
+
+/// The wait of a task for a free person.
+#[derive(Clone, Copy, Debug)]
+struct Queued {
+    since: f64,
+    /// Since when it has lacked nothing else. None while it also lacks a dependency.
+    ready: Option<f64>,
 }
 
 #[derive(Clone, Debug)]
 pub struct LoggedTimer {
     pub start: f64,
+    /// From when nothing else has held up its work. Only a wait for a free person can have this later than its start.
+    pub ready: f64,
     pub due: f64,
     /// Consecutive parts, each with its end. There is at least one, and some may take no time.
     pub parts: SmallVec<[(f64, Label); 1]>,
@@ -49,12 +62,19 @@ impl Journal {
         let start = on_grid(start);
         if start < due {
             let parts = parts.iter().map(|&(end, label)| (on_grid(end).clamp(start, due), label)).collect();
-            self.timers.push(LoggedTimer { start, due, parts });
+            self.timers.push(LoggedTimer { start, ready: start, due, parts });
         }
     }
 
     pub(super) fn queue(&mut self, task: Task, now: f64) {
-        self.queued.entry(task).or_insert(now);
+        self.queued.entry(task).or_insert(Queued { since: now, ready: Some(now) });
+    }
+
+    /// Notes which of the tasks that wait for a person could not make progress even with one.
+    pub(super) fn review_queue(&mut self, now: f64, lacks_dependency: impl Fn(Task) -> bool) {
+        for (&task, queued) in &mut self.queued {
+            queued.ready = if lacks_dependency(task) { None } else { queued.ready.or(Some(now)) };
+        }
     }
 
     /// The task now waits for something else than a free person, or for nothing.
@@ -62,10 +82,14 @@ impl Journal {
         self.queued.remove(&task);
     }
 
-    /// Logs the wait of a task for a free person, which ends now. Returns when it began.
+    /// Logs the wait of a task for a free person, which ends now. Returns since when it has lacked nothing else.
     pub(super) fn leave_queue(&mut self, task: Task, team: Person, now: f64) -> f64 {
-        let ready = self.queued.remove(&task).unwrap_or(now);
-        self.add_timer(ready, now, &[(now, Label::Task(task, team, TaskWait::BusyTeam))]);
+        let Some(Queued { since, ready }) = self.queued.remove(&task) else { return now };
+        let ready = ready.unwrap_or(now);
+        if since < now {
+            let parts = smallvec![(now, Label::Task(task, team, TaskWait::BusyTeam))];
+            self.timers.push(LoggedTimer { start: since, ready, due: now, parts });
+        }
         ready
     }
 

@@ -6,9 +6,10 @@ pub use faults::{Fault, HostShortage, Overload};
 
 use super::engine::on_grid;
 use super::system::graph::{FeatureNeed, UserGroupId};
-use super::system::{Component, Level, NeedSpec, Place, Service, Site, UserGroup, Who};
+use super::system::{Component, Level, NeedSpec, Place, Placement, Service, Site, UserGroup, Who};
 use super::traffic::Lacks;
 use super::trial::Trial;
+use hadr_core::event::Blocker;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// A fault, and the dependencies that lead to it.
@@ -17,8 +18,20 @@ pub struct Obstacle {
     /// Ends with the service that has the fault. Empty if the users' own place is down.
     pub chain: Vec<Service>,
     pub fault: Fault,
-    /// Whether something on the chain has an alternative that works.
-    pub is_bypassed: bool,
+    pub relevance: Relevance,
+}
+
+/// What the recovery has to do with a fault, the most important first. A chain counts as its least important link.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Relevance {
+    /// The fault must end.
+    Direct,
+    /// It must end too, but a service on its chain has no running instance that would notice it.
+    Masked,
+    /// There is another way to recover, which does not work either but is more promising.
+    Alternative,
+    /// Another way works, or the fault only follows from that of a dependency.
+    Incidental,
 }
 
 /// A service to look at, as its callers at a site see it.
@@ -27,7 +40,7 @@ struct Visit {
     /// Ends with that service.
     chain: Vec<Service>,
     from: Site,
-    is_bypassed: bool,
+    relevance: Relevance,
 }
 
 pub struct Search<'a> {
@@ -36,7 +49,7 @@ pub struct Search<'a> {
     crashes: &'a BTreeMap<Service, Overload>,
     required: Level,
     open: VecDeque<Visit>,
-    seen: BTreeSet<(Service, Site, bool)>,
+    seen: BTreeSet<(Service, Site, Relevance)>,
 }
 
 impl<'a> Search<'a> {
@@ -48,7 +61,7 @@ impl<'a> Search<'a> {
     pub fn of_users(mut self, group: UserGroup, lacks: Lacks) -> Vec<Obstacle> {
         if let Some(place) = self.failed_own_place(group) {
             let fault = Fault::Down { up: 0, causes: vec![Component::Place(place)] };
-            return vec![Obstacle { chain: Vec::new(), fault, is_bypassed: false }];
+            return vec![Obstacle { chain: Vec::new(), fault, relevance: Relevance::Direct }];
         }
         let Trial { system, serve, .. } = self.trial;
         let graph = &system.graph;
@@ -59,7 +72,7 @@ impl<'a> Search<'a> {
         if lacks == Lacks::FullService || feature.is_some_and(|feature| !feature.works_limited) {
             self.required = Level::Full;
         }
-        let users = Visit { chain: Vec::new(), from, is_bypassed: false };
+        let users = Visit { chain: Vec::new(), from, relevance: Relevance::Direct };
         for routes in graph.entry_routes(UserGroupId(group)) {
             self.add_options(&users, routes.iter().map(|route| (serve.destination(route, system), from)).collect());
         }
@@ -81,7 +94,8 @@ impl<'a> Search<'a> {
             let callers = traffic.calling_sites(service, system, &self.trial.stages());
             sites.extend(callers.into_iter().filter(|&from| !self.works(service, from)));
         }
-        self.open.extend(sites.into_iter().map(|from| Visit { chain: vec![service], from, is_bypassed: false }));
+        let visit = |from| Visit { chain: vec![service], from, relevance: Relevance::Direct };
+        self.open.extend(sites.into_iter().map(visit));
         self.run()
     }
 
@@ -97,7 +111,7 @@ impl<'a> Search<'a> {
         let mut found = Vec::new();
         while let Some(visit) = self.open.pop_front() {
             let service = *visit.chain.last().expect("a visit has its service");
-            let key = (service, visit.from, visit.is_bypassed);
+            let key = (service, visit.from, visit.relevance);
             if self.seen.contains(&key) {
                 continue;
             }
@@ -112,26 +126,44 @@ impl<'a> Search<'a> {
             };
             self.add_dependencies(&visit, service);
             self.add_causes(&visit, service, fault.as_ref());
-            found.extend(fault.map(|fault| Obstacle { chain: visit.chain, fault, is_bypassed: visit.is_bypassed }));
+            let Some(fault) = fault else { continue };
+            let relevance = if self.is_symptom(service, &fault) { Relevance::Incidental } else { visit.relevance };
+            found.push(Obstacle { chain: visit.chain, fault, relevance });
         }
         found
     }
 
-    /// Queues the members of a service, and the dependencies of its placements that have running instances.
+    /// Whether an operator cannot fail a service over, because each running member lacks a dependency.
+    fn is_symptom(&self, service: Service, fault: &Fault) -> bool {
+        let Trial { system, serve, .. } = self.trial;
+        let lacks_candidate = |group| {
+            let partition = serve.partition(group);
+            let members = partition.spec.members;
+            partition.up().intersects(members) && !partition.ready().intersects(members)
+        };
+        matches!(fault, Fault::NoPrimary { blocker: Some(Blocker::NeedsOperator), .. })
+            && system.partitions_of(service).all(lacks_candidate)
+    }
+
+    /// Queues the members of a service, and the dependencies of the placements from which it could serve.
     fn add_dependencies(&mut self, visit: &Visit, service: Service) {
         let Trial { system, health, serve, at, .. } = self.trial;
         let spec = system.service(service);
         let works = self.works(service, visit.from);
-        for &member in &spec.members {
-            let is_bypassed = works && !self.works(member, visit.from);
-            self.add(visit, member, visit.from, is_bypassed);
-        }
+        self.add_options(visit, spec.members.iter().map(|&member| (member, visit.from)).collect());
 
-        for placement in spec.placements().filter(|&placement| health.up_at(placement) > 0) {
-            let site = system.placement(placement).site;
+        for placement in self.likely_placements(service) {
+            let is_up = health.is_placement_up(placement, system);
+            let site = if is_up { system.placement(placement).site } else { system.anywhere() };
             // If the service works although this placement does not, other placements bypass its obstacles.
-            let others_serve = works && serve.fine(placement) < self.required;
-            let caller = Visit { is_bypassed: visit.is_bypassed || others_serve, ..visit.clone() };
+            let relevance = if works && serve.fine(placement) < self.required {
+                Relevance::Incidental
+            } else if health.up_at(placement) == 0 {
+                Relevance::Masked
+            } else {
+                Relevance::Direct
+            };
+            let caller = Visit { relevance: visit.relevance.max(relevance), ..visit.clone() };
             for (index, need) in system.placement(placement).needs.iter().enumerate() {
                 let down_since = serve.lacks(placement, index);
                 let is_tolerated = down_since.is_some_and(|since| at.now < on_grid(since + need.tolerate));
@@ -143,19 +175,29 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Queues the services that a fault points to: a startup dependency, a dependency of the hosts, or the voters.
+    /// Those of a service that have running instances, or else those whose place is up, or else all.
+    fn likely_placements(&self, service: Service) -> Vec<Placement> {
+        let Trial { system, health, .. } = self.trial;
+        let placements = system.service(service).placements();
+        let state = |placement| (health.up_at(placement) > 0, health.is_placement_up(placement, system));
+        let best = placements.clone().map(state).max();
+        placements.filter(|&placement| Some(state(placement)) == best).collect()
+    }
+
+    /// Queues the services that a fault points to: a startup dependency, a dependency of the hosts, or the voters. They
+    /// are other ways to end that fault.
     fn add_causes(&mut self, visit: &Visit, service: Service, fault: Option<&Fault>) {
         let system = self.trial.system;
         let spec = system.service(service);
         match fault {
-            Some(&Fault::AwaitsStart { needs, site, .. }) => self.add(visit, needs, site, false),
+            Some(&Fault::AwaitsStart { needs, site, .. }) => self.add(visit, needs, site, Relevance::Alternative),
             Some(&Fault::NoHost { shortage: HostShortage::Needs(needs, site), .. }) => {
-                self.add(visit, needs, site, false)
+                self.add(visit, needs, site, Relevance::Alternative)
             }
             Some(Fault::NoPrimary { blocker: Some(_), .. }) => {
                 for node in spec.group().iter().flat_map(|&group| &system.failover_group(group).nodes) {
                     if let Who::Service(voter) = node.who {
-                        self.add(visit, voter, visit.from, false);
+                        self.add(visit, voter, visit.from, Relevance::Alternative);
                     }
                 }
             }
@@ -179,18 +221,36 @@ impl<'a> Search<'a> {
         self.add_options(caller, self.trial.serve.options(need).map(|option| (option, from)).collect());
     }
 
-    /// Queues the alternatives of one dependency. One that does not work is bypassed if another one does.
+    /// Queues the alternatives of one dependency. If none works, the most promising is the first that is running.
     fn add_options(&mut self, caller: &Visit, options: Vec<(Service, Site)>) {
         let has_alternative = options.iter().any(|&(option, from)| self.works(option, from));
-        for (option, from) in options {
-            self.add(caller, option, from, has_alternative && !self.works(option, from));
+        let promising = options.iter().position(|&(option, from)| self.is_running(option, from)).unwrap_or(0);
+        for (position, (option, from)) in options.into_iter().enumerate() {
+            let relevance = if self.works(option, from) {
+                Relevance::Direct
+            } else if has_alternative {
+                Relevance::Incidental
+            } else if position == promising {
+                Relevance::Direct
+            } else {
+                Relevance::Alternative
+            };
+            self.add(caller, option, from, relevance);
         }
     }
 
-    fn add(&mut self, caller: &Visit, service: Service, from: Site, is_bypassed: bool) {
+    /// Whether a site reaches any running instance of a service, or of its members.
+    fn is_running(&self, service: Service, from: Site) -> bool {
+        let Trial { system, health, .. } = self.trial;
+        let spec = system.service(service);
+        spec.instances.clone().chain(spec.copies.clone()).any(|instance| health.serves(instance, from, system))
+            || spec.members.iter().any(|&member| self.is_running(member, from))
+    }
+
+    fn add(&mut self, caller: &Visit, service: Service, from: Site, relevance: Relevance) {
         let mut chain = caller.chain.clone();
         chain.push(service);
-        self.open.push_back(Visit { chain, from, is_bypassed: is_bypassed || caller.is_bypassed });
+        self.open.push_back(Visit { chain, from, relevance: relevance.max(caller.relevance) });
     }
 
     fn works(&self, service: Service, from: Site) -> bool {

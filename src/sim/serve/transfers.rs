@@ -5,11 +5,11 @@
 
 use super::connectivity::Sites;
 use super::{Outages, Serve};
-use crate::bandwidth::{Flow, divide};
+use crate::bandwidth::{Flow, Share, divide};
 use crate::engine::{TICK, on_grid};
 use crate::failover::Stream;
 use crate::health::Health;
-use crate::journal::{ClusterWait, Label};
+use crate::journal::{ClusterWait, Label, LinkUser};
 use crate::order::{Event, Moment};
 use crate::system::graph::DemandStep;
 use crate::system::urgency::{Restores, Turn};
@@ -149,6 +149,7 @@ impl Serve {
         if at.story.is_some() {
             self.holds.update(&flows, &shares);
         }
+        log_shares(&flows, &shares, at);
         let (of_streams, of_storage) = shares.split_at(streams.len());
         let mut waiting = of_storage.iter().any(|share| share.rate.is_some()).then_some(Label::Demand);
         let mut lasts = f64::INFINITY;
@@ -252,4 +253,17 @@ impl Serve {
         }
         all
     }
+}
+
+/// Records who uses the links, for the reasons of a wait.
+fn log_shares(flows: &[Flow], shares: &[Share], at: &mut Moment) {
+    let now = at.now;
+    let Some(journal) = at.open_journal() else { return };
+    let mut users = Vec::new();
+    for (flow, share) in flows.iter().zip(shares) {
+        if let Some(rate) = share.rate {
+            users.push(LinkUser { service: flow.service, channels: share.channels.clone(), rate });
+        }
+    }
+    journal.links.add(now, users);
 }

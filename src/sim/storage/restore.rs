@@ -320,7 +320,8 @@ impl Storage {
         let copies = self.acceptable(store, shard, at);
         let is_usable = |&placement: &Placement| {
             let site = system.placement(placement).site;
-            is_placement_up(store, placement) && copies.iter().any(|copy| self.can_read_from(store, copy.origin, site))
+            health.is_placement_up(placement, system)
+                && copies.iter().any(|copy| self.can_read_from(store, copy.origin, site))
         };
         let mut recovery_placements = spec.recovery_placements().iter().copied().filter(is_usable).cycle();
         let data = &self.data[&store.service];
@@ -328,7 +329,7 @@ impl Storage {
         for instance in store.members() {
             let was_missed = shard.is_some_and(|group| data.missed.contains(&(group, instance)));
             let is_erased = data.is_empty(store, shard, instance) && !was_missed;
-            if !is_erased || is_placement_up(store, health.placement_of(instance, system)) {
+            if !is_erased || health.is_placement_up(health.placement_of(instance, system), system) {
                 continue;
             }
             let home = system.initial_placement(instance);
@@ -402,12 +403,6 @@ impl Storage {
             && self.can_read_from(store, origin, site)
             && store.pieces_needed().is_none_or(|needed| near() >= needed)
     }
-}
-
-/// Whether the zone and the site of a placement are up. A site reaches itself unless it is down.
-fn is_placement_up(store: Store, placement: Placement) -> bool {
-    let spec = store.system.placement(placement);
-    store.health.is_place_up(spec.place) && store.health.can_reach(spec.site, spec.site)
 }
 
 /// Begins or resumes a restore, unless it lacks a dependency.

@@ -22,7 +22,7 @@ use super::journal::Journal;
 use super::lead::Lead;
 use super::limits::EventCount;
 use super::order::{Event, Moment, Provisioning};
-use super::people::People;
+use super::people::{People, review_queue};
 use super::serve::Serve;
 use super::storage::DataStage;
 use super::system::writes::Shift;
@@ -342,6 +342,7 @@ impl<'s> Trial<'s> {
         if self.at.story.is_some() {
             self.log_ended_tolerances();
             self.serve.log_holds(&mut self.at, self.system);
+            review_queue(&mut self.at, self.system, &stages!(self));
         }
         if self.is_projected {
             self.project();

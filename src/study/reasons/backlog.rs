@@ -1,17 +1,16 @@
 //! The reason of a delay: what the work that waits longest has waited for.
 
-use super::consumer;
+use super::consumer::{self, Causes, ROUNDING_SECONDS};
 use super::deciding::DecidingTrial;
 use crate::record::TrialRecord;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::numerals::number;
+use hadr_core::ordering::SharedSort;
 use hadr_results::amount::{count, time};
 use hadr_results::overload::FULL;
 use hadr_results::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::BacklogFigures;
-
-/// Fewer seconds than this are rounding error.
-const ROUNDING_SECONDS: f64 = 1e-6;
+use hadr_sim::system::Service;
 
 /// Explains the longest delay of the backlog of these `users`. `deciding` is none if it occurs in normal operation.
 pub(super) fn breakdown(
@@ -26,10 +25,15 @@ pub(super) fn breakdown(
     let (spec, (_, figures)) = backlogs.find(|(spec, _)| system.user_group(spec.group.0).name == users)?;
     let delay = figures.longest;
     let unit = &system.user_group(spec.group.0).unit;
-    let pool = graph.flows[*spec.consumers.first()?].pool;
-    let consumer = system.service(pool.0);
-    let has_one_consumer = spec.consumers.iter().all(|&flow| graph.flows[flow].pool == pool);
-    let name = if has_one_consumer { &consumer.name } else { "its consumer" };
+    let consumers: Vec<Service> = spec.consumers.iter().map(|&flow| graph.flows[flow].pool.0).collect();
+    let first = *consumers.first()?;
+    let has_one_consumer = consumers.iter().all(|&consumer| consumer == first);
+    let name = if has_one_consumer { &system.service(first).name } else { "its consumer" };
+    let Causes { bottleneck, factors: causes } = match deciding {
+        Some(trial) => consumer::causes(study, trial, spec.group.0, &consumers, figures),
+        None => Causes { bottleneck: Some(first), factors: Vec::new() },
+    };
+    let consumer = system.service(bottleneck.unwrap_or(first));
     let is_at_drain_limit = delay.service * FULL >= spec.drain;
     let limit = if is_at_drain_limit {
         Some(format!("users.{users}.backlog.drain"))
@@ -45,11 +49,10 @@ pub(super) fn breakdown(
     } else {
         (Vec::new(), vec![wording.never_drains(figures)])
     };
-    if let Some(trial) = deciding {
-        // The state of the consumer comes first, except after the rates of a backlog that never drains.
-        let position = if delay.seconds.is_infinite() { 1 } else { 0 };
-        factors.splice(position..position, consumer::factors(study, trial, pool.0));
-    }
+    // The state of the consumer comes first, except after the rates of a backlog that never drains.
+    let position = if delay.seconds.is_infinite() { 1 } else { 0 };
+    factors.splice(position..position, causes);
+    factors.shared_sort_by_key(|factor| factor.is_remark);
     Some(BreakdownFields { subject: users.into(), terms, factors }.build())
 }
 
@@ -89,7 +92,7 @@ impl Wording<'_> {
         let delay = figures.longest;
         let draining = delay.seconds - delay.stalled;
         let peak = format!("the backlog peaks at {} {}", count(figures.peak), self.unit_of_work());
-        let mut factors = vec![Factor::new(FactorKind::Demand, peak, None)];
+        let mut factors = vec![Factor::new(FactorKind::Demand, peak, None).into_remark()];
         let arrives_faster_than_it_drains =
             draining > ROUNDING_SECONDS && delay.arrival > delay.ahead / draining * FULL;
         if arrives_faster_than_it_drains {
@@ -98,7 +101,7 @@ impl Wording<'_> {
         }
         if figures.time_to_drain.is_finite() {
             let text = format!("it drains in {}", time(figures.time_to_drain));
-            factors.push(Factor::new(FactorKind::Capacity, text, self.limit.clone()));
+            factors.push(Factor::new(FactorKind::Capacity, text, self.limit.clone()).into_remark());
         }
         factors
     }

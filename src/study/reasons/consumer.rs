@@ -1,4 +1,4 @@
-//! Why the consumer of a backlog has stopped or slowed down in a trial.
+//! Why the consumers of a backlog have stopped or slowed down in a trial.
 
 use super::deciding::DecidingTrial;
 use super::recovery;
@@ -7,30 +7,59 @@ use crate::record::baseline::Affected;
 use crate::record::critical_path::Interruption;
 use crate::trial::failure_study::FailureStudy;
 use hadr_results::amount::{count, lasting, time};
+use hadr_results::overload::FULL;
 use hadr_results::reason::{Factor, FactorFields, FactorKind};
-use hadr_sim::system::{Level, Service};
-use hadr_sim::{Observer, Trial};
+use hadr_sim::system::{Service, UserGroup};
+use hadr_sim::{BacklogFigures, Observer, Trial};
 
-/// The cause of the consumer's longest outage, and its longest time with fewer instances; the longer first.
-pub(super) fn factors(study: &FailureStudy, deciding: &DecidingTrial, service: Service) -> Vec<Factor> {
-    let mut states = States { service, periods: Vec::new() };
+/// Fewer seconds than this are rounding error.
+pub(super) const ROUNDING_SECONDS: f64 = 1e-6;
+
+/// What has held up the work of a backlog.
+pub(super) struct Causes {
+    /// The consumer that has run at its capacity for longest, if any has.
+    pub bottleneck: Option<Service>,
+    /// The cause of the longer part of the delay comes first.
+    pub factors: Vec<Factor>,
+}
+
+/// Repeats a trial in which the backlog of a user group has these `figures`.
+pub(super) fn causes(
+    study: &FailureStudy,
+    deciding: &DecidingTrial,
+    group: UserGroup,
+    consumers: &[Service],
+    figures: &BacklogFigures,
+) -> Causes {
+    let consumers = consumers.iter().map(|&service| (service, Periods::new())).collect();
+    let mut states = States { group, stalls: Periods::new(), consumers };
     let (record, _) = deciding.observe(study, &mut states);
+    let delay = figures.longest;
+    // What ends cannot explain a delay without end.
+    let explains = |period: &Period| delay.seconds.is_finite() || period.duration().is_infinite();
 
-    let outage = states.longest(|state| state == State::Down);
-    let mut factors = match outage {
-        Some((_, period)) => causes_of_outage(study, deciding, period, &record),
-        None => Vec::new(),
-    };
-    let reduced = states.longest(|state| matches!(state, State::Serving { down: 1.., .. }));
-    let Some((State::Serving { up, down }, period)) = reduced else { return factors };
-    let Some(factor) = fewer_instances(study, service, up, down, period) else { return factors };
-    let is_longer = outage.is_none_or(|(_, outage)| outage.duration() < period.duration());
-    if is_longer {
-        factors.insert(0, factor);
-    } else {
-        factors.push(factor);
+    let outage = states.stalls.longest(|is_stalled| is_stalled).map(|(_, period)| period).filter(explains);
+    let mut factors = Vec::new();
+    let mut in_outage = 0.0;
+    if let Some(period) = outage {
+        let affected = Affected::Users { group: group as usize, full: false };
+        factors = causes_of_outage(study, deciding, Interruption::new(affected, period.start, period.end), &record);
+        in_outage = if delay.seconds.is_finite() { delay.stalled } else { f64::INFINITY };
     }
-    factors
+
+    let Some((bottleneck, pools)) = states.bottleneck() else { return Causes { bottleneck: None, factors } };
+    if let Some((pool, period)) = pools.longest(|pool| pool.down > 0 && pool.is_full)
+        && let Some(factor) = fewer_instances(study, bottleneck, pool, period)
+    {
+        if !explains(&period) || in_outage >= delay.seconds - ROUNDING_SECONDS {
+            factors.push(factor.into_remark());
+        } else if in_outage >= delay.seconds / 2.0 {
+            factors.push(factor);
+        } else {
+            factors.insert(0, factor);
+        }
+    }
+    Causes { bottleneck: Some(bottleneck), factors }
 }
 
 /// The first obstacle to the end of an outage, and the longest wait in it.
@@ -40,32 +69,26 @@ fn causes_of_outage(
     outage: Interruption,
     record: &TrialRecord,
 ) -> Vec<Factor> {
+    let cause = |text, key| FactorFields { kind: FactorKind::Down, text, key, is_remark: false }.build();
     let mut factors = Vec::new();
     let path = recovery::path(study, deciding, outage, record);
     if let Some(obstacle) = path.obstacles.into_iter().next() {
-        factors.push(FactorFields { kind: FactorKind::Down, text: obstacle.text, key: obstacle.key }.build());
+        factors.push(cause(obstacle.text, obstacle.key));
     }
     if let Some(wait) = path.waits.into_iter().max_by(|a, b| a.duration.total_cmp(&b.duration)) {
-        let text = format!("its longest wait: {} {}", time(wait.duration), wait.text);
-        factors.push(FactorFields { kind: FactorKind::Down, text, key: wait.key }.build());
+        factors.push(cause(format!("the longest wait takes {}: {}", time(wait.duration), wait.text), wait.key));
     }
     factors
 }
 
-/// Describes a period with some instances `down`. None if that does not reduce the capacity of the service.
-fn fewer_instances(
-    study: &FailureStudy,
-    service: Service,
-    up: usize,
-    down: usize,
-    period: Interruption,
-) -> Option<Factor> {
+/// Describes a period with some instances down. None if that does not reduce the capacity of the service.
+fn fewer_instances(study: &FailureStudy, service: Service, pool: Pool, period: Period) -> Option<Factor> {
     let system = study.context.system;
     let spec = system.service(service);
-    let capacity_follows_instances = spec.capacity.is_finite() && spec.partitions.is_empty();
-    if !capacity_follows_instances {
+    if !spec.partitions.is_empty() {
         return None;
     }
+    let Pool { up, down, .. } = pool;
     let mut text = format!("{} has {up} of {} instances {}", spec.name, up + down, lasting(period.duration()));
     if study.scenario.services[&spec.name].capacities.is_empty() {
         text += &format!(", at {} {} each", count(system.load(service, spec.capacity)), system.unit_of(service));
@@ -73,47 +96,82 @@ fn fewer_instances(
     Some(Factor::new(FactorKind::Down, text, Some(format!("services.{}.instances", spec.name))))
 }
 
+/// The state of a consumer.
 #[derive(Clone, Copy, PartialEq)]
-enum State {
-    Down,
+struct Pool {
     /// Counts of instances.
-    Serving {
-        up: usize,
-        down: usize,
-    },
+    up: usize,
+    down: usize,
+    /// Whether an instance runs at its capacity.
+    is_full: bool,
 }
 
-/// Records the consecutive periods in which a service keeps one state.
+/// In seconds on the trial's clock.
+#[derive(Clone, Copy)]
+struct Period {
+    start: f64,
+    end: f64,
+}
+
+impl Period {
+    fn duration(&self) -> f64 {
+        self.end - self.start
+    }
+}
+
+/// The consecutive periods in which something keeps one state. The last has no end.
+struct Periods<State>(Vec<(State, Period)>);
+
+impl<State: Copy + PartialEq> Periods<State> {
+    fn new() -> Self {
+        Self(Vec::new())
+    }
+
+    fn observe(&mut self, state: State, now: f64) {
+        match self.0.last_mut() {
+            Some((last, _)) if *last == state => return,
+            Some((_, period)) => period.end = now,
+            None => {}
+        }
+        self.0.push((state, Period { start: now, end: f64::INFINITY }));
+    }
+
+    /// The longest period in a wanted state that takes any time; the last one in a tie.
+    fn longest(&self, is_wanted: fn(State) -> bool) -> Option<(State, Period)> {
+        let wanted = self.0.iter().filter(|(state, period)| is_wanted(*state) && period.duration() > 0.0);
+        wanted.max_by(|(_, a), (_, b)| a.duration().total_cmp(&b.duration())).copied()
+    }
+}
+
 struct States {
-    service: Service,
-    periods: Vec<(State, Interruption)>,
+    group: UserGroup,
+    /// Whether some of its work cannot be done at all.
+    stalls: Periods<bool>,
+    consumers: Vec<(Service, Periods<Pool>)>,
 }
 
 impl States {
-    /// The longest period in a wanted state; the last one in a tie.
-    fn longest(&self, is_wanted: fn(State) -> bool) -> Option<(State, Interruption)> {
-        let wanted = self.periods.iter().filter(|(state, _)| is_wanted(*state));
-        wanted.max_by(|(_, a), (_, b)| a.duration().total_cmp(&b.duration())).copied()
+    fn bottleneck(&self) -> Option<(Service, &Periods<Pool>)> {
+        let mut full = Vec::new();
+        for (service, pools) in &self.consumers {
+            full.extend(pools.longest(|pool| pool.is_full).map(|(_, period)| (period.duration(), *service, pools)));
+        }
+        full.into_iter().max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, service, pools)| (service, pools))
     }
 }
 
 impl Observer for States {
     fn before(&mut self, _: &Trial) {}
 
-    fn after(&mut self, Trial { system, health, serve, at, .. }: &Trial) {
-        let service = self.service;
-        let instances = system.service(service).instances.clone().filter(|&one| health.is_provisioned(one));
-        let up = instances.clone().filter(|&one| health.up(one)).count();
-        let state = match serve.level(service, system.anywhere(), system, health) {
-            Level::Nothing => State::Down,
-            _ => State::Serving { up, down: instances.count() - up },
-        };
-        match self.periods.last_mut() {
-            Some((last, _)) if *last == state => return,
-            Some((_, period)) => period.end = at.now,
-            None => {}
+    fn after(&mut self, trial: &Trial) {
+        let Trial { system, health, traffic, at, .. } = trial;
+        self.stalls.observe(traffic.is_backlog_stalled(self.group, system), at.now);
+        for (service, pools) in &mut self.consumers {
+            let instances = system.service(*service).instances.clone().filter(|&one| health.is_provisioned(one));
+            let up = instances.clone().filter(|&one| health.up(one)).count();
+            let load = traffic.pool_load(*service, system, &trial.stages());
+            let is_full = load.classes.iter().any(|class| class.load * FULL >= class.capacity);
+            pools.observe(Pool { up, down: instances.count() - up, is_full }, at.now);
         }
-        let affected = Affected::Service { service, full: false };
-        self.periods.push((state, Interruption::new(affected, at.now, f64::INFINITY)));
     }
 }

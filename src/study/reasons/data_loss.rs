@@ -37,6 +37,7 @@ pub(super) fn breakdown(study: &FailureStudy, deciding: &DecidingTrial, subject:
         let text = format!("{subject} is stored on {}", ended.name(storage));
         sum.factors.insert(0, ended.factor(FactorKind::Storage, text, service, "stored_on"));
     }
+    sum.factors.shared_sort_by_key(|factor| factor.is_remark);
     Some(sum)
 }
 
@@ -247,17 +248,16 @@ impl EndedTrial<'_> {
         if self.has_event(service, &EventKind::RestoreFailed { from: name.clone() }) {
             return factor(FactorKind::Backup, format!("a restore from {name} fails"), ".success");
         }
+        // The loss of another backup is a cause only if that would certainly have been newer.
+        let is_as_recent_as_scheduled = restored_age <= every + lasts + TOLERANCE_SECONDS;
+        let weighed = |lost: Factor| if is_as_recent_as_scheduled && !is_used { lost.into_remark() } else { lost };
         if !is_used && let Some((place, _)) = destruction {
-            return factor(
-                FactorKind::Destroyed,
-                format!("{name} is destroyed with {}", system.name_of(*place)),
-                ".in",
-            );
+            let text = format!("{name} is destroyed with {}", system.name_of(*place));
+            return factor(FactorKind::Destroyed, text, ".in").map(weighed);
         }
         if let Some(&(_, maintenance)) = history.aborted.iter().find(|(source, _)| *source == number) {
-            return Some(self.aborted_backup(service, source, &entry, maintenance));
+            return Some(weighed(self.aborted_backup(service, source, &entry, maintenance)));
         }
-        let is_as_recent_as_scheduled = restored_age <= every + lasts + TOLERANCE_SECONDS;
         if is_as_recent_as_scheduled {
             return None;
         }

@@ -179,9 +179,9 @@ fn own_queues<'a>(
         let Label::Task(Task::Runbook(runbook), team, TaskWait::BusyTeam) = timer.label() else { continue };
         let is_own = system.service(service).runbooks.contains(&runbook);
         let is_within = interruption.start < timer.due && timer.due <= interruption.end;
-        if is_own && is_within {
+        if is_own && is_within && timer.ready < timer.due {
             queues.push(Stage {
-                from: timer.start.max(interruption.start) - start,
+                from: timer.ready.max(interruption.start) - start,
                 to: timer.due - start,
                 activity: Activity::BusyTeam,
                 subject: &system.person(team).name,

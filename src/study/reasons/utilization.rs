@@ -195,7 +195,9 @@ impl Peak<'_> {
         let has_equal_standbys =
             matches!(system.graph.pools[PoolId(self.pool)].kind, PoolKind::Primary(_)) && stated.capacities.is_empty();
         if !has_equal_standbys {
-            factors.extend(self.absences(load, trial));
+            let absences = self.absences(load, trial).into_iter();
+            let is_unaffected = self.is_as_without_failure(load);
+            factors.extend(absences.map(|factor| if is_unaffected { factor.into_remark() } else { factor }));
         }
         factors.extend(self.scaling(load, trial));
         if !is_consumer {
@@ -205,14 +207,22 @@ impl Peak<'_> {
             factors.extend(self.imbalance(others));
         }
         if !system.graph.profiled.is_empty() {
-            factors.push(Factor::new(FactorKind::Demand, at_time("with the demand", time), None));
+            factors.push(Factor::new(FactorKind::Demand, at_time("with the demand", time), None).into_remark());
         }
         if self.utilization > FULL && stated.overload != Overload::Serve {
             let text =
                 if stated.overload == Overload::Crash { "it crashes above 100%" } else { "it refuses the excess" };
-            factors.push(Factor::new(FactorKind::Capacity, text.into(), Some(self.path("overload"))));
+            factors.push(Factor::new(FactorKind::Capacity, text.into(), Some(self.path("overload"))).into_remark());
         }
+        factors.shared_sort_by_key(|factor| factor.is_remark);
         factors
+    }
+
+    /// Whether the pool and its busiest instances have the same load as before the failure.
+    fn is_as_without_failure(&self, load: &PoolLoad) -> bool {
+        let are_equal = |before: f64, now: f64| (before - now).abs() <= RELATIVE_ROUNDING * now;
+        let first = self.first_load.as_ref();
+        first.is_some_and(|first| are_equal(first.load, load.load) && are_equal(highest(first), highest(load)))
     }
 
     /// The utilization before the failure, if that already exceeds the limit or is as high as in `load`.

@@ -244,6 +244,12 @@ impl Traffic {
             && backlog.is_none_or(|id| self.backlogs[id.index()].state == BacklogState::Empty)
     }
 
+    /// Whether some of the work in the backlog of a user group finds nothing that can do it.
+    pub fn is_backlog_stalled(&self, group: UserGroup, system: &System) -> bool {
+        let backlog = system.graph.groups[UserGroupId(group)].backlog;
+        backlog.is_some_and(|id| self.backlogs[id.index()].queue.lanes.iter().any(|lane| lane.success == 0.0))
+    }
+
     /// Whether a profile, an autoscaler or another lane can still change what a queue of a scripted trial comes to.
     pub(crate) fn backlog_rates_may_change(&self, graph: &Graph) -> bool {
         let is_open = matches!(self.demand.window, Window::Between(..)) && self.demand.until().is_infinite();

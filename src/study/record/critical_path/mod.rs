@@ -15,6 +15,7 @@ use dependencies::Node;
 use hadr_results::reason::{CriticalPath, CriticalPathFields, Obstacle, Wait};
 use hadr_scenario::Scenario;
 use hadr_sim::engine::on_grid;
+use hadr_sim::journal::Label;
 use hadr_sim::system::{FailureMode, System};
 use walk::{Step, Timers, Walk, close_gaps};
 
@@ -69,6 +70,13 @@ pub(crate) struct Trace {
     before: Vec<Step>,
     /// The last instant within the longest step, or of the whole trial.
     blocked_at: f64,
+}
+
+impl Trace {
+    /// Whether its longest wait is a repair, or there is no recovery.
+    fn lacks_failover(&self) -> bool {
+        longest(&self.steps).is_none_or(|step| matches!(step.label, Label::Repair(..)))
+    }
 }
 
 impl Setting<'_> {

@@ -10,7 +10,7 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::reason::{Obstacle, ObstacleFields, ObstacleKind, ScenarioKey};
 use hadr_sim::journal::{Label, ServiceWait, Task, TaskWait};
-use hadr_sim::obstacles::{self, Fault, HostShortage, Overload, Search};
+use hadr_sim::obstacles::{self, Fault, HostShortage, Overload, Relevance, Search};
 use hadr_sim::system::{Component, Level, Service, UserGroup};
 use hadr_sim::{Lacks, Observer, Trial};
 use std::collections::BTreeMap;
@@ -47,6 +47,7 @@ impl<'a> ObstacleProbe<'a> {
             }
         }
         if let (Some(first), Some(obstacle)) = (found.first(), obstacles.first_mut()) {
+            setting.add_tied_services(&found, trace, obstacle);
             setting.add_aborted_runbook(&first.chain, trace, record, obstacle);
             setting.add_pending_task(&first.chain, trace, record, obstacle);
         }
@@ -55,23 +56,28 @@ impl<'a> ObstacleProbe<'a> {
 
     /// What the search has found for a trace, without what is irrelevant, and the most important first.
     fn ranked(&self, index: usize, setting: &Setting) -> Vec<obstacles::Obstacle> {
-        let longest_wait = longest(&self.traces[index].steps).map(|step| step.label);
+        let trace = &self.traces[index];
+        let longest_wait = longest(&trace.steps).map(|step| step.label);
         let mut found = self.found[index].clone();
 
         // An obstacle with a working alternative matters only until users have moved there, and only if there is no
         // other.
         let users_have_moved = matches!(longest_wait, Some(Label::Service(_, ServiceWait::SignIn)));
-        if users_have_moved || found.iter().any(|obstacle| !obstacle.is_bypassed) {
-            found.retain(|obstacle| !obstacle.is_bypassed);
+        let matters = |obstacle: &obstacles::Obstacle| obstacle.relevance != Relevance::Incidental;
+        if users_have_moved || found.iter().any(matters) {
+            found.retain(matters);
         }
 
-        // The service of the longest wait comes first. Then, a survivor that cannot take over says more than one that
-        // is down.
+        // The service of the longest wait comes first, and then those of the later waits, unless they only follow a
+        // repair. Among the others, a survivor that cannot take over says more than one that is down.
+        let later_steps = trace.steps.iter().filter(|step| step.ended_at > trace.blocked_at && !trace.lacks_failover());
+        let awaited_later: Vec<Node> = later_steps.flat_map(|step| nodes_of(step.label, setting.system)).collect();
         let awaited = longest_wait.map_or_else(Vec::new, |label| nodes_of(label, setting.system));
         found.shared_sort_by_key(|obstacle| {
-            let is_awaited = obstacle.chain.last().is_some_and(|&service| awaited.contains(&Node::Service(service)));
+            let is_in =
+                |nodes: &[Node]| obstacle.chain.last().is_some_and(|&last| nodes.contains(&Node::Service(last)));
             let is_merely_down = matches!(obstacle.fault, Fault::Down { .. } | Fault::AwaitsRestore);
-            (!is_awaited, is_merely_down)
+            (!is_in(&awaited), !is_in(&awaited_later), obstacle.relevance, is_merely_down)
         });
         found
     }
@@ -328,6 +334,27 @@ impl Setting<'_> {
             _ => self.system.name_of(component),
         };
         some_of(components.iter().map(name), LISTED)
+    }
+
+    /// Mentions the other services that the same repair brings back, or that never come back. Ending only the first of
+    /// the `ranked` obstacles would gain nothing.
+    fn add_tied_services(&self, ranked: &[obstacles::Obstacle], trace: &Trace, obstacle: &mut Obstacle) {
+        let must_end = |one: &obstacles::Obstacle| one.relevance <= Relevance::Masked;
+        let Some(first) = ranked.chunk_by(are_down_together).next() else { return };
+        if !trace.lacks_failover() || !must_end(&first[0]) {
+            return;
+        }
+        let mut services: Vec<Service> = first.iter().filter_map(|one| one.chain.last().copied()).collect();
+        let named = services.len();
+        for &service in ranked.iter().filter(|one| must_end(one)).filter_map(|one| one.chain.last()) {
+            if !services.contains(&service) {
+                services.push(service);
+            }
+        }
+        if services.len() > named {
+            let others = some_of(services[named..].iter().map(|&service| self.service_name(service)), LISTED);
+            obstacle.text += &format!("; recovery also needs {others}");
+        }
     }
 
     /// Mentions a runbook that was still pending when a repair ended the outage, as when its operator is off duty. The

@@ -4,12 +4,18 @@ use super::dependencies::{Node, nodes_of};
 use super::walk::Step;
 use super::{Interruption, Setting};
 use hadr_core::numerals::number;
+use hadr_core::phrase::some_of;
 use hadr_results::amount::data_rate;
 use hadr_results::reason::{ScenarioKey, Wait, WaitFields, WaitKind};
 use hadr_scenario::model::{self, Via};
 use hadr_scenario::without_place;
-use hadr_sim::journal::{ClusterWait, InstanceWait, Label, MaintenanceWait, ServiceWait, Task, TaskWait, UsersWait};
+use hadr_sim::journal::{
+    ClusterWait, FullLink, InstanceWait, Label, MaintenanceWait, ServiceWait, Task, TaskWait, UsersWait,
+};
 use hadr_sim::system::{Component, Group, Instance, LinkSpec, Person, Placement, Replication, Service, UserGroup};
+
+/// The most other users of a link that a wait names.
+const NAMED: usize = 3;
 
 /// A wait without its times.
 pub(super) struct Term {
@@ -27,7 +33,7 @@ impl Term {
 
 impl Setting<'_> {
     pub(super) fn wait(&self, step: &Step, interruption: Interruption) -> Wait {
-        let Term { kind, subject, mut text, key } = match step.label {
+        let term = match step.label {
             Label::NextEvent => self.next_event(step.ended_at),
             Label::Demand => self.demand(step.ended_at, interruption),
             Label::Repair(component, mode) => self.repair(component, mode, step.ended_at),
@@ -39,6 +45,10 @@ impl Setting<'_> {
             Label::Tolerance(placement, need) => self.tolerance(placement, need as usize),
             Label::Task(task, person, wait) => self.of_task(task, person, wait),
             Label::Maintenance(key, wait) => self.of_maintenance(key, wait),
+        };
+        let Term { kind, subject, mut text, key } = match &step.full_link {
+            Some(full) => self.over_link(term, step.label, full),
+            None => term,
         };
         let is_countable =
             matches!(kind, WaitKind::Step | WaitKind::Restore | WaitKind::Start | WaitKind::Repair | WaitKind::Scaling);
@@ -71,6 +81,25 @@ impl Setting<'_> {
             ties,
         }
         .build()
+    }
+
+    /// Puts a wait down to the link that has set its pace, which need not be the narrowest on its path.
+    fn over_link(&self, term: Term, label: Label, &FullLink { link, ref others, .. }: &FullLink) -> Term {
+        let mut term = match label {
+            Label::Service(service, ServiceWait::Transfer { is_shared, .. }) => {
+                self.of_service(service, ServiceWait::Transfer { link, is_shared })
+            }
+            _ => {
+                let name = &self.system.link(link).name;
+                let key = Some(format!("links.{name}.bandwidth"));
+                Term { text: format!("{} over {name}", term.text), key, ..term }
+            }
+        };
+        if !others.is_empty() {
+            let names = some_of(others.iter().map(|&other| self.service_name(other)), NAMED);
+            term.text += &format!(", beside the data of {names}");
+        }
+        term
     }
 
     pub(super) fn service_name(&self, service: Service) -> &str {

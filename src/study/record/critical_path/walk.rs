@@ -8,7 +8,8 @@ use hadr_core::event::EventKind;
 use hadr_core::ordering::SharedSort;
 use hadr_sim::LoggedEvent;
 use hadr_sim::journal::{
-    Assignment, ClusterWait, FailureWait, InstanceWait, Label, LoggedTimer, ServiceWait, Task, TaskWait,
+    Assignment, ClusterWait, FailureWait, FullLink, InstanceWait, Label, LinkHistory, LoggedTimer, ServiceWait, Task,
+    TaskWait,
 };
 use hadr_sim::system::{Person, Service, System};
 use std::collections::BTreeMap;
@@ -33,6 +34,8 @@ pub(super) struct Step {
     pub needed_by: Option<Service>,
     /// The team that it keeps busy, if that is why it is on the path, and the next task is not waiting yet.
     pub occupies: Option<Person>,
+    /// The link that sets its pace.
+    pub full_link: Option<FullLink>,
     pub parts: Vec<Step>,
     pub ties: Vec<Step>,
 }
@@ -71,6 +74,7 @@ pub(super) struct Timers<'a> {
     assignments: &'a [Assignment],
     /// Those that take time, by team and by the bits of their end.
     by_end: BTreeMap<(Person, u64), Vec<&'a Assignment>>,
+    links: &'a LinkHistory,
     log: &'a [LoggedEvent],
 }
 
@@ -80,11 +84,12 @@ impl<'a> Timers<'a> {
         let has_effect = |timer: &&LoggedTimer| !matches!(timer.label(), Label::Task(.., TaskWait::Notice));
         let mut sorted: Vec<_> = journal.timers.iter().filter(has_effect).collect();
         sorted.shared_sort_by(|a, b| a.due.total_cmp(&b.due).then(a.start.total_cmp(&b.start)));
+        let sorted = without_superseded(&sorted);
         let mut by_end: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for assignment in journal.assignments.iter().filter(|one| one.start < one.end) {
             by_end.entry((assignment.team, assignment.end.to_bits())).or_default().push(assignment);
         }
-        Self { sorted, assignments: &journal.assignments, by_end, log }
+        Self { sorted, assignments: &journal.assignments, by_end, links: &journal.links, log }
     }
 
     /// The last time before this one at which a timer is due.
@@ -95,9 +100,20 @@ impl<'a> Timers<'a> {
 
     /// Whether the log shows that the tolerance of a dependency ran out at a time.
     fn ends_tolerance_at(&self, time: f64) -> bool {
+        self.events_at(time).any(|logged| matches!(logged.event.kind, EventKind::ToleranceEnded { .. }))
+    }
+
+    /// Whether the log shows that an attempt to restore a service ended at a time.
+    fn ends_restore_at(&self, service: Service, time: f64, system: &System) -> bool {
+        self.events_at(time).any(|LoggedEvent { event, .. }| {
+            matches!(event.kind, EventKind::DataRestored { .. } | EventKind::RestoreFailed { .. })
+                && event.subject == system.service_subject(service)
+        })
+    }
+
+    fn events_at(&self, time: f64) -> impl Iterator<Item = &'a LoggedEvent> {
         let later = &self.log[self.log.partition_point(|logged| logged.at < time)..];
-        let mut simultaneous = later.iter().take_while(|logged| logged.at == time);
-        simultaneous.any(|logged| matches!(logged.event.kind, EventKind::ToleranceEnded { .. }))
+        later.iter().take_while(move |logged| logged.at == time)
     }
 
     /// Those that were set before a time, and expire at it or later.
@@ -142,7 +158,7 @@ impl<'a> Walk<'a> {
             if let Some(last) = steps.last_mut() {
                 self.explain_busy_team(last, period.start..time);
                 if self.has_details {
-                    last.ties = self.ties(&causes[1..], time);
+                    last.ties = self.ties(timer, &causes[1..], time);
                 }
                 last.needed_by = effect.dependent(last.label, rank);
             }
@@ -153,8 +169,12 @@ impl<'a> Walk<'a> {
             time = start;
             effect = Effect { label: Some(label), nodes: nodes_of(label, self.system) };
             for mut step in steps.into_iter().rev() {
-                let earlier = if self.has_details { step.take_tasks_before(timer.start) } else { Vec::new() };
-                reversed.push(step);
+                let mut earlier = if self.has_details { step.take_tasks_before(timer.ready) } else { Vec::new() };
+                match earlier.last_mut() {
+                    // The task has lacked a dependency until it got its person, so nothing is left of its own wait.
+                    Some(last) if step.duration() <= CLOCK_ROUNDING_SECONDS => last.ties.append(&mut step.ties),
+                    _ => reversed.push(step),
+                }
                 reversed.extend(earlier.into_iter().rev());
             }
         }
@@ -172,14 +192,23 @@ impl<'a> Walk<'a> {
     }
 
     /// The last step of each other direct cause that expires at the same time.
-    fn ties(self, other_causes: &[(Rank, &LoggedTimer)], time: f64) -> Vec<Step> {
+    fn ties(self, cause: &LoggedTimer, other_causes: &[(Rank, &LoggedTimer)], time: f64) -> Vec<Step> {
         let mut ties = Vec::new();
         for (rank, timer) in other_causes {
-            if rank.relation == Relation::Direct && timer.due == time {
+            if rank.relation == Relation::Direct && timer.due == time && !self.frees_person_for(cause, timer) {
                 ties.extend(self.steps_of(timer, time).pop());
             }
         }
         ties
+    }
+
+    /// Whether `queue` is a wait for a person, who is free because their task has ended with `work`.
+    fn frees_person_for(self, work: &LoggedTimer, queue: &LoggedTimer) -> bool {
+        let Label::Task(_, team, TaskWait::BusyTeam) = queue.label() else { return false };
+        let worked_on = nodes_of(work.label(), self.system);
+        let ended = self.timers.by_end.get(&(team, queue.due.to_bits())).into_iter().flatten();
+        let mut targets = ended.flat_map(|one| nodes_of(Label::Task(one.task, team, TaskWait::Act), self.system));
+        targets.any(|target| worked_on.contains(&target))
     }
 
     /// The timers that can have caused an effect at a time, best first.
@@ -202,9 +231,11 @@ impl<'a> Walk<'a> {
             } else {
                 Relation::Indirect
             };
+            // A task that has lacked a dependency all along has not waited for its team, unless nothing else explains it.
+            let was_ever_ready = timer.ready < timer.due;
             let rank = Rank {
                 relation,
-                distance: distance.unwrap_or(u32::MAX),
+                distance: distance.filter(|_| was_ever_ready).unwrap_or(u32::MAX),
                 has_other_owner: !effect.label.is_some_and(|effect| have_same_owner(label, effect)),
                 is_not_queue: !matches!(label, Label::Task(.., TaskWait::BusyTeam)),
             };
@@ -256,6 +287,8 @@ impl<'a> Walk<'a> {
                 TaskWait::BusyTeam | TaskWait::Decision | TaskWait::Window | TaskWait::NextShift | TaskWait::CallIn,
             ) if is_seen_by_users => self.timers.assignments.iter().any(|one| one.task == task && one.end == timer.due),
             Label::Demand | Label::Failure(_, FailureWait::Rollout) => false,
+            // A restore leaves a timer behind whenever its rate changes.
+            Label::Service(service, ServiceWait::Restore(_)) => self.timers.ends_restore_at(service, timer.due, system),
             Label::Tolerance(..) => effect.is_some() && self.timers.ends_tolerance_at(timer.due),
             // An operator does not wait for the failure detector, and a pool that fails open serves before its check.
             Label::Cluster(group, ClusterWait::Detection) if system.failover_group(group).is_ordered => false,
@@ -285,11 +318,24 @@ impl<'a> Walk<'a> {
         for &(to, label) in &timer.parts {
             let to = to.min(end);
             if to > from + CLOCK_ROUNDING_SECONDS {
-                steps.push(Step::new(from..to, label));
+                steps.push(Step { full_link: self.full_link(label, from..to), ..Step::new(from..to, label) });
                 from = to;
             }
         }
         steps
+    }
+
+    /// The link that has held back the data of a wait. A catch-up has a pace of its own, unless its link is mostly full.
+    fn full_link(self, label: Label, period: Range<f64>) -> Option<FullLink> {
+        let (service, least_duration) = match label {
+            _ if !self.has_details => return None,
+            Label::Service(service, ServiceWait::Transfer { .. }) => (service, 0.0),
+            Label::Cluster(group, ClusterWait::CatchUp | ClusterWait::Rebuild) => {
+                (self.system.failover_group(group).service, (period.end - period.start) / 2.0)
+            }
+            _ => return None,
+        };
+        self.timers.links.fullest(service, period, self.system).filter(|full| full.duration > least_duration)
     }
 
     /// The tasks that have kept one person of a team busy up to the end of a period, back to the first that did not have
@@ -374,6 +420,7 @@ impl Step {
             count: 1,
             needed_by: None,
             occupies: None,
+            full_link: None,
             parts: Vec::new(),
             ties: Vec::new(),
         }
@@ -404,6 +451,25 @@ impl Step {
         }
         earlier
     }
+}
+
+/// A copy gets a new timer whenever its rate changes, and an earlier one can be due at the same time by chance. Only the
+/// last has the right parts. Timers that are `sorted` alike must be in the order in which they were set.
+fn without_superseded<'a>(sorted: &[&'a LoggedTimer]) -> Vec<&'a LoggedTimer> {
+    let copied = |timer: &LoggedTimer| match timer.parts[0].1 {
+        Label::Service(service, ServiceWait::Copy { .. } | ServiceWait::Transfer { .. }) => Some(service),
+        _ => None,
+    };
+    let mut kept = Vec::new();
+    for alike in sorted.chunk_by(|a, b| (a.start, a.due) == (b.start, b.due)) {
+        for (index, &timer) in alike.iter().enumerate() {
+            let service = copied(timer);
+            if service.is_none() || alike[index + 1..].iter().all(|&later| copied(later) != service) {
+                kept.push(timer);
+            }
+        }
+    }
+    kept
 }
 
 /// When and with what the steps of a timer begin. Without steps, that is the timer's own start.

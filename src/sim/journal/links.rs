@@ -1,0 +1,63 @@
+//! Whose data each link has carried in a logged trial. Times are in seconds, and rates in bytes per second.
+
+use crate::bandwidth::Channel;
+use crate::system::{Link, Service, System};
+use smallvec::SmallVec;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+/// A link counts as full from this share of its bandwidth on, which allows for rounding.
+const FULL: f64 = 1.0 - 1e-6;
+
+/// Each division of the links with its time, in order. It holds until the next.
+#[derive(Clone, Debug, Default)]
+pub struct LinkHistory(Vec<(f64, Vec<LinkUser>)>);
+
+/// A restore, a rebuild or a stream of replication.
+#[derive(Clone, Debug)]
+pub(crate) struct LinkUser {
+    pub service: Service,
+    pub channels: SmallVec<[Channel; 2]>,
+    pub rate: f64,
+}
+
+/// A link that has held back the data of a service.
+#[derive(Clone)]
+pub struct FullLink {
+    pub link: Link,
+    /// How long it has done so.
+    pub duration: f64,
+    /// The other services whose data it has carried meanwhile, in the same direction.
+    pub others: BTreeSet<Service>,
+}
+
+impl LinkHistory {
+    pub(crate) fn add(&mut self, now: f64, users: Vec<LinkUser>) {
+        self.0.push((now, users));
+    }
+
+    /// The link that has been full for longest in a period, of those on the paths of a service's data.
+    pub fn fullest(&self, service: Service, period: Range<f64>, system: &System) -> Option<FullLink> {
+        let mut full: BTreeMap<Channel, FullLink> = BTreeMap::new();
+        let ends = self.0.iter().skip(1).map(|(time, _)| *time).chain([f64::INFINITY]);
+        for ((start, users), end) in self.0.iter().zip(ends) {
+            let duration = end.min(period.end) - start.max(period.start);
+            if duration <= 0.0 {
+                continue;
+            }
+            let own = users.iter().filter(|user| user.service == service);
+            let channels: BTreeSet<Channel> = own.flat_map(|user| user.channels.iter().copied()).collect();
+            for channel in channels {
+                let link = channel.link;
+                let sharing = || users.iter().filter(|user| user.rate > 0.0 && user.channels.contains(&channel));
+                if sharing().map(|user| user.rate).sum::<f64>() < FULL * system.link(link).bandwidth {
+                    continue;
+                }
+                let known = full.entry(channel).or_insert(FullLink { link, duration: 0.0, others: BTreeSet::new() });
+                known.duration += duration;
+                known.others.extend(sharing().map(|user| user.service).filter(|&other| other != service));
+            }
+        }
+        full.into_values().max_by(|a, b| a.duration.total_cmp(&b.duration))
+    }
+}

@@ -1,0 +1,163 @@
+//! Designs in which the first thing that meets the eye is not what decides.
+
+use super::{simulate, summary};
+use crate::support::{MustReplace, assert_says, model, read_text, study_mean_times};
+use hadr::results::Held;
+use hadr::results::reason::{Arithmetic, CriticalPath, WaitKind};
+use hadr::{Report, Study, view};
+
+fn path(report: &Report) -> &CriticalPath {
+    let Arithmetic::Recovery(path) = &report.reason("goal").expect("a reason").arithmetic else { panic!("no path") };
+    path
+}
+
+/// The minutes and the text of each wait that is not a notice or a decision.
+fn work(report: &Report) -> Vec<(f64, &str)> {
+    let waits = path(report).waits.iter().filter(|wait| !matches!(wait.kind, WaitKind::Notice | WaitKind::Decision));
+    waits.map(|wait| ((wait.duration / 60.0).round(), &*wait.text)).collect()
+}
+
+const PAYMENTS: &str = "hadr: 1
+places: [london, leeds]
+users: {transfers: {rate: 40 messages/s, enter: clearing, backlog: unlimited}}
+services:
+  clearing: {in: [london, leeds], capacity_each: 60 messages/s, needs: ledger}
+  ledger: {in: london, instances: 2, failover: patroni, copies: {dr: {in: leeds, lag: 30 s, promoted_by: dba}}}
+people: {dba: {notice: 5 min, decide: 15 min, hours: Mon-Fri 08:00-18:00, call_in: 45 min}}
+objectives: {goal: {delay: 30 min}}";
+
+#[test]
+fn a_delay_names_lost_instances_only_if_the_others_fall_behind() {
+    let reason = |text: &str| summary(&simulate(&model(text), "site london at Fri 20:00"));
+    let stalled = reason(PAYMENTS);
+    assert_says(&stalled, &["ledger needs a manual failover", "45 min: dba is called in"]);
+    assert!(!stalled.contains("1 of 2 instances"), "{stalled}");
+    assert_says(&reason(&PAYMENTS.must_replace("60 messages", "25 messages")), &["clearing has 1 of 2 instances"]);
+}
+
+#[test]
+fn a_failover_that_has_no_candidate_is_not_the_cause() {
+    let text = read_text("scenarios/dr-strategies.yaml");
+    let report = study_mean_times(&model(&text).variant("baseline").unwrap());
+    let full = view::full(&report, false);
+    assert_says(&full, &["down until the repair; orders has no instance while east is down"]);
+    assert!(!full.contains("manual"), "{full}");
+}
+
+#[test]
+fn a_repair_names_all_that_it_brings_back() {
+    let text = "hadr: 1
+places: [east, west]
+services: {web: {in: east, needs: db}, db: {instances: {east: 2, west: 1}, failover: etcd}, wiki: {in: east}}
+users: {staff: {count: 10, enter: web}}
+objectives: {goal: {rto: 1 h}}";
+    let report = simulate(&model(text), "site east");
+    assert_eq!(path(&report).obstacles[0].text, "web has no instance while east is down; recovery also needs db");
+}
+
+#[test]
+fn an_rpo_that_covers_no_destruction_does_not_credit_the_disks() {
+    let text = "hadr: 1
+places: [hq, vault]
+services: {db: {in: hq, backups: {nightly: {every: 1 day, in: vault}}, copies: {late: {in: hq, delay: 8 h}}, restore: {noticed_after: 4 h}}}
+users: {staff: {count: 10, enter: db}}
+incidents: {ransomware: {corrupt: db}}
+objectives: {goal: {rpo: {at_most: 16 h, after: incident}}}";
+    let report = study_mean_times(&model(text));
+    assert_eq!(report.objectives[0].note.as_deref(), Some("not covered: destroying hq loses up to 24 h of db"));
+}
+
+const CHAIN: &str = "hadr: 1
+places: [main, dr]
+people: {team: {count: 1}}
+services:
+  directory: {in: main, backups: {nightly: {every: 1 day, in: dr}}, restore: {to: dr, duration: 3 h, decided_by: team}}
+  db: {like: directory, needs: directory, restore: {duration: 2 h}}
+  erp: {like: directory, needs: db, restore: {duration: 1 h}}
+users: {staff: {count: 100, enter: erp}}
+objectives: {goal: {rto: 4 h, of: erp, after: disaster}}";
+
+#[test]
+fn a_wait_for_a_dependency_is_not_a_wait_for_people() {
+    let expected = [
+        (180.0, "directory is restored from backup nightly; db needs it"),
+        (120.0, "db is restored from backup nightly; erp needs it"),
+        (60.0, "erp is restored from backup nightly"),
+    ];
+    for people in ["count: 1}", "count: 3}"] {
+        let report = simulate(&model(&CHAIN.must_replace("count: 1}", people)), "disaster main");
+        assert_eq!(work(&report), expected);
+        assert!(path(&report).waits.iter().all(|wait| wait.ties.is_empty()));
+    }
+
+    // Now `erp` is ready after 3 h, and then waits for the person who restores `db`.
+    let report = simulate(&model(&CHAIN.must_replace("needs: db", "needs: directory")), "disaster main");
+    assert_eq!(work(&report)[1], (120.0, "erp waits for team: 1 of 1 busy"));
+}
+
+/// The link carries 450 GB/h.
+const RESTORES: &str = "hadr: 1
+places: [prod, dr, vault]
+links: {city: {between: [prod, dr]}, wan: {between: [vault, dr], bandwidth: 1 Gbit/s}}
+people: {team: {notice: 0 s, decide: 0 s}}
+services:
+  sql:
+    in: prod
+    data: {size: 900 GB, throughput: 10 Gbit/s}
+    backups: {nightly: {every: 1 day, in: vault}}
+    restore: {to: dr, duration: 1 h, decided_by: team}
+  dns: {like: sql, data: {size: 45 GB}}
+  mail: {like: sql, data: {size: 1800 GB}, needs: dns}
+users: {staff: {count: 100, enter: sql}}
+objectives: {goal: {rto: {at_most: 3 h, after: disaster, of: sql}}}";
+
+/// `sql` copies 45 GB beside `dns` in 12 min, 450 GB alone in the next hour, and 405 GB beside `mail` in 108 min. At
+/// its first rate, the copy alone would have ended at 4 h.
+#[test]
+fn a_shared_copy_names_the_other_transfers_and_ends_before_its_restore() {
+    let report = simulate(&model(RESTORES), "disaster prod");
+    let copy = "to copy 900 GB of sql over wan at a share of 1 Gbit/s, beside the data of dns, mail";
+    assert_eq!(work(&report), [(180.0, copy), (60.0, "sql is restored from backup nightly")]);
+    assert!(path(&report).waits.iter().all(|wait| wait.ties.is_empty()));
+    assert_says(&summary(&report), &[copy]);
+}
+
+/// Four servers survive a zone, and carry 2,000 of 2,400 requests/s.
+#[test]
+fn capacity_tries_less_demand_before_it_says_that_none_helps() {
+    let text = "hadr: 1
+places: {region: {zones: 3}}
+services: {app: {instances: 6, capacity_each: 500 requests/s, overload: refuse}}
+users: {customers: {rate: 2400 requests/s, enter: app}}
+objectives: {goal: {rto: {at_most: 10 min, after: zone}}}";
+    let plan = |text: &str| Study::new(&model(text)).without_annual_estimate().capacity(0.0, 1).unwrap();
+    let report = plan(text);
+    let headroom = &report.capacity.as_ref().unwrap().objectives["goal"];
+    // The RTO ends when 99% are served.
+    let margin = 2000.0 / 0.99 / 2400.0 - 1.0;
+    assert!((headroom.margin.unwrap() - margin).abs() < 2e-4, "{headroom:?}");
+    assert_eq!((&headroom.shortfall, report.objectives[0].verdict), (&None, Held::Met));
+
+    // No demand shortens the health check.
+    assert_says(&view::capacity_summary(&plan(&text.must_replace("10 min", "5 s"))), &["missed even at a low demand"]);
+}
+
+#[test]
+fn a_dependency_with_a_looser_rpo_is_a_finding() {
+    let text = "hadr: 1
+places: [prod, dr]
+services:
+  db: {in: prod, backups: {nightly: {every: 1 day, in: dr}}, restore: {to: dr}}
+  cache: {in: [prod, dr], stateful: false, needs: db}
+  portal: {in: [prod, dr], needs: cache, failover: {decided_by: on-call, replication: {asynchronous: {lag: 5 min}}}}
+users: {staff: {count: 10, enter: portal}}
+objectives:
+  loose: {after: disaster, of: [db, cache], rpo: 1 day}
+  strict: {after: disaster, of: portal, rpo: 15 min}";
+    let findings = |text: &str| -> Vec<String> {
+        let all = study_mean_times(&model(text)).findings.into_iter();
+        all.map(|finding| finding.text).filter(|text| text.contains("RPO")).collect()
+    };
+    assert_eq!(findings(text), ["portal has an RPO of 15 min, but needs db, whose RPO is 24 h"]);
+    assert_eq!(findings(&text.must_replace("[db, cache]", "cache")), [""; 0]);
+}
