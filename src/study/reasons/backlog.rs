@@ -25,10 +25,11 @@ pub(super) fn breakdown(
     let (spec, (_, figures)) = backlogs.find(|(spec, _)| system.user_group(spec.group.0).name == users)?;
     let delay = figures.longest;
     let unit = &system.user_group(spec.group.0).unit;
-    let consumers: Vec<Service> = spec.consumers.iter().map(|&flow| graph.flows[flow].pool.0).collect();
+    let mut consumers: Vec<Service> = spec.consumers.iter().map(|&flow| graph.flows[flow].pool.0).collect();
     let first = *consumers.first()?;
-    let has_one_consumer = consumers.iter().all(|&consumer| consumer == first);
-    let name = if has_one_consumer { &system.service(first).name } else { "its consumer" };
+    consumers.sort_unstable();
+    consumers.dedup();
+    let name = if consumers.len() == 1 { &system.service(first).name } else { "its consumer" };
     let Causes { bottleneck, factors: causes } = match deciding {
         Some(trial) => consumer::causes(study, trial, spec.group.0, &consumers, figures),
         None => Causes { bottleneck: Some(first), factors: Vec::new() },

@@ -6,14 +6,19 @@ use crate::record::TrialRecord;
 use crate::record::baseline::Affected;
 use crate::record::critical_path::Interruption;
 use crate::trial::failure_study::FailureStudy;
+use hadr_core::phrase::some_of;
 use hadr_results::amount::{count, lasting, time};
 use hadr_results::overload::FULL;
 use hadr_results::reason::{Factor, FactorFields, FactorKind};
 use hadr_sim::system::{Service, UserGroup};
+use hadr_sim::traffic::InstanceState;
 use hadr_sim::{BacklogFigures, Observer, Trial};
 
 /// Fewer seconds than this are rounding error.
 pub(super) const ROUNDING_SECONDS: f64 = 1e-6;
+
+/// The most consumers that a factor names.
+const NAMED: usize = 3;
 
 /// What has held up the work of a backlog.
 pub(super) struct Causes {
@@ -31,9 +36,9 @@ pub(super) fn causes(
     consumers: &[Service],
     figures: &BacklogFigures,
 ) -> Causes {
-    let consumers = consumers.iter().map(|&service| (service, Periods::new())).collect();
-    let mut states = States { group, stalls: Periods::new(), consumers };
-    let (record, _) = deciding.observe(study, &mut states);
+    let pools = consumers.iter().map(|&service| (service, Periods::new())).collect();
+    let mut states = States { group, stalls: Periods::new(), consumers: pools };
+    let (record, ended) = deciding.observe(study, &mut states);
     let delay = figures.longest;
     // What ends cannot explain a delay without end.
     let explains = |period: &Period| delay.seconds.is_finite() || period.duration().is_infinite();
@@ -45,6 +50,12 @@ pub(super) fn causes(
         let affected = Affected::Users { group: group as usize, full: false };
         factors = causes_of_outage(study, deciding, Interruption::new(affected, period.start, period.end), &record);
         in_outage = if delay.seconds.is_finite() { delay.stalled } else { f64::INFINITY };
+        if delay.seconds.is_infinite()
+            && let Some(first) = factors.first_mut()
+            && let Some(tie) = lasting_shortage(consumers, delay.arrival, &ended)
+        {
+            first.text += &format!("; {tie}");
+        }
     }
 
     let Some((bottleneck, pools)) = states.bottleneck() else { return Causes { bottleneck: None, factors } };
@@ -79,6 +90,29 @@ fn causes_of_outage(
         factors.push(cause(format!("the longest wait takes {}: {}", time(wait.duration), wait.text), wait.key));
     }
     factors
+}
+
+/// Says so if the consumers that run at the end of a trial are too few for the `arrival` rate, even with all else up.
+fn lasting_shortage(consumers: &[Service], arrival: f64, ended: &Trial) -> Option<String> {
+    let system = ended.system;
+    let mut capacity = 0.0;
+    for &service in consumers {
+        for class in ended.traffic.pool_load(service, system, &ended.stages()).classes.iter() {
+            if matches!(class.state, InstanceState::Serving | InstanceState::Idle) && !class.instances.is_empty() {
+                capacity += class.capacity * class.instances.len() as f64;
+            }
+        }
+    }
+    // Without any instance, the obstacle says it all.
+    if capacity == 0.0 || capacity * FULL >= arrival {
+        return None;
+    }
+    let names = some_of(consumers.iter().map(|&service| &system.service(service).name), NAMED);
+    Some(format!(
+        "the running instances of {names} could take only {} {}",
+        count(capacity),
+        system.unit_of(consumers[0])
+    ))
 }
 
 /// Describes a period with some instances down. None if that does not reduce the capacity of the service.

@@ -148,9 +148,12 @@ impl EndedTrial<'_> {
             let (entry, holds) = self.sources(service).swap_remove(source);
             let path = |key: &str| Some(format!("services.{name}.{entry}.{key}"));
             match holds {
-                Holds::Backups { lasts, .. } => {
+                Holds::Backups { every, lasts, .. } => {
                     age_path = path("every");
-                    making = lasts.min(point.before_damage);
+                    // A faster backup gains nothing unless the next one has begun.
+                    if point.before_damage > every {
+                        making = lasts.min(point.before_damage);
+                    }
                     making_path = path("duration");
                 }
                 Holds::Delayed(_) => age_path = path("lag"),

@@ -13,11 +13,11 @@ use hadr_results::amount::{count, percent};
 use hadr_results::failure_name::at_time;
 use hadr_results::overload::FULL;
 use hadr_results::reason::{Factor, FactorKind, LoadRatio, LoadRatioFields, ScenarioKey};
-use hadr_scenario::model::Overload;
+use hadr_scenario::model::{Overload, ReadFrom};
 use hadr_scenario::without_place;
 use hadr_sim::engine::Chance;
 use hadr_sim::system::graph::{PoolId, PoolKind};
-use hadr_sim::system::{Component, Instance, Service};
+use hadr_sim::system::{Component, Instance, Service, Who};
 use hadr_sim::traffic::{ClassLoad, InstanceState, PoolLoad};
 use hadr_sim::{Admitted, Observer, Trial, TrialSetup};
 use std::collections::BTreeMap;
@@ -196,7 +196,7 @@ impl Peak<'_> {
             matches!(system.graph.pools[PoolId(self.pool)].kind, PoolKind::Primary(_)) && stated.capacities.is_empty();
         if !has_equal_standbys {
             let absences = self.absences(load, trial).into_iter();
-            let is_unaffected = self.is_as_without_failure(load);
+            let is_unaffected = self.is_as_without_failure(load) || self.is_due_to_writes(load, trial);
             factors.extend(absences.map(|factor| if is_unaffected { factor.into_remark() } else { factor }));
         }
         factors.extend(self.scaling(load, trial));
@@ -223,6 +223,19 @@ impl Peak<'_> {
         let are_equal = |before: f64, now: f64| (before - now).abs() <= RELATIVE_ROUNDING * now;
         let first = self.first_load.as_ref();
         first.is_some_and(|first| are_equal(first.load, load.load) && are_equal(highest(first), highest(load)))
+    }
+
+    /// Whether the primary is the busiest instance although replicas serve all reads. More replicas would not relieve it.
+    fn is_due_to_writes(&self, load: &PoolLoad, trial: &Trial) -> bool {
+        let system = trial.system;
+        let PoolKind::ReadReplicas(group, ReadFrom::Replicas) = system.graph.pools[PoolId(self.pool)].kind else {
+            return false;
+        };
+        let primary = trial.serve.partition(group).primary().map(|node| system.node(group, node));
+        let is_primary = |class: &ClassLoad| primary == Some(Who::Instance(class.instances.first()));
+        let loaded = || load.classes.iter().filter(|class| class.load > 0.0);
+        loaded().any(|class| !is_primary(class))
+            && loaded().any(|class| is_primary(class) && class.load / class.capacity >= busiest_threshold(load))
     }
 
     /// The utilization before the failure, if that already exceeds the limit or is as high as in `load`.

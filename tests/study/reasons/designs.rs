@@ -88,7 +88,7 @@ impl Design {
     pub fn rpo(random: &mut Random) -> Self {
         let mut backups = Vec::new();
         for number in 0..=random.below(3) {
-            let [every, duration] = [4000 + random.below(80_000), 60 + random.below(3000)];
+            let [every, duration] = [4000 + random.below(80_000), 60 + random.below(500)];
             let place = random.pick(&["east", "vault"]);
             backups
                 .push(format!("b{number}: {{every: {every} s, duration: {duration} s, keep: 30 days, in: {place}}}"));
@@ -97,7 +97,10 @@ impl Design {
         let is_corrupted = random.one_in(2);
         if random.one_in(2) {
             let delay = if is_corrupted { format!(", delay: {}", time(random)) } else { String::new() };
-            keys += &format!(", copies: {{dr: {{in: west, lag: {} s{delay}}}}}", 20 + random.below(100));
+            keys += &format!(
+                ", instances: 2, failover: patroni, copies: {{dr: {{in: west, lag: {} s{delay}}}}}",
+                20 + random.below(100)
+            );
         }
         let event = if is_corrupted { "corrupt: db" } else { "destroy: east" };
         let rest = format!(
@@ -148,7 +151,7 @@ impl Design {
         }
         let rest = format!(
             "users: {{staff: {{count: 100, enter: s{}}}}}\nobjectives: {{goal: {{availability: 99.9999%}}}}\n\
-             study: {{year: {{trials: 2, horizon: 1 year, sampling: plain}}}}\n",
+             study: {{year: {{trials: 10, horizon: 1 year, sampling: plain}}}}\n",
             count - 1
         );
         Self { services, rest }

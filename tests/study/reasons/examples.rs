@@ -59,7 +59,9 @@ objectives: {goal: {rto: 1 h}}";
 fn an_rpo_that_covers_no_destruction_does_not_credit_the_disks() {
     let text = "hadr: 1
 places: [hq, vault]
-services: {db: {in: hq, backups: {nightly: {every: 1 day, in: vault}}, copies: {late: {in: hq, delay: 8 h}}, restore: {noticed_after: 4 h}}}
+services:
+  db: {in: hq, instances: 2, failover: patroni, backups: {nightly: {every: 1 day, in: vault}},
+       copies: {late: {in: hq, delay: 8 h}}, restore: {noticed_after: 4 h}}
 users: {staff: {count: 10, enter: db}}
 incidents: {ransomware: {corrupt: db}}
 objectives: {goal: {rpo: {at_most: 16 h, after: incident}}}";

@@ -17,7 +17,7 @@ const REMOVALS: [(&str, &str); 16] = [
     (".detect", "{noticed_after: 1 s}"),
     (".health_check", "{noticed_after: 1 s}"),
     (".delay", "10 days"),
-    (".every", "3100 s"),
+    (".every", "600 s"),
     (".lag", "1 s"),
     (".duration", "1 s"),
     (".noticed_after", "1 s"),

@@ -77,7 +77,9 @@ impl<'a> ObstacleProbe<'a> {
             let is_in =
                 |nodes: &[Node]| obstacle.chain.last().is_some_and(|&last| nodes.contains(&Node::Service(last)));
             let is_merely_down = matches!(obstacle.fault, Fault::Down { .. } | Fault::AwaitsRestore);
-            (!is_in(&awaited), !is_in(&awaited_later), obstacle.relevance, is_merely_down)
+            // A restore that is not awaited is often held up by another of the obstacles.
+            let awaits_restore = obstacle.fault == Fault::AwaitsRestore;
+            (!is_in(&awaited), !is_in(&awaited_later), obstacle.relevance, is_merely_down, awaits_restore)
         });
         found
     }
