@@ -14,7 +14,7 @@ services:
   storage:
     in: [prod, dr]
     mtbf: 10 years
-    failover: {decided_by: manager, promotion: 30 min, replication: {asynchronous: {lag: 15 min}}}
+    failover: {decided_by: manager, promotion: 30 min, failback: immediate, replication: {asynchronous: {lag: 15 min}}}
   hosts:
     in_each: {prod: {instances: 8}, dr: {instances: 5}}
     capacity_each: 512 GB
@@ -26,7 +26,7 @@ services:
     size_each: 16 GB
     placement: {within: site}
     stored_on: storage
-    failover: {decided_by: team, promotion: 30 min}
+    failover: {decided_by: team, promotion: 30 min, failback: immediate}
   erp: {like: directory, tier: 1, size_each: 192 GB, needs: directory, failover: {promotion: 45 min}}
   wms: {like: erp}
   payments: {like: erp}

@@ -28,7 +28,7 @@ services:
     replaced_after: 10 min
     needs: {sql: {}, redis: {then: limited}}
   redis: {in_each: [west, north], sla: 99.9 %, mttr: 1 h}
-  sql:   {in: [west, north], failover: azure-sql-failover-group}
+  sql:   {in: [west, north], failover: {like: azure-sql-failover-group, failback: immediate}}
 
 objectives:
   a zone is lost:   {rto: 5 min, rpo: 0 s, after: zone}

@@ -8,7 +8,7 @@ sources:
 places: [headquarters, backup, branch]
 
 services:
-  registrar: {members: [pool@headquarters, pool@backup], failover: {like: lync-pool-pairing, decided_by: admin}}
+  registrar: {members: [pool@headquarters, pool@backup], failover: {like: lync-pool-pairing, decided_by: admin, failback: immediate}}
   pool:      {in_each: [headquarters, backup], instances: 3}
   appliance: {in: branch, needs: {pool@headquarters: {then: limited}}}
   gateway:   {in: branch}

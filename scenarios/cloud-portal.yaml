@@ -21,8 +21,11 @@ services:
   aurora:
     in: eu-west-1
     instances: 3
-    failover: {like: aurora, promotion: {cross_site: 5 min}}     # assumed: the vendor says "several minutes or longer"
-    copies: eu-central-1                                         # the person on call promotes it
+    failover:
+      like: aurora
+      promotion: {cross_site: 5 min}     # assumed: the vendor says "several minutes or longer"
+      failback: immediate
+    copies: eu-central-1                 # the person on call promotes it
 
 people:
   on-call: {notice: 10 min, decide: 20 min, hours: Mon-Fri 08:00-18:00, call_in: 1 h}

@@ -16,7 +16,7 @@ users:
 services:
   shop:
     members: [app@east, app@west]
-    failover: {decided_by: on-call, standby: cold, promotion: 1 min}
+    failover: {decided_by: on-call, standby: cold, promotion: 1 min, failback: immediate}
   app:
     in_each:
       east: {}
@@ -29,7 +29,7 @@ services:
   orders:
     in: east
     instances: 2
-    failover: {voters: managed, detect: {noticed_after: 20 s}, promotion: 10 s, replication: synchronous}
+    failover: {voters: managed, detect: {noticed_after: 20 s}, promotion: 10 s, replication: synchronous, failback: immediate}
     backups:
       nightly: {every: 1 day, in: west, cost: $100/month}
     restore: {to: west, duration: 4 h}

@@ -6,6 +6,7 @@ mod attributes;
 mod command;
 mod document;
 mod entry;
+mod failback;
 mod graph;
 mod images;
 mod kubernetes;
@@ -354,6 +355,7 @@ fn finish(mut topology: Topology, title: &str, notes: Vec<String>, options: &Opt
     graph::follow_forwarding(&mut topology);
     graph::break_cycles(&mut topology);
     readers::apply(&mut topology);
+    failback::add(&mut topology);
     links::add(&mut topology);
     let unreached = graph::unreached(&topology);
     for name in &not_understood {

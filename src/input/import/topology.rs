@@ -63,6 +63,8 @@ pub(super) struct Entry {
     /// The resource that it stands for.
     pub source: String,
     pub settings: Vec<(&'static str, Value, Origin)>,
+    /// The paths of guessed values within `settings` that are otherwise read, each with its reason.
+    pub guesses: Vec<(&'static str, &'static str)>,
     pub needs: BTreeMap<ServiceId, Origin>,
     /// The services that its settings name: entries, members, hosts and voters.
     pub uses: Vec<ServiceId>,

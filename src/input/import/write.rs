@@ -64,6 +64,9 @@ fn entry(draft: &mut Draft, topology: &Topology, entry: &Entry) {
         let names: Vec<&String> = entry.needs.keys().map(|need| &topology[*need].name).collect();
         line(draft, "needs", &rotation(&names), entry.needs.values().copied().collect_tree());
     }
+    for &(path, reason) in &entry.guesses {
+        guessed.insert(path.into(), reason.into());
+    }
     if !guessed.is_empty() {
         draft.entry(2, "guessed", &guessed.into());
     }

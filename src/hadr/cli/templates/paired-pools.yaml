@@ -15,7 +15,7 @@ services:
   registrar:
     in_each: [lisbon, porto]
     members: front-end@any        # the local pool, then the other one
-    failover: {like: lync-pool-pairing, decided_by: admin}
+    failover: {like: lync-pool-pairing, decided_by: admin, failback: immediate}
   front-end:
     in_each: [lisbon, porto]
     instances: 4

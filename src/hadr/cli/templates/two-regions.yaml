@@ -20,7 +20,7 @@ services:
     needs: orders
   orders:
     in: [west-a, west-b]          # the primary and its standby
-    failover: patroni
+    failover: {like: patroni, failback: immediate}   # orders/1 takes over again when it is back
     copies: {remote: {in: east, lag: 5 s}}   # an asynchronous replica, promoted manually
 
 people:

@@ -155,7 +155,8 @@ fn services(draft: &mut Draft, applications: &[Application], platform: &Platform
 /// Where the data of an application is, and how it comes back.
 fn recovery_settings(application: &Application, platform: &Platform) -> Settings {
     let Application { protection, recovery, restore, lag, backup_interval, .. } = *application;
-    let mut guessed = Vec::new();
+    let has_failover = matches!(protection, Some(Protection::Replication | Protection::Stateless));
+    let mut guessed = Vec::from_iter(has_failover.then_some("failover.failback"));
     let mut or_guess = |stated: Option<Span>, guess: Span, key: &'static str| {
         guessed.extend(stated.is_none().then_some(key));
         stated.unwrap_or(guess).to_string()
@@ -163,16 +164,20 @@ fn recovery_settings(application: &Application, platform: &Platform) -> Settings
     let protection = protection.unwrap_or(Protection::Backup);
     let mut settings = if protection == Protection::Replication {
         let promotion = or_guess(recovery, GUESSED_RECOVERY, "failover.promotion.duration");
+        let replication = lag.map(replication);
         vec![
             ("placement", json!({"within": "site"})),
             ("stored_on", json!(if is_on_shared_storage(application) { &platform.storage } else { "local" })),
-            ("failover", json!({"decided_by": "team", "promotion": promotion, "replication": lag.map(replication)})),
+            (
+                "failover",
+                json!({"decided_by": "team", "promotion": promotion, "failback": "immediate", "replication": replication}),
+            ),
         ]
     } else if protection == Protection::Stateless {
         let promotion = or_guess(recovery, GUESSED_RECOVERY, "failover.promotion.duration");
         vec![
             ("placement", json!({"within": "site"})),
-            ("failover", json!({"decided_by": "team", "promotion": promotion})),
+            ("failover", json!({"decided_by": "team", "promotion": promotion, "failback": "immediate"})),
         ]
     } else {
         vec![("instances", json!(1)), ("stored_on", json!("local"))]
