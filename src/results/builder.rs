@@ -149,7 +149,7 @@ impl ReportBuilder {
             let second = ranked.len().min(1);
             for (index, finding) in group.iter().enumerate() {
                 let position = match rank(finding) {
-                    Rank::Estate | Rank::GuessedEntry => index,
+                    Rank::Estate | Rank::MissingFailback | Rank::GuessedEntry => index,
                     Rank::GuessedCause | Rank::ImpliedLinks | Rank::Unreached => second + index,
                     Rank::Observed if index < PROMINENT => second + index,
                     Rank::Observed | Rank::BySeverity => ranked.len(),

@@ -2,6 +2,7 @@
 //!
 //! A report lists each as a [`Loss`], whose fields are frozen. Only this file knows how those stand for an [`Origin`].
 
+use super::failure_name::FailureName;
 use super::stress::Step;
 use super::{Kind, Loss, label};
 
@@ -18,6 +19,8 @@ pub struct Disruption {
     pub lasts: f64,
     /// The failures of a double failure or a longer sequence. Otherwise empty.
     pub sequence: Vec<Step>,
+    /// The name of the component of a single failure, or of each step of a sequence. Empty for an incident.
+    pub components: Vec<String>,
     /// In seconds, for a single failure that the scenario states.
     pub mtbf: Option<f64>,
 }
@@ -51,17 +54,23 @@ impl Origin {
 
 impl Disruption {
     pub fn new(name: String, origin: Origin, classes: Vec<Kind>, of: String, lasts: f64) -> Self {
-        Self { name, origin, classes, of, lasts, sequence: Vec::new(), mtbf: None }
+        Self { name, origin, classes, of, lasts, sequence: Vec::new(), components: Vec::new(), mtbf: None }
     }
 
     pub fn from_released(loss: &Loss) -> Self {
         let Loss { name, classes, of, lasts, sequence, .. } = loss.clone();
-        Self { name, origin: loss.origin(), classes, of, lasts, sequence, mtbf: None }
+        let origin = loss.origin();
+        let component = |name: &str| FailureName(name).failed_component().to_owned();
+        let components = match origin {
+            Origin::Failure { .. } | Origin::Gray(_) if sequence.is_empty() => vec![component(&name)],
+            _ => sequence.iter().map(|step| component(&step.name)).collect(),
+        };
+        Self { name, origin, classes, of, lasts, sequence, components, mtbf: None }
     }
 
     /// Its entry in a report.
     pub fn released(&self) -> Loss {
-        let Self { name, origin, classes, of, lasts, sequence, mtbf: _ } = self.clone();
+        let Self { name, origin, classes, of, lasts, sequence, components: _, mtbf: _ } = self.clone();
         let any_of = match origin {
             Origin::Failure { count, .. } => count,
             Origin::Script => 1,

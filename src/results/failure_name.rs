@@ -83,6 +83,15 @@ impl<'a> FailureName<'a> {
         self.0.split_once(' ').map(|(_kind, component)| component)
     }
 
+    /// The component of an outage or a destruction, also in a sequence: `db/1` for `primary db/1 (board)`.
+    pub(crate) fn failed_component(self) -> &'a str {
+        const ROLES: [&str; 8] =
+            ["instance ", "leader ", "primary ", "service ", "zone ", "site ", "link ", "disaster "];
+        let usual = self.usual();
+        let name = usual.strip_suffix(')').and_then(|rest| rest.rsplit_once(" (")).map_or(usual, |(name, _mode)| name);
+        ROLES.into_iter().find_map(|role| name.strip_prefix(role)).unwrap_or(name)
+    }
+
     /// 2 for `instance web/2`. None for a further failure mode or a variation, whose name goes on after the number.
     pub fn instance_number(self) -> Option<u32> {
         self.0.rsplit_once('/')?.1.parse().ok()

@@ -43,6 +43,12 @@ pub struct Measure {
     /// How an objective narrows the measure.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub conditions: Vec<Condition>,
+    /// With [`Condition::AfterListed`], the items of the objective's `after`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub after: Vec<String>,
+    /// The items of its `then`, unless [`Condition::SecondFailure`] has that as one kind.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub then: Vec<String>,
 }
 
 /// A setting of an objective that makes its figure differ from those in the rows.
@@ -79,6 +85,8 @@ pub enum Condition {
     },
     /// The figure is the share of the years in which any such period does.
     AnyInYear,
+    /// Only the failures in [`Measure::after`], which has names or several kinds.
+    AfterListed,
 }
 
 /// Identifies one figure of a study.
@@ -127,7 +135,16 @@ impl Measure {
     #[doc(hidden)]
     pub fn new(metric: Metric) -> Self {
         let statistic = if metric == Metric::Unavailability { Statistic::Mean } else { Statistic::MeanTimes };
-        Self { metric, statistic, feature: None, level: ServedAt::Limited, only: None, conditions: Vec::new() }
+        Self {
+            metric,
+            statistic,
+            feature: None,
+            level: ServedAt::Limited,
+            only: None,
+            conditions: Vec::new(),
+            after: Vec::new(),
+            then: Vec::new(),
+        }
     }
 
     /// The measure of a row with this metric and [`Row::feature`].
@@ -187,6 +204,7 @@ impl Measure {
     pub fn covers(&self, other: &Self, of: Option<&str>) -> bool {
         (self.metric, &self.feature, self.level, &self.conditions)
             == (other.metric, &other.feature, other.level, &other.conditions)
+            && (&self.after, &self.then) == (&other.after, &other.then)
             && (self.only.is_none() || self.only.as_deref() == of)
     }
 

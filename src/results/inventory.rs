@@ -205,6 +205,12 @@ impl Cost {
         self.format(if shown * exact > 0.0 { shown.abs() } else { rounded(exact.abs(), margin) })
     }
 
+    /// An amount that follows from the annual estimate, with no more digits than `total` has.
+    #[doc(hidden)]
+    pub fn rough_text(&self, amount: f64) -> String {
+        self.format(rounded(amount, self.margin()))
+    }
+
     /// `total` as it is shown.
     #[doc(hidden)]
     pub fn rounded_total(&self) -> f64 {

@@ -27,6 +27,7 @@ mod error;
 pub mod exceeded;
 pub mod explanation;
 pub(crate) mod extension;
+pub mod failback;
 pub mod failure_name;
 mod fields;
 #[doc(hidden)]

@@ -7,10 +7,12 @@ use super::{Held, Metric, Verdict};
 use hadr_core::numerals::endless;
 use hadr_core::phrase::some_of;
 use hadr_core::value::{Share, Span};
+use hadr_scenario::draft::scalar;
 use serde::{Deserialize, Serialize};
 
 /// The features or incidents that a note names.
 const NAMED: usize = 3;
+const NAMED_FAILURES: usize = 6;
 /// The services that a note or a finding names.
 pub(super) const NAMED_SERVICES: usize = 12;
 
@@ -45,6 +47,24 @@ pub enum Note {
     /// The incidents that an objective would cover, did they start in its `hours`.
     OutsideHours {
         incidents: Vec<String>,
+    },
+    /// The items of `after` and `then`, if either has a name, and the failures and incidents that are left out by those
+    /// names or by `judged: false`. These are divided by their value with mean times.
+    Narrowed {
+        after: Vec<String>,
+        then: Vec<String>,
+        above_limit: Vec<String>,
+        within_limit: Vec<String>,
+    },
+    /// The names in `after` or `then` that select no failure of this design.
+    NoSuchFailure {
+        names: Vec<String>,
+    },
+    /// The worst case takes down the `place` of the user group `subject`. `after` leaves that out, unless it is empty.
+    OwnPlace {
+        subject: String,
+        place: String,
+        after: Vec<String>,
     },
     /// The rounds of maintenance that exceed the limit of a `delay` or a `utilization`.
     MaintenanceNotCovered {
@@ -216,6 +236,30 @@ impl Note {
             Self::OutsideHours { incidents } => {
                 format!("outside its hours, and not covered: {}", some_of(incidents.iter().cloned(), NAMED))
             }
+            Self::Narrowed { after, then, above_limit, within_limit } => {
+                let mut parts = Vec::from_iter(selection(after, then));
+                if !above_limit.is_empty() {
+                    parts.push(format!("not covered, and above the limit: {}", some_of(above_limit, NAMED_FAILURES)));
+                }
+                if !within_limit.is_empty() {
+                    parts.push(format!("not covered: {}", some_of(within_limit, NAMED_FAILURES)));
+                }
+                parts.join("; ")
+            }
+            Self::NoSuchFailure { names } => {
+                format!("no such failure in this design: {}", some_of(names, NAMED_FAILURES))
+            }
+            Self::OwnPlace { subject, place, after } => {
+                let items: Vec<String> = after.iter().map(|item| scalar(item)).collect();
+                let narrow = match items.join(", ") {
+                    list if list.is_empty() => "name the other failures in `after`".into(),
+                    list => format!("write `after: [{list}]`"),
+                };
+                format!(
+                    "no failover helps {subject} while {place} itself is down; to leave that out, {narrow}, or name \
+                     other users or a service in `of`"
+                )
+            }
             Self::MaintenanceNotCovered { rounds } => {
                 format!("exceeded in maintenance, which it does not cover: {}", some_of(rounds.iter().cloned(), NAMED))
             }
@@ -277,6 +321,17 @@ impl Note {
             }
             Self::Exposed(destruction) => destruction.text(),
         }
+    }
+}
+
+/// `judged only after site east, site west`; none without items.
+fn selection(after: &[String], then: &[String]) -> Option<String> {
+    let [first, second] = [after, then].map(|items| some_of(items, NAMED_FAILURES));
+    match (after, then) {
+        ([], []) => None,
+        (_, []) => Some(format!("judged only after {first}")),
+        ([], _) => Some(format!("judged only with the second failure {second}")),
+        _ => Some(format!("judged only after {first}, then {second}")),
     }
 }
 

@@ -169,7 +169,12 @@ impl Scorecard {
 /// A filter for the rows by which designs are compared.
 fn counted_rows(report: &Report) -> impl Fn(&Row) -> bool {
     let is_kept = report.standard_rows();
-    move |row| row.because.is_none() && is_kept(row) && !report.is_unjudged_disaster(row)
+    move |row| {
+        row.because.is_none()
+            && is_kept(row)
+            && !report.is_unjudged_disaster(row)
+            && !report.occurrence(&row.when).is_question
+    }
 }
 
 fn utilization_row((value, peak): (f64, &Row)) -> Row {

@@ -1,5 +1,6 @@
 //! What a study of several designs knows about one of them, beyond its own verdicts.
 
+use super::failback::MissingFailback;
 use super::{Kind, Row, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,6 +29,8 @@ pub struct Standing {
     pub cost_differs: Option<bool>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub endless_outage: Option<EndlessOutage>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_failback: Option<MissingFailback>,
 }
 
 /// The downtime after losses of all data that lasts until the end of the annual trials.
@@ -87,6 +90,10 @@ pub enum LeftOut {
     Maintenance {
         name: String,
     },
+    /// `name` is an item of an objective's `after` or `then`.
+    Failure {
+        name: String,
+    },
 }
 
 impl fmt::Display for LeftOut {
@@ -103,6 +110,7 @@ impl fmt::Display for LeftOut {
             Self::FailureMode { name, of } => write!(to, "the failure mode {name} of {of}"),
             Self::BadRelease { name } => write!(to, "the bad release {name}"),
             Self::Maintenance { name } => write!(to, "the maintenance {name}"),
+            Self::Failure { name } => write!(to, "the failure {name}"),
         }
     }
 }

@@ -259,11 +259,6 @@ pub fn timing(delay: f64) -> String {
 }
 
 impl Step {
-    #[doc(hidden)]
-    pub fn is(&self, kind: Option<Kind>) -> bool {
-        kind.is_none_or(|kind| self.kind == kind || self.classes.contains(&kind))
-    }
-
     /// Whether it is one of the scenario's `incidents`.
     #[doc(hidden)]
     pub fn is_incident(&self) -> bool {

@@ -2,6 +2,7 @@
 
 use super::amount::{count, percent, time};
 use super::cut_set::CutSet;
+use super::failback;
 use super::failure_name::at_time;
 use super::note::NAMED_SERVICES;
 use super::reason::WaitKind;
@@ -168,6 +169,8 @@ pub enum WeaknessKind {
         downtime: f64,
         share: f64,
     },
+    /// The subject is the user group that gains most by a failback.
+    MissingFailback(failback::MissingFailback),
 }
 
 /// What the users in an outage do not get.
@@ -213,6 +216,8 @@ pub(super) enum Rank {
     Estate,
     /// Second, since the top cause of downtime may not exist.
     GuessedCause,
+    /// First, since the causes of downtime are only its symptoms.
+    MissingFailback,
     /// First, since every figure may describe another service.
     GuessedEntry,
     /// Second, since most of the downtime is assumed.
@@ -242,6 +247,7 @@ impl WeaknessKind {
             | TransientPeak { .. } => Rank::Observed,
             LooserDependency { .. } | LooserRpo { .. } | UnplacedGuests { .. } => Rank::Estate,
             GuessedCause { .. } => Rank::GuessedCause,
+            MissingFailback(_) => Rank::MissingFailback,
             GuessedEntry { .. } => Rank::GuessedEntry,
             ImpliedLinks { .. } => Rank::ImpliedLinks,
             Unreached { .. } => Rank::Unreached,
@@ -278,6 +284,7 @@ impl Weakness {
             TransientPeak { when: Some(when), trial, .. } => how_to_replay(&label::failure(report, when), *trial),
             GuessedCause { others, .. } => also_guessed(others),
             Unreached { .. } => ": is a `needs` or `fallback` missing?".into(),
+            MissingFailback(_) => "; state `failback` or `failback_at`".into(),
             ImpliedLinks { .. } => "; state the real ones under `links`".into(),
             _ => String::new(),
         }
@@ -415,6 +422,7 @@ impl Weakness {
                 percent(*share),
                 time(*downtime)
             ),
+            MissingFailback(missing) => missing.text(),
             Unreached { others } => {
                 let (named, unnamed) = others.split_at(others.len().min(NAMED - 1));
                 let named: String = named.iter().map(|name| format!(", {name}")).collect();

@@ -6,6 +6,7 @@
 
 use super::find::{callers, zones};
 use super::model::{Assume, Map, Rates, Scenario, Service, name_parts, numbered_site, without_place};
+use crate::selector::split_kind;
 use crate::serialize::{json_value, json_values};
 use hadr_core::ordering::CollectTree;
 use serde_json::Value;
@@ -183,6 +184,13 @@ impl RepeatedSites {
         for event in scenario.incidents.values().flatten() {
             let orders = json_value(&event.orders);
             self.note_names("incidents", None, &orders, scenario, &mut survey);
+        }
+
+        // In `site branch-7`, the name follows a kind.
+        for objective in scenario.extension().objectives.values() {
+            for (_, name) in objective.after.iter().chain(&objective.then).filter_map(|text| split_kind(text)) {
+                self.note_names("objectives", None, &Value::from(name), scenario, &mut survey);
+            }
         }
 
         // Rollouts and rounds go through the services of all sites in turn. A runbook can begin a round after a failure.

@@ -141,7 +141,7 @@ fn advice(object: &Object, owner: &Node<'_>, entry: &Entry<'_>) -> Option<String
     })
 }
 
-pub const AFTER: &str = "did you mean `after`? It takes a kind of failure, without a place, as in `after: disaster`";
+pub const AFTER: &str = "did you mean `after`? It takes a kind of failure or a name, as in `after: site east`";
 const LATENCY: [&str; 4] = ["latency", "response_time", "p95", "p99"];
 const NO_LATENCY: &str = "remove it: response times are not modeled; an objective can limit `utilization` instead";
 const WITHOUT_DEPENDENCY: &str = "a caller that works without a dependency is degraded";

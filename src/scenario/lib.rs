@@ -52,6 +52,8 @@ mod profile;
 mod read;
 mod repeat;
 mod schema;
+#[doc(hidden)]
+pub mod selector;
 pub mod serialize;
 mod setting;
 mod shape;

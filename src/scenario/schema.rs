@@ -46,6 +46,11 @@ impl Writer {
                 let zero = value::is_good(&text.name, "0").then(|| json!({"const": 0}));
                 vec![self.define(&text.name, |_| any([text.schema.clone()].into_iter().chain(zero).collect()))]
             }
+            // Editors complete from the list.
+            Shape::Text(text) if text.name == "FailureSelector" => {
+                let kinds: Vec<&str> = shape::kinds().spellings().map(|(word, _)| word).collect();
+                vec![json!({"enum": kinds}), json!({"type": ["string", "number"]})]
+            }
             // YAML reads a name such as `1` as a number.
             Shape::Text(_) => vec![json!({"type": ["string", "number"]})],
             Shape::Integer(min) => vec![

@@ -8,8 +8,8 @@
 //! - `x-any-of`: fields of which at least one is required.
 //! - `x-positive`: fields that cannot be 0.
 
-use super::model::Scenario;
 use super::model::extension::ScenarioExtension;
+use super::model::{Kind, Scenario};
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{either, quote};
 use hadr_core::value::{Afr, same_word};
@@ -90,11 +90,17 @@ pub fn file() -> &'static Object {
     &objects()["scenario"]
 }
 
+/// The words for the kinds of failure.
+pub fn kinds() -> &'static Object {
+    &objects()["kind"]
+}
+
 /// Every kind of object, by `Object::name`.
 pub fn objects() -> &'static BTreeMap<String, Object> {
     static OBJECTS: LazyLock<BTreeMap<String, Object>> = LazyLock::new(|| {
         let mut generator = schemars::SchemaGenerator::default();
         generator.subschema_for::<ScenarioExtension>();
+        generator.subschema_for::<Kind>();
         let all = generator.into_root_schema_for::<Scenario>().to_value();
         let types = all["$defs"].as_object().into_iter().flatten().map(|(name, schema)| (name.as_str(), schema));
         let types = types.filter(|(name, _)| !name.ends_with(EXTENSION));

@@ -31,10 +31,10 @@ impl Scenario {
         })
     }
 
-    /// Whether an objective says `after: disaster`.
+    /// Whether an objective says `after: disaster`, with or without a name.
     #[doc(hidden)]
     pub fn judges_disasters(&self) -> bool {
-        self.objectives.values().any(|objective| objective.after() == Some(Kind::Disaster))
+        self.objectives.keys().flat_map(|name| self.after_of(name)).any(|selector| selector.asks_for(Kind::Disaster))
     }
 
     /// Whether any trial corrupts or destroys data, so that there is something to restore.

@@ -7,6 +7,7 @@ pub mod annual;
 pub mod capacity;
 pub mod compat;
 pub mod execution;
+mod failback;
 mod failures;
 mod findings;
 mod impact;
@@ -314,6 +315,9 @@ impl<'a> Runner<'a> {
         } else {
             self.estimate_year(&context, scenario, &mut report)
         };
+        if self.request.weighs_failback && baseline.is_some() {
+            self.weigh_failback(&context, scenario, asked, &mut report);
+        }
         report.interrupted = context.is_interrupted();
         findings::observed::add_crash_loops(
             &context.crash_loops.into_inner().unwrap_or_default(),

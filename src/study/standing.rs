@@ -23,7 +23,7 @@ impl Runner<'_> {
     }
 
     /// A runner that shares nothing with other designs, and announces no results.
-    fn quiet(&self) -> Runner<'_> {
+    pub(crate) fn quiet(&self) -> Runner<'_> {
         let request = Request::default();
         Runner { on_failures: &|_| {}, shares_plan: false, baseline: None, memo: None, request, ..*self }
     }

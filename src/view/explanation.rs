@@ -162,12 +162,14 @@ fn no_fix(report: &Report, objective: &ExplainedObjective, subject: &str, style:
     let worst = report.losses.iter().find(|failure| objective.verdict.when.as_ref() == Some(&failure.name));
     let mut conditions = objective.verdict.figure.iter().flat_map(|figure| &figure.measure.conditions);
     if let Some(incident) = worst.filter(|failure| failure.kind == Kind::Incident && failure.is_standard())
-        && !conditions.any(|condition| matches!(condition, Condition::After(_)))
+        && !conditions.any(|condition| matches!(condition, Condition::After(Kind::Incident) | Condition::AfterListed))
     {
         let name = quote(&incident.name);
         text += &remark(
             style,
-            &format!("if the objective is not meant to cover the incident {name}, narrow it with `after`"),
+            &format!(
+                "if the objective is not meant to cover the incident {name}, narrow it with `after`, or add `judged: false` to the incident"
+            ),
         );
     }
     text

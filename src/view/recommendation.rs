@@ -69,7 +69,9 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
 pub(super) fn caveats(comparison: &Comparison) -> Vec<String> {
     let designs = || comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
     let unpriced = unpriced(designs().map(|(_, scorecard)| scorecard));
-    [only_by_own_objectives(comparison), missing_hazards(designs()), unpriced].into_iter().flatten().collect()
+    let caveats =
+        [failback_warning(designs()), only_by_own_objectives(comparison), missing_hazards(designs()), unpriced];
+    caveats.into_iter().flatten().collect()
 }
 
 fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[&Scorecard]) -> Option<String> {
@@ -78,6 +80,39 @@ fn horizon_warning(best: Option<&Scorecard>, judged: &[&Scorecard], unjudged: &[
         "This choice depends on study.year.horizon, since the outage after a loss of all data never ends. \
          State services.{service}.restore.start_empty."
     ))
+}
+
+/// That a design is judged without a failback which would lower its downtime, and so may lose or cost more unfairly.
+pub(super) fn missing_failback(report: &Report) -> Option<String> {
+    match &report.optimization {
+        Some(search) => missing_failback_among(search),
+        None => missing_failback_in(report.comparison.as_ref()?),
+    }
+}
+
+fn missing_failback_in(comparison: &Comparison) -> Option<String> {
+    failback_warning(comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))))
+}
+
+fn missing_failback_among(search: &Optimization) -> Option<String> {
+    failback_warning(search.candidates.iter().map(|candidate| (&candidate.title, &candidate.scorecard)))
+}
+
+/// The figures are those of the first design that lacks one.
+fn failback_warning<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
+    let mut lacking =
+        designs.filter_map(|(title, design)| Some((title, design, design.standing.missing_failback.as_ref()?)));
+    let (title, design, missing) = lacking.next()?;
+    let mut text = format!("A failback may change this result. In {}, {}.", terms::design(title), missing.text());
+    let cost = design.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
+    if let Some((cost, saving)) = cost.zip(missing.saving.filter(|saving| *saving >= 1.0)) {
+        text += &format!(" It would save about {} a year.", cost.rough_text(saving));
+    }
+    let others: Vec<&str> = lacking.map(|(title, ..)| terms::design(title)).collect();
+    if !others.is_empty() {
+        text += &format!(" Also without one: {}.", some_of(others, NAMED));
+    }
+    Some(one_line(&text))
 }
 
 /// Why the cheapest design that the table shows as passing is not recommended, if it is not.
@@ -285,6 +320,7 @@ pub(super) fn of_search(report: &Report, search: &Optimization) -> Vec<Statement
     let skipped: Vec<&Scorecard> = skipped.map(|candidate| &candidate.scorecard).collect();
     let best = search.chosen().map(|best| &best.scorecard);
     statements.extend(horizon_warning(best, &simulated, &skipped).map(Statement::from));
+    statements.extend(missing_failback_among(search).map(Statement::from));
     let mut open = search.cheaper().filter(|candidate| candidate.is_inconclusive());
     if let Some(first) = open.next() {
         let title = terms::design(&first.title);

@@ -1,9 +1,12 @@
 //! What an objective asks for, and of which failures.
 
-use hadr_core::phrase::cut;
+use hadr_core::phrase::{cut, some_of};
 use hadr_results::amount::time;
 use hadr_results::replay::RecordedFailure;
 use hadr_results::{Condition, Disruption, Held, Kind, Loss, Metric, Report, Verdict, label};
+
+/// The most items of `after` or `then` in a sentence.
+const NAMED: usize = 6;
 
 /// `at most 10 min for calls after a site failure`.
 pub(super) fn asks(verdict: &Verdict) -> String {
@@ -11,11 +14,11 @@ pub(super) fn asks(verdict: &Verdict) -> String {
     let Some(measure) = verdict.figure.as_ref().map(|figure| &figure.measure) else { return text };
     text.extend(measure.feature.iter().chain(&measure.only).map(|subject| format!(" for {}", cut(subject, 80))));
     if !verdict.is_annual() {
-        text += &format!(" after {}", occasion(after(verdict)));
+        text += &format!(" after {}", selection(after(verdict), &measure.after));
     }
     for condition in &measure.conditions {
         match condition {
-            Condition::SecondFailure(kind) => text += &format!(", then {}", occasion(*kind)),
+            Condition::SecondFailure(kind) => text += &format!(", then {}", selection(*kind, &measure.then)),
             Condition::DuringMaintenance => text += ", during maintenance",
             Condition::SinceDecision => text += ", from the decision",
             _ => {}
@@ -34,7 +37,9 @@ pub(super) fn not_covering(failure: &Loss, recorded: &RecordedFailure, report: &
     // An RPO judges a destruction at the worst time between two backups, which is a case of its own.
     let destroys = failure.is_standard() && is_of_kind(Some(Kind::Disaster));
     let covers = |number: u32, verdict: &Verdict| {
-        judged_by.contains(&number) || destroys && verdict.metric == Metric::DataLost && is_of_kind(after(verdict))
+        let has_list = verdict.figure.as_ref().is_some_and(|figure| !figure.measure.after.is_empty());
+        judged_by.contains(&number)
+            || destroys && verdict.metric == Metric::DataLost && (has_list || is_of_kind(after(verdict)))
     };
     let others =
         (0..).zip(&report.objectives).filter(|&(number, verdict)| !verdict.is_annual() && !covers(number, verdict));
@@ -70,6 +75,10 @@ pub(super) fn uncovered_loss(report: &Report, verdict: &Verdict) -> Option<Strin
 fn after(verdict: &Verdict) -> Option<Kind> {
     let mut conditions = verdict.figure.as_ref()?.measure.conditions.iter();
     conditions.find_map(|condition| if let Condition::After(kind) = condition { Some(*kind) } else { None })
+}
+
+fn selection(kind: Option<Kind>, items: &[String]) -> String {
+    if items.is_empty() { occasion(kind) } else { some_of(items, NAMED) }
 }
 
 fn occasion(kind: Option<Kind>) -> String {

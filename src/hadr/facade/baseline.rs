@@ -8,6 +8,7 @@ use hadr_core::ordering::CollectTree;
 use hadr_results::standing::LeftOut;
 use hadr_results::{Kind, Verdict};
 use hadr_scenario::model::{DataLossCost, Map, Objective};
+use hadr_scenario::selector::Target;
 use hadr_scenario::{Design, Scenario, without_place};
 use hadr_sim::system::{Component, System};
 use hadr_study::record::{Goal, Hazard};
@@ -113,6 +114,14 @@ impl Baseline {
                     all.push(LeftOut::IncidentEvents { name });
                 }
                 Some(_) => {}
+            }
+        }
+        for named in baseline.named_failures() {
+            // A missing incident is listed already.
+            let is_component = named.targets.iter().any(|target| !matches!(target, Target::Incident(_)));
+            let left_out = LeftOut::Failure { name: named.text.clone() };
+            if is_component && !other.has_failure(&named.text) && !all.contains(&left_out) {
+                all.push(left_out);
             }
         }
         all.extend(self.missing_modes(other, &system));

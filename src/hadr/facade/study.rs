@@ -405,6 +405,7 @@ impl<'a> Study<'a> {
             _ => Extent::Whole,
         };
         let verdicts_only = runner.request.extent == Extent::UntilDecided;
+        runner.request.weighs_failback = !verdicts_only && !matches!(analysis, Analysis::Sensitivity);
         runner.request.needs_single_points = !matches!(analysis, Analysis::Optimize(_));
         runner.request.needs_replay = !verdicts_only && replay::covers_all(analysis, designs);
         let seed = Some(self.common_seed(designs));

@@ -4,7 +4,7 @@ use super::{Checker, places};
 use crate::find::{Unclear, each, find, ground, site};
 use crate::hosts::Hosting;
 use crate::model::extension::EventExtension;
-use crate::model::{Coverage, Event, InstanceName, Kind, Objective, Scenario, Service};
+use crate::model::{Event, InstanceName, Objective, Scenario, Service};
 use crate::{DEMAND_FACTORS, without_place};
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{all, instead, plural, quote};
@@ -200,7 +200,7 @@ fn check_objective(checker: &mut Checker<'_>, name: &str, objective: &Objective)
         [] | [_] => check_subject(checker, &path, of.as_deref(), known),
         list => check_list(checker, &path, list),
     }
-    check_combination(checker, &path, objective);
+    check_combination(checker, name, &path, objective);
     if let Objective::Availability(availability) = objective {
         super::contract::check(checker, name, availability);
     }
@@ -226,10 +226,11 @@ fn check_subject(checker: &mut Checker<'_>, path: &str, of: Option<&str>, known:
     }
 }
 
-fn check_combination(checker: &mut Checker<'_>, path: &str, objective: &Objective) {
-    let (failures, then, during) = objective.combination();
+fn check_combination(checker: &mut Checker<'_>, name: &str, path: &str, objective: &Objective) {
+    let (failures, _, during) = objective.combination();
+    let has_then = !checker.scenario.then_of(name).is_empty();
     let mut error = |key: &str, message: &str, help: &str| checker.error(&format!("{path}.{key}"), message, help);
-    match (failures, then, during) {
+    match (failures, has_then, during) {
         (Some(3..), ..) => {
             error(
                 "failures",
@@ -237,7 +238,7 @@ fn check_combination(checker: &mut Checker<'_>, path: &str, objective: &Objectiv
                 "write `failures: 2`, and script more under `incidents`",
             );
         }
-        (_, Some(_), Some(_)) => {
+        (_, true, Some(_)) => {
             error("then", "only one failure is tried during maintenance", "select that failure with `after`");
         }
         (Some(2..), _, Some(_)) => {
@@ -247,21 +248,8 @@ fn check_combination(checker: &mut Checker<'_>, path: &str, objective: &Objectiv
                 "write one objective for each of the two",
             );
         }
-        (Some(1), Some(_), _) => error("failures", "`then` needs a second failure", "write `failures: 2`"),
+        (Some(1), true, _) => error("failures", "`then` needs a second failure", "write `failures: 2`"),
         _ => {}
-    }
-    if objective.coverage() == Coverage::Single {
-        return;
-    }
-    for (key, kind) in [("after", objective.after()), ("then", then)] {
-        if let Some(Kind::Data | Kind::Release | Kind::Failback | Kind::Incident | Kind::Disaster) = kind {
-            let help = if kind == Some(Kind::Disaster) {
-                "write `site`, and give the site a failure mode with `destroys: true`"
-            } else {
-                "write `instance`, `primary`, `service`, `zone`, `site` or `link`, or script it under `incidents`"
-            };
-            error(key, "only outages of components are combined", help);
-        }
     }
     if during.is_some() && checker.scenario.maintenance.is_empty() {
         let help = "describe it: `maintenance: {patching: {of: web, every: 30 days, duration: 20 min}}`";

@@ -1,6 +1,6 @@
 //! Work that waits for its consumer, and the objective on its delay.
 
-use super::names::AnyName;
+use super::names::{AnyName, FailureSelector};
 use super::objectives::Kind;
 use hadr_core::value::{Amount, QueueLimit, Share, Span};
 use schemars::JsonSchema;
@@ -24,7 +24,8 @@ pub struct Backlog {
 pub struct BacklogDelay {
     /// The longest acceptable wait.
     pub at_most: Span,
-    /// Only for failures of this kind.
+    /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
     /// A user group; by default, all that have a backlog.
     pub of: Option<AnyName>,

@@ -120,6 +120,9 @@ pub(crate) struct EventExtension {
     /// The user groups whose `demand` changes; by default, all.
     #[serde(default)]
     pub of: Vec<AnyName>,
+    /// With `false` on any of its events, the incident is only a question: no objective covers it without naming it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub judged: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -174,12 +177,20 @@ pub(crate) struct BackupExtension {
     pub success: Option<Share>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub(crate) struct ObjectiveExtension {
     /// All names under `of`, if there are several. The released type has the first.
     #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
     #[schemars(skip)]
     pub services: Vec<String>,
+    /// The items of `after`, unless that is one kind. The released type then has none.
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub after: Vec<String>,
+    /// The same for `then`. The released type then has `failures`.
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub then: Vec<String>,
     pub rto: Option<RtoExtension>,
     pub rpo: Option<RpoExtension>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -203,6 +214,8 @@ impl ObjectiveExtension {
     fn is_default(&self) -> bool {
         self.loss_limit().is_none()
             && self.services.is_empty()
+            && self.after.is_empty()
+            && self.then.is_empty()
             && self.delay.is_none()
             && self.availability.iter().all(|terms| *terms == AvailabilityExtension::default())
             && self.rto.iter().all(|rto| *rto == RtoExtension::default())
@@ -249,6 +262,14 @@ impl FileOrder {
     /// Takes the newer keys of another scenario's objectives in place of its own.
     pub(super) fn adopt_objectives(&mut self, other: &Self) {
         self.extension.objectives.clone_from(&other.extension.objectives);
+    }
+
+    /// Gives an objective the lists under `after` and `then` of another.
+    pub(super) fn copy_selectors(&mut self, from: &str, to: &str) {
+        let objectives = &mut self.extension.objectives;
+        if let Some(ObjectiveExtension { after, then, .. }) = objectives.get(from).cloned() {
+            objectives.insert(to.into(), ObjectiveExtension { after, then, ..ObjectiveExtension::default() });
+        }
     }
 
     /// `is_kept` takes the name of a service or a user group.

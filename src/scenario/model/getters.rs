@@ -3,7 +3,9 @@
 use super::contract::AvailabilityExtension;
 use super::extension::FailoverExtension;
 use super::names::PlaceName;
-use super::{AnyName, Backlog, BacklogDelay, Balance, Coverage, Objective, Response, Scenario, TotalLoss, WriteLoss};
+use super::{
+    AnyName, Backlog, BacklogDelay, Balance, Coverage, Kind, Objective, Response, Scenario, TotalLoss, WriteLoss,
+};
 use hadr_core::value::{Factor, Hours, Law, LoadRatio, WorkWindow};
 
 impl Scenario {
@@ -36,12 +38,18 @@ impl Scenario {
         self.extension().covers_only_site
     }
 
-    /// The coverage of each objective whose `after` or `then` is `site`. These cover an outage of the only site too.
+    /// The coverage of each objective whose `after` or `then` asks for a site. These cover an outage of the only site too.
     #[doc(hidden)]
     pub fn objectives_on_sites(&self) -> impl Iterator<Item = Coverage> {
-        let stated = self.objectives.values().map(|objective| (objective.after(), objective.coverage()));
-        let delays = self.delay_objectives().map(|(_, delay)| (delay.after, Coverage::Single));
-        stated.chain(delays).filter(|&(after, coverage)| coverage.names_site(after)).map(|(_, coverage)| coverage)
+        let stated = self.objectives.iter().map(|(name, objective)| (name, objective.coverage()));
+        let delays = self.delay_objectives().map(|(name, _)| (name, Coverage::Single));
+        let names_site = move |name: &str| self.selectors_of(name).iter().any(|selector| selector.asks_for(Kind::Site));
+        stated.chain(delays).filter(move |(name, _)| names_site(name)).map(|(_, coverage)| coverage)
+    }
+
+    /// False if an event of the incident has `judged: false`.
+    pub fn is_judged(&self, incident: &str) -> bool {
+        self.event_extensions(incident).iter().all(|event| event.judged != Some(false))
     }
 
     /// The work windows of all runbooks and automatic failbacks.

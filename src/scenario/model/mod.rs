@@ -185,6 +185,12 @@ impl Scenario {
         self.order.adopt_objectives(&other.order);
     }
 
+    /// Completes the copy of an objective in `objectives`, whose type cannot hold the names of failures.
+    #[doc(hidden)]
+    pub fn copy_selectors(&mut self, from: &str, to: &str) {
+        self.order.copy_selectors(from, to);
+    }
+
     /// Puts the members that `split` implies into file order.
     pub(super) fn order_split_members(&mut self) {
         for (name, service) in self.services.iter_mut().filter(|(_, service)| !service.split.is_empty()) {

@@ -85,4 +85,6 @@ names! {
     SparesName
     /// The name of a user group, a feature or a service.
     AnyName
+    /// A kind of failure, or the name of what fails, with or without a kind: `site`, `site east`, `db/2`.
+    FailureSelector
 }

@@ -1,6 +1,6 @@
 //! Objectives.
 
-use super::names::AnyName;
+use super::names::{AnyName, FailureSelector};
 use hadr_core::value::{Hours, Share, Span, Until};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ pub enum Objective {
 }
 
 impl Objective {
-    /// The kind of failure to which it is restricted.
+    /// The kind of failure to which it is restricted. None for a list or a name too: see `Scenario::after_of`.
     #[doc(hidden)]
     pub fn after(&self) -> Option<Kind> {
         match self {
@@ -30,6 +30,10 @@ impl Objective {
             | Self::Utilization(Utilization { after, .. }) => *after,
             Self::Availability(_) => None,
         }
+    }
+
+    pub(crate) fn then(&self) -> Option<Kind> {
+        self.combination().1
     }
 
     /// `failures`, `then` and `during`.
@@ -46,7 +50,7 @@ impl Objective {
     pub fn coverage(&self) -> Coverage {
         match self.combination() {
             (.., Some(During::Maintenance)) => Coverage::DuringMaintenance,
-            (Some(2..), then, _) | (_, then @ Some(_), _) => Coverage::Double { then },
+            (Some(2..), ..) | (_, Some(_), _) => Coverage::Double,
             _ => Coverage::Single,
         }
     }
@@ -66,15 +70,8 @@ impl Objective {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Coverage {
     Single,
-    Double { then: Option<Kind> },
+    Double,
     DuringMaintenance,
-}
-
-impl Coverage {
-    /// Whether an objective with this coverage and this `after` asks for the failure of a site by name.
-    pub fn names_site(self, after: Option<Kind>) -> bool {
-        after == Some(Kind::Site) || self == Self::Double { then: Some(Kind::Site) }
-    }
 }
 
 /// A period in which a failure occurs.
@@ -93,12 +90,14 @@ pub enum During {
 pub struct Utilization {
     /// The highest utilization before, during and after a failure.
     pub at_most: Share,
-    /// Only for failures of this kind.
+    /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
     /// With 2, it must also hold for a second failure before the first is over.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
-    /// Only for second failures of this kind. Implies `failures: 2`.
+    /// Only for these second failures, written as in `after`. Implies `failures: 2`.
+    #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
     /// It must hold for a failure in this period.
     pub during: Option<During>,
@@ -138,12 +137,14 @@ impl Utilization {
 pub struct Rto {
     /// The longest acceptable interruption.
     pub at_most: Span,
-    /// Only for failures of this kind.
+    /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
     /// With 2, it must also hold for a second failure before the first is over.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
-    /// Only for second failures of this kind. Implies `failures: 2`.
+    /// Only for these second failures, written as in `after`. Implies `failures: 2`.
+    #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
     /// It must hold for a failure in this period.
     pub during: Option<During>,
@@ -166,12 +167,14 @@ pub struct Rto {
 pub struct Rpo {
     /// The longest period of acknowledged writes that may be lost.
     pub at_most: Span,
-    /// Only for failures of this kind.
+    /// Only for these failures: a kind such as `site`, a name such as `site east` or that of an incident, or a list.
+    #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub after: Option<Kind>,
     /// With 2, it must also hold for a second failure before the first is over.
     #[schemars(range(min = 1, max = 2))]
     pub failures: Option<u32>,
-    /// Only for second failures of this kind. Implies `failures: 2`.
+    /// Only for these second failures, written as in `after`. Implies `failures: 2`.
+    #[schemars(with = "Option<Vec<FailureSelector>>")]
     pub then: Option<Kind>,
     /// It must hold for a failure in this period.
     pub during: Option<During>,

@@ -126,8 +126,8 @@ impl<'a> CapacityStudy<'a> {
             // The plan's sizes have been checked, and the caller has checked the demand.
             let design = derive(&settings).map_err(|_| Stopped)?;
             self.result.settings = settings.into_iter().map(|Setting { path, value }| (path, value)).collect();
-            let report =
-                Runner { memo: None, baseline: None, request: Request::default(), ..*runner }.run(&design, asked);
+            let request = Request { weighs_failback: true, ..Request::default() };
+            let report = Runner { memo: None, baseline: None, request, ..*runner }.run(&design, asked);
             if report.interrupted {
                 return Err(Stopped);
             }

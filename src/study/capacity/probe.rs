@@ -81,6 +81,8 @@ struct Run {
     mode: Mode,
 }
 
+/// The utilization objectives of one pool, each with its name.
+type Limits = Vec<(String, Objective)>;
 type Readings<'a> = BTreeMap<Gauge<'a>, Reading>;
 /// By the name of the objective.
 type Verdicts<'a> = BTreeMap<&'a str, &'a Verdict>;
@@ -98,7 +100,9 @@ pub(super) struct Probe<'a> {
     pub unsettled: RefCell<BTreeSet<String>>,
     pub exceeded_limits: RefCell<Vec<Exceeded>>,
     /// By pool: the default limit, and then the objectives that cover it.
-    limits: Vec<Vec<(String, Objective)>>,
+    limits: Vec<Limits>,
+    /// For each of `limits` that is a copy: the name of its original, and its own.
+    copies: Vec<(String, String)>,
     has_refusals: bool,
     runner: &'a Runner<'a>,
     asked: Asked,
@@ -119,7 +123,7 @@ impl<'a> Probe<'a> {
         let scenario = &pools.design.scenario;
         let system = System::new(scenario);
         let goals = Goal::all(scenario, &system);
-        let limits = limits(&pools, &goals, &system);
+        let (limits, copies) = limits(&pools, &goals, &system);
         let has_capacity = |pool: Pool| pools.service(pool).smallest_capacity().is_some();
         let find = |service: Service| pools.find(&system.service(service).name).filter(|&pool| has_capacity(pool));
         let consumers = system.graph.consumers.iter().filter_map(|pool| find(pool.0)).collect();
@@ -151,6 +155,7 @@ impl<'a> Probe<'a> {
             unsettled: RefCell::default(),
             exceeded_limits: RefCell::default(),
             limits,
+            copies,
             has_refusals: scenario.has_overload_limits(),
             runner,
             asked: Asked { verdicts_only: true, ..asked.clone() },
@@ -198,6 +203,9 @@ impl<'a> Probe<'a> {
             let (mut design, _) = self.pools.build(sizes)?;
             design.guesses.clear();
             design.scenario.objectives.extend(self.limits.iter().flatten().cloned());
+            for (original, copy) in &self.copies {
+                design.scenario.copy_selectors(original, copy);
+            }
             self.latest.replace(Some((sizes.clone(), design)));
         }
         Ok(())
@@ -499,18 +507,21 @@ fn by_name(report: &Report) -> Verdicts<'_> {
     report.objectives.iter().map(|verdict| (&*verdict.name, verdict)).collect_tree()
 }
 
-/// For each pool, the default limit and a copy of each utilization objective that covers it.
-fn limits(pools: &Pools, goals: &[Goal], system: &System) -> Vec<Vec<(String, Objective)>> {
+/// For each pool, the default limit and a copy of each utilization objective that covers it. Also returns `Probe::copies`.
+fn limits(pools: &Pools, goals: &[Goal], system: &System) -> (Vec<Limits>, Vec<(String, String)>) {
     let mut by_pool = Vec::new();
+    let mut copies = Vec::new();
     for pool in pools.all() {
         let pool_name = pools.names[pool];
-        let mut covering = vec![Utilization::within_capacity()];
+        let mut covering = vec![(None, Utilization::within_capacity())];
         if let Some((service, _)) = (0..).zip(&system.services).find(|(_, spec)| spec.name == pool_name) {
-            covering.extend(goals.iter().filter_map(|goal| goal.utilization_of(service, system)).cloned());
+            let limit_of =
+                |goal: &Goal| Some((Some(goal.name.to_owned()), goal.utilization_of(service, system)?.clone()));
+            covering.extend(goals.iter().filter_map(limit_of));
         }
 
         let mut limits = Vec::new();
-        for (number, mut limit) in covering.into_iter().enumerate() {
+        for (number, (original, mut limit)) in covering.into_iter().enumerate() {
             // It must replace no objective of the scenario. Names order the searches, and so break ties between worst
             // cases: these come first, by pool.
             let mut name = format!(" pool {pool:06}, limit {number:03}");
@@ -518,9 +529,10 @@ fn limits(pools: &Pools, goals: &[Goal], system: &System) -> Vec<Vec<(String, Ob
                 name.push('+');
             }
             limit.of = Some(AnyName(pool_name.into()));
+            copies.extend(original.map(|original| (original, name.clone())));
             limits.push((name, Objective::Utilization(limit)));
         }
         by_pool.push(limits);
     }
-    by_pool
+    (by_pool, copies)
 }

@@ -12,6 +12,7 @@ pub mod cases {
     use hadr_scenario::Scenario;
     use hadr_sim::ScriptAction;
     use hadr_sim::system::System;
+    use std::collections::BTreeSet;
 
     /// A failure or incident, and the script that injects it with mean repair times.
     pub struct Case {
@@ -44,7 +45,7 @@ pub mod cases {
     /// One case for each failure mode that keeps the data, of each class of equivalent instances, zone, site and link,
     /// and for each bad release. The site is skipped if there is only one.
     pub fn single_failures(system: &System) -> Vec<Case> {
-        let singles = Singles::new(system).all(false).into_iter();
+        let singles = Singles::new(system).all(false, &BTreeSet::new()).into_iter();
         singles.filter(|single| single.effect != Effect::Destruction).map(|single| Case::of(single.case)).collect()
     }
 

@@ -14,6 +14,7 @@ use hadr_results::{Disruption, Kind, Origin};
 use hadr_scenario::Scenario;
 use hadr_sim::Trial;
 use hadr_sim::system::{Component, Instance, Service, System};
+use std::collections::BTreeSet;
 
 pub(crate) struct Single {
     pub case: Case,
@@ -21,7 +22,8 @@ pub(crate) struct Single {
     /// False for the outage of a component whose modes all destroy it, and for that of the only site unless an
     /// objective names `site`. Those are simulated only if they are named.
     is_listed: bool,
-    /// Failures with the same key may share a row, if their figures are equal too. None unless an instance fails.
+    /// Failures with the same key may share a row, if their figures are equal too. None unless an instance fails
+    /// that no objective names.
     pub row_key: Option<RowKey>,
 }
 
@@ -48,13 +50,17 @@ impl<'a> Singles<'a> {
     }
 
     /// The outages, the gray failures and then the destructions. With `judges_disasters`, every site is destroyed.
-    pub fn all(&self, judges_disasters: bool) -> Vec<Single> {
+    /// The `named` instances stand only for themselves.
+    pub fn all(&self, judges_disasters: bool, named: &BTreeSet<Instance>) -> Vec<Single> {
         let system = self.system;
-        let symmetry = Symmetry::new(system);
+        let symmetry = Symmetry::new(system).with_distinct(named);
         let mut all = Vec::new();
         for service in 0..system.services.len() as Service {
             for class in symmetry.provisioned_classes(service, &self.healthy) {
-                all.extend(self.of(Component::Instance(class[0]), class.len() as u32, judges_disasters));
+                for mut single in self.of(Component::Instance(class[0]), class.len() as u32, judges_disasters) {
+                    single.row_key.take_if(|_| named.contains(&class[0]));
+                    all.push(single);
+                }
             }
         }
         for component in other_components(system).chain(corruptions(system)) {
@@ -167,15 +173,16 @@ impl<'a> Singles<'a> {
         let lasts = failure.duration(system);
         let subject = system.name_of(component);
         let name = mode.describe(&format!("{kind} "), &subject);
-        match failure.effect {
+        let disruption = match failure.effect {
             Effect::Gray if matches!(component, Component::Release(_)) => {
-                Disruption::new(subject, Origin::Gray(kind), classes, owner, lasts)
+                Disruption::new(subject.clone(), Origin::Gray(kind), classes, owner, lasts)
             }
             Effect::Gray => Disruption::new(name, Origin::Gray(kind), classes, mode.describe("", &owner), lasts),
             Effect::Outage | Effect::Destruction => {
                 Disruption::new(name, Origin::Failure { kind, count }, classes, owner, lasts)
             }
-        }
+        };
+        Disruption { components: vec![subject], ..disruption }
     }
 }
 

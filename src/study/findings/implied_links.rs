@@ -27,7 +27,7 @@ pub(crate) fn add_finding(report: &mut ReportBuilder, design: &Design) {
         return;
     }
     let annual = || report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.feature.is_none());
-    let totals: BTreeMap<&str, f64> =
+    let mut totals: BTreeMap<&str, f64> =
         annual().filter(|row| row.because.is_none()).map(|row| (&*row.of, row.value)).collect_tree();
 
     let mut by_users: BTreeMap<&str, LinkDowntime> = BTreeMap::new();
@@ -36,6 +36,14 @@ pub(crate) fn add_finding(report: &mut ReportBuilder, design: &Design) {
         if let Some(link) = implied_link(row, report, design) {
             let downtime = by_users.entry(&row.of).or_insert(LinkDowntime { link, unavailability: 0.0 });
             downtime.unavailability += row.value;
+        }
+    }
+    // What a failback would save has a finding of its own.
+    for group in report.standing().missing_failback.iter().flat_map(|missing| &missing.groups) {
+        if let Some((downtime, total)) = by_users.get_mut(&*group.users).zip(totals.get_mut(&*group.users)) {
+            let saved = *total * (group.saved() / group.downtime).max(0.0);
+            downtime.unavailability -= saved;
+            *total -= saved;
         }
     }
     by_users.retain(|users, downtime| downtime.unavailability > DOMINANT_SHARE * totals[users]);

@@ -51,7 +51,7 @@ impl Limits<'_> {
     ) -> impl Iterator<Item = f64> {
         self.goals.iter().filter_map(move |goal| {
             let objective = goal.utilization_of(pool, self.system)?;
-            let covers = failure.map_or(objective.after.is_none(), |failure| goal.covers(failure, record));
+            let covers = failure.map_or(goal.covers_any_failure(), |failure| goal.covers(failure, record));
             covers.then_some(objective.at_most.0)
         })
     }

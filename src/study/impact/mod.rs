@@ -148,6 +148,9 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     offered::report(ALWAYS, normal, system, &mut report);
     let link_use = LinkUse::new(system);
     judge(&FailureStudy { cases: &results.cases, ..study }, &results, normal, &link_use, &pairs, &mut report);
+    if asked.only.is_none() && !context.is_stopped() {
+        note_selections(context.goals, &results.outcomes, system, &mut report);
+    }
     if has_replay {
         reasons::add(&FailureStudy { cases: &results.cases, ..study }, &results.outcomes, asked.trial, &mut report);
     }
@@ -162,6 +165,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     if has_replay {
         occurrences::add(&study, &outcomes, &mut report);
     }
+    mark_questions(&study, &mut report);
     count_equal_failures(&cases, system, &mut report);
     backlogs::report(normal, &outcomes, system, &mut report);
     backlogs::note_queued_load(context.goals, system, &mut report);
@@ -377,6 +381,28 @@ fn judge(
             add_time_of_worst_case(&mut verdict, study.cases);
         }
         report.add_verdict(verdict, goal.target(), notes);
+    }
+}
+
+/// Adds to each verdict what its choice of failures means for it.
+fn note_selections(goals: &[Goal], outcomes: &[Outcome], system: &System, report: &mut ReportBuilder) {
+    for (number, goal) in goals.iter().enumerate() {
+        let verdict = &report.objectives[number];
+        let added = goal.notes_on_selection(verdict, outcomes, system);
+        if !added.is_empty() {
+            let notes = [report.notes(verdict), &added].concat();
+            report.set_notes(number, notes);
+        }
+    }
+}
+
+/// Records the incidents with `judged: false` that no objective names.
+fn mark_questions(study: &FailureStudy, report: &mut ReportBuilder) {
+    for incident in study.cases.iter().map(|case| &case.disruption).filter(|failure| failure.is_scripted()) {
+        if !study.scenario.is_judged(&incident.of) && study.context.goals.iter().all(|goal| goal.is_question(incident))
+        {
+            report.occurrences_mut().entry(incident.name.clone()).or_default().is_question = true;
+        }
     }
 }
 

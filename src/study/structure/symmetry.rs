@@ -101,6 +101,12 @@ impl Symmetry {
         Self { distinct }
     }
 
+    /// For the failures that objectives judge.
+    pub fn with_distinct(mut self, instances: &BTreeSet<Instance>) -> Self {
+        self.distinct.extend(instances);
+        self
+    }
+
     /// For failures during maintenance. Sticky sessions stay where a round has moved them, so the later loads depend on
     /// the position of a failed instance in the round.
     pub fn with_maintenance_order(mut self, system: &System) -> Self {

@@ -4,7 +4,7 @@ use super::{conclusion, risks};
 use crate::alike::fold_places;
 use crate::block::{Block, Setting};
 use crate::failure_summary::FailureSummary;
-use crate::recommendation::{recommendation, tradeoff};
+use crate::recommendation::{missing_failback, recommendation, tradeoff};
 use crate::table::Ink;
 use crate::timeline::impact_sentence;
 use crate::title::{inventory, reliability_warnings};
@@ -83,6 +83,7 @@ pub fn other_designs(report: &Report) -> Option<Block> {
         sentences.push(format!("{}.", choice.trim_end_matches('.')));
     }
     sentences.extend(tradeoff(report));
+    sentences.extend(missing_failback(report));
     (!sentences.is_empty()).then(|| Block::Verdict { ink, headline: String::new(), detail: sentences.join(" ") })
 }
 

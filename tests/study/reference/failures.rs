@@ -22,6 +22,9 @@ pub struct Step {
     /// In seconds since Monday 00:00.
     pub at: f64,
     pub kinds: Vec<Kind>,
+    pub names: Vec<String>,
+    /// Whether it is an incident with `judged: false`.
+    pub is_question: bool,
 }
 
 /// What one trial simulates.

@@ -5,6 +5,7 @@
 use super::failures::{Case, Cause, Step, failure_modes, further_disasters, kinds, sites_in_use};
 use super::fault::Stop;
 use super::grid::Grid;
+use super::lists::{List, names};
 use super::names::name;
 use super::objective::{Figure, Objective, Scope};
 use super::phases::{adverse_pins, oldest_batches, random_pins};
@@ -42,6 +43,8 @@ pub struct Judge {
     states: RefCell<BTreeMap<u64, Rc<State>>>,
     with_fixed_repairs: Simulation,
     modes: Vec<Part>,
+    /// The incidents with `judged: false`.
+    questions: Vec<String>,
     /// The mean-time trials so far, which objectives share.
     known: RefCell<BTreeMap<CaseKey, Measured>>,
 }
@@ -90,6 +93,11 @@ impl Judge {
         }
         objectives.extend(design.keys("objectives").into_iter().filter_map(|name| Objective::delay(name, design)));
         objectives.sort_by(|a, b| a.name.cmp(&b.name));
+        for objective in &mut objectives {
+            let path = format!("objectives.{}.{}", objective.name, objective.figure.key());
+            objective.after_list = List::read(&format!("{path}.after"), design);
+            objective.then_list = List::read(&format!("{path}.then"), design);
+        }
         let simulation = Simulation::new(scenario, windows.clone());
         let modes = failure_modes(objectives.iter().any(Objective::names_site), scenario, &simulation.system);
         let has_one_site = sites_in_use(scenario, &simulation.system).len() == 1;
@@ -106,6 +114,7 @@ impl Judge {
             states: RefCell::default(),
             with_fixed_repairs,
             modes,
+            questions: questions(design),
             known: RefCell::default(),
         })
     }
@@ -302,7 +311,9 @@ impl Judge {
 
     pub fn step(&self, cause: Cause, at: f64, state: &State) -> Step {
         let kinds = kinds(&cause, &state.primaries, &self.simulation.scenario, &self.simulation.system);
-        Step { cause, at, kinds }
+        let names = names(&cause, &self.simulation.system);
+        let is_question = matches!(&cause, Cause::Incident(name) if self.questions.contains(name));
+        Step { cause, at, kinds, names, is_question }
     }
 
     pub fn incident(&self, name: &str) -> Step {
@@ -382,6 +393,12 @@ impl Judge {
     fn index(&self, objective: &Objective) -> usize {
         self.objectives.iter().position(|known| known.name == objective.name).expect("one of the judge's objectives")
     }
+}
+
+fn questions(design: &Tree) -> Vec<String> {
+    let incidents = design.get("incidents").map_or(&[][..], Tree::entries);
+    let questions = incidents.iter().filter(|(_, events)| events.to_string().contains("judged: false"));
+    questions.map(|(name, _)| name.clone()).collect()
 }
 
 /// Each design has its own grid and phases, and keeps them if only its objectives change.

@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 /// A key counts as used if an option with it fits one of this many designs.
 const DESIGNS: u64 = 40;
 /// The sections of `options.txt` from which the designs for the judge are drawn.
-const SECTIONS: [&str; 5] = ["regular", "irregular", "repeated places", "objectives", "objectives on pairs"];
+const SECTIONS: [&str; 6] =
+    ["regular", "irregular", "repeated places", "objectives", "objectives on pairs", "objectives with names"];
 
 /// Keys as `OBJECT.KEY`, in which either part may be `*`, and why no generated design has them.
 const EXCLUDED: [(&[&str], &str); 7] = [

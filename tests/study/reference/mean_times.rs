@@ -145,6 +145,20 @@ fn run_agrees_on_pairs_that_are_mild_at_their_usual_time() {
     });
 }
 
+#[test]
+fn run_agrees_on_named_failures_sampled() {
+    let design = |seed: u64| {
+        let sections: &[&str] = match seed % 4 {
+            0 => &["repeated places", "objectives with names of repeated places"],
+            1 => &["pairs with names"],
+            _ => &["objectives with names"; 3],
+        };
+        with_near_limits(draw(seed, Options::Regular, sections, 400), &LIMITS, seed)
+    };
+    Check::new("names", "run --trials 0", 16)
+        .run(design, |design, random| compare(design, random, || product::run(design, &[])));
+}
+
 fn design_with_pairs(seed: u64) -> Tree {
     with_near_limits(draw(seed, Options::Any, &["objectives on pairs"; 2], 400), &LIMITS, seed)
 }

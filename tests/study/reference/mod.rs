@@ -30,6 +30,7 @@ mod cases;
 mod chains;
 mod failed_attempts;
 mod incidents;
+mod lists;
 mod long_durations;
 mod mean_times;
 mod planning;

@@ -1,6 +1,7 @@
 //! An objective on single failures or pairs, and the cases that its words cover.
 
 use super::failures::{Case, Cause, Step};
+use super::lists::List;
 use super::tree::Tree;
 use super::week::is_within;
 use hadr::results::Kind;
@@ -15,6 +16,8 @@ pub struct Objective {
     pub confidence: f64,
     pub after: Option<Kind>,
     pub then: Option<Kind>,
+    pub after_list: List,
+    pub then_list: List,
     pub hours: Option<Hours>,
     /// Whether only one site is in use, and the objective does not name `site`.
     pub skips_site_outages: bool,
@@ -78,6 +81,8 @@ impl Objective {
             confidence: confidence.0,
             after: *after,
             then: *then,
+            after_list: List::default(),
+            then_list: List::default(),
             hours,
             skips_site_outages: false,
             is_confined,
@@ -89,7 +94,7 @@ impl Objective {
         let text = |key: &str| design.text(&format!("objectives.{name}.delay.{key}"));
         let limit = text("at_most")?.parse::<Span>().expect("a duration").0;
         let confidence = text("confidence").expect("a confidence").parse::<Share>().expect("a percentage").0;
-        let after = text("after").map(|kind| serde_json::from_value(kind.into()).expect("a kind"));
+        let after = text("after").and_then(|kind| serde_json::from_value(kind.into()).ok());
         let figure = Figure::Delay;
         Some(Self {
             name: name.into(),
@@ -99,6 +104,8 @@ impl Objective {
             confidence,
             after,
             then: None,
+            after_list: List::default(),
+            then_list: List::default(),
             hours: None,
             skips_site_outages: false,
             is_confined: false,
@@ -115,6 +122,20 @@ impl Objective {
 
     pub fn names_site(&self) -> bool {
         [self.after, self.then].contains(&Some(Kind::Site))
+            || self.after_list.states(Kind::Site)
+            || self.then_list.states(Kind::Site)
+    }
+
+    pub fn has_after(&self) -> bool {
+        self.after.is_some() || !self.after_list.is_empty()
+    }
+
+    fn is_first(&self, step: &Step) -> bool {
+        is_failure(step, self.after) && self.after_list.selects(step)
+    }
+
+    fn is_second(&self, step: &Step) -> bool {
+        is_failure(step, self.then) && self.then_list.selects(step)
     }
 
     /// The destruction of a site has a further kind.
@@ -127,14 +148,14 @@ impl Objective {
             _ if case.steps().into_iter().any(|step| self.skips(step)) => false,
             (Case::Normal, _) if self.figure == Figure::Rto => true,
             (Case::Normal | Case::Single(_), _) if self.is_confined => false,
-            (Case::Normal, _) => matches!(self.figure, Figure::Utilization | Figure::Delay) && self.after.is_none(),
+            (Case::Normal, _) => matches!(self.figure, Figure::Utilization | Figure::Delay) && !self.has_after(),
             (Case::Single(step), _) => self.covers_alone(step) && self.starts_in_time(step),
             (Case::Pair(..), Scope::Singles) => false,
             // Corruption is not combined.
             (Case::Pair(first, second), _) if [first, second].iter().any(|step| step.kinds == [Kind::Data]) => false,
-            (Case::Pair(first, second), Scope::Pairs) => self.may_begin_with(first) && is_failure(second, self.then),
+            (Case::Pair(first, second), Scope::Pairs) => self.may_begin_with(first) && self.is_second(second),
             (Case::Pair(first, second), Scope::Maintenance) => {
-                self.may_begin_with(first) && is_failure(second, self.after) && self.starts_in_time(second)
+                self.may_begin_with(first) && self.is_first(second) && self.starts_in_time(second)
             }
         }
     }
@@ -150,7 +171,7 @@ impl Objective {
         match self.scope {
             _ if self.skips(first) => false,
             Scope::Singles => false,
-            Scope::Pairs => is_failure(first, self.after) && self.starts_in_time(first),
+            Scope::Pairs => self.is_first(first) && self.starts_in_time(first),
             Scope::Maintenance => matches!(first.cause, Cause::Maintenance(_)),
         }
     }
@@ -158,11 +179,13 @@ impl Objective {
     fn covers_alone(&self, step: &Step) -> bool {
         match (self.scope, &step.cause) {
             (_, Cause::Maintenance(_)) => false,
+            _ if step.is_question && !self.after_list.names(step) => false,
+            (Scope::Singles, _) if !self.after_list.is_empty() => self.after_list.selects(step),
             (Scope::Singles, Cause::Disaster(_)) => self.after == Some(Kind::Disaster),
             // Any failure can lead to a failback, and the measure of such an RTO counts only those interruptions.
             (Scope::Singles, _) => self.after.is_none_or(|kind| kind == Kind::Failback || step.kinds.contains(&kind)),
-            (Scope::Pairs, _) => is_failure(step, self.after) || is_failure(step, self.then),
-            (Scope::Maintenance, _) => is_failure(step, self.after),
+            (Scope::Pairs, _) => self.is_first(step) || self.is_second(step),
+            (Scope::Maintenance, _) => self.is_first(step),
         }
     }
 

@@ -198,7 +198,14 @@ impl Simulation {
                     .get(&objective.name)
                     .is_some_and(|control| control.has_any() || has_own_clock(&objective.name)) =>
                 {
-                    recovery_time(case, &recorder.rtos[&objective.name], &control[&objective.name], &recorder, system)
+                    recovery_time(
+                        case,
+                        objective,
+                        &recorder.rtos[&objective.name],
+                        &control[&objective.name],
+                        &recorder,
+                        system,
+                    )
                 }
                 None => goal.measure(&recorder.record, system),
                 Some(hours) => {
@@ -266,7 +273,14 @@ impl Simulation {
 }
 
 /// The longest interruption that a case adds to those of the `control`, in which nothing fails.
-fn recovery_time(case: &Case, outages: &Outages, control: &Outages, recorder: &Recorder, system: &System) -> f64 {
+fn recovery_time(
+    case: &Case,
+    objective: &Objective,
+    outages: &Outages,
+    control: &Outages,
+    recorder: &Recorder,
+    system: &System,
+) -> f64 {
     let rto = &outages.rto;
     let full = rto.level == ServedAt::Full;
     let fixed_start = match case {
@@ -284,7 +298,7 @@ fn recovery_time(case: &Case, outages: &Outages, control: &Outages, recorder: &R
                     recorder.history.failback_in((from, to), subject, full, system)
                 }
                 (Some(Kind::Failback), ..) => failback.map(|_| from),
-                (None, ..) | (_, None, _) => Some(from),
+                _ if !objective.has_after() || failback.is_none() => Some(from),
                 // Of an interruption that begins in a failback, only what a second failure adds counts.
                 (_, Some(_), Case::Pair(_, second)) if (second.at - from).abs() < 1.0 => Some(from),
                 (_, Some(work), Case::Pair(_, second)) if second.at <= to && work.ended < to => Some(work.ended),

@@ -4,6 +4,7 @@ use super::{Aim, Goal};
 use hadr_results::note::{Destruction, Note};
 use hadr_results::saturation::Saturation;
 use hadr_results::{Held, Kind, Verdict};
+use hadr_scenario::selector::Selector;
 use hadr_sim::system::{Component, Service, Site, System};
 use hadr_sim::{Direction, Exposure, LinkUse};
 
@@ -81,7 +82,7 @@ impl Goal<'_> {
         let services = if rpo.of.is_some() { self.data_services(system) } else { exposure.data_sets().collect() };
         let mut misses = Vec::new();
         for service in services {
-            for component in destructible(rpo.after, service, system) {
+            for component in self.covered_components(service, system) {
                 let survivor = exposure.survivor(service, component);
                 if survivor.loss(rpo.confidence.0) > self.limit() {
                     misses.push(Miss { service, component, loss: survivor.loss(1.0) });
@@ -92,6 +93,24 @@ impl Goal<'_> {
         let Miss { service, component, loss } = misses.into_iter().min_by(|a, b| b.loss.total_cmp(&a.loss))?;
         let subject = system.service(service).name.clone();
         Some(Destruction { subject, destroyed: system.name_of(component), loss })
+    }
+
+    /// The components whose outage it covers, and whose destruction can harm the data of a service.
+    fn covered_components(&self, service: Service, system: &System) -> Vec<Component> {
+        let of_kind = |kind| destructible(kind, service, system);
+        let mut all = if self.after.is_any() { of_kind(None) } else { Vec::new() };
+        for item in self.after.items() {
+            match &item.selector {
+                Selector::Kind(kind) => all.extend(of_kind(Some(*kind))),
+                selector if selector.asks_for(Kind::Incident) => all.extend(of_kind(Some(Kind::Incident))),
+                selector if selector.asks_for(Kind::Disaster) => {}
+                Selector::Named(_) => {
+                    let any = [Kind::Site, Kind::Zone, Kind::Instance].into_iter().flat_map(|kind| of_kind(Some(kind)));
+                    all.extend(any.filter(|&component| item.names(&system.name_of(component))));
+                }
+            }
+        }
+        all
     }
 }
 

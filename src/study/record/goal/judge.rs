@@ -156,7 +156,7 @@ impl Goal<'_> {
     /// An objective on utilization or delay without `after` also covers normal operation, unless it is confined
     /// to windows.
     pub(crate) fn judge_normal_load(&self, verdict: &mut Verdict, normal: &TrialRecord, system: &System) {
-        if self.after.is_some() || self.is_confined || !matches!(self.objective, Aim::Utilization(_) | Aim::Delay(_)) {
+        if !self.after.is_any() || self.is_confined || !matches!(self.objective, Aim::Utilization(_) | Aim::Delay(_)) {
             return;
         }
         let Some((pool, value)) = self.worst_subject(normal, system) else { return };
@@ -225,7 +225,8 @@ impl Goal<'_> {
         let place = system.exempt_site?;
         let site = &system.place(place).name;
         let would_cover = matches!(self.objective, Aim::Rto(_) | Aim::Delay(_)) && self.covers_kind(Kind::Site);
-        if !would_cover || self.coverage.names_site(self.after) || verdict.verdict != Held::Met {
+        let names_site = self.after.asks_for(Kind::Site) || self.then.asks_for(Kind::Site);
+        if !would_cover || names_site || verdict.verdict != Held::Met {
             return None;
         }
         let outages = system.modes_of(Component::Place(place)).filter(|&mode| !system.mode_of(mode).destroys);

@@ -8,7 +8,9 @@ mod durability;
 mod frequency;
 mod hazard;
 mod judge;
+mod narrowing;
 mod rto;
+mod selection;
 mod services;
 
 use super::binomial::BinomialTest;
@@ -17,7 +19,6 @@ use aim::Aim;
 pub(crate) use durability::saturation_of;
 use hadr_core::seconds::WEEK;
 use hadr_core::value::Hours;
-use hadr_results::stress::Step;
 use hadr_results::{Condition, Disruption, Kind, Measure, MeasureFields, Metric, Statistic};
 use hadr_scenario::model::contract::ContractTerms;
 use hadr_scenario::model::{
@@ -26,14 +27,18 @@ use hadr_scenario::model::{
 use hadr_scenario::without_place;
 use hadr_sim::system::{Service, System};
 pub use hazard::Hazard;
+use selection::Selection;
+pub(crate) use selection::{Failed, named_instances};
 
 /// An objective whose subject is resolved to indices of a `System`.
 #[doc(alias = "objective")]
 pub struct Goal<'s> {
     pub name: &'s str,
     objective: Aim<'s>,
-    /// The kind of failure to which it is restricted.
-    after: Option<Kind>,
+    scenario: &'s Scenario,
+    /// The failures to which it is restricted, and the second failures.
+    after: Selection,
+    then: Selection,
     /// What may coincide with that failure.
     coverage: Coverage,
     /// Whether it is for failures during maintenance, and every maintenance has a window.
@@ -67,18 +72,19 @@ impl<'s> Goal<'s> {
             // `released` is none for an objective on delay or on loss frequency, which `Objective` cannot express.
             let released = scenario.objectives.get(name);
             let coverage = released.map_or(Coverage::Single, Objective::coverage);
-            let after = match objective {
-                Aim::Delay(delay) => delay.after,
-                _ => released.and_then(Objective::after),
-            };
+            let after = Selection::new(scenario.after_of(name), scenario, system);
+            let then = Selection::new(scenario.then_of(name), scenario, system);
+            let names_site = after.asks_for(Kind::Site) || then.asks_for(Kind::Site);
             let subjects = if released.is_some() { scenario.subjects_of(name) } else { Vec::from_iter(objective.of()) };
             goals.push(Self {
                 name,
                 objective,
+                scenario,
                 after,
+                then,
                 coverage,
                 is_confined: has_windows && coverage == Coverage::DuringMaintenance,
-                skips_only_site: system.lists_exempt_site && !coverage.names_site(after),
+                skips_only_site: system.lists_exempt_site && !names_site,
                 covers_all: false,
                 hours: scenario.hours_of(name),
                 contract: scenario.contract_of(name),
@@ -116,13 +122,29 @@ impl<'s> Goal<'s> {
 
     /// Whether it covers any failures that another objective covers too.
     pub(crate) fn has_scope_of(&self, other: &Self) -> bool {
-        self.coverage == other.coverage && (self.after.is_none() || other.after.is_none() || self.after == other.after)
+        self.coverage == other.coverage && self.then == other.then && self.after.overlaps(&other.after)
+    }
+
+    /// Whether it has no `after`.
+    pub(crate) fn covers_any_failure(&self) -> bool {
+        self.after.is_any()
+    }
+
+    fn is_on_failbacks(&self) -> bool {
+        self.after.only_kind() == Some(Kind::Failback)
+    }
+
+    /// Whether this is an incident with `judged: false`, and the objective does not name it.
+    pub(crate) fn is_question(&self, failure: &Disruption) -> bool {
+        failure.is_scripted()
+            && !self.scenario.is_judged(&failure.of)
+            && !self.after.selects_by_name(Failed::alone(failure))
     }
 
     /// Whether its `after` or its `then` admits a kind of failure.
     fn covers_kind(&self, kind: Kind) -> bool {
-        let admits = |only: Option<Kind>| only.is_none_or(|only| only == kind);
-        admits(self.after) || matches!(self.coverage, Coverage::Double { then } if admits(then))
+        let admits = |selection: &Selection| selection.is_any() || selection.asks_for(kind);
+        admits(&self.after) || self.coverage == Coverage::Double && admits(&self.then)
     }
 
     /// The `hours` of a utilization select load, and not failures.
@@ -140,7 +162,7 @@ impl<'s> Goal<'s> {
 
     /// Whether the objective is judged for each failure, and may cover `failure` at some time of the week.
     pub(crate) fn may_cover(&self, failure: &Disruption) -> bool {
-        let awaits_failback = self.after == Some(Kind::Failback) && failure.is_standard();
+        let awaits_failback = self.is_on_failbacks() && failure.is_standard() && !self.is_question(failure);
         self.test().is_some() && (awaits_failback || self.covers_at_some_time(failure, &TrialRecord::default()))
     }
 
@@ -149,18 +171,17 @@ impl<'s> Goal<'s> {
         if self.covers_all {
             return true;
         }
-        if failure.is_maintenance() || self.skips(failure.kind()) {
+        if failure.is_maintenance() || self.skips(failure.kind()) || self.is_question(failure) {
             return false;
         }
         let can_be_in_pair = failure.kind() != Kind::Incident && !failure.is_hypothetical();
+        let alone = Failed::alone(failure);
         match (self.coverage, &failure.sequence[..]) {
             (Coverage::Single, []) => self.covers_alone(failure, record),
             // A single failure stands for those of its pairs in which the two failures do not interact.
-            (Coverage::Double { then }, []) => {
-                can_be_in_pair && (is_of_kind(failure, self.after) || is_of_kind(failure, then))
-            }
-            (Coverage::DuringMaintenance, []) => can_be_in_pair && is_of_kind(failure, self.after) && !self.is_confined,
-            (_, [first, second]) => self.covers_pair(first, second),
+            (Coverage::Double, []) => can_be_in_pair && (self.after.selects(alone) || self.then.selects(alone)),
+            (Coverage::DuringMaintenance, []) => can_be_in_pair && self.after.selects(alone) && !self.is_confined,
+            (_, [_, second]) => self.covers_pair(failure, Failed::step(second, &failure.components[1])),
             _ => false,
         }
     }
@@ -171,11 +192,19 @@ impl<'s> Goal<'s> {
 
     /// Whether an objective on single failures covers this one.
     fn covers_alone(&self, failure: &Disruption, record: &TrialRecord) -> bool {
-        if self.objective.is_annual() || failure.is_hypothetical() {
-            return self.after == Some(Kind::Disaster);
+        if self.objective.is_annual() {
+            return false;
+        }
+        let failed = Failed::alone(failure);
+        if failure.is_hypothetical() {
+            return self
+                .after
+                .items()
+                .iter()
+                .any(|item| item.selector.asks_for(Kind::Disaster) && item.selects(failed));
         }
         let has_failback = record.works.iter().any(|run| run.gives_back);
-        is_of_kind(failure, self.after) || (self.after == Some(Kind::Failback) && has_failback)
+        self.after.selects(failed) || (self.is_on_failbacks() && has_failback)
     }
 
     /// Whether the objective needs the search for double failures.
@@ -194,15 +223,17 @@ impl<'s> Goal<'s> {
         self.is_confined || (!self.limits_load() && self.hours().is_some())
     }
 
-    pub(crate) fn covers_pair(&self, first: &Step, second: &Step) -> bool {
+    /// Whether it covers the first failure of a `sequence`, and then this one.
+    pub(crate) fn covers_pair(&self, sequence: &Disruption, second: Failed) -> bool {
+        let step = &sequence.sequence[0];
+        let first = Failed::step(step, &sequence.components[0]);
         if self.skips(first.kind) || self.skips(second.kind) {
             return false;
         }
-        let after = self.after;
         match self.coverage {
             Coverage::Single => false,
-            Coverage::Double { then } => first.kind != Kind::Incident && first.is(after) && second.is(then),
-            Coverage::DuringMaintenance => first.is_maintenance && second.is(after),
+            Coverage::Double => first.kind != Kind::Incident && self.after.selects(first) && self.then.selects(second),
+            Coverage::DuringMaintenance => step.is_maintenance && self.after.selects(second),
         }
     }
 
@@ -298,6 +329,8 @@ impl<'s> Goal<'s> {
             feature,
             only,
             conditions: self.conditions(),
+            after: self.after.listed(),
+            then: self.then.listed(),
         }
         .build()
     }
@@ -305,10 +338,12 @@ impl<'s> Goal<'s> {
     /// The settings that restrict what the objective measures, in the order in which reports list them.
     fn conditions(&self) -> Vec<Condition> {
         let mut conditions = Vec::new();
-        conditions.extend(self.after.map(Condition::After));
+        if !self.after.is_any() {
+            conditions.push(self.after.only_kind().map_or(Condition::AfterListed, Condition::After));
+        }
         match self.coverage {
             Coverage::Single => {}
-            Coverage::Double { then } => conditions.push(Condition::SecondFailure(then)),
+            Coverage::Double => conditions.push(Condition::SecondFailure(self.then.only_kind())),
             Coverage::DuringMaintenance => conditions.push(Condition::DuringMaintenance),
         }
         if let Some(hours) = self.hours {
@@ -461,11 +496,6 @@ fn interval_of_worst(intervals: impl Iterator<Item = (f64, f64)>) -> (f64, f64) 
         highest = (low.max(highest.0), high.max(highest.1));
     }
     highest
-}
-
-/// Without a `kind`, every failure matches.
-fn is_of_kind(failure: &Disruption, kind: Option<Kind>) -> bool {
-    kind.is_none_or(|kind| failure.kind() == kind || failure.classes.contains(&kind))
 }
 
 /// Removes rounding error from a utilization, so that a pool exactly at the limit meets it.

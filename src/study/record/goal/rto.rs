@@ -5,7 +5,7 @@ use crate::record::baseline::{Affected, Baseline};
 use crate::record::critical_path::Interruption;
 use crate::record::{Key, Outcome, TrialRecord};
 use hadr_results::note::Note;
-use hadr_results::{Held, Kind, RtoMark, RtoMarkFields, Verdict};
+use hadr_results::{Held, RtoMark, RtoMarkFields, Verdict};
 use hadr_scenario::model::{Rto, ServedAt, Since};
 use hadr_sim::system::System;
 
@@ -14,10 +14,12 @@ const COINCIDENT_SECONDS: f64 = 1.0;
 
 impl Interruption {
     /// The part that an RTO covers. A failback counts for an RTO without `after`, and for one on failbacks.
-    fn covered_part(self, rto: &Rto, record: &TrialRecord, system: &System) -> Option<Self> {
-        let Some(after) = rto.after else { return Some(self) };
+    fn covered_part(self, goal: &Goal, rto: &Rto, record: &TrialRecord, system: &System) -> Option<Self> {
+        if goal.after.is_any() {
+            return Some(self);
+        }
         let failback = record.failback_at(self.start);
-        if after == Kind::Failback {
+        if goal.is_on_failbacks() {
             return match (failback, rto.since) {
                 (Some(_), _) => Some(self),
                 (None, Since::Decision) => self.since_failback(record, system),
@@ -41,7 +43,7 @@ impl Goal<'_> {
     /// This objective on the time axis of a failure at `start`, if it is an RTO that covers the failure.
     pub(crate) fn rto_mark(&self, number: u32, outcome: &Outcome, start: f64, system: &System) -> Option<RtoMark> {
         let Aim::Rto(rto) = self.objective else { return None };
-        if rto.after == Some(Kind::Failback) {
+        if self.is_on_failbacks() {
             return None;
         }
         let key = Key::objective(number);
@@ -86,7 +88,7 @@ impl Goal<'_> {
     pub(super) fn timed_interruptions(&self, rto: &Rto, record: &TrialRecord, system: &System) -> Vec<Interruption> {
         let mut interruptions = self.interruptions(rto, record, system);
         interruptions.retain_mut(|interruption| {
-            let Some(covered) = interruption.covered_part(rto, record, system) else { return false };
+            let Some(covered) = interruption.covered_part(self, rto, record, system) else { return false };
             *interruption = if rto.since == Since::Decision { covered.since_decision(record, system) } else { covered };
             true
         });

@@ -75,7 +75,8 @@ impl Goal<'_> {
             of_services = of_services.max(self.measure(record, system));
             let failing = users.iter().filter(|(service, _)| !record.service_outages(**service, full).is_empty());
             let groups = failing.flat_map(|(_, groups)| groups).copied().collect();
-            let of_users = Self { of: Subject::Users(groups), subjects: Vec::new(), ..*self };
+            let (after, then) = (self.after.clone(), self.then.clone());
+            let of_users = Self { of: Subject::Users(groups), subjects: Vec::new(), after, then, ..*self };
             if let Some(longest) = of_users.longest_interruption(record, system)
                 && worst.is_none_or(|(known, _)| longest.duration() > known.duration())
             {

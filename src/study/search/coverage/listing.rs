@@ -4,7 +4,7 @@ use super::{is_covered, rounds};
 use crate::failures::case::Case;
 use crate::failures::incident;
 use crate::failures::singles::{RowKey, Single, Singles};
-use crate::record::{Key, Of, TrialRecord, figures};
+use crate::record::{Key, Of, TrialRecord, figures, named_instances};
 use crate::search::refine::are_close;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::ordering::CollectTree;
@@ -51,7 +51,8 @@ impl Listing {
 
     fn of(study: &FailureStudy, rounds: Vec<Case>, is_wanted: impl Fn(&Case) -> bool) -> Self {
         let system = study.context.system;
-        let mut singles = Singles::new(system).all(study.scenario.judges_disasters());
+        let named = named_instances(study.scenario, system);
+        let mut singles = Singles::new(system).all(study.scenario.judges_disasters(), &named);
         singles.retain(|single| is_wanted(&single.case));
         let figures = figures_of_rivals(&singles, study);
 

@@ -6,6 +6,7 @@ use crate::failures::modes::{Effect, Failure};
 use crate::failures::schedules;
 use crate::failures::script::{Action, assumed_repair, usual_repair};
 use crate::failures::singles::{instance, other_components};
+use crate::record::named_instances;
 use crate::structure::symmetry::{Role, Symmetry};
 use hadr_core::ordering::CollectTree;
 use hadr_results::Kind;
@@ -70,7 +71,8 @@ impl<'a> Candidates<'a> {
         };
         let failures = other_components(system).flat_map(|component| Failure::all(component, system));
         let others = failures.filter(is_combined).collect();
-        let symmetry = Symmetry::new(system).with_maintenance_order(system);
+        let symmetry =
+            Symmetry::new(system).with_maintenance_order(system).with_distinct(&named_instances(scenario, system));
         Self { scenario, system, symmetry, others, repeats: None }
     }
 
@@ -246,6 +248,7 @@ impl<'a> Candidates<'a> {
         let step = self.step(candidate);
         let mut case = Case::scripted(step.name.clone(), self.actions(candidate.failure, at), self.system);
         case.disruption.sequence.push(step);
+        case.disruption.components.push(self.system.name_of(candidate.failure.component));
         case
     }
 
@@ -256,6 +259,8 @@ impl<'a> Candidates<'a> {
         let actions = self.actions(candidate.failure, earlier.last_failure() + delay);
         let mut case = earlier.followed_by(&words, actions, self.system);
         case.disruption.sequence = [&earlier.disruption.sequence[..], &[step]].concat();
+        let component = self.system.name_of(candidate.failure.component);
+        case.disruption.components = [&earlier.disruption.components[..], &[component]].concat();
         case
     }
 
@@ -286,6 +291,7 @@ pub(super) fn begin_with(case: &Case) -> Case {
     let mut case = case.clone();
     let name = case.disruption.label();
     let is_maintenance = case.disruption.is_maintenance();
+    case.disruption.components = vec![case.disruption.of.clone()];
     case.disruption.sequence = vec![
         StepFields { class: name.clone(), name, kind: Kind::Incident, classes: Vec::new(), is_maintenance }.build(),
     ];

@@ -65,6 +65,9 @@ pub struct Request {
     /// Whether every objective covers every case, whatever its options.
     #[serde(skip)]
     pub covers_all: bool,
+    /// Whether it repeats the annual estimate with a failback, where a missing one can matter.
+    #[serde(skip)]
+    pub weighs_failback: bool,
     /// The only pairs to try.
     pub focus: Option<Focus>,
     /// Whether it tries no pairs, which leaves their objectives untested.

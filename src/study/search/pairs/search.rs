@@ -9,11 +9,11 @@ use crate::execution::context::Context;
 use crate::execution::progress::{Phase, Progress};
 use crate::failures::modes::{Effect, Failure};
 use crate::failures::schedules;
-use crate::record::Goal;
+use crate::record::{Failed, Goal};
 use crate::structure::independence::{Footprint, Influence};
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
-use hadr_results::stress::{DoubleFailure, DoubleFailureFields, Step, Stress, StressFields, rank};
+use hadr_results::stress::{DoubleFailure, DoubleFailureFields, Stress, StressFields, rank};
 use hadr_sim::system::Component;
 use hadr_sim::{Deviation, SchedulePhase, Trial};
 use std::collections::{BTreeMap, BTreeSet};
@@ -283,7 +283,7 @@ impl<'a> Pruner<'a> {
                 if decisions.contains_key(&second.key()) {
                     continue;
                 }
-                let objectives = self.covering_objectives(first.step(), second);
+                let objectives = self.covering_objectives(first, second);
                 let decision = self.decide(first, second, &objectives, &judged);
                 decisions.insert(second.key(), decision);
                 if decision != Decision::Unwanted {
@@ -357,10 +357,12 @@ impl<'a> Pruner<'a> {
         first_risk > 0.0 && second_risk > 0.0 && MARGIN * (first_risk + second_risk) > allowed
     }
 
-    fn covering_objectives(&self, first: &Step, second: Candidate) -> Vec<usize> {
+    fn covering_objectives(&self, first: &First, second: Candidate) -> Vec<usize> {
+        let step = self.candidates.step(second);
+        let component = self.context.system.name_of(second.failure.component);
         let mut numbers = Vec::new();
         for (number, goal) in self.context.goals.iter().enumerate() {
-            if goal.covers_pairs() && goal.covers_pair(first, &self.candidates.step(second)) {
+            if goal.covers_pairs() && goal.covers_pair(&first.case.disruption, Failed::step(&step, &component)) {
                 numbers.push(number);
             }
         }

@@ -1,0 +1,53 @@
+//! What it costs that services stay away after a failover.
+
+use super::amount::time;
+use hadr_core::phrase::some_of;
+use serde::{Deserialize, Serialize};
+
+/// The services and the user groups that a sentence names.
+const NAMED_SERVICES: usize = 3;
+const NAMED_GROUPS: usize = 8;
+
+/// The annual estimate of a design, against one in which these services have `failback: immediate`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct MissingFailback {
+    /// Without their places.
+    pub services: Vec<String>,
+    /// Every user group. The first gains most by a failback, and those that lose by it follow. There is at least one.
+    pub groups: Vec<FailbackEffect>,
+    /// By how much a failback lowers the expected cost per year; none if nothing has a price.
+    pub saving: Option<f64>,
+}
+
+/// The downtime of one user group, in seconds per year.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FailbackEffect {
+    pub users: String,
+    pub downtime: f64,
+    pub with_failback: f64,
+}
+
+impl FailbackEffect {
+    /// Negative if a failback adds downtime.
+    pub fn saved(&self) -> f64 {
+        self.downtime - self.with_failback
+    }
+}
+
+impl MissingFailback {
+    /// `db never fails back, which costs staff 36 min of downtime a year (with a failback: staff 49 min → 13 min)`.
+    pub fn text(&self) -> String {
+        let services = some_of(&self.services, NAMED_SERVICES);
+        let verb = if self.services.len() == 1 { "fails" } else { "fail" };
+        let Some(first) = self.groups.first() else { return format!("{services} never {verb} back") };
+        let change = |group: &FailbackEffect| {
+            format!("{} {} → {}", group.users, time(group.downtime), time(group.with_failback))
+        };
+        format!(
+            "{services} never {verb} back, which costs {} {} of downtime a year (with a failback: {})",
+            first.users,
+            time(first.saved()),
+            some_of(self.groups.iter().map(change), NAMED_GROUPS)
+        )
+    }
+}

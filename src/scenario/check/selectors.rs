@@ -1,0 +1,185 @@
+//! Checks the `after` and `then` of objectives.
+
+use super::Checker;
+use crate::complete::Notes;
+use crate::find::zones;
+use crate::model::{Coverage, Kind, Objective, Scenario, site_number, without_place};
+use crate::problem::{Place, Problems};
+use crate::selector::{Selector, Target, split_kind, targets};
+use crate::shape;
+use hadr_core::ordering::CollectTree;
+use hadr_core::phrase::{either, nearest, quote};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Bounds the work and the length of suggestions: the most errors that get one, and the most names of one sort.
+const SUGGESTED: usize = 12;
+
+/// One `after` or `then` of an objective, which may be absent.
+struct List {
+    path: String,
+    selectors: Vec<Selector>,
+    is_combined: bool,
+}
+
+fn lists(scenario: &Scenario) -> Vec<List> {
+    let mut all = Vec::new();
+    for (name, objective) in &scenario.objectives {
+        let word = match objective {
+            Objective::Rto(_) => "rto",
+            Objective::Rpo(_) => "rpo",
+            Objective::Utilization(_) => "utilization",
+            Objective::Availability(_) => continue,
+        };
+        let is_combined = objective.coverage() != Coverage::Single;
+        for (key, selectors) in [("after", scenario.after_of(name)), ("then", scenario.then_of(name))] {
+            all.push(List { path: format!("objectives.{name}.{word}.{key}"), selectors, is_combined });
+        }
+    }
+    for (name, _) in scenario.delay_objectives() {
+        let path = format!("objectives.{name}.delay.after");
+        all.push(List { path, selectors: scenario.after_of(name), is_combined: false });
+    }
+    all
+}
+
+pub fn check(checker: &mut Checker<'_>) {
+    for List { path, selectors, is_combined } in lists(checker.scenario) {
+        if selectors.is_empty() && checker.notes.positions.contains_key(&path) && !checker.is_broken(&path) {
+            checker.error(&path, "the list is empty", "name a failure, or remove the key");
+        }
+        for (number, selector) in (1..).zip(&selectors) {
+            let path = format!("{path}.{number}");
+            if is_combined && !can_be_combined(selector) {
+                let help = if selector.kind() == Some(Kind::Disaster) {
+                    "write `site`, and give the site a failure mode with `destroys: true`"
+                } else {
+                    "write `instance`, `primary`, `service`, `zone`, `site` or `link`, or script it under `incidents`"
+                };
+                checker.error(&path, "only outages of components are combined", help);
+            } else if selectors.len() > 1 && *selector == Selector::Kind(Kind::Failback) {
+                checker.error(&path, "`failback` cannot be part of a list", "give it an objective of its own");
+            }
+        }
+    }
+}
+
+fn can_be_combined(selector: &Selector) -> bool {
+    let is_component = |target: &Target| !matches!(target, Target::Release(_) | Target::Incident(_));
+    let targets = selector.targets();
+    !matches!(selector.kind(), Some(Kind::Data | Kind::Release | Kind::Failback | Kind::Incident | Kind::Disaster))
+        && (targets.is_empty() || targets.iter().any(is_component))
+}
+
+/// The names that no design of a file has. A variant may remove what an objective names, or be the only one to add it.
+#[derive(Default)]
+pub struct UnknownFailures {
+    /// By where each is written, and its text.
+    candidates: BTreeMap<(Place, String), Candidate>,
+    known: BTreeSet<String>,
+}
+
+/// The first design that lacks a name.
+struct Candidate {
+    variant: String,
+    help: String,
+}
+
+impl UnknownFailures {
+    /// Adds a design without other errors.
+    pub fn add(&mut self, scenario: &Scenario, notes: &Notes, problems: &Problems) {
+        for List { path, selectors, .. } in lists(scenario) {
+            for (number, selector) in (1..).zip(&selectors) {
+                let Some(named) = selector.named() else { continue };
+                if !named.targets.is_empty() {
+                    self.known.insert(named.text.clone());
+                    continue;
+                }
+                let place = notes.positions.get(&format!("{path}.{number}")).copied().unwrap_or_default();
+                let is_shown = self.candidates.len() < SUGGESTED;
+                self.candidates.entry((place, named.text.clone())).or_insert_with(|| Candidate {
+                    variant: problems.variant.clone(),
+                    help: if is_shown { help(&named.text, scenario) } else { String::new() },
+                });
+            }
+        }
+    }
+
+    /// Reports those whose text passes a test.
+    pub fn report(self, is_checked: impl Fn(&str) -> bool, problems: &mut Problems) {
+        for ((place, text), Candidate { variant, help }) in self.candidates {
+            if !self.known.contains(&text) && is_checked(&text) {
+                problems.variant = variant;
+                problems.error(place, format!("unknown failure {}", quote(&text)), help);
+            }
+        }
+        problems.variant.clear();
+    }
+}
+
+/// What to write instead of an unknown item.
+fn help(text: &str, scenario: &Scenario) -> String {
+    let known = suggestions(scenario);
+    let with_kind = |target: &Target| format!("{} {}", target.kinds()[0], target.name());
+    if let Some((kind, name)) = split_kind(text) {
+        if let Some(other) = targets(name, scenario).first() {
+            return format!("did you mean {}?", quote(&format!("{} {name}", other.kinds()[0])));
+        }
+        let word = text.strip_suffix(name).unwrap_or_default();
+        let names = known.iter().filter(|target| target.kinds().contains(&kind)).map(Target::name);
+        let names: BTreeSet<&str> = names.collect_tree();
+        let choices = either(names.iter().take(SUGGESTED).map(|name| format!("{word}{name}")));
+        return match nearest(name, names.iter().copied()) {
+            Some(meant) => format!("did you mean {}?", quote(&format!("{word}{meant}"))),
+            None if names.is_empty() => "there is none".into(),
+            None if names.len() > SUGGESTED => format!("write one such as {choices}"),
+            None => format!("write {choices}"),
+        };
+    }
+    let mut spellings: Vec<String> = shape::kinds().spellings().map(|(word, _)| word.to_owned()).collect();
+    spellings.extend(known.iter().flat_map(|target| [target.name().to_owned(), with_kind(target)]));
+    // An instance of a service with `in_each` needs its place.
+    let in_place = spellings.iter().map(String::as_str).find(|spelling| without_site(spelling) == text);
+    match in_place.or_else(|| nearest(text, spellings.iter().map(String::as_str))) {
+        Some(meant) => format!("did you mean {}?", quote(meant)),
+        None => "write a kind such as `site`, or the name of a place, link, service, instance or incident".into(),
+    }
+}
+
+/// `web/2` for `web@east/2`.
+fn without_site(instance: &str) -> String {
+    instance.split_once('/').map_or_else(String::new, |(service, label)| format!("{}/{label}", without_place(service)))
+}
+
+/// What can be named, with a repeated place in the stead of its sites.
+fn suggestions(scenario: &Scenario) -> Vec<Target> {
+    let as_written =
+        |site: &str| site_number(site, scenario.place_counts()).map_or(site, |(place, _)| place).to_owned();
+    let with_place = |entry: &str| match entry.split_once('@') {
+        Some((base, site)) => format!("{base}@{}", as_written(site)),
+        None => entry.to_owned(),
+    };
+    let mut all = Vec::new();
+    for (name, place) in &scenario.places {
+        all.push(Target::Site(as_written(name)));
+        all.extend(zones(name, place).into_iter().map(Target::Zone));
+    }
+    all.extend(scenario.links.keys().map(|name| Target::Link(without_place(name).into())));
+    let sites = scenario.places.keys().take(SUGGESTED);
+    for (position, from) in sites.clone().enumerate() {
+        for to in sites.clone().skip(position + 1) {
+            all.extend(targets(&format!("{from} to {to}"), scenario));
+        }
+    }
+    for (name, service) in &scenario.services {
+        let written = with_place(name);
+        if service.members.is_empty() {
+            let numbers = (1..=service.stated().min(SUGGESTED)).map(|number| number.to_string());
+            let labels = numbers.chain(service.copies.keys().cloned());
+            all.extend(labels.map(|label| Target::Instance(format!("{written}/{label}"))));
+        }
+        all.extend([without_place(name).to_owned(), written].map(Target::Service));
+    }
+    all.extend(scenario.bad_releases.keys().cloned().map(Target::Release));
+    all.extend(scenario.incidents.keys().cloned().map(Target::Incident));
+    all
+}

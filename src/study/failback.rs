@@ -1,0 +1,163 @@
+//! Finds what a missing failback costs, by repeating the annual estimate with one.
+//!
+//! The causes of downtime cannot show that: a primary that stays in another site makes users wait for a link, so the
+//! link is the cause.
+
+use crate::execution::context::Context;
+use crate::execution::options::Asked;
+use crate::record::Goal;
+use crate::{Runner, impact};
+use hadr_core::checkpoint::Unit;
+use hadr_core::event::Subject;
+use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::seconds::{MINUTE, YEAR};
+use hadr_results::failback::{FailbackEffect, MissingFailback};
+use hadr_results::weakness::WeaknessKind;
+use hadr_results::{Metric, Report, ReportBuilder, Row};
+use hadr_scenario::find::{site, spots};
+use hadr_scenario::model::{Failback, Service, Writers};
+use hadr_scenario::{Scenario, without_place};
+use hadr_sim::system::System;
+use std::collections::BTreeSet;
+
+/// A failback is reported if it saves a user group this share of its downtime, and so many seconds a year.
+const NOTABLE_SHARE: f64 = 0.2;
+const NOTABLE_SECONDS: f64 = MINUTE;
+/// The second estimate is no more precise than a default one, which has at least so many trials.
+const PRECISION: f64 = 0.1;
+const FEWEST_TRIALS: u32 = 12;
+
+impl Runner<'_> {
+    /// Adds the finding to a report that has its annual estimate, and records it for a recommendation.
+    pub(crate) fn weigh_failback(
+        &self,
+        context: &Context,
+        scenario: &Scenario,
+        asked: &Asked,
+        report: &mut ReportBuilder,
+    ) {
+        // Of a design that is only compared, no finding is shown, so it matters only where downtime can decide.
+        let can_decide = scenario.has_annual_objectives() || expected_cost(report).is_some();
+        let has_downtime = totals(report).any(|row| row.value * YEAR >= NOTABLE_SECONDS);
+        if (asked.verdicts_only && !can_decide) || !has_downtime || context.is_stopped() {
+            return;
+        }
+        let services = staying_away(scenario);
+        if services.is_empty() {
+            return;
+        }
+
+        let compute =
+            |_: &Context| compare(report, &self.estimate_with_failback(scenario, &services, asked)?, &services);
+        // Shards that divide the trials of a design have no estimate of it, so the merge does this work.
+        let is_saved = context.checkpoint.is_some_and(|checkpoint| checkpoint.store.striped.is_none());
+        let missing = if is_saved {
+            context.saved(&Unit { name: "failback".into(), number: Some(0), basis: "" }, compute).flatten()
+        } else {
+            context.reused(Some("failback".into()), || compute(context))
+        };
+        let Some(missing) = missing else { return };
+
+        let subject = Subject::users(&missing.groups[0].users);
+        let path = format!("services.{}.failover", missing.services[0]);
+        report.add_finding(WeaknessKind::MissingFailback(missing.clone()).of(subject, path), None);
+        report.standing_mut().missing_failback = Some(missing);
+    }
+
+    /// A report with only the annual estimate; none if that has not run to its end.
+    fn estimate_with_failback(&self, scenario: &Scenario, services: &[&str], asked: &Asked) -> Option<Report> {
+        let mut changed = scenario.clone();
+        for &name in services {
+            changed.services.get_mut(name)?.failover.as_mut()?.failback = Failback::Immediate;
+        }
+        let year = &mut changed.study.year;
+        year.trials = year.trials.filter(|&trials| trials <= FEWEST_TRIALS);
+        year.precision.0 = year.precision.0.max(PRECISION);
+
+        let system = System::new(&changed);
+        let goals = Goal::all(&changed, &system);
+        let runner = Runner { checkpoint: None, ..self.quiet() };
+        let context = runner.context(&changed, &system, &goals, asked);
+        let mut report = impact::empty(&changed, &system);
+        runner.estimate_year(&context, &changed, &mut report);
+        let is_settled = context.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty());
+        (is_settled && !context.is_stopped()).then(|| report.finish())
+    }
+}
+
+/// The failover groups that nothing moves back, and for which it can matter which member is the primary. In file order.
+fn staying_away(scenario: &Scenario) -> Vec<&str> {
+    let steps = scenario.runbooks.values().flat_map(|runbook| &runbook.steps);
+    let moved_back: BTreeSet<&str> =
+        steps.flat_map(|step| &step.orders.fail_back).map(|name| without_place(name)).collect_tree();
+    let mut all = Vec::new();
+    for (name, service) in &scenario.services {
+        let Some(failover) = &service.failover else { continue };
+        let stays = failover.failback == Failback::Never && !moved_back.contains(without_place(name));
+        if stays && failover.writers == Writers::One && has_unequal_members(service, scenario) {
+            all.push(name.as_str());
+        }
+    }
+    all.shared_sort_by_key(|name| scenario.order.service(name));
+    all
+}
+
+/// Whether the members of a group differ in role, size or site, or in their distance from what stays in one zone.
+fn has_unequal_members(service: &Service, scenario: &Scenario) -> bool {
+    if !service.members.is_empty() || !service.copies.is_empty() || !service.capacities.is_empty() {
+        return true;
+    }
+    let zones = spots(scenario, service);
+    if zones.iter().any(|zone| site(scenario, zone) != site(scenario, &zones[0])) {
+        return true;
+    }
+    let is_in_first_zone = |other: &Service| other.members.is_empty() && spots(scenario, other) == zones[..1];
+    zones.len() > 1
+        && (scenario.users.values().any(|users| users.place.as_deref() == Some(&*zones[0]))
+            || scenario.services.values().any(is_in_first_zone))
+}
+
+/// None unless a failback saves some user group a notable part of its downtime.
+fn compare(report: &Report, with_failback: &Report, services: &[&str]) -> Option<MissingFailback> {
+    let mut notable = Vec::new();
+    let mut others = Vec::new();
+    for row in totals(report) {
+        let Some(changed) = totals(with_failback).find(|other| other.of == row.of) else { continue };
+        let effect =
+            FailbackEffect { users: row.of.clone(), downtime: row.value * YEAR, with_failback: changed.value * YEAR };
+        let least = (NOTABLE_SHARE * effect.downtime).max(NOTABLE_SECONDS).max(sampling_error(row, changed) * YEAR);
+        if effect.saved() > least { notable.push(effect) } else { others.push(effect) }
+    }
+    notable.shared_sort_by(|a, b| a.saved().total_cmp(&b.saved()));
+    let mut groups = vec![notable.pop()?];
+    others.append(&mut notable);
+    others.shared_sort_by(|a, b| a.saved().total_cmp(&b.saved()));
+    groups.append(&mut others);
+
+    let mut names: Vec<String> = Vec::new();
+    for name in services.iter().map(|name| without_place(name)) {
+        if !names.iter().any(|known| known == name) {
+            names.push(name.into());
+        }
+    }
+    let saving = expected_cost(report).zip(expected_cost(with_failback)).map(|(before, after)| before - after);
+    Some(MissingFailback { services: names, groups, saving })
+}
+
+/// The largest drop that chance explains. The estimates are taken as independent, which overstates it.
+fn sampling_error(before: &Row, after: &Row) -> f64 {
+    match (before.interval, after.interval) {
+        (Some((low, _)), Some((_, high))) => (before.value - low).hypot(high - after.value),
+        _ => f64::INFINITY,
+    }
+}
+
+/// The unavailability of each user group, in elapsed time.
+fn totals(report: &Report) -> impl Iterator<Item = &Row> {
+    let rows = report.elapsed_rows();
+    rows.filter(|row| row.metric == Metric::Unavailability && row.feature.is_none() && row.because.is_none())
+}
+
+fn expected_cost(report: &Report) -> Option<f64> {
+    report.inventory.as_ref()?.cost.as_ref()?.expected()
+}

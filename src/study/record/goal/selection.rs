@@ -1,0 +1,191 @@
+//! The failures that the `after` or the `then` of an objective selects, resolved to the components of a system.
+
+use hadr_results::stress::Step;
+use hadr_results::{Disruption, Kind};
+use hadr_scenario::Scenario;
+use hadr_scenario::find::is_link;
+use hadr_scenario::selector::{Named, Selector, Target};
+use hadr_sim::system::{Component, Instance, Service, System};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// A single failure, an incident, or one step of a sequence.
+#[derive(Clone, Copy)]
+pub(crate) struct Failed<'a> {
+    pub kind: Kind,
+    /// Further kinds that it counts as.
+    classes: &'a [Kind],
+    /// The name of the component, or of the incident.
+    pub subject: &'a str,
+}
+
+impl<'a> Failed<'a> {
+    pub fn step(step: &'a Step, component: &'a str) -> Self {
+        Self { kind: step.kind, classes: &step.classes, subject: component }
+    }
+
+    /// For a disruption that is no sequence.
+    pub(super) fn alone(failure: &'a Disruption) -> Self {
+        Self {
+            kind: failure.kind(),
+            classes: &failure.classes,
+            subject: failure.components.first().unwrap_or(&failure.of),
+        }
+    }
+
+    /// The steps of a sequence.
+    pub(super) fn steps(failure: &'a Disruption) -> impl Iterator<Item = Self> {
+        failure.sequence.iter().zip(&failure.components).map(|(step, component)| Self::step(step, component))
+    }
+
+    pub(super) fn is(self, kind: Kind) -> bool {
+        self.kind == kind || self.classes.contains(&kind)
+    }
+}
+
+/// Without items, it selects any failure.
+#[derive(Clone, PartialEq)]
+pub(super) struct Selection(Arc<[Item]>);
+
+#[derive(PartialEq)]
+pub(super) struct Item {
+    pub selector: Selector,
+    /// The names of the components that a named selector means.
+    components: BTreeSet<String>,
+}
+
+impl Selection {
+    pub fn new(selectors: Vec<Selector>, scenario: &Scenario, system: &System) -> Self {
+        let item = |selector: Selector| {
+            let mut names = BTreeSet::new();
+            for target in selector.targets() {
+                names.extend(components(target, scenario, system).into_iter().map(|one| system.name_of(one)));
+            }
+            Item { selector, components: names }
+        };
+        Self(selectors.into_iter().map(item).collect())
+    }
+
+    pub fn items(&self) -> &[Item] {
+        &self.0
+    }
+
+    pub fn is_any(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Its kind, if it is just one kind.
+    pub fn only_kind(&self) -> Option<Kind> {
+        if let [Item { selector: Selector::Kind(kind), .. }] = self.items() { Some(*kind) } else { None }
+    }
+
+    /// Its items as they are written; empty if `is_any` or `only_kind` says it all.
+    pub fn listed(&self) -> Vec<String> {
+        if self.only_kind().is_some() {
+            return Vec::new();
+        }
+        self.0.iter().map(|item| item.selector.text()).collect()
+    }
+
+    pub fn has_names(&self) -> bool {
+        self.0.iter().any(|item| item.selector.named().is_some())
+    }
+
+    /// Whether one of its items asks for failures of this kind.
+    pub fn asks_for(&self, kind: Kind) -> bool {
+        self.0.iter().any(|item| item.selector.asks_for(kind))
+    }
+
+    pub fn selects(&self, failed: Failed) -> bool {
+        self.is_any() || self.0.iter().any(|item| item.selects(failed))
+    }
+
+    pub fn selects_by_name(&self, failed: Failed) -> bool {
+        self.0.iter().any(|item| item.selector.named().is_some() && item.selects(failed))
+    }
+
+    /// Whether both ask for some of the same failures.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        self.is_any() || other.is_any() || self.0.iter().any(|one| other.0.iter().any(|item| one.overlaps(item)))
+    }
+}
+
+impl Item {
+    pub fn selects(&self, failed: Failed) -> bool {
+        match &self.selector {
+            Selector::Kind(kind) => failed.is(*kind),
+            Selector::Named(Named { targets, .. }) if failed.kind == Kind::Incident => {
+                targets.iter().any(|target| matches!(target, Target::Incident(name) if name == failed.subject))
+            }
+            Selector::Named(named) => self.names(failed.subject) && named.kind.is_none_or(|kind| failed.is(kind)),
+        }
+    }
+
+    pub fn names(&self, component: &str) -> bool {
+        self.components.contains(component)
+    }
+
+    fn overlaps(&self, other: &Self) -> bool {
+        match (&self.selector, &other.selector) {
+            (Selector::Kind(kind), selector) | (selector, Selector::Kind(kind)) => selector.asks_for(*kind),
+            (Selector::Named(one), Selector::Named(named)) => {
+                let is_disaster = |named: &Named| named.kind == Some(Kind::Disaster);
+                let is_shared = !self.components.is_disjoint(&other.components)
+                    || one.targets.iter().any(|target| named.targets.contains(target));
+                is_shared && is_disaster(one) == is_disaster(named)
+            }
+        }
+    }
+}
+
+/// The instances that an objective names one by one. No other may stand for them, nor they for another.
+pub(crate) fn named_instances(scenario: &Scenario, system: &System) -> BTreeSet<Instance> {
+    let mut instances = BTreeSet::new();
+    for target in scenario.named_failures().iter().flat_map(|named| &named.targets) {
+        if let Target::Instance(name) = target {
+            instances.extend(system.named(name));
+        }
+    }
+    instances
+}
+
+fn components(target: &Target, scenario: &Scenario, system: &System) -> Vec<Component> {
+    match target {
+        Target::Site(name) | Target::Zone(name) => {
+            let places = (0..).zip(&system.places).filter(|(_, place)| place.name == *name);
+            places.map(|(place, _)| Component::Place(place)).collect()
+        }
+        Target::Link(name) => {
+            let links = (0..).zip(&system.links).filter(|(_, link)| is_link(name, &link.name, scenario));
+            links.map(|(link, _)| Component::Link(link)).collect()
+        }
+        Target::Service(name) => {
+            let named = (0..).zip(&system.services).filter(|(_, spec)| spec.name == *name);
+            let services = named.flat_map(|(service, _)| system.with_members(service));
+            services.flat_map(|service| of_service(service, system)).collect()
+        }
+        Target::Instance(name) => system.named(name).into_iter().map(Component::Instance).collect(),
+        Target::Release(name) => {
+            let releases = (0..).zip(&system.releases[..system.bad_releases]).filter(|(_, spec)| spec.name == *name);
+            releases.map(|(release, _)| Component::Release(release)).collect()
+        }
+        Target::Incident(_) => Vec::new(),
+    }
+}
+
+/// The instances and copies of a service, its service-wide outages, and its corruptions.
+fn of_service(service: Service, system: &System) -> Vec<Component> {
+    let spec = system.service(service);
+    let mut all: Vec<Component> = spec.instances.clone().chain(spec.copies.clone()).map(Component::Instance).collect();
+    for (number, release) in (0..).zip(&system.releases).skip(system.bad_releases) {
+        let component = Component::Release(number);
+        let is_own = match system.corruption(component) {
+            Some(corruption) => corruption.services.contains(&service),
+            None => release.instances.iter().any(|instance| spec.instances.contains(instance)),
+        };
+        if is_own {
+            all.push(component);
+        }
+    }
+    all
+}

@@ -1,0 +1,101 @@
+//! A missing failback is named, with what it costs.
+
+use crate::support::{MustReplace, assert_says, model};
+use hadr::results::Metric;
+use hadr::{Report, Study, read_report, view};
+use serde_json::Value;
+
+const YEAR: f64 = 365.25 * 86_400.0;
+
+/// `db/1` and `db/2` fail equally often, so without a failback each is the primary half of the time. The link is down
+/// for 2 h in 1,000, which is 17.5 h a year for the users in the other site than the primary.
+const TWO_SITES: &str = "hadr: 1
+places: {east: {failures: {}}, west: {failures: {}}}
+links: {wan: {between: [east, west], mtbf: 998 h, mttr: 2 h}}
+services:
+  db: {in: [east, west], mtbf: 30 days, mttr: 10 min, failover: {decided_by: admin, promotion: 1 s}}
+people: {admin: {notice: 1 s, decide: 1 s}}
+users:
+  eastern: {count: 100, in: east, enter: db, downtime_cost: $1000/h}
+  western: {count: 10, in: west, enter: db}
+objectives: {uptime: {availability: {at_least: 99.95%, of: eastern}}}
+study: {year: {horizon: 20 years, trials: 12, sampling: plain}}
+";
+
+fn with_failback(text: &str) -> String {
+    text.must_replace("promotion: 1 s", "promotion: 1 s, failback: immediate")
+}
+
+fn run(text: &str) -> Report {
+    Study::new(&model(text)).trials(0).run().unwrap()
+}
+
+/// In seconds a year.
+fn downtime(report: &Report, users: &str) -> f64 {
+    let mut rows = report.rows.iter().filter(|row| row.metric == Metric::Unavailability && row.because.is_none());
+    rows.find(|row| row.of == users).unwrap().value * YEAR
+}
+
+fn finding(report: &Report) -> Option<Value> {
+    let saved: Value = serde_json::from_str(&view::json(report)).unwrap();
+    saved["findings"].as_array().unwrap().iter().find(|finding| finding["kind"] == "missing_failback").cloned()
+}
+
+#[test]
+fn the_cost_of_a_missing_failback_is_that_of_a_run_with_one_for_every_group() {
+    let [without, with] = [run(TWO_SITES), run(&with_failback(TWO_SITES))];
+    assert_eq!(finding(&with), None);
+    let found = finding(&without).unwrap();
+    assert_eq!(found["services"], serde_json::json!(["db"]));
+    let groups = found["groups"].as_array().unwrap();
+    assert_eq!(groups.len(), 2);
+    for (group, users, sign) in [(&groups[0], "eastern", 1.0), (&groups[1], "western", -1.0)] {
+        assert_eq!(group["users"], users);
+        let [before, after] = ["downtime", "with_failback"].map(|key| group[key].as_f64().unwrap());
+        assert!((before / downtime(&without, users) - 1.0).abs() < 1e-9, "{group}");
+        assert!((after / downtime(&with, users) - 1.0).abs() < 1e-9, "{group}");
+        // About 1,050 cuts count, whose sum has a standard error of sqrt(2 / 1,050) = 4.4%. This allows for four.
+        let half_of_the_cuts = 0.5 * 0.002 * YEAR;
+        assert!((sign * (before - after) / half_of_the_cuts - 1.0).abs() < 0.18, "{group}");
+    }
+    let saved_hours = (downtime(&without, "eastern") - downtime(&with, "eastern")) / 3600.0;
+    assert!((found["saving"].as_f64().unwrap() / (1000.0 * saved_hours) - 1.0).abs() < 1e-6, "{found}");
+
+    let again = read_report("result.json", view::json(&without).as_bytes()).unwrap();
+    assert_says(&view::answer(&again, false), &["db never fails back, which costs eastern", "western", "`failback`"]);
+}
+
+#[test]
+fn a_recommendation_names_the_design_that_lacks_a_failback() {
+    let text = TWO_SITES.must_replace("in: [east, west]", "in: east, instances: 2").must_replace("20 years", "5 years")
+        + "what_if: {stretched: {services: {db: {in: [east, west]}}}}";
+    let model = model(&text);
+    let study = Study::new(&model).trials(0);
+    for report in [study.run().unwrap(), study.optimize(&[]).unwrap()] {
+        assert_eq!(finding(&report), None);
+        let said = view::recommendation(&report).join(" ");
+        assert_says(&said, &["In stretched, db never fails back, which costs eastern", "It would save about $"]);
+    }
+}
+
+#[test]
+fn nothing_is_said_if_a_failback_exists_or_changes_little() {
+    let short = TWO_SITES.must_replace("20 years", "5 years");
+    let by_runbook = short.clone() + "runbooks: {return: {when: {back: db}, by: admin, steps: [{fail_back: db}]}}";
+    let everywhere = short.must_replace("in: east, enter", "enter").must_replace("in: west, enter", "enter");
+    for text in [by_runbook, everywhere] {
+        assert_eq!(finding(&run(&text)), None);
+    }
+}
+
+#[test]
+fn a_work_directory_gives_the_same_finding() {
+    let model = model(&TWO_SITES.must_replace("20 years", "5 years"));
+    let directory = tempfile::tempdir().unwrap();
+    let plain = finding(&Study::new(&model).trials(0).run().unwrap());
+    assert!(plain.is_some());
+    for threads in [1, 2] {
+        let study = Study::new(&model).trials(0).threads(threads).work_dir(directory.path());
+        assert_eq!(finding(&study.run().unwrap()), plain);
+    }
+}
