@@ -14,6 +14,7 @@ pub const BEFORE_BACKUP: &str = " just before a backup";
 pub const BEFORE_BATCH: &str = " just before a batch";
 pub const AFTER_ABORTED_BACKUP: &str = " just after an aborted backup";
 pub const AFTER_BACKUP: &str = " just after ";
+const BEFORE_SLOWER_BACKUP: &str = " just before a slower backup is preferred";
 
 /// Follows a time after the first week, which differs only for a backup whose interval does not divide a week.
 const OF_WEEK: &str = " of week ";
@@ -22,6 +23,20 @@ const OF_WEEK: &str = " of week ";
 pub fn at_time(name: &str, at: f64) -> String {
     let week = if at > WEEK { format!("{OF_WEEK}{}", (at / WEEK).floor() + 1.0) } else { String::new() };
     format!("{name} at {}{week}", Moment(at).time_of_week())
+}
+
+/// The phase at which a faster backup is only just preferred. If there are several, the later ones are numbered from 2.
+pub fn before_slower_backup(position: usize) -> String {
+    if position == 0 { BEFORE_SLOWER_BACKUP.into() } else { format!("{BEFORE_SLOWER_BACKUP} ({})", position + 1) }
+}
+
+/// The inverse of `before_slower_backup`.
+pub fn read_before_slower_backup(words: &str) -> Option<usize> {
+    let number = words.strip_prefix(BEFORE_SLOWER_BACKUP)?;
+    if number.is_empty() {
+        return Some(0);
+    }
+    number.strip_prefix(" (")?.strip_suffix(')')?.parse::<usize>().ok()?.checked_sub(1)
 }
 
 /// The name of a failure. That of an incident is the user's own text, which can resemble any part of the grammar.
@@ -57,6 +72,11 @@ impl<'a> FailureName<'a> {
         let phases = [BEFORE_BACKUP, BEFORE_BATCH, AFTER_ABORTED_BACKUP];
         if let Some(rest) = phases.into_iter().find_map(|words| name.strip_suffix(words)) {
             return name.split_at(rest.len());
+        }
+        if let Some(start) = name.rfind(BEFORE_SLOWER_BACKUP)
+            && read_before_slower_backup(&name[start..]).is_some()
+        {
+            return name.split_at(start);
         }
         match name.rsplit_once(AFTER_BACKUP) {
             Some((rest, source)) if source.starts_with("backup ") => name.split_at(rest.len()),

@@ -130,6 +130,14 @@ pub enum Note {
         features: Vec<(String, f64)>,
         has_conditions: bool,
     },
+    /// An RTO is met only because the service `subject` is restored from `source`, even if the copy `newer` loses less
+    /// data. That one would take `delay` longer.
+    OlderBackup {
+        subject: String,
+        source: String,
+        newer: String,
+        delay: f64,
+    },
     /// An RPO is met, but covers no destruction, which would break it.
     DisksComeBack(Destruction),
     /// What an RPO is exposed to, if it is untested or covers only other destructions.
@@ -315,6 +323,10 @@ impl Note {
             Self::DrainNotCounted { subject } => {
                 format!("not covered: the lag that a draining backlog adds by writing faster to {subject}")
             }
+            Self::OlderBackup { subject, source, newer, delay } => format!(
+                "only if {subject} is restored from {source}, even when {newer} is newer: that takes {} longer",
+                time(*delay)
+            ),
             Self::DisksComeBack(destruction) => format!("not covered: {}", destruction.text()),
             Self::NeverDestroyed(destruction) => {
                 format!("not covered, since no stated failure does it: {}", destruction.text())

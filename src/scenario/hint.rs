@@ -29,6 +29,7 @@ const SYNONYMS: &[(&str, &[&str], &str)] = &[
     ("service", &["corruption"], "corruptions"),
     ("copy", &RESTORE_TIME, "restore"),
     ("restore", &["time", "takes"], "duration"),
+    ("restore", &["source", "backup"], "from"),
     ("autoscale", &["takes", "duration", "warmup"], "delay"),
     ("users", &["backup", "secondary", "failover"], "fallback"),
     ("users", &["entry", "service", "uses", "use"], "enter"),

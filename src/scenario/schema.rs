@@ -1,6 +1,6 @@
 //! Generates the JSON Schema of scenario files. Unlike the derived schema of `model`, it includes the short forms.
 
-use super::shape::{self, BOOLEANS, Field, Object, Shape};
+use super::shape::{self, BOOLEANS, Field, NEVER, Object, Shape};
 use super::{data, shared_options};
 use hadr_core::value::{self, word_pattern};
 use serde_json::{Map, Value, json};
@@ -122,6 +122,8 @@ impl Writer {
             vec![json!({"enum": products}), matching(word_pattern(products))]
         } else if object.name == "place" && field.name == "count" {
             [self.forms(&field.shape), vec![matching(value::site_count_pattern())]].concat()
+        } else if field.may_be_never {
+            [self.forms(&field.shape), vec![matching(word_pattern([NEVER]))]].concat()
         } else if field.name == "mtbf" {
             let rate = self.define("FailureRate", |_| matching(value::failure_rate_pattern()));
             [self.forms(&field.shape), vec![rate]].concat()

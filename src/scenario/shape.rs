@@ -7,6 +7,7 @@
 //! - `x-bare`: the field that a single value is short for.
 //! - `x-any-of`: fields of which at least one is required.
 //! - `x-positive`: fields that cannot be 0.
+//! - `x-or-never`: optional times that can be `never`, which also overrides a product profile.
 
 use super::model::extension::ScenarioExtension;
 use super::model::{Kind, Scenario};
@@ -73,6 +74,8 @@ pub struct Field {
     pub required: bool,
     /// Whether a value of 0 is an error.
     pub positive: bool,
+    /// Whether `never` stands for no value.
+    pub may_be_never: bool,
     /// Whether it comes from the extension of its type, so that the type itself cannot hold it.
     pub is_extension: bool,
     pub shape: Shape,
@@ -80,6 +83,9 @@ pub struct Field {
 
 /// The suffix of a type that adds keys to a released one.
 const EXTENSION: &str = "Extension";
+
+/// See `Field::may_be_never`.
+pub const NEVER: &str = "never";
 
 /// The words that are read as booleans, in any letter case.
 pub const BOOLEANS: [(&str, bool); 6] =
@@ -131,7 +137,7 @@ impl Field {
     fn optional(name: &str, description: &str, shape: Shape) -> Self {
         let name = name.to_owned();
         let description = description.to_owned();
-        Self { name, description, required: false, positive: false, is_extension: false, shape }
+        Self { name, description, required: false, positive: false, may_be_never: false, is_extension: false, shape }
     }
 
     /// The key and its description, as help in a message. Empty if the field has no doc comment.
@@ -247,6 +253,7 @@ fn object(name: &str, schema: &Value, all: &Value) -> Object {
 fn declared_fields(name: &str, schema: &Value, all: &Value) -> Vec<Field> {
     let mut fields = Vec::new();
     let positive = texts(&schema["x-positive"]);
+    let or_never = texts(&schema["x-or-never"]);
     for one in schema["oneOf"].as_array().map_or(std::slice::from_ref(schema), Vec::as_slice) {
         let required = texts(&one["required"]);
         fields.extend(one["properties"].as_object().into_iter().flatten().map(|(field, schema)| Field {
@@ -254,6 +261,7 @@ fn declared_fields(name: &str, schema: &Value, all: &Value) -> Vec<Field> {
             description: schema["description"].as_str().map_or_else(|| description_of(one), str::to_owned),
             required: required.contains(field),
             positive: positive.contains(field),
+            may_be_never: or_never.contains(field),
             is_extension: false,
             shape: shape(schema, all, name),
         }));

@@ -12,6 +12,9 @@ pub enum SchedulePhase {
     Oldest,
     /// The backups with the name that has this hash are new, and all else is as with `Oldest`.
     Newest(u64),
+    /// As `Oldest`, but a backup that would lose to a slower copy is only just new enough to be preferred. If that has
+    /// several ages, as for the services on one storage, the number selects one, from 0.
+    Tipping(usize),
 }
 
 impl SchedulePhase {

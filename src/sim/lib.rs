@@ -52,7 +52,7 @@ pub use order::{LoggedEvent, NoEffect};
 pub use people::{Decision, Work};
 pub use phases::Phases;
 pub use serve::data_loss::{DataState, WriteAccount};
-pub use storage::{DataHistory, DataStage, RecoveryPoint};
+pub use storage::{DataHistory, DataStage, OlderRestore, RecoveryPoint, RestoreChoices};
 pub use system::data::Timing;
 pub use traffic::{BacklogFigures, Lacks, WaitReason};
 pub use trial::{Injection, NormalOperation, Observer, ScriptAction, Trial, TrialOptions, TrialSetup, Unobserved};

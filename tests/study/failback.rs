@@ -62,7 +62,10 @@ fn the_cost_of_a_missing_failback_is_that_of_a_run_with_one_for_every_group() {
     assert!((found["saving"].as_f64().unwrap() / (1000.0 * saved_hours) - 1.0).abs() < 1e-6, "{found}");
 
     let again = read_report("result.json", view::json(&without).as_bytes()).unwrap();
-    assert_says(&view::answer(&again, false), &["db never fails back, which costs eastern", "western", "`failback`"]);
+    assert_says(
+        &view::answer(&again, false),
+        &["db never fails back, which costs eastern", "with a failback", "western"],
+    );
 }
 
 #[test]

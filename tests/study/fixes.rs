@@ -217,10 +217,17 @@ fn an_assumed_time_is_a_requirement_to_be_measured() {
 #[test]
 fn nothing_is_proposed_where_only_a_premise_could_change() {
     let provider = model(&SINGLE.must_replace("mttr: 4 h", "sla: 99.9%, mttr: 10 min"));
+    let explained = explain(&provider, "back");
+    assert!(explained.searched && explained.fixes.is_empty(), "{:?}", explained.fixes);
+}
+
+/// The principal is alone for 1 h. An operator takes 15 min, and the front ends tolerate 30.
+#[test]
+fn a_principal_without_quorum_gets_an_operator_and_the_incident_stays() {
     let mirror = Model::load("scenarios/sql-mirror.yaml").unwrap();
-    for explained in [explain(&provider, "back"), explain(&mirror, "never without full service")] {
-        assert!(explained.searched && explained.fixes.is_empty(), "{:?}", explained.fixes);
-    }
+    let fix = explain(&mirror, "never without full service").fixes.remove(0);
+    let settings: Vec<String> = fix.settings.iter().map(ToString::to_string).collect();
+    assert_eq!(settings, ["services.sql.failover.forced_by=on-call"]);
 }
 
 fn explain(model: &Model, objective: &str) -> ExplainedObjective {

@@ -20,6 +20,7 @@ mod reasons;
 mod reference;
 mod repeated;
 mod repeated_damage;
+mod restore_choice;
 mod sampling;
 mod service_rto;
 mod shortcuts;

@@ -157,7 +157,7 @@ objectives: {back: {rto: {at_most: 1 h, after: site}}}";
         let verdict = verdict(&after(pool, selection));
         assert_eq!((verdict.verdict, verdict.failures.len(), verdict.when.as_deref()), (Held::Met, 1, Some(case)));
     }
-    assert_says(&note(&after(pool, "web/1")), &["instance web/2 (+2)"]);
+    assert_says(&note(&after(pool, "web/1")), &["instance web/2 (and 2 like it)"]);
     let idle = verdict(&after(pool, "primary web"));
     assert_eq!(
         (idle.verdict, idle.note.as_deref()),
@@ -179,7 +179,7 @@ fn one_of_equal_sites_can_be_named_and_so_can_all() {
         let (_, when, value) = outcome(&after(STORES, selection));
         assert_eq!((&*when, value), (case, hours), "{selection}");
     }
-    assert_says(&note(&after(STORES, "link line@store-4")), &["not covered: link line@store-1 (+4)"]);
+    assert_says(&note(&after(STORES, "link line@store-4")), &["not covered: link line@store-1 (and 4 like it)"]);
 }
 
 /// Two instances of one service are down until the first repair, and any other pair only for a failover.

@@ -33,13 +33,14 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest, each with what it usually takes.
-const RULES: [(Means, Rule); 26] = [
+const RULES: [(Means, Rule); 27] = [
     (Means::Setting, failover::failbacks),
     (Means::Setting, operations::tiers),
     (Means::Setting, failover::forced_failovers),
     (Means::Setting, counts::scaling_limits),
     (Means::Setting, operations::rollouts),
     (Means::Setting, operations::fallbacks),
+    (Means::Setting, protection::restore_sources),
     (Means::Setting, requirements::configured_times),
     (Means::Setting, protection::synchronous_replication),
     (Means::Addition, counts::people),

@@ -4,10 +4,34 @@ use super::clues::Clues;
 use super::remedy::{Edit, Remedy, key, new_name};
 use super::requirements::{LEAST_CONFIGURED, shorter};
 use super::work::{ON_CALL, Work, of_new_copy, operator};
-use hadr_results::reason::ObstacleKind;
+use hadr_results::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::draft::scalar;
 use hadr_scenario::model::{Replication, Service};
 use hadr_scenario::without_place;
+
+/// A fixed source for the restores of a service that has a choice: a faster one for an RTO, a newer one for an RPO.
+pub(super) fn restore_sources(clues: &Clues) -> Vec<Remedy> {
+    let mut all = Vec::new();
+    if !clues.is_about_data() && !clues.may_wait_for(&[WaitKind::Restore]) {
+        return all;
+    }
+    for (name, service) in clues.services() {
+        let copies = service.copies.iter().filter(|(_, copy)| !copy.log_only).map(|(copy, _)| copy);
+        let sources: Vec<&String> = service.backups.keys().chain(copies).collect();
+        if service.restore.is_none() || sources.len() + usize::from(service.stored_on().is_some()) < 2 {
+            continue;
+        }
+        let price = if clues.is_about_data() { "take longer" } else { "lose more data" };
+        for source in sources.into_iter().filter(|source| clues.scenario.restore_source(name) != Some(source.as_str()))
+        {
+            let edit = Edit::new(format!("restore {} from {source}", clues.owner(name, "restore")))
+                .set(clues.path(name, "restore.from"), scalar(source))
+                .caveat(format!("a restore from a fixed source can {price}"));
+            all.push(Remedy::new([edit]));
+        }
+    }
+    all
+}
 
 /// A first backup, a backup outside the failed place, and somewhere to restore it.
 pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {

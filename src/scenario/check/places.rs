@@ -40,6 +40,15 @@ pub fn check(checker: &mut Checker<'_>) {
         if one == other {
             checker.error(&path, format!("{} connects {} to itself", quote(name), quote(one)), "name two sites");
         }
+        if one != other
+            && let Some(shared) = site(scenario, one).filter(|&first| site(scenario, other) == Some(first))
+        {
+            let message = format!("{} has both ends in the site {}", quote(name), quote(shared));
+            let help = "the zones of a site always reach each other; for a link that can fail between them, make each \
+                        a site of its own under `places`";
+            checker.error(&path, message, help);
+            continue;
+        }
         for (at, end) in (1..).zip(&link.between).filter(|(_, end)| !scenario.places.contains_key(&***end)) {
             if let Some(site) = site(scenario, end) {
                 let help = format!("links connect sites: write {}", quote(site));

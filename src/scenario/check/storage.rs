@@ -2,7 +2,8 @@
 
 use super::Checker;
 use crate::model::Service;
-use hadr_core::phrase::quote;
+use crate::without_place;
+use hadr_core::phrase::{instead, quote};
 
 pub(super) fn check(checker: &mut Checker<'_>) {
     for (name, service) in &checker.scenario.services {
@@ -10,6 +11,7 @@ pub(super) fn check(checker: &mut Checker<'_>) {
             pieces(checker, name, service, needed);
         }
         data_loss(checker, name, service);
+        restore_source(checker, name, service);
         for (copy, spec) in &service.copies {
             if !service.members.is_empty() && !spec.log_only && *spec.promoted_by != *"nobody" {
                 let message = "a copy of a service with `members` serves no clients, so it is never promoted";
@@ -24,6 +26,20 @@ pub(super) fn check(checker: &mut Checker<'_>) {
             }
         }
     }
+}
+
+fn restore_source(checker: &mut Checker<'_>, name: &str, service: &Service) {
+    let Some(from) = checker.scenario.restore_source(name) else { return };
+    let is_broken = ["backups", "copies"].iter().any(|key| checker.is_broken(&format!("services.{name}.{key}")));
+    let copies = service.copies.iter().filter(|(_, copy)| !copy.log_only).map(|(copy, _)| copy);
+    let sources: Vec<&str> = service.backups.keys().chain(copies).map(String::as_str).collect();
+    if is_broken || sources.contains(&from) {
+        return;
+    }
+    let help =
+        if sources.is_empty() { "add it under `backups`".into() } else { instead(from, sources.iter().copied()) };
+    let message = format!("{} has no backup or copy {} to restore from", quote(without_place(name)), quote(from));
+    checker.error(&format!("services.{name}.restore.from"), message, help);
 }
 
 fn data_loss(checker: &mut Checker<'_>, name: &str, service: &Service) {

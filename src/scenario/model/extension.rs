@@ -85,11 +85,14 @@ pub(crate) struct ServiceExtension {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("x-positive" = ["start_empty"]))]
+#[schemars(extend("x-positive" = ["start_empty"], "x-or-never" = ["start_empty"]))]
 pub(crate) struct RestoreExtension {
     /// The time to start again with empty data if no copy is left; by default, never. It ends only annual downtime,
     /// and delays the restores onto a storage.
     pub start_empty: Option<Law>,
+    /// The backup or copy to restore from; by default, the one whose expected duration plus data loss is least.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

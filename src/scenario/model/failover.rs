@@ -358,7 +358,7 @@ pub enum WriteMajority {
 
 /// Shards with a primary each, such as the databases of a cluster. They share one quorum.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("x-bare" = "count"))]
+#[schemars(extend("x-bare" = "count", "x-or-never" = ["replaced_after"]))]
 pub struct Partitions {
     /// The number of partitions. A list gives it for one member, two, and so on; its last number applies to more.
     #[schemars(inner(range(min = 1)))]

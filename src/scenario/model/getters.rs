@@ -76,6 +76,11 @@ impl Scenario {
         self.extension().services.get(service)?.restore.as_ref()?.start_empty.as_ref()
     }
 
+    /// The `restore.from` of a service.
+    pub fn restore_source(&self, service: &str) -> Option<&str> {
+        self.extension().services.get(service)?.restore.as_ref()?.from.as_deref()
+    }
+
     /// The `total_loss` objectives, by name.
     pub fn total_loss_objectives(&self) -> impl Iterator<Item = (&String, &TotalLoss)> {
         self.extension().objectives.iter().filter_map(|(name, objective)| Some((name, objective.total_loss.as_ref()?)))

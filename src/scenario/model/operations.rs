@@ -22,7 +22,7 @@ pub struct Person {
     pub act: Law,
     /// Duty hours. Default: always.
     pub hours: Option<Hours>,
-    /// Response time outside duty hours. By default, work waits for the next shift.
+    /// The time to come in outside duty hours, which is added to `notice`. By default, work waits for the next shift.
     pub call_in: Option<Law>,
 }
 

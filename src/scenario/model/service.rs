@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 /// A pool of equivalent instances, or a group of other services.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("x-positive" = ["capacity_each", "sign_in_rate_each"], "x-like" = "services"))]
+#[schemars(extend("x-positive" = ["capacity_each", "sign_in_rate_each"], "x-like" = "services", "x-or-never" = ["replaced_after", "restart"]))]
 pub struct Service {
     /// The sites or zones of its instances, which are assigned round-robin.
     #[serde(rename = "in")]

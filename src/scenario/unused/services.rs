@@ -48,6 +48,11 @@ pub(super) fn find(scenario: &Scenario, unused: &mut Unused) {
             let reason = "each of its `corruptions` has its own `noticed_after`";
             unused.add(&format!("{owner}.restore"), &["noticed_after"], reason, REMOVE);
         }
+        let has_other_copies =
+            service.failover.is_some() || service.pieces_needed.is_some() || service.stored_on().is_some();
+        if service.backups.len() == 1 && !has_other_copies {
+            unused.add(&format!("{owner}.restore"), &["from"], "there is only one backup to restore from", REMOVE);
+        }
         sized_data(unused, &owner, name, service, &roles, scenario);
         if service.runs_on.is_none() {
             unused.add(&owner, &["size_each"], &format!("{} has no hosts", quote(name)), "remove it, or add `runs_on`");
@@ -120,7 +125,12 @@ fn states_every_detection(name: &str, service: &Service, scenario: &Scenario) ->
 fn restores(unused: &mut Unused, owner: &str, service: &Service) {
     let reason = "nothing corrupts or destroys data, so there is no restore";
     let help = "add an incident with `corrupt` or `destroy`, or an objective with `after: disaster`";
-    unused.add(&format!("{owner}.restore"), &["noticed_after", "decided_by", "duration", "start_empty"], reason, help);
+    unused.add(
+        &format!("{owner}.restore"),
+        &["noticed_after", "decided_by", "duration", "start_empty", "from"],
+        reason,
+        help,
+    );
     for copy in service.copies.keys() {
         unused.add(&format!("{owner}.copies.{copy}"), &["delay", "restore"], reason, help);
     }

@@ -210,8 +210,7 @@ impl PartitionView<'_> {
 
     /// The candidates for which an operator is called when there is no primary.
     pub fn called_candidates(self, environment: &dyn Environment) -> NodeSet {
-        let rules = &self.spec.rules;
-        let is_always_called = rules.is_ordered || rules.is_forced || self.is_detached();
+        let is_always_called = self.has_operator() || self.is_detached();
         self.candidates(By::Operator, environment).filter(|node| {
             is_always_called
                 || self.spec.copies.contains(node)
@@ -232,7 +231,19 @@ impl PartitionView<'_> {
 
     /// Whether an operator is called for a `starved_primary`.
     pub fn awaits_forced_writes(self) -> bool {
-        (self.spec.rules.is_forced || self.spec.rules.is_ordered) && self.starved_primary().is_some()
+        self.has_operator() && self.starved_primary().is_some()
+    }
+
+    /// Whether a person decides on its failovers, or forces those that do not happen by themselves.
+    pub fn has_operator(self) -> bool {
+        self.spec.rules.is_ordered || self.spec.rules.is_forced
+    }
+
+    /// Whether its operator holds a failback back, because no user would reach the first member.
+    pub fn is_failback_held(self, environment: &dyn Environment) -> bool {
+        let home = self.layout.home();
+        self.has_operator()
+            && self.primary().is_some_and(|primary| primary != home && environment.would_strand_users(primary, home))
     }
 
     /// Whether a switchover to a node would lose no write.

@@ -85,6 +85,10 @@ pub trait Environment {
     fn bandwidth(&self, from: NodeId, to: NodeId) -> f64;
     /// Whether a node is about to be shut down for maintenance.
     fn is_draining(&self, node: NodeId) -> bool;
+    /// Whether some user reaches the first node, and none the second.
+    fn would_strand_users(&self, _from: NodeId, _to: NodeId) -> bool {
+        false
+    }
     /// Samples the start time of a cold standby, in seconds.
     fn start_time(&self, node: NodeId, at: &Moment) -> f64;
     /// Samples whether a cold standby fails to start. If so, it is ordered down.

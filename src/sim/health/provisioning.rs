@@ -2,7 +2,8 @@
 
 use super::Health;
 use crate::order::{Moment, Provisioning};
-use crate::system::{Instance, System};
+use crate::system::{Instance, Placement, System};
+use hadr_scenario::model::Locality;
 
 impl Health {
     #[inline]
@@ -31,11 +32,41 @@ impl Health {
         state.provisioning == Provisioning::Unused && state.failures == 0 && state.domain_failures == 0
     }
 
+    /// Where a slot without a server can be launched while its own zone is down: in the working zone with the fewest
+    /// instances, in the same site if possible.
+    pub(crate) fn launch_zone(&self, instance: Instance, system: &System) -> Option<Placement> {
+        let state = &self.instances[instance];
+        if state.provisioning == Provisioning::Provisioned || state.failures > 0 || state.domain_failures == 0 {
+            return None;
+        }
+        let here = self.placement_of(instance, system);
+        let zones = system.rules_of(instance)?.zones.iter().copied();
+        let zones = zones.filter(|&zone| self.is_zone_up(zone, system) && self.may_move(instance, zone, system));
+        zones.min_by_key(|&zone| (!system.share(Locality::Site, zone, here), self.locations.count_at(zone)))
+    }
+
     pub(crate) fn provision(&mut self, instance: Instance, state: Provisioning, at: &mut Moment, system: &System) {
+        if state == Provisioning::Launching
+            && let Some(zone) = self.launch_zone(instance, system)
+        {
+            self.move_slot(instance, zone, system);
+        }
         self.instances[instance].provisioning = state;
         self.instances[instance].is_new = true;
         self.changed.push(instance);
         self.update_state(instance, at, system);
+
+        let home = system.initial_placement(instance);
+        let is_away = self.host_of(instance).is_none() && self.placement_of(instance, system) != home;
+        if state == Provisioning::Unused && is_away && self.is_zone_up(home, system) {
+            self.move_slot(instance, home, system);
+        }
+    }
+
+    /// Moves a slot that has no server to a working zone.
+    fn move_slot(&mut self, instance: Instance, to: Placement, system: &System) {
+        self.relocate(instance, to, system);
+        self.instances[instance].domain_failures = 0;
     }
 
     /// Sets the state of a slot before a trial begins, without a start time.

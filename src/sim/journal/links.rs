@@ -45,7 +45,8 @@ impl LinkHistory {
             if duration <= 0.0 {
                 continue;
             }
-            let own = users.iter().filter(|user| user.service == service);
+            // A paused transfer has a wait of its own.
+            let own = users.iter().filter(|user| user.service == service && user.rate > 0.0);
             let channels: BTreeSet<Channel> = own.flat_map(|user| user.channels.iter().copied()).collect();
             for channel in channels {
                 let link = channel.link;

@@ -3,6 +3,7 @@
 //!
 //! A failback falls due whenever it becomes possible, so a step that has failed is not repeated until something changes.
 
+use crate::serve::Sites;
 use crate::system::{Command, Level, Runbook, System, When};
 use crate::traffic::Stages;
 
@@ -155,6 +156,7 @@ fn is_away(failback: Command, system: &System, Stages { serve, health, .. }: &St
             partition.last_primary() != home
                 && partition.up().contains(home)
                 && partition.primary().is_some_and(|primary| primary != home)
+                && !partition.is_failback_held(&Sites::new(group, system, health))
         }
         Command::Repoint(from, home) => {
             let target = serve.target(home);

@@ -64,10 +64,13 @@ impl<'a> RunbookContext<'a> {
         Sites::new(group, self.system, self.stages.health)
     }
 
-    /// Whether a partition has a primary, other than one that waits for an operator to force writes with fewer replicas.
+    /// Whether a partition has a primary, other than one that waits for an operator: to force writes with fewer
+    /// replicas, or to replace it because no user reaches it.
     pub fn has_primary(&self, group: Group) -> bool {
         let partition = self.partition(group);
-        !partition.primaries().is_empty() && !partition.awaits_forced_writes()
+        !partition.primaries().is_empty()
+            && !partition.awaits_forced_writes()
+            && !self.stages.serve.is_isolated(group, self.system, self.stages.health)
     }
 
     pub fn is_failing_over(&self, group: Group) -> bool {

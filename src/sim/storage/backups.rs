@@ -56,6 +56,17 @@ impl Periods {
         let inside: f64 = self.0.iter().map(overlap).sum();
         to - from - inside
     }
+
+    /// The time from which so many `seconds` until `to` lie in no period.
+    pub fn rewind(&self, to: f64, seconds: f64) -> f64 {
+        let mut from = to - seconds;
+        for period in self.0.iter().rev().filter(|period| period.from < to) {
+            if period.to > from {
+                from -= period.to.min(to) - period.from;
+            }
+        }
+        from
+    }
 }
 
 #[derive(Clone)]
@@ -184,6 +195,20 @@ impl BackupLog {
             search.worst_case(latest)?
         };
         Some((began, at.now.max(began + lasts)))
+    }
+
+    /// For a schedule without `at`: the first time from `earliest` on at which its newest usable backup can have begun.
+    pub fn first_possible(&self, number: usize, source: &SourceSpec, damage: Damage, earliest: f64) -> Option<f64> {
+        let Holds::Backups { every, at: None, lasts, keep } = source.holds else { return None };
+        let schedule = &self.schedules[number];
+        let search = BackupSearch { schedule, corrupt: &self.corrupt, damage, every, lasts, keep };
+        let gaps = schedule.missed.0.iter().chain(&schedule.aborted.0).chain(&self.corrupt.0).map(|gap| gap.to);
+        let starts =
+            gaps.chain([earliest, damage.known_at - keep]).filter(|start| (earliest..damage.since).contains(start));
+        let is_newest = |start: &f64| {
+            search.newest_usable(start + MARGIN_SECONDS).is_some_and(|began| (began - start).abs() < every / 2.0)
+        };
+        starts.filter(is_newest).reduce(f64::min)
     }
 }
 

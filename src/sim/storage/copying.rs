@@ -1,10 +1,11 @@
 //! Copies data that has a size: in a restore, and to the empty instances of a service without failover.
 
 use super::restore::{Plan, Progress, Restore};
-use super::sources::Origin;
+use super::sources::{Candidate, Origin};
 use super::transfer::{Purpose, Transfer};
 use super::{Shard, Storage, Store};
 use crate::bandwidth::{Flow, Share};
+use crate::health::Health;
 use crate::order::Moment;
 use crate::system::data::SizeSpec;
 use crate::system::urgency::Restores;
@@ -21,6 +22,26 @@ impl<'a> Store<'a> {
     /// How many equal partitions a shard stands for.
     fn weight(self, shard: Shard) -> f64 {
         shard.map_or(1.0, |group| f64::from(self.system.failover_group(group).weight))
+    }
+
+    /// Where a restore that has no server yet will go: the first working placement, or else the first of all.
+    fn future_site(self) -> Option<Site> {
+        let mut placements = self.system.service(self.service).placements();
+        let working = placements.clone().find(|&placement| self.health.is_placement_up(placement, self.system));
+        Some(self.system.placement(working.or(placements.next())?).site)
+    }
+
+    /// The bytes per second between two sites. If they are cut off from each other, those of normal operation.
+    fn expected_bandwidth(self, from: Site, to: Site) -> f64 {
+        if !self.system.has_bandwidths || from == to {
+            return f64::INFINITY;
+        }
+        if self.health.can_reach(from, to) {
+            return self.health.bandwidth(self.system, from, to);
+        }
+        let mut intact = Health::new(self.system);
+        intact.start(&mut Moment::new(), self.system, false);
+        intact.bandwidth(self.system, from, to)
     }
 }
 
@@ -102,6 +123,27 @@ impl Storage {
             add_batch_transfers(&mut transfers, &batches, size, store);
         }
         transfers
+    }
+
+    /// The seconds to copy all that is damaged from one copy, with the links to itself.
+    pub(super) fn expected_copy_time(&self, store: Store, shard: Shard, copy: Candidate) -> f64 {
+        let Some(size) = store.size() else { return 0.0 };
+        let server =
+            self.servers(store, shard).into_iter().find(|&server| self.can_restore(store, copy.origin, server));
+        let plan = Plan::new(shard, copy, server.unwrap_or(store.members().start));
+        let Some(from) = self.transfer_source(store, plan) else { return 0.0 };
+        let site = store.storage_site().or(server.map(|server| store.site_of(server)));
+        let to = site.or_else(|| store.future_site()).unwrap_or(from);
+
+        let mut rate = size.restore_rate.min(store.expected_bandwidth(from, to));
+        for replica in store.synchronous_sites() {
+            rate = rate.min(store.expected_bandwidth(to, replica));
+        }
+        let data = &self.data[&store.service];
+        let partitions = store.system.partitions_of(store.service).len();
+        let is_partial = partitions > 1 && !data.stranded.is_empty() && !data.is_known_corrupt();
+        let share = if is_partial { data.stranded.len() as f64 / partitions as f64 } else { 1.0 };
+        share * size.bytes / rate
     }
 
     /// Whether a server would need the bandwidth of a link to get restored data from another site.

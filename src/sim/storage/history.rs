@@ -36,10 +36,7 @@ impl Storage {
     pub fn history(&self, service: Service, at: &Moment, world: World) -> DataHistory {
         let Some(store) = world.store(service) else { return DataHistory::default() };
         let data = &self.data[&service];
-        let best_copy = |shard| {
-            let copies = self.own_copies(store, shard, at).into_iter();
-            Some((shard, copies.min_by(|a, b| a.loss.total_cmp(&b.loss))?))
-        };
+        let best_copy = |shard| Some((shard, self.pending_copy(store, shard, at)?));
         let best_copies = self.damaged(store).into_iter().filter_map(best_copy);
         let pending =
             self.worst_point(store, best_copies, at.now).or_else(|| self.backup_before_storage_damage(store, at));
@@ -51,12 +48,8 @@ impl Storage {
     fn backup_before_storage_damage(&self, store: Store, at: &Moment) -> Option<RecoveryPoint> {
         let storage = store.system.storage_of(store.service)?;
         let damage = self.topmost_damage(storage, at.now, store.system)?;
-        let data = &self.data[&store.service];
-        let backups = store.spec.sources.iter().enumerate().filter_map(|(number, source)| {
-            let (point, _) = data.backups.newest(number, source, damage, at)?;
-            Some(self.recovery_point(store, None, Origin::Source(number), point, at.now))
-        });
-        backups.min_by(|a, b| a.loss.total_cmp(&b.loss))
+        let &backup = self.copies_above(store, damage, None, at).first()?;
+        Some(self.recovery_point(store, None, backup.origin, backup.point, at.now))
     }
 
     /// What the worst of these shards returns to. None if all go on from a replica, or from nothing.

@@ -24,6 +24,7 @@ impl Storage {
         let stranded = self.stranded(store);
         let mut missed = Vec::new();
         for &plan in &run.plans {
+            self.note_tradeoff(store, plan.tradeoff, at);
             self.load(store, plan, at);
             missed.extend(self.restart_shard(store, plan, stranded.contains(&plan.shard), at));
         }
@@ -38,7 +39,7 @@ impl Storage {
     }
 
     /// Gives a shard the writes of the restored copy.
-    fn load(&mut self, store: Store, Plan { shard, copy, server }: Plan, at: &Moment) {
+    fn load(&mut self, store: Store, Plan { shard, copy, server, .. }: Plan, at: &Moment) {
         match copy.origin {
             Origin::Node(group, from) if shard == Some(group) => {
                 let to = store.partition(group).empty().with(store.node_of(server));

@@ -1,8 +1,6 @@
-//! Data loss, in seconds of writes: what the primary lacks, or else the newest surviving copy.
+//! Data loss, in seconds of writes: what the primary lacks, or else the copy that a failover or a restore would take.
 
-use super::restore::Restore;
-use super::sources::Origin;
-use super::{Shard, Storage, Store, World};
+use super::{Shard, Storage, World};
 use crate::failover::PartitionView;
 use crate::order::Moment;
 use crate::system::{Group, NodeId, Service, System, Who};
@@ -104,7 +102,7 @@ impl Storage {
         self.lost_in_restores(service, world.system) + self.pending_loss(service, at, world)
     }
 
-    /// What the worst shard of a service lacks, or else its best copy.
+    /// What the worst shard of a service lacks, or else the copy that it returns to.
     pub(super) fn loss_of_shards(&self, service: Service, at: &Moment, world: World) -> f64 {
         let of_group = |group| self.partition_loss(group, at, world);
         let Some(store) = world.store(service) else {
@@ -117,23 +115,12 @@ impl Storage {
         }
         let of_shard = |shard: Shard| {
             let is_damaged = damaged.binary_search(&shard).is_ok();
-            if is_damaged { self.least_restore_loss(store, shard, at) } else { shard.map_or(0.0, of_group) }
+            if !is_damaged {
+                return shard.map_or(0.0, of_group);
+            }
+            self.pending_copy(store, shard, at).map_or(f64::INFINITY, |copy| copy.loss)
         };
         store.shards().map(of_shard).fold(0.0, f64::max)
-    }
-
-    /// What the best of a damaged shard's own copies lacks. Infinite if none is left.
-    fn least_restore_loss(&self, store: Store, shard: Shard, at: &Moment) -> f64 {
-        let mut least = self.own_copies(store, shard, at).iter().map(|copy| copy.loss).fold(f64::INFINITY, f64::min);
-        // The source of a running restore does not expire.
-        if let Restore::Running(run) = &self.data[&store.service].restore {
-            for plan in &run.plans {
-                if plan.shard == shard && matches!(plan.copy.origin, Origin::Source(_)) {
-                    least = least.min(plan.copy.loss);
-                }
-            }
-        }
-        least
     }
 
     /// What the primary of a partition lacks, or else its best replica.

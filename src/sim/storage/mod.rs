@@ -6,6 +6,7 @@
 //! rebuilds on, and `Storage::review` afterwards, which records what is damaged now and whether a restore could begin.
 
 mod backups;
+mod choice;
 mod copying;
 mod corruption;
 mod destruction;
@@ -28,6 +29,7 @@ use super::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service,
 use crate::journal::{Label, ServiceWait};
 pub(crate) use backups::BackupGap;
 use backups::BackupLog;
+pub use choice::{OlderRestore, RestoreChoices};
 use corruption::{Corruption, Spared};
 pub(super) use destruction::erases;
 use hadr_core::event::{EventKind, Subject};
@@ -35,6 +37,7 @@ pub use history::DataHistory;
 pub use history::RecoveryPoint;
 use restore::{Progress, Restore};
 pub(super) use rounds::excess_age;
+use sources::Tradeoff;
 use std::collections::{BTreeMap, BTreeSet};
 use storage_failover::StorageFailovers;
 use transfer::Transfer;
@@ -125,6 +128,8 @@ struct Data {
     failovers: StorageFailovers,
     /// Seconds of writes that completed restores did not bring back.
     lost: f64,
+    /// Those of the completed restores that have passed anything over.
+    tradeoffs: Vec<Tradeoff>,
     history: DataHistory,
 }
 

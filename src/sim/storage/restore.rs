@@ -7,7 +7,7 @@
 //!    returns, and then `Resuming`.
 //! 5. `end_run` loads the data and returns to `Idle`, or goes back to step 3 if the backup is unreadable.
 
-use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin};
+use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin, Tradeoff};
 use super::transfer::{Purpose, Transfer};
 use super::{Shard, Storage, Store};
 use crate::attempts::Action;
@@ -59,9 +59,15 @@ pub(super) struct Plan {
     pub shard: Shard,
     pub copy: Candidate,
     pub server: Instance,
+    pub tradeoff: Tradeoff,
 }
 
 impl Plan {
+    /// A plan that has been compared with no other.
+    pub fn new(shard: Shard, copy: Candidate, server: Instance) -> Self {
+        Self { shard, copy, server, tradeoff: Tradeoff { chosen: copy.origin, newer: None, tipping_point: None } }
+    }
+
     /// Whether it restarts a partition from one of its own replicas, rather than replace its data.
     pub fn is_restart(self) -> bool {
         matches!(self.copy.origin, Origin::Node(group, _) if self.shard == Some(group))
@@ -108,6 +114,12 @@ impl Run {
         }
         alone.resume(store, at);
         alone.end() - at.now
+    }
+
+    /// What an operator takes `left` to be.
+    fn expected_left(&self, store: Store, at: &Moment) -> f64 {
+        let copy = self.slowest().copy;
+        (self.left(store, at) - (copy.done - copy.expected_end)).max(0.0)
     }
 
     fn pause(&mut self, now: f64) {
@@ -287,14 +299,16 @@ impl Storage {
 
     /// The run with which a restore should start over. None if it should go on as it is.
     ///
-    /// A blocked restore starts over on a server that need not wait for a dependency. After a corruption, a restore
-    /// also starts over from newer data that has come within reach, if the writes that this saves exceed the delay.
+    /// A blocked restore starts over on a server that need not wait for a dependency. A restore also starts over
+    /// from a copy that has come within reach, if the expected time left plus the data lost is then less.
     fn better_run(&self, store: Store, run: &Run, at: &Moment) -> Option<Run> {
         let is_blocked = missing_dependency(store, &run.plans, at.now).is_some();
         // Another member has the newest data that there is.
-        let is_from_peer = matches!(run.slowest().copy.origin, Origin::Node(..));
-        let may_save_writes = self.data[&store.service].is_known_corrupt() && !is_from_peer;
-        if !is_blocked && !may_save_writes {
+        let origin = run.slowest().copy.origin;
+        let is_from_peer = matches!(origin, Origin::Node(..));
+        let has_choice = self.data[&store.service].is_known_corrupt() || store.spec.sources.len() > 1;
+        let may_gain = has_choice && !is_from_peer;
+        if !is_blocked && !may_gain {
             return None;
         }
         let plans = self.plans(store, at);
@@ -302,10 +316,13 @@ impl Storage {
             return None;
         }
         let other = self.new_run(store, plans, at.now);
-        let delay = (other.left(store, at) - run.left(store, at)).max(0.0);
-        let saves_writes = may_save_writes && run.worst_loss() - other.worst_loss() > delay + LOSS_TOLERANCE_SECONDS;
+        let may_save_time = other.slowest().copy.origin != origin && !store.is_named(origin) && !at.restores_newest;
+        let delay = other.expected_left(store, at) - run.expected_left(store, at);
+        let delay = if may_save_time { delay } else { delay.max(0.0) };
+        let is_comparable = may_gain && other.plans.len() >= run.plans.len();
+        let gains = is_comparable && run.worst_loss() - other.worst_loss() > delay + LOSS_TOLERANCE_SECONDS;
         let ends_wait = is_blocked && missing_dependency(store, &other.plans, at.now).is_none();
-        (saves_writes || ends_wait).then_some(other)
+        (gains || ends_wait).then_some(other)
     }
 
     /// New servers for the empty instances whose place is down: in `restore.to`, or else back where they began.
@@ -359,16 +376,21 @@ impl Storage {
     fn plan(&self, store: Store, shard: Shard, at: &Moment) -> Option<Plan> {
         let mut servers = self.servers(store, shard);
         servers.shared_sort_by_key(|&server| store.missing_dependency(server, at.now).is_some());
-        for copy in self.acceptable(store, shard, at) {
-            if let Some(&server) = servers.iter().find(|&&server| self.can_restore(store, copy.origin, server)) {
-                return Some(Plan { shard, copy, server });
-            }
+        if !servers.iter().any(|&server| store.health.up(server)) {
+            return None;
         }
-        None
+        let server_for =
+            |copy: &Candidate| servers.iter().copied().find(|&server| self.can_restore(store, copy.origin, server));
+        let mut copies = self.acceptable(store, shard, at);
+        copies.retain(|copy| server_for(copy).is_some());
+        let &copy = copies.first()?;
+        let damage = self.data[&store.service].damage_to_undo(shard, at.now);
+        let tradeoff = self.weigh(store, shard, copy, &copies, damage, at);
+        Some(Plan { shard, copy, server: server_for(&copy)?, tradeoff })
     }
 
     /// The instances that can receive the data and be primary afterwards, in order of preference.
-    fn servers(&self, store: Store, shard: Shard) -> Vec<Instance> {
+    pub(super) fn servers(&self, store: Store, shard: Shard) -> Vec<Instance> {
         let Some(group) = shard else { return store.members().collect() };
         let view = store.partition(group);
         let nodes = if self.data[&store.service].is_known_corrupt() {
@@ -396,7 +418,7 @@ impl Storage {
     }
 
     /// Whether a server can be restored from an origin. Erasure-coded data needs a server for each piece within reach.
-    fn can_restore(&self, store: Store, origin: Origin, server: Instance) -> bool {
+    pub(super) fn can_restore(&self, store: Store, origin: Origin, server: Instance) -> bool {
         let site = store.site_of(server);
         let near = || store.members().filter(|&other| store.health.serves(other, site, store.system)).count();
         store.health.up(server)

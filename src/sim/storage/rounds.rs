@@ -63,6 +63,11 @@ impl Storage {
             return;
         }
         let ordered = self.ordered_rounds.clone();
+        let sources = &store.spec.sources[..];
+        let mut durations = vec![0.0; sources.len()];
+        if sources.len() > 1 {
+            durations = (0..sources.len()).map(|source| self.source_duration(store, None, source, at.now)).collect();
+        }
         let log = &mut self.data_mut(store).backups;
         for (schedule, excess) in log.schedules.iter_mut().zip(&usual.excess) {
             // This holds even for a damage whose time is left open.
@@ -70,7 +75,8 @@ impl Storage {
                 schedule.destroyed_at = f64::INFINITY;
             }
         }
-        Past { rounds: &usual.rounds, sources: &store.spec.sources, damage, at }.enter(log, &ordered);
+        Past { rounds: &usual.rounds, sources, durations: &durations, named: store.named_source(), damage, at }
+            .enter(log, &ordered);
         for (source, _) in usual.excess.iter().enumerate().filter(|(_, excess)| excess.mean.is_infinite()) {
             let holds = store.spec.sources[source].holds;
             let culprits = usual.rounds.iter().filter(|round| round.is_certain());
@@ -82,9 +88,14 @@ impl Storage {
 }
 
 /// The time before a damage.
+#[derive(Clone, Copy)]
 struct Past<'a> {
     rounds: &'a [UsualRound],
     sources: &'a [SourceSpec],
+    /// By source: the expected seconds of a restore, or 0 if there is no choice.
+    durations: &'a [f64],
+    /// The source that `restore.from` names.
+    named: Option<usize>,
     damage: Damage,
     at: &'a Moment,
 }
@@ -98,7 +109,7 @@ impl Past<'_> {
             schedule.destroyed_at = schedule.destroyed_at.max(earliest);
         }
 
-        let is_worst = self.at.schedule_phase == SchedulePhase::Oldest;
+        let is_worst = matches!(self.at.schedule_phase, SchedulePhase::Oldest | SchedulePhase::Tipping(_));
         let mut free = Vec::new();
         for round in self.rounds {
             let due_of = |all: &[Due]| Some(all.iter().find(|due| due.maintenance == round.maintenance)?.at);
@@ -112,7 +123,13 @@ impl Past<'_> {
                 free.push(round);
             }
         }
-        while let Some((position, due)) = self.worst_timing(log, &free) {
+        // A tipping point holds for the rounds as they are worst without it.
+        let mut unanchored = self.at.scratch();
+        if matches!(unanchored.schedule_phase, SchedulePhase::Tipping(_)) {
+            unanchored.backup_anchors.clear();
+        }
+        let timed = Past { at: &unanchored, ..*self };
+        while let Some((position, due)) = timed.worst_timing(log, &free) {
             let round = free.remove(position);
             self.add(log, round, due, since);
             log.rounds.timings.push(Due { maintenance: round.maintenance, at: due });
@@ -161,18 +178,18 @@ impl Past<'_> {
         on_clock.filter(move |period| period.start < since)
     }
 
-    /// The first of the `free` rounds that loses the most data at some timing, and when it is then due. None if none
-    /// adds to the loss.
+    /// The first of the `free` rounds that raises `least_cost` the most at some timing, and when it is then due.
+    /// None if none raises it.
     fn worst_timing(&self, log: &BackupLog, free: &[&UsualRound]) -> Option<(usize, f64)> {
         let mut worst = None;
-        let mut highest = self.least_loss(log);
+        let mut highest = self.least_cost(log);
         for (position, round) in free.iter().enumerate() {
             for due in self.due_times(log, round) {
                 let mut with_round = log.clone();
                 self.add(&mut with_round, round, due, self.damage.since);
-                let loss = self.least_loss(&with_round);
-                if loss > highest + LEAST_GAIN {
-                    highest = loss;
+                let cost = self.least_cost(&with_round);
+                if cost > highest + LEAST_GAIN {
+                    highest = cost;
                     worst = Some((position, due));
                 }
             }
@@ -193,10 +210,13 @@ impl Past<'_> {
         times
     }
 
-    /// The seconds of writes since the newest backup. Infinite without one.
-    fn least_loss(&self, log: &BackupLog) -> f64 {
-        let points = (0..self.sources.len()).filter_map(|source| self.recovery_point(log, source));
-        points.map(|point| log.idle.outside(point, self.damage.since)).fold(f64::INFINITY, f64::min)
+    /// The seconds of writes since the backup that a restore would take, plus its duration. Infinite without one.
+    fn least_cost(&self, log: &BackupLog) -> f64 {
+        let cost = |source: usize| {
+            Some(log.idle.outside(self.recovery_point(log, source)?, self.damage.since) + self.durations[source])
+        };
+        let least = || (0..self.sources.len()).filter_map(cost).fold(f64::INFINITY, f64::min);
+        self.named.and_then(cost).unwrap_or_else(least)
     }
 
     /// When the newest backup of a source began.
@@ -213,6 +233,7 @@ pub(crate) fn excess_age(rounds: &[UsualRound], sources: &[SourceSpec], source: 
     let Holds::Backups { every, at, lasts, .. } = holds else { return Excess::NONE };
     let mut moment = Moment::new();
     moment.schedule_phase = SchedulePhase::Oldest;
+    let durations = vec![0.0; sources.len()];
     let mut worst = 0.0_f64;
     for time in worst_times(rounds, source, holds) {
         let mut log = BackupLog::new(sources.len());
@@ -221,9 +242,9 @@ pub(crate) fn excess_age(rounds: &[UsualRound], sources: &[SourceSpec], source: 
         }
         let since = time.first - 2.0 * MARGIN_SECONDS;
         let damage = Damage { since, destroyed_at: Some(since), known_at: since };
-        let past = Past { rounds, sources, damage, at: &moment };
+        let past = Past { rounds, sources, durations: &durations, named: None, damage, at: &moment };
         past.enter(&mut log, &[]);
-        worst = worst.max(past.least_loss(&log) - every - lasts);
+        worst = worst.max(past.least_cost(&log) - every - lasts);
     }
     let mean = at.map_or(0.0, |first| mean_excess_age(rounds, source, first..first + lasts, every));
     Excess { mean, worst: worst.max(mean) }

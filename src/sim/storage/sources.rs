@@ -3,6 +3,7 @@
 use super::backups::Damage;
 use super::corruption::Spared;
 use super::{Data, Shard, Storage, Store};
+use crate::engine::Law;
 use crate::order::Moment;
 use crate::system::data::SourceSpec;
 use crate::system::graph::Id;
@@ -38,6 +39,37 @@ pub(super) struct Candidate {
     pub loss: f64,
     /// When a restore that starts now would end.
     pub done: f64,
+    /// `done` with mean times, which is all that an operator knows of it.
+    pub expected_end: f64,
+}
+
+/// What else a restore could have taken.
+#[derive(Clone, Copy)]
+pub(super) struct Tradeoff {
+    pub chosen: Origin,
+    pub newer: Option<Newer>,
+    /// (`SourceSpec::key`, time). See `RestoreChoices::tipping_points`.
+    pub tipping_point: Option<(u64, f64)>,
+}
+
+/// See `OlderRestore`.
+#[derive(Clone, Copy)]
+pub(super) struct Newer {
+    pub origin: Origin,
+    pub saving: f64,
+    pub delay: f64,
+}
+
+impl Candidate {
+    /// A copy whose restore can begin at `ready`, and `takes` a time from the random stream `key`.
+    pub fn new(origin: Origin, point: f64, loss: f64, ready: f64, (takes, key): (&Law, u64), at: &Moment) -> Self {
+        Self { origin, point, loss, done: ready + at.sample(takes, key), expected_end: ready + takes.mean() }
+    }
+
+    /// What a restore of the storage brings back, which needs no further time.
+    pub fn volume(point: f64, loss: f64, now: f64) -> Self {
+        Self { origin: Origin::Volume, point, loss, done: now, expected_end: now }
+    }
 }
 
 impl Store<'_> {
@@ -50,8 +82,8 @@ impl Store<'_> {
     /// A start without any data. It takes the time of `start_empty`, if that is stated.
     pub(super) fn empty_copy(self, at: &Moment) -> Candidate {
         let key = self.system.service(self.service).key;
-        let duration = self.system.start_empty(self.service).map_or(0.0, |duration| at.sample(duration, key));
-        Candidate { origin: Origin::Empty, point: f64::NEG_INFINITY, loss: f64::INFINITY, done: at.now + duration }
+        let takes = self.system.start_empty(self.service).unwrap_or(&Law::ZERO);
+        Candidate::new(Origin::Empty, f64::NEG_INFINITY, f64::INFINITY, at.now, (takes, key), at)
     }
 }
 
@@ -77,7 +109,7 @@ impl Origin {
 impl Data {
     /// The damage that the restore of a shard must undo. A known corruption takes all shards back to the earliest
     /// damage; otherwise a stranded shard goes back only to its own destruction.
-    fn damage_to_undo(&self, shard: Shard, now: f64) -> Option<Damage> {
+    pub(super) fn damage_to_undo(&self, shard: Shard, now: f64) -> Option<Damage> {
         let destroyed_at = self.stranded_since(shard);
         let since = match destroyed_at {
             Some(time) if !self.is_known_corrupt() => time,
@@ -109,20 +141,20 @@ impl Data {
 }
 
 impl Storage {
-    /// The copies that an operator would restore, best first. After a destruction, only those with the least data loss
-    /// qualify, even if they are unreachable for now.
+    /// The copies that an operator would restore, best first. After a destruction, none qualifies that loses more data
+    /// than a better one, even if that is unreachable for now.
     pub(super) fn acceptable(&self, store: Store, shard: Shard, at: &Moment) -> Vec<Candidate> {
         let mut copies = self.own_copies(store, shard, at);
         copies.extend(self.peer_copies(store, at));
         copies.retain(|copy| copy.done.is_finite());
-        // Among copies with equal loss, the newest comes first, and then the fastest.
-        copies.shared_sort_by(|a, b| b.point.total_cmp(&a.point).then(a.done.total_cmp(&b.done)));
+        self.rank(store, shard, &mut copies, at);
         let accepts_any_loss = self.data[&store.service].is_known_corrupt() || self.needs_own_restore(store, shard);
-        if accepts_any_loss {
-            copies.shared_sort_by(|a, b| a.loss.total_cmp(&b.loss));
-        } else {
-            let least = copies.iter().map(|copy| copy.loss).fold(f64::INFINITY, f64::min);
-            copies.retain(|copy| copy.loss <= least + LOSS_TOLERANCE_SECONDS);
+        if !accepts_any_loss {
+            let mut least = f64::INFINITY;
+            copies.retain(|copy| {
+                least = least.min(copy.loss);
+                copy.loss <= least + LOSS_TOLERANCE_SECONDS
+            });
         }
         if copies.is_empty()
             && store.starts_afresh(at)
@@ -148,8 +180,7 @@ impl Storage {
             let Some((point, ready)) = data.newest_point(shard, number, source, damage, at) else { continue };
             let origin = Origin::Source(number);
             let loss = self.restore_loss(store, shard, origin, point, at.now);
-            let done = ready + at.sample(&source.takes, source.key);
-            copies.push(Candidate { origin, point, loss, done });
+            copies.push(Candidate::new(origin, point, loss, ready, (&source.takes, source.key), at));
         }
         copies.extend(match shard {
             Some(group) if data.is_known_corrupt() => self.spared_members(store, group, at),
@@ -163,11 +194,11 @@ impl Storage {
     fn spared_members(&self, store: Store, group: Group, at: &Moment) -> Vec<Candidate> {
         let spec = store.partition(group).spec;
         let offline = self.data[&store.service].offline(Some(group));
-        let candidate = |(member, point)| Candidate {
-            origin: Origin::Spared(member),
-            point,
-            loss: self.restore_loss(store, Some(group), Origin::Spared(member), point, at.now),
-            done: at.now + at.sample(&spec.rules.copy_promotion, spec.key_of(store.node_of(member))),
+        let candidate = |(member, point)| {
+            let origin = Origin::Spared(member);
+            let loss = self.restore_loss(store, Some(group), origin, point, at.now);
+            let takes = (&spec.rules.copy_promotion, spec.key_of(store.node_of(member)));
+            Candidate::new(origin, point, loss, at.now, takes, at)
         };
         offline.filter(|(server, _)| store.members().contains(server)).map(candidate).collect()
     }
@@ -179,11 +210,10 @@ impl Storage {
         let Some(restore) = store.system.restores.get(&store.service) else { return Vec::new() };
         let mut points: Vec<f64> = self.data[&store.service].offline(None).map(|(_, point)| point).collect();
         points.shared_sort_by(|a, b| b.total_cmp(a));
-        let candidate = |point| Candidate {
-            origin: Origin::Pieces(point),
-            point,
-            loss: self.rollback_loss(store, None, point, at.now),
-            done: at.now + at.sample(&restore.duration, store.system.key_of(store.members().start)),
+        let candidate = |point| {
+            let loss = self.rollback_loss(store, None, point, at.now);
+            let takes = (&restore.duration, store.system.key_of(store.members().start));
+            Candidate::new(Origin::Pieces(point), point, loss, at.now, takes, at)
         };
         // A piece also serves for any earlier point. The points are newest first, so the first few have too few pieces.
         points.into_iter().skip(needed - 1).map(candidate).collect()
@@ -210,10 +240,10 @@ impl Storage {
             let who = rules.nodes[node.index()].who;
             let source = store.spec.sources.iter().find(|source| source.copy.map(Who::Instance) == Some(who));
             let distribution = source.map_or(&rules.copy_promotion, |source| &source.takes);
-            let done = at.now + at.sample(distribution, view.spec.key_of(node));
+            let takes = (distribution, view.spec.key_of(node));
             let loss = self.node_loss(group, node, at, store.world());
             if loss.is_finite() {
-                candidates.push(Candidate { origin: Origin::Node(group, node), point: at.now, loss, done });
+                candidates.push(Candidate::new(Origin::Node(group, node), at.now, loss, at.now, takes, at));
             }
         }
         candidates

@@ -1,14 +1,16 @@
 //! The data of a service that is stored on another one, if it or one beside it has backups of its own.
 //!
 //! It lacks whatever the failovers of its storage have lost. When the storage is restored, it goes back to the same
-//! recovery point, unless one of its own backups is newer: its volume then counts as corrupt until it is restored too.
+//! recovery point, unless a backup of its own is preferred: its volume then counts as corrupt until it is restored too.
 //! A storage without any copy starts empty, so that there is something to restore onto.
 
 use super::backups::Damage;
+use super::choice::TIPPING_MARGIN_SECONDS;
 use super::corruption::Corruption;
 use super::restore::{Plan, Restore, Run};
-use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin};
+use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Origin, Tradeoff};
 use super::{Data, Shard, Storage, Store, World};
+use crate::deviation::SchedulePhase;
 use crate::order::Moment;
 use crate::system::{Service, System};
 use hadr_core::event::EventKind;
@@ -30,6 +32,8 @@ struct Rollback {
     point: f64,
     /// The seconds of writes since the recovery point.
     loss: f64,
+    /// The storage, and the index among its `DataSpec::sources` of what it is restored from.
+    source: Option<(Service, usize)>,
 }
 
 impl Store<'_> {
@@ -50,7 +54,7 @@ impl Data {
     }
 
     /// What a restore that ends now does to its worst shard. None if it only restarts replicas.
-    fn rollback(&self, run: &Run, now: f64) -> Option<Rollback> {
+    fn rollback(&self, storage: Service, run: &Run, now: f64) -> Option<Rollback> {
         let plans = run.plans.iter().filter(|plan| !plan.is_restart());
         let loss_of = |plan: &Plan| {
             let last_write = self.stranded_since(plan.shard).unwrap_or(now);
@@ -60,14 +64,8 @@ impl Data {
             }
         };
         let point = plans.clone().map(|plan| plan.copy.point).reduce(f64::min)?;
-        Some(Rollback { damage: self.damage(now)?, point, loss: plans.map(loss_of).fold(0.0, f64::max) })
-    }
-
-    /// The recovery point of its newest backup from before some damage. Negative infinity if there is none.
-    fn newest_backup(&self, store: Store, damage: Damage, at: &Moment) -> f64 {
-        let sources = store.spec.sources.iter().enumerate();
-        let backups = sources.filter_map(|(number, source)| self.backups.newest(number, source, damage, at));
-        backups.map(|(point, _)| point).fold(f64::NEG_INFINITY, f64::max)
+        let source = run.slowest().copy.origin.source().map(|number| (storage, number));
+        Some(Rollback { damage: self.damage(now)?, point, source, loss: plans.map(loss_of).fold(0.0, f64::max) })
     }
 
     /// Discards what a running restore has written, because the storage has gone back to the time `point`.
@@ -135,7 +133,7 @@ impl Storage {
     ) -> Vec<Candidate> {
         if let Some(point) = self.data[&store.service].volume.point {
             let loss = self.rollback_loss(store, shard, point, at.now);
-            copies.push(Candidate { origin: Origin::Volume, point, loss, done: at.now });
+            copies.push(Candidate::volume(point, loss, at.now));
         }
         let has_backups = |service| store.world().store(service).is_some_and(|above| !above.spec.sources.is_empty());
         if copies.is_empty() && !store.starts_afresh(at) && store.system.stored_above(store.service).any(has_backups) {
@@ -148,13 +146,14 @@ impl Storage {
     /// loaded, which clears the write logs.
     pub(super) fn roll_back_stored_services(&mut self, storage: Store, run: &Run, at: &mut Moment) {
         let world = storage.world();
-        let Some(rollback) = self.data[&storage.service].rollback(run, at.now) else { return };
+        let Some(rollback) = self.data[&storage.service].rollback(storage.service, run, at.now) else { return };
         for store in world.system.stored_above(storage.service).filter_map(|service| world.store(service)) {
-            // A backup of this service, or of one between it and the storage, may be newer than the storage.
+            // A backup of this service, or of one between it and the storage, may be preferred to the storage.
             let mut best_point = rollback.point;
             let layers = world.system.with_storage(store.service).take_while(|&layer| layer != storage.service);
-            for layer in layers.filter_map(|layer| world.store(layer)) {
-                best_point = best_point.max(self.data[&layer.service].newest_backup(layer, rollback.damage, at));
+            for layer in Vec::from_iter(layers).into_iter().rev().filter_map(|layer| world.store(layer)) {
+                let volume = self.volume_at(layer, best_point, at.now);
+                best_point = self.copies_above(layer, rollback.damage, Some(volume), at)[0].point;
             }
             self.data_mut(store).lost += lost_in_failovers(storage.service, best_point, world);
         }
@@ -187,17 +186,108 @@ impl Storage {
         // A backup of the service must predate its own undetected corruption as well as the damage of its storage.
         let damage = Damage { since: rollback.damage.since.min(data.corrupt_since()), ..rollback.damage };
         let is_volume_usable = data.is_volume_usable(point);
-        let is_volume_best =
-            is_volume_usable && data.newest_backup(store, damage, at) <= point + LOSS_TOLERANCE_SECONDS;
+        let mut is_volume_best = false;
+        if is_volume_usable {
+            let volume = self.volume_at(store, point, at.now);
+            let mut tradeoff = self.weigh_volume(store, damage, volume, rollback.source, at);
+            is_volume_best = tradeoff.chosen == Origin::Volume;
+            // A restore of its own makes its choice anew.
+            tradeoff.newer.take_if(|_| !is_volume_best);
+            self.note_tradeoff(store, tradeoff, at);
+        }
         if !is_volume_best {
             let volume = Volume { point: is_volume_usable.then_some(point), destroyed_at: damage.destroyed_at };
             self.require_own_restore(store, volume, damage, at);
             return None;
         }
 
+        let data = self.data_mut(store);
         let loss = data.discard_writes(store, rollback, at.now);
         data.undo_damage(damage, point, at.now);
         Some(Rollback { loss, ..rollback })
+    }
+
+    /// The volume of a service whose storage returns to the time `point`.
+    fn volume_at(&self, store: Store, point: f64, now: f64) -> Candidate {
+        let loss = if point.is_finite() { self.loss_above(store, point, now) } else { f64::INFINITY };
+        Candidate::volume(point, loss, now)
+    }
+
+    /// The seconds of writes that a service on a storage lacks after a return to the time `point`.
+    fn loss_above(&self, store: Store, point: f64, now: f64) -> f64 {
+        let in_failovers = lost_in_failovers(store.system.bottom_storage(store.service), point, store.world());
+        in_failovers + self.data[&store.service].backups.idle.outside(point, now)
+    }
+
+    /// The `volume` of a service whose storage is damaged, and those of its backups that are newer. The best is first.
+    pub(super) fn copies_above(
+        &self,
+        store: Store,
+        damage: Damage,
+        volume: Option<Candidate>,
+        at: &Moment,
+    ) -> Vec<Candidate> {
+        let mut copies = Vec::from_iter(volume);
+        for (number, source) in store.spec.sources.iter().enumerate() {
+            let Some((point, ready)) = self.data[&store.service].backups.newest(number, source, damage, at) else {
+                continue;
+            };
+            let loss = self.loss_above(store, point, at.now);
+            if volume.is_none_or(|volume| loss < volume.loss - LOSS_TOLERANCE_SECONDS) {
+                copies.push(Candidate::new(
+                    Origin::Source(number),
+                    point,
+                    loss,
+                    ready,
+                    (&source.takes, source.key),
+                    at,
+                ));
+            }
+        }
+        self.rank(store, None, &mut copies, at);
+        copies
+    }
+
+    /// Chooses between the `volume` of a service and its backups. For the `source`, see `Rollback`.
+    fn weigh_volume(
+        &self,
+        store: Store,
+        damage: Damage,
+        volume: Candidate,
+        source: Option<(Service, usize)>,
+        at: &Moment,
+    ) -> Tradeoff {
+        let copies = self.copies_above(store, damage, Some(volume), at);
+        let chosen = copies[0];
+        let mut tradeoff = self.weigh(store, None, chosen, &copies, Some(damage), at);
+        let could_tip = chosen.origin != Origin::Volume && !store.is_named(chosen.origin);
+        if could_tip
+            && at.schedule_phase == SchedulePhase::Oldest
+            && let Some((storage, number)) = source
+            && let Some(below) = store.world().store(storage)
+        {
+            // Twice the margin lets the volume win even if a faster backup is at its tipping point too.
+            let gain = self.expected_duration(store, None, chosen, at.now) - 2.0 * TIPPING_MARGIN_SECONDS;
+            let earliest = self.data[&store.service].backups.idle.rewind(chosen.point, gain);
+            let spec = &below.spec.sources[number];
+            if let Some(start) = self.data[&storage].backups.first_possible(number, spec, damage, earliest) {
+                tradeoff.tipping_point = Some((spec.key, start));
+            }
+        }
+        tradeoff
+    }
+
+    /// What a service will choose once its storage has been restored. None unless that is damaged.
+    pub(super) fn tradeoff_before_storage_restore(&self, store: Store, at: &Moment) -> Option<Tradeoff> {
+        let world = store.world();
+        let storage = world.system.storage_of(store.service)?;
+        let damage = self.topmost_damage(storage, at.now, world.system)?;
+        let source = world.store(storage).and_then(|below| {
+            let copy = self.pending_copy(below, *self.damaged(below).first()?, at)?;
+            Some((storage, copy.origin.source()?))
+        });
+        let volume = Candidate::volume(damage.since, self.pending_loss(storage, at, world), at.now);
+        Some(self.weigh_volume(store, damage, volume, source, at))
     }
 
     /// Marks the data of a service as corrupt, so that it is restored from its own backups or from its `volume`.
@@ -228,11 +318,8 @@ impl Storage {
         }
         let of_storage = self.pending_loss(storage, at, world);
         let Some(damage) = self.topmost_damage(storage, at.now, world.system) else { return of_storage };
-        let point = data.newest_backup(store, damage, at);
-        if point.is_infinite() {
-            return of_storage;
-        }
-        of_storage.min(lost_in_failovers(bottom, point, world) + data.backups.idle.outside(point, at.now))
+        let volume = Candidate::volume(damage.since, of_storage, at.now);
+        self.copies_above(store, damage, Some(volume), at)[0].loss
     }
 }
 

@@ -56,7 +56,8 @@ pub struct Recovery {
     pub restart: Option<Law>,
     /// After any failure.
     pub replacement: Option<Law>,
-    /// A product profile promises a new primary only, so a scripted failure of a replica lasts as stated.
+    /// A product profile promises a new primary only, so a scripted failure of a replica lasts as stated. So does any
+    /// failure with a `for`.
     pub is_implied: bool,
 }
 
@@ -96,6 +97,12 @@ impl System {
     #[inline]
     pub(crate) fn tenancy(&self, guest: Instance, host: Instance) -> Option<&Tenancy> {
         self.rules_of(guest)?.tenancy(self.service_of(host))
+    }
+
+    /// Whether only a product profile says that a failed instance is replaced.
+    #[doc(hidden)]
+    pub fn has_implied_replacement(&self, instance: Instance) -> bool {
+        self.placement_rules.recovery.get(&self.service_of(instance)).is_some_and(|recovery| recovery.is_implied)
     }
 
     /// The host pools that a service can run on, in all layers.

@@ -32,7 +32,7 @@ pub enum ScriptAction {
 }
 
 impl ScriptAction {
-    /// None for `FollowDemand`, which no failure or incident has.
+    /// None for the injections that change nothing by themselves.
     pub fn from_injection(injection: Injection) -> Option<Self> {
         Some(match injection {
             Injection::Fail(component, refuses) => Self::Lose(component, refuses),
@@ -45,7 +45,7 @@ impl ScriptAction {
                 let number = 2 * step.surge().0 + u32::from(matches!(step, DemandStep::End(_)));
                 Self::Mend(Component::Release(FIRST_DEMAND_STEP + number))
             }
-            Injection::FollowDemand => return None,
+            Injection::HoldDown(_) | Injection::FollowDemand => return None,
         })
     }
 

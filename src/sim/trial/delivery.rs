@@ -73,6 +73,7 @@ impl Trial<'_> {
                 self.serve.step_demand(step, at.now, system);
                 self.traffic.step_demand(step, at, system);
             }
+            Injection::HoldDown(instance) => self.health.hold_down(instance),
             Injection::FollowDemand => {}
             Injection::Repair(component) => {
                 let is_repaired = self.health.repair(component, at, system);

@@ -4,7 +4,7 @@ use crate::engine::Chance;
 use crate::journal::Label;
 use crate::system::data::Timing;
 use crate::system::graph::DemandStep;
-use crate::system::{Command, Component, FailureMode, Service, System};
+use crate::system::{Command, Component, FailureMode, Instance, Service, System};
 use crate::traffic::Window;
 use std::sync::atomic::AtomicBool;
 
@@ -13,6 +13,8 @@ use std::sync::atomic::AtomicBool;
 pub enum Injection {
     /// Fails a component. With `true` only the process dies, so callers are refused at once instead of timing out.
     Fail(Component, bool),
+    /// Comes just before a `Fail` that has a stated duration, which no replacement of a product profile cuts short.
+    HoldDown(Instance),
     /// Repairs a component at once, ending one `Fail`.
     Repair(Component),
     /// Queues the repair of a component after a `Fail`. The failure mode gives the crew and the repair time.

@@ -71,6 +71,9 @@ pub(super) fn worst(
     if phase == SchedulePhase::Any {
         return Anchors::new();
     }
+    if let SchedulePhase::Tipping(position) = phase {
+        return at_tipping_points(script, position, deviation, system);
+    }
     let mut damages: Vec<(f64, Damage)> =
         script.iter().filter_map(|&(at, action)| Some((at, Damage::of(action, system)?))).collect();
     damages.dedup();
@@ -94,6 +97,21 @@ pub(super) fn worst(
     for sharing in schedules.chunk_by(|a, b| a.storage == b.storage) {
         if let Some(worst) = worst_for(sharing[0].storage, &tried, system) {
             anchors.extend(anchors_of(sharing.iter(), &worst.choices));
+        }
+    }
+    anchors
+}
+
+/// The anchors of the oldest backups, but with each that loses to a slower copy only just new enough to be preferred.
+fn at_tipping_points(script: &[(f64, Injection)], position: usize, deviation: Deviation, system: &System) -> Anchors {
+    let mut anchors = worst(script, SchedulePhase::Oldest, deviation, system);
+    let mut trial = Trial::new(system);
+    trial.at.deviation = deviation;
+    trial.at.schedule_phase = SchedulePhase::Oldest;
+    simulate(script, anchors.clone(), &mut trial);
+    for (key, times) in trial.serve.restore_choices(&trial.at, system, &trial.health).tipping_points {
+        if let Some(&time) = times.get(position) {
+            anchors.insert(key, time);
         }
     }
     anchors

@@ -2,7 +2,9 @@
 
 use super::case::Case;
 use hadr_core::ordering::CollectTree;
-use hadr_results::failure_name::{AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH};
+use hadr_results::failure_name::{
+    AFTER_ABORTED_BACKUP, AFTER_BACKUP, BEFORE_BACKUP, BEFORE_BATCH, before_slower_backup, read_before_slower_backup,
+};
 use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Replication, System};
 use hadr_sim::{Injection, NormalOperation, SchedulePhase, Timing};
@@ -82,6 +84,26 @@ pub(crate) fn extreme_phases(system: &System) -> BTreeSet<SchedulePhase> {
     untimed_backups(system).flat_map(|source| [SchedulePhase::Oldest, SchedulePhase::newest(source)]).collect_tree()
 }
 
+/// Whether some service has several sources, or one beside those of its storage.
+pub(crate) fn has_choice_of_sources(system: &System) -> bool {
+    let count = |service| system.service(service).data.as_ref().map_or(0, |data| data.sources.len());
+    system.restores.keys().any(|&service| system.with_storage(service).map(count).sum::<usize>() > 1)
+}
+
+/// A case, and its variations in which one backup is new.
+pub(crate) fn with_each_backup_new(case: &Case, system: &System) -> Vec<Case> {
+    let mut cases = vec![case.clone()];
+    for phase in extreme_phases(system) {
+        cases.push(at_phase(case, phase, system));
+    }
+    if case.is_movable() && case.window(system).is_none() {
+        for Schedule { first, every, lasts } in Schedule::all(system) {
+            cases.push(case.shifted(next_multiple(first + lasts + 1.0, every, case.at)));
+        }
+    }
+    cases
+}
+
 pub(crate) fn has_batches(system: &System) -> bool {
     system.groups.iter().any(|group| matches!(group.replication, Some(Replication::Batches { .. })))
 }
@@ -110,6 +132,7 @@ pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Ca
         SchedulePhase::Oldest if has_batches(system) && !backups_matter() => BEFORE_BATCH.into(),
         SchedulePhase::Oldest if backups_matter() && !has_untimed_backups(system) => AFTER_ABORTED_BACKUP.into(),
         SchedulePhase::Oldest => BEFORE_BACKUP.into(),
+        SchedulePhase::Tipping(position) => before_slower_backup(position),
         SchedulePhase::Newest(_) => {
             let source = sources(system).find(|source| SchedulePhase::newest(source) == phase);
             format!("{AFTER_BACKUP}{}", source.expect("the phase was made from a source").name)
@@ -120,6 +143,9 @@ pub(crate) fn at_phase(case: &Case, phase: SchedulePhase, system: &System) -> Ca
 
 /// The phase that the words at the end of a name state.
 pub(crate) fn phase_named(words: &str, system: &System) -> Option<SchedulePhase> {
+    if let Some(position) = read_before_slower_backup(words) {
+        return has_untimed_backups(system).then_some(SchedulePhase::Tipping(position));
+    }
     if words == AFTER_ABORTED_BACKUP {
         return NormalOperation::of(system).has_uncertain_rounds().then_some(SchedulePhase::Oldest);
     }

@@ -52,10 +52,10 @@ impl Action {
 
     /// Whether the two differ at most in the component that they concern.
     pub fn is_like(&self, other: &Self, system: &System) -> bool {
-        use Injection::{Destroy, Fail, QueueRepair, Repair};
+        use Injection::{Destroy, Fail, HoldDown, QueueRepair, Repair};
         let is_same_kind = match (self.action, other.action) {
             (Fail(_, refuses), Fail(_, other)) => refuses == other,
-            (Repair(_), Repair(_)) | (Injection::Demand(_), Injection::Demand(_)) => true,
+            (Repair(_), Repair(_)) | (HoldDown(_), HoldDown(_)) | (Injection::Demand(_), Injection::Demand(_)) => true,
             (QueueRepair(mode), QueueRepair(other))
             | (Injection::Command(Command::Fail(mode)), Injection::Command(Command::Fail(other))) => {
                 system.mode_of(mode) == system.mode_of(other)

@@ -7,6 +7,7 @@ mod guessed;
 mod implied_links;
 pub(super) mod links;
 pub(super) mod observed;
+pub(super) mod older_backups;
 pub(super) mod tiers;
 pub(super) mod transients;
 mod unreached;

@@ -11,7 +11,7 @@ use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::singles::Singles;
 use crate::findings::transients::Limits;
-use crate::findings::{backlogs, baseline, disasters, links, observed, tiers};
+use crate::findings::{backlogs, baseline, disasters, links, observed, older_backups, tiers};
 use crate::record::inventory_of;
 use crate::record::{Goal, Key, Outcome, TrialRecord, given, replay};
 use crate::search::coverage::Listing;
@@ -164,6 +164,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     add_outcomes(&cases, &outcomes, system, &mut report);
     if has_replay {
         occurrences::add(&study, &outcomes, &mut report);
+        older_backups::add(&study, &outcomes, &mut report);
     }
     mark_questions(&study, &mut report);
     count_equal_failures(&cases, system, &mut report);

@@ -75,7 +75,7 @@ fn until_repair(case: &Case, record: &TrialRecord, system: &System) -> Vec<Outag
                     outages.push(outage(component, at));
                 }
             }
-            Injection::Demand(_) | Injection::FollowDemand => {}
+            Injection::HoldDown(_) | Injection::Demand(_) | Injection::FollowDemand => {}
             Injection::Repair(component) => {
                 if let Some(open) = outages.iter_mut().rfind(|outage| outage.component == component) {
                     open.repair = at - case.at;

@@ -1,4 +1,4 @@
-//! The reason of an RPO: what the newest surviving copy lacks, and why no newer one survives.
+//! The reason of an RPO: what the copy that is used lacks, and why no newer one is.
 
 use super::deciding::DecidingTrial;
 use super::failovers::{Failovers, ROUNDING_SECONDS, total};
@@ -13,12 +13,17 @@ use hadr_results::amount::time;
 use hadr_results::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::system::data::{Holds, SourceSpec};
 use hadr_sim::system::{Service, System, Who};
-use hadr_sim::{DataHistory, RecoveryPoint, Trial};
+use hadr_sim::{DataHistory, OlderRestore, RecoveryPoint, Trial};
 
 /// Two sums of the same writes can differ by the rounding of event times.
 const TOLERANCE_SECONDS: f64 = 1e-4;
 
-pub(super) fn breakdown(study: &FailureStudy, deciding: &DecidingTrial, subject: &str) -> Option<Breakdown> {
+pub(super) fn breakdown(
+    study: &FailureStudy,
+    deciding: &DecidingTrial,
+    subject: &str,
+    limit: f64,
+) -> Option<Breakdown> {
     let system = study.context.system;
     let service = system.services.iter().position(|spec| spec.name == subject)? as Service;
     let holders = holders(service, system);
@@ -36,6 +41,12 @@ pub(super) fn breakdown(study: &FailureStudy, deciding: &DecidingTrial, subject:
     if let Some(storage) = system.storage_of(service) {
         let text = format!("{subject} is stored on {}", ended.name(storage));
         sum.factors.insert(0, ended.factor(FactorKind::Storage, text, service, "stored_on"));
+    }
+    let of_holders = record.restores.older.iter().filter(|older| holders.contains(&older.service));
+    if let Some(older) =
+        of_holders.filter(|older| older.saving <= lost + TOLERANCE_SECONDS).min_by_key(|older| older.service != service)
+    {
+        sum.factors.insert(0, ended.older_source(older, lost, limit));
     }
     sum.factors.shared_sort_by_key(|factor| factor.is_remark);
     Some(sum)
@@ -96,6 +107,23 @@ impl EndedTrial<'_> {
             sum.factors.push(Factor::new(FactorKind::Down, text, None));
         }
         sum
+    }
+
+    /// Says that a restore has left newer data unused, and whether the objective is missed only for that.
+    fn older_source(&self, older: &OlderRestore, lost: f64, limit: f64) -> Factor {
+        let OlderRestore { service, source, newer, .. } = older;
+        let rest = (lost - older.saving).max(0.0);
+        let why = if older.is_named { "as stated".to_owned() } else { format!("to save {}", time(older.delay)) };
+        let mut text = format!("{} is restored from {source} {why}", self.name(*service));
+        if rest <= limit && limit < lost {
+            text += ", and only that misses the RPO";
+        }
+        let entry = older.newer_source.map(|number| self.sources(*service).swap_remove(number).0);
+        let Some((_, name)) = entry.as_deref().and_then(|entry| entry.split_once('.')) else {
+            return Factor::new(FactorKind::Backup, format!("{text}: {newer} would lose {}", time(rest)), None);
+        };
+        text += &format!(": with `restore.from: {name}` it loses {}", time(rest));
+        self.factor(FactorKind::Backup, text, *service, "restore.from")
     }
 
     /// Says why the backups of an intact storage do not help a service that is corrupt on it.
@@ -238,10 +266,13 @@ impl EndedTrial<'_> {
         // The age of the copy that is restored, or is about to be, at the time of the damage.
         let restored_age = used.or(history.pending.as_ref()).map_or(f64::INFINITY, |point| point.before_damage);
         let undetected = self.time_undetected(service);
+        // `older_source` explains why the restore takes no newer copy.
+        let is_passed_over = !is_used && self.record.restores.older.iter().any(|older| older.service == service);
         let Holds::Backups { every, lasts, keep, .. } = holds else {
             // The source is a delayed replica, which only a late detection of a corruption can spoil.
             // Had it still been clean, it would have been used, unless the restored copy lacks nothing.
-            let explains_nothing = undetected.is_none() || is_used || restored_age <= ROUNDING_SECONDS;
+            let explains_nothing =
+                undetected.is_none() || is_used || is_passed_over || restored_age <= ROUNDING_SECONDS;
             if explains_nothing {
                 return None;
             }
@@ -257,6 +288,9 @@ impl EndedTrial<'_> {
         if !is_used && let Some((place, _)) = destruction {
             let text = format!("{name} is destroyed with {}", system.name_of(*place));
             return factor(FactorKind::Destroyed, text, ".in").map(weighed);
+        }
+        if is_passed_over {
+            return None;
         }
         if let Some(&(_, maintenance)) = history.aborted.iter().find(|(source, _)| *source == number) {
             return Some(weighed(self.aborted_backup(service, source, &entry, maintenance)));

@@ -78,7 +78,7 @@ fn other_reason(
     let arithmetic = if goal.limits_load() {
         Arithmetic::Utilization(utilization::ratio(study, goal, case, chance, &record)?)
     } else if goal.limits_data_loss() {
-        Arithmetic::DataLoss(data_loss::breakdown(study, deciding?, subject)?)
+        Arithmetic::DataLoss(data_loss::breakdown(study, deciding?, subject, verdict.limit)?)
     } else {
         Arithmetic::Backlog(backlog::breakdown(study, deciding, subject, &record)?)
     };

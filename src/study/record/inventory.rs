@@ -2,8 +2,11 @@
 
 use hadr_core::value::Price;
 use hadr_results::{Cost, CostFields, Inventory};
-use hadr_scenario::model::{DataLossCost, Instances, Scenario, Service};
-use hadr_sim::system::{ServiceSpec, System};
+use hadr_scenario::model::{DataLossCost, Scenario};
+use hadr_sim::system::{Service, ServiceSpec, System};
+use hadr_sim::{Trial, TrialSetup, Unobserved};
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
 
 /// A price, and how many units it is paid for.
 struct Item<'s> {
@@ -15,9 +18,11 @@ pub fn inventory_of(scenario: &Scenario, system: &System) -> Inventory {
     let mut inventory = Inventory::default();
     let mut unpriced = Vec::new();
     let mut items = Vec::new();
-    for built in &system.services {
+    let least_sizes = least_sizes(system);
+    for (id, built) in (0..).zip(&system.services) {
         let Some(service) = scenario.services.get(&built.name) else { continue };
-        let instances = instances(service, built);
+        let instances =
+            least_sizes.get(&id).copied().unwrap_or(built.instances.len() as u32) + built.copies.len() as u32;
         let guests = if service.runs_on.is_some() { instances - copies_on_own_servers(built, system) } else { 0 };
         inventory.guests += guests;
         if !built.is_managed && instances > guests {
@@ -55,14 +60,34 @@ fn currency(items: &[Item], scenario: &Scenario) -> Option<String> {
     of_items.chain(of_data_loss).chain(of_credits).max().cloned()
 }
 
-/// The instances and copies of a service. An autoscaled pool counts with its minimum size.
-fn instances(service: &Service, built: &ServiceSpec) -> u32 {
-    let pool = match (&service.autoscale, service.instances) {
-        (Some(_), Some(Instances::Count(minimum))) => minimum,
-        (Some(_), None) => 1,
-        _ => built.instances.len() as u32,
-    };
-    pool + built.copies.len() as u32
+/// The size of each autoscaled pool at the lowest demand. It can exceed the stated minimum.
+fn least_sizes(system: &System) -> BTreeMap<Service, u32> {
+    let mut sizes = BTreeMap::new();
+    if system.graph.autoscalers.is_empty() {
+        return sizes;
+    }
+    let mut troughs = Vec::new();
+    for profile in system.graph.groups.iter().filter_map(|group| group.profile.as_ref()) {
+        let trough = profile.steps().min_by(|&a, &b| profile.level(a).total_cmp(&profile.level(b)));
+        if !troughs.contains(&trough) {
+            troughs.push(trough);
+        }
+    }
+    if troughs.is_empty() {
+        troughs.push(None);
+    }
+    let mut trial = Trial::new(system);
+    for time in troughs {
+        trial.at.deviation.demand_at = time;
+        // A system that does not settle is reported when its failures are simulated.
+        _ = trial.run_from_start(&TrialSetup::mean_times(&[], &AtomicBool::new(false)), 0.0, &mut Unobserved);
+        for pool in system.graph.autoscalers.iter().map(|spec| spec.pool.0) {
+            let size = system.service(pool).instances.clone().filter(|&slot| trial.health.is_provisioned(slot)).count();
+            let least = sizes.entry(pool).or_insert(u32::MAX);
+            *least = (size as u32).min(*least);
+        }
+    }
+    sizes
 }
 
 fn copies_on_own_servers(built: &ServiceSpec, system: &System) -> u32 {

@@ -10,12 +10,12 @@ use super::periods::{NEGLIGIBLE_SHARE, unserved_shares};
 use super::recoveries::Recoveries;
 use super::services::ServiceCurves;
 use hadr_results::Bottleneck;
-use hadr_sim::engine::on_grid;
+use hadr_sim::engine::{Chance, on_grid};
 use hadr_sim::journal::Journal;
 use hadr_sim::system::graph::{UserGroupId, UserGroupSpec};
 use hadr_sim::system::{Component, Instance, Service, System, UserGroup, UsersSpec};
 use hadr_sim::traffic::Stages;
-use hadr_sim::{BacklogFigures, Decision, LoggedEvent, Observer, Phases, Trial, WaitReason, Work};
+use hadr_sim::{BacklogFigures, Decision, LoggedEvent, Observer, Phases, RestoreChoices, Trial, WaitReason, Work};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -130,6 +130,8 @@ pub struct TrialRecord {
     pub(crate) judged_loads: JudgedLoads,
     /// By service, in seconds: (writes missing on the new primary, writes lost permanently, time in split brain).
     pub data: Vec<(f64, f64, f64)>,
+    /// Empty in a random trial without a timeline.
+    pub(crate) restores: RestoreChoices,
     /// The backlog figures of each user group that has a backlog.
     pub(crate) backlogs: Vec<(UserGroup, BacklogFigures)>,
     /// The executed runbooks.
@@ -325,6 +327,9 @@ impl TrialRecord {
         }
         let data = |service| trial.serve.data(service, &trial.at, system, &trial.health);
         self.data = (0..system.services.len() as Service).map(data).collect();
+        if trial.at.chance == Chance::Expected || trial.at.story.is_some() {
+            self.restores = trial.serve.restore_choices(&trial.at, system, &trial.health);
+        }
         self.works = trial.people.works.clone();
         self.decisions = trial.people.decisions.clone();
         self.repaired = trial.people.repairs.done.clone();

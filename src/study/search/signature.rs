@@ -11,6 +11,7 @@ use hadr_core::seconds::WEEK;
 use hadr_sim::Trial;
 use hadr_sim::system::System;
 use hadr_sim::system::data::common_cycle;
+use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// Times that differ by fewer seconds count as equal, so that rounding error cannot reorder events.
 const ROUNDING_SECONDS: f64 = 1e-3;
@@ -24,9 +25,13 @@ pub(super) struct Signature(Vec<CourseEvent>);
 impl Signature {
     /// `trial` has just produced the `record` of the case, without random numbers.
     pub fn new(case: &Case, record: &TrialRecord, trial: &Trial, study: &FailureStudy) -> Self {
-        let mut events = vec![CourseEvent { kind: 0, time: record.start.unwrap_or(case.at), track: Track::Coverage }];
+        let mut events = vec![CourseEvent {
+            kind: start_kind(record),
+            time: record.start.unwrap_or(case.at),
+            track: Track::Coverage,
+        }];
         events.extend(record.course.iter().filter(|event| event.time >= case.at));
-        // The start has kind 0, and the stops of each objective's clock have a kind of their own.
+        // The stops of each objective's clock have a kind of their own.
         for (kind, goal) in (1..).zip(study.context.goals) {
             for time in clock_stops(goal, record, study.context.system) {
                 insert_clock_stop(&mut events, kind, time);
@@ -74,6 +79,16 @@ impl Signature {
         events.reverse();
         events
     }
+}
+
+/// The start stands for the newer copies that restores leave unused. A restore that never begins has no event of its own
+/// by which its choice would show.
+fn start_kind(record: &TrialRecord) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    for older in &record.restores.older {
+        (older.service, &older.source).hash(&mut hasher);
+    }
+    hasher.finish()
 }
 
 /// Inserts the stop of a recovery clock among the events that depend on demand, before the first that is clearly later.

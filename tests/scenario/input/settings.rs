@@ -21,12 +21,18 @@ objectives: {dr: {rto: 1h, rpo: 5m}}
 ";
 
 #[test]
+fn a_setting_removes_an_inherited_key_from_its_heir_alone() {
+    let scenario =
+        crate::support::read(&format!("hadr: 1\n{FILE}"), &["users.guests.fallback=null"]).designs.remove(0).scenario;
+    assert_eq!(["staff", "guests"].map(|name| scenario.users[name].fallback.len()), [1, 0]);
+}
+
+#[test]
 fn a_setting_without_effect_is_refused() {
     for (setting, expected) in [
         ("services.app.instances=8", "no effect*`services.app.in_each.b.instances`"),
         ("assume.server.mtbf=1y", "no effect*`services.app@a.mtbf`"),
         ("assume.zone.mttr=1h", "no effect*no zones"),
-        ("users.guests.fallback=null", "no effect*`users.staff.fallback`"),
         ("services.app.in_each.aa=null", "did you mean `a`?"),
         ("services.ap.retries=1", "did you mean `app`?"),
         ("incidents.both.for=4h", "`incidents.both.1.for`"),

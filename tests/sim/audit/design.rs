@@ -154,6 +154,9 @@ pub struct Store {
     /// The fixed part of a restore.
     pub restore: Uniform,
     pub restore_to: Option<Site>,
+    /// Whether `restore.from` names the backup, if there is one.
+    #[serde(default)]
+    pub names_backup: bool,
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]

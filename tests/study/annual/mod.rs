@@ -154,13 +154,13 @@ fn rare_years_have_their_probability() {
 }
 
 /// The primary moves once in 3,000 years and then depends on the link for the rest of the trial: on average 5 years in
-/// 3,000, times 12 / 1892. Nothing else costs a thousandth of that.
+/// 3,000, times 12 / 1892. Nothing else costs a thousandth of that. The operator leaves it there, since `local` reaches it.
 #[test]
 fn a_rare_failover_that_is_never_undone_is_sampled() {
     let text = "
         hadr: 1
         places: {a: {failures: {}}, b: {failures: {}}}
-        users: {all: {count: 1, enter: web}}
+        users: {all: {count: 1, enter: web}, local: {count: 1, in: b, enter: store}}
         services:
           web: {in: a, needs: store, failures: {}}
           store: {in: [a, b], failures: {crash: {mtbf: 3000 years, mttr: 1 week}}, failover: {decided_by: on-call}}";

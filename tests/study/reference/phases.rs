@@ -64,8 +64,29 @@ pub fn adverse_pins(design: &Tree, case: &Case) -> Vec<Vec<String>> {
         }
     }
     choices.extend(each_at_its_own_failure(&backups, case));
+    choices.extend(at_middle_ages(design, &backups, case));
     choices.sort();
     choices.dedup();
+    choices
+}
+
+/// The choices with which one backup has some age at the last failure, and the others are oldest. Where a restore can
+/// take a slower copy instead, it loses most at the age at which it changes over.
+fn at_middle_ages(design: &Tree, backups: &[FreeBackup], case: &Case) -> Vec<Vec<String>> {
+    const AGES: u32 = 8;
+    let mut choices = Vec::new();
+    let sources_of =
+        |service: &str| ["backups", "copies"].map(|key| design.keys(&format!("services.{service}.{key}")).len());
+    let sources: usize = design.keys("services").iter().flat_map(|service| sources_of(service)).sum();
+    let Some(last) = case.steps().pop().filter(|_| sources > 1) else { return choices };
+    let oldest: Vec<String> = backups.iter().map(|backup| backup.pin(last.at + CLOSE)).collect();
+    for (index, backup) in backups.iter().enumerate() {
+        for age in 1..AGES {
+            let mut pins = oldest.clone();
+            pins[index] = backup.pin(last.at - backup.every * f64::from(age) / f64::from(AGES));
+            choices.push(pins);
+        }
+    }
     choices
 }
 

@@ -17,6 +17,8 @@ use hadr_scenario::model::Balance;
 pub enum OperatorOrder {
     /// Makes another node the primary, with or without quorum.
     FailOver,
+    /// Makes one of these members the primary, because no user reaches the present one.
+    Replace(NodeSet),
     /// Makes the first member the primary.
     FailBack,
     /// Moves the primary role off a node that is about to be shut down. It is never forced.
@@ -40,7 +42,7 @@ impl Decider<'_> {
     /// Carries out an order, or logs why it has no effect.
     pub fn order(mut self, order: OperatorOrder) {
         if !self.view().promoting().is_empty() {
-            if matches!(order, OperatorOrder::FailOver | OperatorOrder::FailBack) {
+            if matches!(order, OperatorOrder::FailOver | OperatorOrder::Replace(_) | OperatorOrder::FailBack) {
                 self.refuse(NoEffect::Needless, |view| {
                     EventKind::NoEffect { reason: Futility::PromotionUnderWay }.of(view.service())
                 });
@@ -50,6 +52,11 @@ impl Decider<'_> {
         match order {
             OperatorOrder::Restart if !self.view().writers().is_empty() => {}
             OperatorOrder::FailOver | OperatorOrder::Restart => self.fail_over(),
+            OperatorOrder::Replace(candidates) => {
+                if let Some(best) = self.best(candidates) {
+                    self.move_role(best);
+                }
+            }
             OperatorOrder::FailBack => self.fail_back(),
             OperatorOrder::Drain => self.drain(),
         }
@@ -84,10 +91,15 @@ impl Decider<'_> {
                 _ => self.refuse(NoEffect::Failed, |view| EventKind::NoCandidate.of(view.service())),
             };
         };
-        if view.primary_of(best).is_some() {
-            self.switch_over(best);
+        self.move_role(best);
+    }
+
+    /// A switchover if the target reaches a primary, and otherwise a forced failover.
+    fn move_role(&mut self, target: NodeId) {
+        if self.view().primary_of(target).is_some() {
+            self.switch_over(target);
         } else {
-            self.promote_by_order(best, Cause::Force);
+            self.promote_by_order(target, Cause::Force);
         }
     }
 
@@ -170,7 +182,7 @@ impl Decider<'_> {
     fn is_ready_for_failback(&self, home: NodeId) -> bool {
         let view = self.view();
         let Some(primary) = view.primary() else { return false };
-        if !view.spec.rules.failback || primary == home {
+        if !view.spec.rules.failback || primary == home || view.is_failback_held(self.environment) {
             return false;
         }
         let is_in_sync = view.is_synchronized(home) && view.in_sync(primary).0.contains(home);

@@ -35,6 +35,8 @@ pub struct RestoreSpec {
     /// By source: the probability that one restore from it succeeds.
     pub success: Vec<f64>,
     pub start_empty: Option<Law>,
+    /// The source that `restore.from` names.
+    pub from: Option<usize>,
 }
 
 /// A backup schedule or one of the `copies`, as the source of a restore.
@@ -118,11 +120,16 @@ impl RestoreSpec {
         let service = &scenario.services[name];
         let backups = scenario.order.sorted(&["services", name, "backups"], &service.backups);
         let mut success = vec![1.0; data.sources.len() - backups.len()];
-        success.extend(backups.into_iter().map(|(backup, _)| scenario.backup_success(name, backup)));
+        success.extend(backups.iter().map(|(backup, _)| scenario.backup_success(name, backup)));
+        // The sources are the copies and then the backups, of which the last has a name that both have.
+        let copies = scenario.copies(name).filter(|(_, copy)| !copy.log_only).map(|(copy, _)| copy);
+        let names: Vec<&String> = copies.chain(backups.iter().map(|(backup, _)| *backup)).collect();
+        let from = scenario.restore_source(name).and_then(|from| names.iter().rposition(|source| *source == from));
         Some(Self {
             duration: Law::new(&service.restore.as_ref()?.duration),
             success,
             start_empty: scenario.start_empty(name).map(Law::new),
+            from,
         })
     }
 }

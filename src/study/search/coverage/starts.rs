@@ -110,17 +110,21 @@ impl<'a, 's> Starts<'a, 's> {
     }
 
     /// Searches the calendar at the case's own phase, and then once at each phase that those trials show to matter.
-    /// Trials at a stated phase add no further ones: see `worst_phases`.
+    /// A case that states its phase is searched only at that one.
     fn search(&mut self, deviation: Deviation) -> Vec<Tried> {
         let study = self.study;
         let system = study.context.system;
         let is_single_with_mean_times = deviation == Deviation::default() && !self.case.disruption.is_sequence();
 
+        let has_open_phase = self.case.phase == SchedulePhase::Any;
+
         // Each trial of the search can add phases to search, and can be the riskiest so far.
         let phases = RefCell::new(BTreeSet::new());
         let riskiest = RefCell::new(self.riskiest);
         let measure = |case: &Case, record: &TrialRecord, trial: &Trial| {
-            phases.borrow_mut().extend(worst_phases(case, record, trial));
+            if has_open_phase {
+                phases.borrow_mut().extend(worst_phases(case, record, trial));
+            }
             if deviation.failed.is_none() && record.attempt_risk > riskiest.borrow().attempt_risk {
                 let start = Start { at: case.at, phase: case.phase };
                 riskiest.replace(Riskiest { start, attempt_risk: record.attempt_risk });
@@ -230,9 +234,14 @@ pub(super) fn at_start(usual: &Case, start: Start, is_moved: bool, system: &Syst
 }
 
 /// The extreme phases of the schedules without `at` that a trial has depended on. An old backup loses most data. A new
-/// one can take longest: it may be of a slower kind, or not be complete yet.
+/// one can take longest: it may be of a slower kind, or not be complete yet. Where a slower copy is preferred to the oldest
+/// backup, a newer backup of that schedule loses most.
 fn worst_phases(case: &Case, record: &TrialRecord, trial: &Trial) -> Vec<SchedulePhase> {
     let mut phases = Vec::new();
+    if case.phase == SchedulePhase::Oldest {
+        let count = record.restores.tipping_points.values().map(Vec::len).max().unwrap_or(0);
+        phases.extend((0..count).map(SchedulePhase::Tipping));
+    }
     if case.phase != SchedulePhase::Any {
         return phases;
     }

@@ -85,6 +85,9 @@ impl TimingSearch<'_> {
         if !matches!(delays, Delays::Fixed) && worst.first.phase == SchedulePhase::Any && pair.damages_data(system) {
             self.raise_by_phase(&mut worst, delays, trial);
         }
+        if self.is_of_data() && pair.damages_data(system) && schedules::has_choice_of_sources(system) {
+            self.raise_by_tipping_point(&mut worst, delays, trial);
+        }
         exceeds(worst.value, known.value).then_some(worst)
     }
 
@@ -98,6 +101,18 @@ impl TimingSearch<'_> {
             worst.raise(self.over_delays(&first, delays, trial));
             worst.raise(self.timed(first, delay, trial));
         }
+    }
+
+    /// Repeats the `worst` timing with a faster backup that is only just preferred, and so loses more than a slower one.
+    fn raise_by_tipping_point(&self, worst: &mut Timed, delays: Delays, trial: &mut Trial) {
+        let system = self.study.context.system;
+        if schedules::untimed_intervals(system).is_empty() {
+            return;
+        }
+        let delay = worst.delay;
+        let first = schedules::at_phase(&worst.first, SchedulePhase::Tipping(0), system);
+        worst.raise(self.over_delays(&first, delays, trial));
+        worst.raise(self.timed(first, delay, trial));
     }
 
     /// Whether another start of the pair can raise the figure.

@@ -1,0 +1,252 @@
+//! Which copy a restore takes: the one for which its expected duration plus the data lost is least.
+//!
+//! An operator knows the mean times and the bandwidths, but no sampled duration, and not when a failure will end. A
+//! replica that can take over is never given up for older data, and `restore.from` goes before the other sources.
+//! All times are in seconds.
+
+use super::backups::Damage;
+use super::restore::{Plan, Restore};
+use super::sources::{Candidate, LOSS_TOLERANCE_SECONDS, Newer, Origin, Tradeoff};
+use super::{Shard, Storage, Store, World};
+use crate::deviation::SchedulePhase;
+use crate::order::Moment;
+use crate::system::{Service, Who};
+use hadr_core::ordering::SharedSort;
+use std::collections::BTreeMap;
+
+/// A backup at its tipping point is preferred by this much.
+pub(super) const TIPPING_MARGIN_SECONDS: f64 = 0.01;
+/// Copies and schedules that differ by less are reported as equally new.
+const NOTABLE_SECONDS: f64 = 1.0;
+
+/// What the restores of a trial have weighed against each other, including those that have yet to end or to begin.
+#[derive(Clone, Debug, Default)]
+pub struct RestoreChoices {
+    pub older: Vec<OlderRestore>,
+    /// By `SourceSpec::key`, and only at `SchedulePhase::Oldest`: the *tipping points* of a schedule that has lost to a
+    /// slower copy. A backup that began at such a time would only just be preferred, and so lose the most.
+    pub tipping_points: BTreeMap<u64, Vec<f64>>,
+}
+
+/// A restore that leaves a newer copy unused.
+#[derive(Clone, Debug)]
+pub struct OlderRestore {
+    pub service: Service,
+    /// The names of both copies in the timeline.
+    pub source: String,
+    pub newer: String,
+    /// The index of the newer one in `DataSpec::sources`, if it is among them.
+    pub newer_source: Option<usize>,
+    /// The writes that the newer one would save.
+    pub saving: f64,
+    /// How much longer its restore is expected to take.
+    pub delay: f64,
+    /// Whether `restore.from` has decided.
+    pub is_named: bool,
+}
+
+impl Store<'_> {
+    /// The index in `DataSpec::sources` of `restore.from`.
+    pub(super) fn named_source(self) -> Option<usize> {
+        self.system.restores.get(&self.service)?.from
+    }
+
+    pub(super) fn is_named(self, origin: Origin) -> bool {
+        self.named_source().is_some_and(|named| self.source_of(origin) == Some(named))
+    }
+
+    /// `Origin::source`, which also finds one of the `copies` that has survived a destruction.
+    fn source_of(self, origin: Origin) -> Option<usize> {
+        let Origin::Node(group, node) = origin else { return origin.source() };
+        let who = self.system.node(group, node);
+        self.spec.sources.iter().position(|source| source.copy.map(Who::Instance) == Some(who))
+    }
+
+    /// Whether a copy is a replica that can become primary, or that belongs to another member of a replicated service.
+    fn can_take_over(self, origin: Origin) -> bool {
+        let Origin::Node(group, node) = origin else { return false };
+        self.source_of(origin).is_none() || self.partition(group).spec.promotable.contains(node)
+    }
+}
+
+impl Storage {
+    /// Sorts the copies of a shard, the preferred one first. The order of the file breaks no tie between backups.
+    pub(super) fn rank(&self, store: Store, shard: Shard, copies: &mut Vec<Candidate>, at: &Moment) {
+        if copies.len() < 2 {
+            return;
+        }
+        let is_named = |copy: &Candidate| !at.restores_newest && store.is_named(copy.origin);
+        let has_named = copies.iter().any(is_named);
+        // `restore.from` chooses among the sources, and gives up no newer data that the servers still have.
+        let is_kept = |copy: &&Candidate| {
+            store.can_take_over(copy.origin) || (has_named && store.source_of(copy.origin).is_none())
+        };
+        let kept_loss = copies.iter().filter(is_kept).map(|copy| copy.loss).fold(f64::INFINITY, f64::min);
+        let class = |copy: &Candidate| (copy.loss > kept_loss + LOSS_TOLERANCE_SECONDS, !is_named(copy));
+        let name = |copy: &Candidate| copy.origin.source().map(|number| store.spec.sources[number].name.as_str());
+
+        let mut costs = Vec::new();
+        for &copy in copies.iter() {
+            let duration = if at.restores_newest { 0.0 } else { self.expected_duration(store, shard, copy, at.now) };
+            // Whole milliseconds keep rounding error from breaking a tie.
+            costs.push(((1e3 * (copy.loss + duration)).round(), copy));
+        }
+        costs.shared_sort_by(|(a_cost, a), (b_cost, b)| {
+            let by_cost = a_cost.total_cmp(b_cost).then(a.loss.total_cmp(&b.loss));
+            let by_age = b.point.total_cmp(&a.point).then(a.expected_end.total_cmp(&b.expected_end));
+            class(a).cmp(&class(b)).then(by_cost).then(by_age).then_with(|| name(a).cmp(&name(b)))
+        });
+        *copies = costs.into_iter().map(|(_, copy)| copy).collect();
+    }
+
+    /// The mean time of a restore that starts now, and has the links to itself.
+    pub(super) fn expected_duration(&self, store: Store, shard: Shard, copy: Candidate, now: f64) -> f64 {
+        copy.expected_end - now + self.expected_copy_time(store, shard, copy)
+    }
+
+    /// `expected_duration` for any complete copy that one of `DataSpec::sources` may hold.
+    pub(super) fn source_duration(&self, store: Store, shard: Shard, number: usize, now: f64) -> f64 {
+        let end = now + store.spec.sources[number].takes.mean();
+        let copy = Candidate { origin: Origin::Source(number), point: now, loss: 0.0, done: end, expected_end: end };
+        self.expected_duration(store, shard, copy, now)
+    }
+
+    /// The copy to which a damaged shard returns: that of its running restore, or else the one that it would take.
+    pub(super) fn pending_copy(&self, store: Store, shard: Shard, at: &Moment) -> Option<Candidate> {
+        if let Some(plan) = self.running_plan(store, shard) {
+            return Some(plan.copy);
+        }
+        let mut copies = self.own_copies(store, shard, at);
+        self.rank(store, shard, &mut copies, at);
+        copies.first().copied()
+    }
+
+    /// The plan by which a shard is going back to an earlier state. Its source does not expire.
+    fn running_plan(&self, store: Store, shard: Shard) -> Option<&Plan> {
+        let Restore::Running(run) = &self.data[&store.service].restore else { return None };
+        let plan = run.plans.iter().find(|plan| plan.shard == shard)?;
+        if matches!(plan.copy.origin, Origin::Node(..) | Origin::Empty) { None } else { Some(plan) }
+    }
+
+    /// Compares the `chosen` copy of a shard with the `others` that could be restored.
+    pub(super) fn weigh(
+        &self,
+        store: Store,
+        shard: Shard,
+        chosen: Candidate,
+        others: &[Candidate],
+        damage: Option<Damage>,
+        at: &Moment,
+    ) -> Tradeoff {
+        let duration = |copy| self.expected_duration(store, shard, copy, at.now);
+        let newer = others.iter().filter(|other| other.done.is_finite() && other.loss < chosen.loss - NOTABLE_SECONDS);
+        let newer = newer.min_by(|a, b| a.loss.total_cmp(&b.loss)).map(|&newest| Newer {
+            origin: newest.origin,
+            saving: chosen.loss - newest.loss,
+            delay: duration(newest) - duration(chosen),
+        });
+        let tipping_point = damage.and_then(|damage| self.tipping_point(store, shard, chosen, damage, at));
+        Tradeoff { chosen: chosen.origin, newer, tipping_point }
+    }
+
+    /// That of the fastest schedule which could be preferred to the `chosen` copy.
+    fn tipping_point(
+        &self,
+        store: Store,
+        shard: Shard,
+        chosen: Candidate,
+        damage: Damage,
+        at: &Moment,
+    ) -> Option<(u64, f64)> {
+        let is_settled =
+            store.is_named(chosen.origin) || store.can_take_over(chosen.origin) || !chosen.loss.is_finite();
+        if at.schedule_phase != SchedulePhase::Oldest || is_settled {
+            return None;
+        }
+        let data = &self.data[&store.service];
+        let point = match chosen.origin {
+            Origin::Node(..) => data.backups.idle.rewind(data.stranded_since(shard).unwrap_or(at.now), chosen.loss),
+            _ => chosen.point,
+        };
+        let duration = self.expected_duration(store, shard, chosen, at.now);
+        let mut fastest = None;
+        let mut highest_gain = NOTABLE_SECONDS;
+        for (number, source) in store.spec.sources.iter().enumerate() {
+            let gain = duration - self.source_duration(store, shard, number, at.now);
+            if gain <= highest_gain || !gain.is_finite() || chosen.origin == Origin::Source(number) {
+                continue;
+            }
+            let earliest = data.backups.idle.rewind(point, gain - TIPPING_MARGIN_SECONDS);
+            if let Some(start) = data.backups.first_possible(number, source, damage, earliest) {
+                fastest = Some((source.key, start));
+                highest_gain = gain;
+            }
+        }
+        fastest
+    }
+
+    /// Keeps what a choice has passed over. The annual estimate, whose trials have many, needs none of it.
+    pub(super) fn note_tradeoff(&mut self, store: Store, tradeoff: Tradeoff, at: &Moment) {
+        if !at.has_random_failures && (tradeoff.newer.is_some() || tradeoff.tipping_point.is_some()) {
+            self.data_mut(store).tradeoffs.push(tradeoff);
+        }
+    }
+
+    pub fn choices(&self, at: &Moment, world: World) -> RestoreChoices {
+        let mut choices = RestoreChoices::default();
+        if !self.has_destruction && !self.has_corruption {
+            return choices;
+        }
+        for (&service, data) in &self.data {
+            let Some(store) = world.store(service).filter(|store| !store.spec.sources.is_empty()) else { continue };
+            for &tradeoff in data.tradeoffs.iter().chain(&self.pending_tradeoffs(store, at)) {
+                choices.add(store, tradeoff);
+            }
+        }
+        choices
+    }
+
+    /// Those of the restores that a service still needs, or that its storage does.
+    fn pending_tradeoffs(&self, store: Store, at: &Moment) -> Vec<Tradeoff> {
+        let data = &self.data[&store.service];
+        if data.damage(at.now).is_none() {
+            return Vec::from_iter(self.tradeoff_before_storage_restore(store, at));
+        }
+        let mut tradeoffs = Vec::new();
+        for shard in self.damaged(store) {
+            if let Some(plan) = self.running_plan(store, shard) {
+                tradeoffs.push(plan.tradeoff);
+            } else if let Some(copy) = self.pending_copy(store, shard, at) {
+                let others = self.own_copies(store, shard, at);
+                tradeoffs.push(self.weigh(store, shard, copy, &others, data.damage_to_undo(shard, at.now), at));
+            }
+        }
+        tradeoffs
+    }
+}
+
+impl RestoreChoices {
+    /// Leaves out what another partition or service has added already.
+    fn add(&mut self, store: Store, Tradeoff { chosen, newer, tipping_point }: Tradeoff) {
+        if let Some((key, time)) = tipping_point {
+            let times = self.tipping_points.entry(key).or_default();
+            if times.iter().all(|known| (known - time).abs() >= NOTABLE_SECONDS) {
+                times.push(time);
+            }
+        }
+        let Some(Newer { origin, saving, delay }) = newer else { return };
+        let service = store.service;
+        let source = chosen.name(store);
+        if self.older.iter().all(|known| known.service != service || known.source != source) {
+            self.older.push(OlderRestore {
+                service,
+                source,
+                newer: origin.name(store),
+                newer_source: store.source_of(origin),
+                saving,
+                delay,
+                is_named: store.is_named(chosen),
+            });
+        }
+    }
+}

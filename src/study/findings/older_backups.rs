@@ -1,0 +1,119 @@
+//! Restores that leave a newer copy unused. Their step names the source, and so does an RTO that depends on it.
+
+use crate::failures::case::Case;
+use crate::failures::schedules;
+use crate::record::{Act, Goal, Key, Outcome, TrialRecord};
+use crate::trial::failure_study::FailureStudy;
+use hadr_results::amount::time;
+use hadr_results::note::Note;
+use hadr_results::{Held, Metric, ReportBuilder, Row};
+use hadr_sim::system::{Service, System, When};
+use hadr_sim::{OlderRestore, Trial};
+
+/// `outcomes` are those of `study.cases`, and the report has their rows.
+pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut ReportBuilder) {
+    let system = study.context.system;
+    let has_choice = schedules::has_choice_of_sources(system);
+    for (case, outcome) in study.cases.iter().zip(outcomes) {
+        let may_take_older = (has_choice && case.damages_data(system)) || !outcome.history.restores.older.is_empty();
+        if !may_take_older || study.context.is_stopped() {
+            continue;
+        }
+        let mut trial = Trial::new(system);
+        let mut restores: Vec<OlderRestore> = Vec::new();
+        for variation in schedules::with_each_backup_new(case, system) {
+            let record = study.mean_times(&mut trial, &variation, None);
+            if record.restores.older.is_empty() {
+                continue;
+            }
+            add_notes(study, &variation, &record, outcome, report);
+            for older in record.restores.older {
+                if restores.iter().all(|known| known.service != older.service) {
+                    restores.push(older);
+                }
+            }
+        }
+        name_sources(&case.disruption.name, &restores, system, report);
+    }
+}
+
+/// Adds a note to each RTO that is met, but would not be if this trial restored the newest copies.
+fn add_notes(study: &FailureStudy, case: &Case, record: &TrialRecord, outcome: &Outcome, report: &mut ReportBuilder) {
+    let system = study.context.system;
+    let mut with_newest = None;
+    for (number, goal) in study.context.goals.iter().enumerate() {
+        let verdict = &report.objectives[number];
+        let mut notes = report.notes(verdict).to_vec();
+        let is_noted = notes.iter().any(|note| matches!(note, Note::OlderBackup { .. }));
+        let applies = goal.limits_recovery() && verdict.verdict == Held::Met && goal.covers(&case.disruption, record);
+        if is_noted || !applies {
+            continue;
+        }
+        let with_newest = with_newest.get_or_insert_with(|| {
+            let mut trial = Trial::new(system);
+            trial.at.restores_newest = true;
+            study.mean_times(&mut trial, case, None)
+        });
+        let recovery = goal.measure(with_newest, system);
+        // The verdict judges a quantile, which exceeds the figure with mean times by this much.
+        let judged = goal.judge_failure(outcome, Key::objective(number as u32));
+        let spread = judged.map_or(0.0, |judged| (judged.value - judged.mean_times).max(0.0));
+        if recovery > goal.measure(record, system) && recovery + spread > goal.limit() {
+            notes.extend(note(goal, &record.restores.older, system));
+            report.set_notes(number, notes);
+        }
+    }
+}
+
+/// Names the restore that saves the most time, among those of the objective's own services if there are any.
+fn note(goal: &Goal, restores: &[OlderRestore], system: &System) -> Option<Note> {
+    let is_own = |older: &OlderRestore| goal.watches().contains(&older.service);
+    let older = restores.iter().max_by(|a, b| is_own(a).cmp(&is_own(b)).then(a.delay.total_cmp(&b.delay)))?;
+    Some(Note::OlderBackup {
+        subject: system.service(older.service).name.clone(),
+        source: older.source.clone(),
+        newer: older.newer.clone(),
+        delay: older.delay,
+    })
+}
+
+/// Adds the choice to the steps of the failure `when`. A service that keeps what its storage has brought back is not
+/// restored itself, so it gets a step after that of the storage.
+fn name_sources(when: &str, restores: &[OlderRestore], system: &System, report: &mut ReportBuilder) {
+    let mut added = Vec::new();
+    let mut renamed = Vec::new();
+    for older in restores {
+        let exception = if older.is_named {
+            format!(", even if {} is newer", older.newer)
+        } else {
+            format!(", unless {} is newer by over {}", older.newer, time(older.delay))
+        };
+        let step_of = |service| restore_step(when, service, &report.rows, system);
+        if let Some((position, operator)) = step_of(older.service) {
+            let row = &report.rows[position];
+            let of = format!("{} from {}{exception}", row.of, older.source);
+            renamed.push((position, Row { of, ..row.clone() }, operator));
+        } else if let Some((position, operator)) = system.with_storage(older.service).find_map(step_of) {
+            let of = format!("{} goes on from {}{exception}", system.service(older.service).name, older.source);
+            added.push((Row { of, ..report.rows[position].clone() }, operator));
+        }
+    }
+    // `add_step` appends its row, which then moves to its place among those of the failure.
+    for (position, row, operator) in renamed {
+        report.add_step(row, operator);
+        report.rows.swap_remove(position);
+    }
+    for (row, operator) in added {
+        let end = report.rows.iter().rposition(|row| row.when == when).map_or(0, |last| last + 1);
+        report.add_step(row, operator);
+        report.rows[end..].rotate_right(1);
+    }
+}
+
+/// The position of the step in which a service is restored, and who takes it.
+fn restore_step<'s>(when: &str, service: Service, rows: &[Row], system: &'s System) -> Option<(usize, &'s str)> {
+    let runbook = system.runbooks.iter().find(|runbook| matches!(runbook.when, When::Bad(bad) if bad == service))?;
+    let step = Act::Does(0).describe(runbook, false, system);
+    let position = rows.iter().position(|row| row.when == when && row.metric == Metric::DoneAfter && row.of == step)?;
+    Some((position, system.person(runbook.by).name.as_str()))
+}

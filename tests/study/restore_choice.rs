@@ -1,0 +1,260 @@
+//! A restore takes the copy whose expected duration plus data loss is least, and every figure follows that choice.
+
+use crate::support::{MustReplace, assert_says, read, run_failures, run_mean_times, try_read};
+use hadr::results::{Held, Metric, Report};
+use hadr::study::Asked;
+use hadr::view;
+
+const HOUR: f64 = 3600.0;
+
+/// A restore takes 1 h from disk, and 40 h over the link. The operator needs 15 min.
+const DISK_AND_CLOUD: &str = "
+hadr: 1
+places: {main: {failures: {}}, vault: {failures: {}}}
+links: {wan: {between: [main, vault], bandwidth: 100 Mbit/s, failures: {}}}
+services:
+  db:
+    in: main
+    failures: {}
+    data: {size: 1800 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 1 h, in: main}, cloud: {every: 1 day, in: vault}}
+    corruptions: {mistake: {mtbf: 10 years, noticed_after: {uniform: [1 h, 1 h]}}}
+users: {staff: {count: 10, enter: db}}
+objectives: {back: {rto: 4 h, after: data}, kept: {rpo: 4 h, after: data}}
+";
+
+/// The cloud now takes 10 h and is at most 1 h old, so the disk is taken until it is 10 + 1 - 1 = 10 h old.
+const FRESH_CLOUD: [&str; 3] =
+    ["links.wan.bandwidth=400 Mbit/s", "services.db.backups.disk.every=1 day", "services.db.backups.cloud.every=1 h"];
+
+fn report(text: &str, settings: &[&str]) -> Report {
+    run_mean_times(read(text, settings).designs.remove(0))
+}
+
+fn hours(report: &Report, objective: &str) -> f64 {
+    report.objectives.iter().find(|verdict| verdict.name == objective).expect("the objective").value / HOUR
+}
+
+#[track_caller]
+fn assert_hours(hours: f64, exact: f64) {
+    assert!((hours - exact).abs() < 0.002, "{hours} h, exact {exact} h");
+}
+
+fn with_fresh_cloud<'a>(settings: &[&'a str]) -> Vec<&'a str> {
+    [&FRESH_CLOUD[..], settings].concat()
+}
+
+#[test]
+fn an_hour_of_writes_is_not_worth_39_hours_of_downtime() {
+    let report = run_failures(read(DISK_AND_CLOUD, &[]).designs.remove(0), &Asked::default());
+    assert_hours(hours(&report, "back"), 1.25);
+    assert_hours(hours(&report, "kept"), 1.0 + 1.0);
+    let note = report.objectives[0].note.as_deref().expect("a note");
+    assert_says(note, &["only if db is restored from backup disk", "backup cloud", "39 h longer"]);
+    let plan = view::plan(&report, None, &[]).expect("a plan");
+    assert_says(&plan, &["on-call restores db from backup disk, unless backup cloud is newer by over 39 h"]);
+}
+
+#[test]
+fn a_pass_that_holds_with_any_backup_has_no_note() {
+    assert_eq!(report(DISK_AND_CLOUD, &["objectives.back.rto=2 days"]).objectives[0].note, None);
+}
+
+#[test]
+fn the_named_source_is_taken_while_it_has_a_copy() {
+    let named = report(DISK_AND_CLOUD, &["services.db.restore.from=cloud"]);
+    assert_hours(hours(&named, "back"), 40.25);
+    assert_hours(hours(&named, "kept"), 24.0 + 1.0);
+    let expired = report(DISK_AND_CLOUD, &["services.db.restore.from=disk", "services.db.backups.disk.keep=1 h"]);
+    assert_hours(hours(&expired, "back"), 40.25);
+
+    let problems = try_read(DISK_AND_CLOUD, &["services.db.restore.from=clod"]).err().expect("an error");
+    assert_says(&problems.render(false), &["no backup or copy `clod`", "did you mean `cloud`?"]);
+}
+
+#[test]
+fn the_order_of_the_backups_changes_nothing() {
+    let [disk, cloud] = ["disk: {every: 1 h, in: main}", "cloud: {every: 1 day, in: vault}"];
+    let swapped = DISK_AND_CLOUD.must_replace(&format!("{disk}, {cloud}"), &format!("{cloud}, {disk}"));
+    let equal_ages = ["services.db.backups.cloud.every=1 h"];
+    let all_equal = ["services.db.backups.cloud={every: 1 h, in: main}", "objectives.fire={rpo: 1 h, after: disaster}"];
+    for settings in [&[][..], &equal_ages, &all_equal, &FRESH_CLOUD] {
+        let [one, other] = [DISK_AND_CLOUD, &swapped].map(|text| report(text, settings));
+        assert_eq!(one.rows, other.rows, "{settings:?}");
+        assert_eq!(one.objectives, other.objectives, "{settings:?}");
+        assert_eq!(one.disasters, other.disasters, "{settings:?}");
+    }
+}
+
+/// With both times stated, the cloud is new again when the disk is 9.5 h old, and is preferred from then on.
+#[test]
+fn most_is_lost_just_before_the_choice_changes() {
+    let [disk, cloud] = ["services.db.backups.disk.at=02:00", "services.db.backups.cloud.at=00:30"];
+    for (times, age) in [(vec![], 10.0), (vec![disk], 10.0), (vec![cloud], 10.0), (vec![disk, cloud], 9.5)] {
+        let report = report(DISK_AND_CLOUD, &with_fresh_cloud(&times));
+        assert_hours(hours(&report, "back"), 10.25);
+        assert_hours(hours(&report, "kept"), age + 1.0);
+    }
+}
+
+/// Each stated time gives the loss that the rule demands, so the worst of them is that of the open schedule.
+#[test]
+fn each_age_of_the_disk_backup_gives_the_loss_of_the_cheaper_source() {
+    let text = format!("{DISK_AND_CLOUD}incidents: {{attack: {{at: 'Tue 23:59', corrupt: db}}}}");
+    for (at, age) in [("23:00", 1.0), ("15:00", 9.0), ("14:00", 10.0), ("13:00", 1.0), ("01:00", 1.0)] {
+        let disk = format!("services.db.backups.disk.at={at}");
+        // The cloud is 59 min and 1 s old, so the disk of 14:00 is preferred by a second.
+        let more = [disk.as_str(), "services.db.backups.cloud.at=23:59:59", "services.db.restore.noticed_after=0 s"];
+        let report = report(&text, &with_fresh_cloud(&more));
+        let lost = report.rows.iter().find(|row| row.when == "attack" && row.metric == Metric::DataLost);
+        assert!((lost.expect("a loss").value / HOUR - age).abs() < 0.02, "{at}: {lost:?}");
+    }
+}
+
+#[test]
+fn an_rpo_that_only_the_choice_misses_names_the_key() {
+    let design = read(DISK_AND_CLOUD, &FRESH_CLOUD).designs.remove(0);
+    let missed = run_failures(design, &Asked::default());
+    assert_eq!(missed.objectives[1].verdict, Held::Missed);
+    assert_says(
+        &view::json(&missed),
+        &["to save 9 h, and only that misses the RPO", "`restore.from: cloud` it loses 2 h"],
+    );
+
+    let when = missed.objectives[1].when.clone();
+    assert_eq!(when.as_deref(), Some("mistake of db just before a slower backup is preferred"));
+    assert_hours(hours(&report(DISK_AND_CLOUD, &with_fresh_cloud(&["services.db.restore.from=cloud"])), "kept"), 2.0);
+}
+
+/// The time of a restore is drawn, but the operator goes by its mean of 4 h, and always takes the copy.
+#[test]
+fn no_operator_foresees_how_long_a_restore_takes() {
+    let text = "
+hadr: 1
+services:
+  db:
+    failures: {}
+    failover: {}
+    copies: {late: {delay: 8 h, lag: 0 s, restore: {exponential: 4 h}}}
+    backups: {hourly: {every: 1 h}}
+    restore: {noticed_after: {uniform: [1 h, 1 h]}, duration: {exponential: 4 h}}
+users: {staff: {count: 10, enter: db}}
+incidents: {attack: {corrupt: db}}";
+    let report = run_failures(read(text, &[]).designs.remove(0), &Asked::default());
+    let lost = report.rows.iter().find(|row| row.when == "attack" && row.metric == Metric::DataLost).expect("a loss");
+    assert!(lost.drawn.expect("random trials").worst < 1.01 * HOUR, "{lost:?}");
+}
+
+/// The daily backup is beside the new servers, and the hourly one 10 h away from them.
+const THREE_SITES: &str = "
+hadr: 1
+places: {main: {failures: {}}, dr: {failures: {}}, vault: {failures: {}}}
+links:
+  near: {between: [main, dr], failures: {}}
+  far: {between: [dr, vault], bandwidth: 400 Mbit/s, failures: {}}
+services:
+  db:
+    in: main
+    failures: {}
+    data: {size: 1800 GB, throughput: 500 MB/s}
+    backups: {disk: {every: 1 day, in: dr}, cloud: {every: 1 h, in: vault}}
+    restore: {to: dr}
+users: {staff: {count: 10, enter: db}}
+objectives: {kept: {rpo: 4 h, after: disaster}}
+";
+
+#[test]
+fn the_table_of_disasters_and_a_restore_that_never_begins_follow_the_choice() {
+    for (setting, mean, worst) in [
+        ("title=by the rule", 0.5, 10.0),
+        ("services.db.restore.to=null", 0.5, 10.0),
+        ("links.far.bandwidth=100 Mbit/s", 12.0, 24.0),
+        ("services.db.restore.from=cloud", 0.5, 1.0),
+        ("services.db.restore.from=disk", 12.0, 24.0),
+    ] {
+        let report = report(THREE_SITES, &[setting]);
+        let loss = &report.disasters.iter().find(|disaster| disaster.site == "main").expect("main").services[0];
+        assert_hours(loss.mean / HOUR, mean);
+        assert_hours(loss.worst / HOUR, worst);
+        assert_hours(hours(&report, "kept"), worst);
+    }
+}
+
+/// The cloud is newer by 2 h, which is not worth its 9 h more, so nobody waits for it. At 23 h, it is.
+#[test]
+fn an_unreachable_source_is_awaited_only_if_it_is_better() {
+    let events = "incidents.fire=[{at: 'Tue 12:00', destroy: main}, {at: 'Tue 12:00', cut: far, for: 5 h}]";
+    for (at, exact) in [("09:30", 1.25), ("12:30", 5.0 + 0.25 + 10.0)] {
+        let disk = format!("services.db.backups.disk.at={at}");
+        let objective = "objectives.back={rto: 4 h, after: incident}";
+        let report = report(THREE_SITES, &[events, &disk, "services.db.backups.cloud.at=00:30", objective]);
+        assert_hours(hours(&report, "back"), exact);
+    }
+}
+
+/// The disk is back 2 h after the corruption, when the restore from the cloud has 39.25 h to go.
+#[test]
+fn a_slow_restore_starts_over_when_a_faster_source_returns() {
+    let text = DISK_AND_CLOUD.must_replace("vault: {failures: {}}}", "vault: {failures: {}}, shed: {failures: {}}}");
+    let settings = [
+        "services.db.backups.disk.in=shed",
+        "services.db.corruptions=null",
+        "services.db.restore.noticed_after=1 h",
+        "incidents.attack=[{at: 10 h, corrupt: db}, {at: 10.5 h, outage: shed, for: 1.5 h}]",
+    ];
+    assert_hours(hours(&report(&text, &settings), "back"), 1.0 + 1.0);
+}
+
+/// The array is back after 1.25 h. The backup of the guest takes 4 h more, after a new decision.
+const ON_AN_ARRAY: &str = "
+hadr: 1
+places: {main: {failures: {}}}
+services:
+  san:
+    failures: {}
+    backups: {snapshot: {every: 1 h}}
+    restore: {duration: 1 h}
+    corruptions: {bug: {mtbf: 10 years, noticed_after: 1 h}}
+  erp: {failures: {}, stored_on: san, backups: {nightly: {every: 1 day}}, restore: {duration: 4 h}}
+users: {staff: {count: 10, enter: erp}}
+objectives: {back: {rto: 2 h, after: data}, kept: {rpo: 26 h, of: erp, after: data}}
+";
+
+#[test]
+fn a_service_keeps_the_data_of_its_storage_unless_its_backup_is_worth_the_time() {
+    let hourly = report(ON_AN_ARRAY, &[]);
+    assert_hours(hours(&hourly, "back"), 1.25);
+    assert_hours(hours(&hourly, "kept"), 1.0 + 1.0);
+    let plan = view::plan(&hourly, None, &[]).expect("a plan");
+    assert_says(&plan, &["erp goes on from its storage, unless backup nightly is newer by over 4 h"]);
+
+    let weekly = "services.san.backups.snapshot.every=7 days";
+    assert_hours(hours(&report(ON_AN_ARRAY, &[weekly]), "kept"), 24.0 + 4.0 + 1.0);
+    assert_hours(hours(&report(ON_AN_ARRAY, &[weekly, "services.erp.restore.from=nightly"]), "kept"), 24.0 + 1.0);
+}
+
+/// Patching can abort the daily backup, which is then 48 h - 30 min old, and still better than 40 h more.
+#[test]
+fn maintenance_aborts_the_backup_that_would_be_taken() {
+    let settings = [
+        "links.wan.bandwidth=50 Mbit/s",
+        "services.db.backups={disk: {every: 1 day, duration: 1 h}, cloud: {every: 6 h}}",
+        "maintenance.patch={of: db, every: 7 days, duration: {uniform: [30 min, 30 min]}}",
+    ];
+    let alone = report(DISK_AND_CLOUD, &[&settings[..], &["services.db.backups.cloud=null"]].concat());
+    assert!(hours(&alone, "kept") > 48.0);
+    assert_hours(hours(&report(DISK_AND_CLOUD, &settings), "kept"), hours(&alone, "kept"));
+}
+
+/// A mistake loses over 4 h if the disk is 3 h to 9 h + the age of the cloud old, which is 6.5 h of the 24 on average.
+#[test]
+fn the_annual_risk_follows_the_choice() {
+    let settings =
+        with_fresh_cloud(&["services.db.corruptions.mistake.mtbf=1 year", "objectives.rare.write_loss=1 per year"]);
+    let mut design = read(DISK_AND_CLOUD, &settings).designs.remove(0);
+    design.scenario.study.year.trials = Some(200);
+    let report = crate::support::run(&design, &Asked { trials: Some(0), ..Asked::default() });
+    let per_year = report.objectives.iter().find(|verdict| verdict.name == "rare").expect("the objective").value;
+    // Ten years in each trial give about 540 such losses, with a standard error of 4.3%.
+    assert!((per_year / (6.5 / 24.0) - 1.0).abs() < 3.3 * 0.043, "{per_year}");
+}
