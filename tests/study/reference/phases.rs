@@ -6,7 +6,7 @@ use crate::support::Random;
 use hadr::scenario::value::Span;
 
 /// How far the judge stays from the worst phase, in seconds. At that phase itself, a backup is just complete.
-pub const MARGIN: f64 = 1.0;
+pub const MARGIN: f64 = 0.02;
 
 /// In seconds. A backup that is pinned this close to a failure stays in the same state of the system.
 const CLOSE: f64 = 0.01;

@@ -162,7 +162,10 @@ impl Windows {
         if delay == 0.0 {
             return Some(Phase::Simultaneous);
         }
-        self.all.iter().find(|window| window.span.contains(&delay)).map(|window| window.phase)
+        self.all
+            .iter()
+            .find(|window| window.span.contains(&delay) || window.delays.contains(&delay))
+            .map(|window| window.phase)
     }
 
     /// Also tries the first and the last second of each window, and that before each of these times. An objective needs
@@ -174,6 +177,26 @@ impl Windows {
                 window.add_ends(&times);
             }
         }
+        for position in 0..self.all.len() {
+            if self.needs_exact_end(&self.all[position]) {
+                let window = &mut self.all[position];
+                window.delays.push(window.span.end);
+            }
+        }
+    }
+
+    /// What ends a window is processed together with a failure at that very time. The next window tries that only for
+    /// its own candidates, which lack the server on which maintenance has just begun.
+    fn needs_exact_end(&self, window: &Window) -> bool {
+        let end = window.span.end;
+        if window.span.is_empty() || end != end.round() || window.delays.contains(&end) {
+            return false;
+        }
+        let next = self.all.iter().find(|next| next.span.contains(&end));
+        let is_tried_next = |candidate: &Candidate| {
+            next.is_some_and(|next| next.candidates.iter().any(|other| other.failure == candidate.failure))
+        };
+        !window.candidates.iter().all(is_tried_next)
     }
 }
 
