@@ -39,6 +39,8 @@ pub struct ServiceRecovery {
 pub enum Activity {
     /// The failure is detected, and people respond and decide.
     Decision,
+    /// A bad release of the service itself is rolled back, or its service-wide outage ends.
+    Repair,
     /// Something that the service needs is recovered.
     Dependency,
     /// All people of a team have other tasks.

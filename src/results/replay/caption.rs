@@ -83,7 +83,7 @@ pub struct FailureCaption {
     pub label: String,
     /// `primary db/1 fails`.
     pub title: String,
-    /// `Down for 4 h`, or empty.
+    /// `It stays down for 4 h`, or empty.
     pub duration: String,
     /// `2,600 users down`.
     pub impact: String,

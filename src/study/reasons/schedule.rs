@@ -13,7 +13,7 @@ use hadr_results::{ReportBuilder, obstacle_label};
 use hadr_sim::Unobserved;
 use hadr_sim::journal::{Label, Task, TaskWait};
 use hadr_sim::system::graph::Table;
-use hadr_sim::system::{Person, Service, System};
+use hadr_sim::system::{Component, Person, Service, System};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -112,7 +112,7 @@ fn schedule(study: &FailureStudy, trial: &DecidingTrial) -> Schedule {
     let mut services = Vec::new();
     for (index, (service, Interrupted { interruption, goal })) in interrupted.into_iter().enumerate() {
         let path = setting.describe(&traces[index], Vec::new());
-        let mut stages = stages(&path);
+        let mut stages = stages(&path, &own_releases(service, system));
         let queues = own_queues(service, interruption, &record, start, system);
         if let Some(&last) = queues.last() {
             stages = with_queue(&stages, last, queues[0].from);
@@ -146,19 +146,32 @@ struct Stage<'a> {
     subject: &'a str,
 }
 
+/// The names of the bad releases and service-wide outages that hit a service itself.
+fn own_releases(service: Service, system: &System) -> Vec<String> {
+    let mut names = Vec::new();
+    for (release, spec) in (0..).zip(&system.releases) {
+        if spec.instances.iter().any(|&instance| system.service_of(instance) == service) {
+            names.push(system.name_of(Component::Release(release)));
+        }
+    }
+    names
+}
+
 /// One for each wait on a path.
-fn stages(path: &CriticalPath) -> Vec<Stage<'_>> {
+fn stages<'a>(path: &'a CriticalPath, own_releases: &[String]) -> Vec<Stage<'a>> {
     let mut stages = Vec::new();
-    for (wait, activity) in path.waits.iter().zip(activities(&path.subject, &path.waits)) {
+    for (wait, activity) in path.waits.iter().zip(activities(&path.subject, &path.waits, own_releases)) {
         let from = path.clock_start + wait.from;
         stages.push(Stage { from, to: from + wait.duration, activity, subject: &wait.subject });
     }
     stages
 }
 
-/// The dependency or the busy team for which a service has waited longest.
+/// The rollback, the dependency or the busy team for which a service has waited longest.
 fn longest_wait_for_others<'a>(stages: &[Stage<'a>]) -> Option<&'a str> {
-    let waits = stages.iter().filter(|stage| matches!(stage.activity, Activity::Dependency | Activity::BusyTeam));
+    let waits = stages
+        .iter()
+        .filter(|stage| matches!(stage.activity, Activity::Repair | Activity::Dependency | Activity::BusyTeam));
     let longest = waits.max_by(|a, b| (a.to - a.from).total_cmp(&(b.to - b.from)))?;
     Some(longest.subject)
 }
@@ -213,7 +226,7 @@ fn with_queue<'a>(stages: &[Stage<'a>], queue: Stage<'a>, first_queued: f64) -> 
 }
 
 /// One for each wait on the critical path of a service.
-fn activities(service: &str, waits: &[Wait]) -> Vec<Activity> {
+fn activities(service: &str, waits: &[Wait], own_releases: &[String]) -> Vec<Activity> {
     use WaitKind::{BusyTeam, Decision, Detection, Eviction, Notice, Response, Step, Window};
     let mut all = Vec::new();
     // The subject of a step is its operator. It belongs to the work that follows it, so the waits are taken backward.
@@ -223,6 +236,10 @@ fn activities(service: &str, waits: &[Wait]) -> Vec<Activity> {
             BusyTeam => Activity::BusyTeam,
             Detection | Eviction | Notice | Response | Decision | Window => Activity::Decision,
             Step => following_work,
+            _ if own_releases.contains(&wait.subject) => {
+                following_work = Activity::Repair;
+                following_work
+            }
             _ => {
                 let is_own = wait.subject.split('/').next() == Some(service);
                 following_work = if is_own { Activity::Work } else { Activity::Dependency };

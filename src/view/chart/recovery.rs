@@ -20,19 +20,12 @@ use hadr_scenario::objective_entry;
 use plotters::style::{Color, RGBColor};
 
 /// What the color of a bar stands for.
-#[derive(Clone, Copy, PartialEq)]
-enum Part {
-    Stage(Activity),
-    /// The wait for the end of the failure itself, which a schedule counts as one for a dependency.
-    Repair,
-}
-
-const PARTS: [(Part, RGBColor, &str); 5] = [
-    (Part::Stage(Activity::Decision), SLATE, "detection and decision"),
-    (Part::Repair, PURPLE, "rollback or repair"),
-    (Part::Stage(Activity::Dependency), SKY, "waits for a dependency"),
-    (Part::Stage(Activity::BusyTeam), AMBER, "waits for people"),
-    (Part::Stage(Activity::Work), BLUE, "its own recovery"),
+const PARTS: [(Activity, RGBColor, &str); 5] = [
+    (Activity::Decision, SLATE, "detection and decision"),
+    (Activity::Repair, PURPLE, "rollback or repair"),
+    (Activity::Dependency, SKY, "waits for a dependency"),
+    (Activity::BusyTeam, AMBER, "waits for people"),
+    (Activity::Work, BLUE, "its own recovery"),
 ];
 
 /// One service with its RTO.
@@ -107,14 +100,13 @@ impl<'a> Entry<'a> {
         entry
     }
 
-    /// (start, end, part). Only the subject of the longest wait for others is known.
-    fn parts(&self) -> Vec<(f64, f64, Part)> {
-        let stages = self.recovery.stages.iter();
-        let mut parts: Vec<_> = stages.map(|&(from, to, activity)| (from, to, Part::Stage(activity))).collect();
+    /// (start, end, activity). A wait for the end of the failure itself, such as a site's outage, is drawn as a repair.
+    fn parts(&self) -> Vec<(f64, f64, Activity)> {
+        let mut parts = self.recovery.stages.clone();
         if self.recovery.waited_for.as_deref() == Some(self.failure) {
-            let waits = parts.iter_mut().filter(|stage| stage.2 == Part::Stage(Activity::Dependency));
+            let waits = parts.iter_mut().filter(|stage| stage.2 == Activity::Dependency);
             if let Some(longest) = waits.max_by(|a, b| (a.1 - a.0).total_cmp(&(b.1 - b.0))) {
-                longest.2 = Part::Repair;
+                longest.2 = Activity::Repair;
             }
         }
         parts

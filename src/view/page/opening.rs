@@ -43,17 +43,11 @@ pub(super) fn first_screen(report: &Report, backticks: Backticks, blocks: impl F
     }
 }
 
-/// `This design: web instances = 2`, since the verdict of a sweep is that of only one of its designs.
+/// `This design: web instances = 2`, since the verdict of a sweep is that of its first design.
 fn swept_values(report: &Report) -> Option<String> {
     let comparison = report.comparison.as_ref()?;
     let swept = comparison.varies();
-    let results = |card: &Scorecard| {
-        let values: Vec<u64> = card.objectives.iter().map(|objective| objective.value.to_bits()).collect();
-        (card.inventory.as_ref().map(|inventory| inventory.servers), values)
-    };
-    let reported = results(&Scorecard::of(report));
-    let is_reported = |card: &Scorecard| results(card) == reported;
-    let design = comparison.designs.iter().find(|design| design.scorecard.as_ref().is_some_and(is_reported))?;
+    let design = comparison.designs.first()?;
     let settings = design.settings.iter().filter(|(path, _)| swept.contains(&path.as_str()));
     let values: Vec<String> = settings.map(|(path, value)| format!("{} = {value}", terms::parameter(path))).collect();
     (!values.is_empty()).then(|| format!("This design: {}", values.join(", ")))

@@ -131,8 +131,8 @@ fn failure(summary: &FailureSummary) -> FailureCaption {
     };
     let duration = match failure.lasts {
         _ if failure.is_sequence() || failure.lasts <= 0.0 => String::new(),
-        seconds if failure.names_component() => format!("Down {}", lasting(seconds)),
-        seconds => format!("Lasts {}", lasting(seconds)),
+        seconds if failure.names_component() => format!("It stays down {}", lasting(seconds)),
+        seconds => format!("It lasts {}", lasting(seconds)),
     };
     let affected = if summary.affected.is_empty() { "0".into() } else { summary.affected_cell() };
     let figures = [
