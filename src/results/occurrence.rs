@@ -18,6 +18,10 @@ pub struct Occurrence {
     /// Whether it is an incident with `judged: false` that no objective names. No design is chosen by it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_question: bool,
+    /// For an incident whose first event has the default `at`, and which has later ones: that time, in seconds. The
+    /// timeline counts from it, but `at` counts from 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_event_at: Option<f64>,
 }
 
 /// A failure has left too little capacity for the peaks of demand, and nothing restores it.

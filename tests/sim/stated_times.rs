@@ -33,3 +33,15 @@ fn never_turns_off_the_replacement_of_a_profile() {
     assert!(copies_move(&lync));
     assert!(!copies_move(&[lync[0], "services.cache.failover.partitions.replaced_after=never"]));
 }
+
+#[test]
+fn a_timeline_says_if_it_counts_from_another_time_than_the_file() {
+    let timeline = |first: &str| {
+        let events = format!("incidents.lost=[{{{first}crash: cache/1}}, {{at: 1 h, crash: cache/2}}]");
+        let report = run_mean_times(read(CACHE, &[&events]).designs.remove(0));
+        hadr::view::timeline(&report, Some("lost"), true, false).unwrap()
+    };
+    let [implied, stated] = ["", "at: 0 s, "].map(timeline);
+    assert!(implied.contains("0:59:00") && implied.contains("the first event, which is at 1 min"), "{implied}");
+    assert!(stated.contains("1:00:00") && !stated.contains("the first event"), "{stated}");
+}

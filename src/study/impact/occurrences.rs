@@ -3,7 +3,7 @@
 use crate::failures::case::Case;
 use crate::record::{Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
-use hadr_core::seconds::{WEEK, YEAR};
+use hadr_core::seconds::{MINUTE, WEEK, YEAR};
 use hadr_results::ReportBuilder;
 use hadr_results::occurrence::{Occurrence, RecurringOutage};
 use hadr_sim::system::System;
@@ -38,6 +38,7 @@ fn occurrence_of(
 ) -> Occurrence {
     let system = study.context.system;
     let mut occurrence = Occurrence { per_year: per_year(case, system), ..Occurrence::default() };
+    occurrence.first_event_at = first_event_at(study, case);
     let severity = record.severity();
     if severity == 0.0 && has_tolerance && case.single_component(system).is_some() {
         occurrence.harmless_for = harmless_for(study, trial, case);
@@ -54,6 +55,13 @@ fn per_year(case: &Case, system: &System) -> Option<f64> {
         case.disruption.mtbf?
     };
     Some(YEAR / interval).filter(|rate| rate.is_normal())
+}
+
+/// See `Occurrence::first_event_at`.
+fn first_event_at(study: &FailureStudy, case: &Case) -> Option<f64> {
+    let events = study.scenario.incidents.get(&case.disruption.of).filter(|_| case.disruption.is_scripted())?;
+    let has_later_event = events.iter().any(|event| event.at.0 > MINUTE);
+    (case.at == MINUTE && has_later_event).then_some(MINUTE)
 }
 
 /// The seconds until users are affected if a tolerated failure has an unusually long repair.
