@@ -127,11 +127,14 @@ fn of_metric(metric: Metric, unit: &str, value: f64, digits: i32) -> String {
     }
 }
 
-/// Formats `value` with enough digits to distinguish it from `limit`: `15.1 min`, not `15 min`.
+/// Formats `value` with enough digits to distinguish it from `limit`: `15.1 min`, not `15 min`. A value just
+/// below its limit reads like the limit.
 pub fn beside(metric: Metric, unit: &str, value: f64, limit: f64) -> String {
     let render = |value, digits| of_metric(metric, unit, value, digits);
-    // A failure "just before" a backup loses a millisecond less than the interval.
-    let is_at_limit = value <= limit && limit - value <= 1e-5 * value || value == limit;
+    // A failure "just before" a backup loses up to a second less than the interval. Beside a limit that two digits
+    // round, a pass must be closer still to do without further digits, or it might read like a miss.
+    let is_near = |share: f64| value <= limit && limit - value <= share * value;
+    let is_at_limit = value == limit || is_near(1e-5) || is_near(1e-3) && render(limit, 2) == render(limit, 6);
     let digits = (2..9).find(|&digits| is_at_limit || render(value, digits) != render(limit, digits));
     render(value, digits.unwrap_or(9))
 }
@@ -226,6 +229,8 @@ mod tests {
     fn a_value_prints_differently_from_a_limit_that_it_misses() {
         assert_eq!(beside(Metric::TimeToRecover, "s", 900.5, 900.0), "15.01 min");
         assert_eq!(beside(Metric::TimeToRecover, "s", 900.0, 900.0), "15 min");
+        assert_eq!(beside(Metric::DataLost, "s", 93_599.0, 93_600.0), "26 h");
+        assert_eq!(beside(Metric::DataLost, "s", 93_601.0, 93_600.0), "26.0003 h");
         assert_eq!(beside(Metric::Unavailability, "1", 1.004e-3, 1e-3), "99.8996%");
     }
 }

@@ -87,6 +87,13 @@ pub enum Note {
         #[serde(deserialize_with = "endless")]
         duration: f64,
     },
+    /// An RTO is met by each of the `interruptions` that one failure causes to `subject`, but not by their `total`.
+    RepeatedInterruptions {
+        subject: String,
+        when: String,
+        interruptions: usize,
+        total: f64,
+    },
     /// An RTO is met because the transfers of these services are paused or throttled. With equal shares of the links,
     /// the recovery from a failure would take this long.
     NeedsPause {
@@ -282,6 +289,10 @@ impl Note {
                     if duration.is_finite() { format!("typically {}", time(*duration)) } else { "no recovery".into() };
                 format!("users are down for longer: {lasts} for {subject} ({when})")
             }
+            Self::RepeatedInterruptions { subject, when, interruptions, total } => format!(
+                "only the longest interruption counts: {interruptions} of them add up to {} for {subject} ({when})",
+                time(*total)
+            ),
             Self::NeedsPause { services, when, duration } => {
                 let lasts = if duration.is_finite() { time(*duration) } else { "no recovery".into() };
                 let paused = some_of(services, NAMED);

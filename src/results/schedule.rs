@@ -30,7 +30,7 @@ pub struct ServiceRecovery {
     pub to: f64,
     /// (start, end, activity), without gaps. Empty without a recovery.
     pub stages: Vec<(f64, f64, Activity)>,
-    /// The team or the component of its longest wait, or what is missing for good.
+    /// The team, the link or the component of its longest wait, or what is missing for good.
     pub waited_for: Option<String>,
 }
 
@@ -45,6 +45,8 @@ pub enum Activity {
     Dependency,
     /// All people of a team have other tasks.
     BusyTeam,
+    /// Its transfer is paused, since more urgent ones take all of a link.
+    BusyLink,
     /// The service itself is recovered.
     Work,
 }

@@ -2,6 +2,7 @@
 
 use super::objectives::{bad_months, standard_note, violations};
 use super::{findings, scope};
+use hadr_core::phrase::{length, some_of};
 use hadr_results::contract::how_many;
 use hadr_results::note::{self, Note};
 use hadr_results::{Held, Metric, Report, Verdict};
@@ -30,6 +31,29 @@ pub(super) fn clauses(report: &Report, objective: &Verdict) -> Vec<String> {
     texts.extend(violations(report, objective).map(|[missed, _]| format!("it is {missed}")));
     texts.extend(findings::decisive_assumptions(report, objective));
     texts
+}
+
+/// One of the `clauses`, in `room` columns if it is that of a narrowed PASS which omits nothing above its limit. It then
+/// names as many omitted failures as fit, and counts the others.
+pub(super) fn shortened(report: &Report, objective: &Verdict, clause: &str, room: usize) -> String {
+    if objective.verdict != Held::Met || length(clause) <= room {
+        return clause.into();
+    }
+    for narrowed in report.notes(objective) {
+        let Note::Narrowed { after, then, above_limit, within_limit } = narrowed else { continue };
+        if !above_limit.is_empty() || within_limit.len() < 2 || note::clause(narrowed, objective) != clause {
+            continue;
+        }
+        let naming = |count: usize| {
+            let within_limit = vec![some_of(within_limit, count)];
+            let short =
+                Note::Narrowed { after: after.clone(), then: then.clone(), above_limit: Vec::new(), within_limit };
+            note::clause(&short, objective)
+        };
+        let fitting = (1..within_limit.len().min(room)).rev().map(naming).find(|text| length(text) <= room);
+        return fitting.unwrap_or_else(|| naming(1));
+    }
+    clause.into()
 }
 
 /// A clause for each note that says more than the figure and its agreement do.

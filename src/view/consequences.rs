@@ -20,7 +20,7 @@ pub(super) fn print(report: &Report, summary: &FailureSummary, style: TextStyle)
     let pools = telling.and_then(|redistribution| load::summary(report, redistribution));
     let mut sentences = vec![interruption(summary)];
     sentences.extend(worst_time(report, summary));
-    sentences.extend(data_loss(summary));
+    sentences.extend(data_loss(report, summary));
     sentences.extend(backlog(report, summary));
     if redistribution.is_some_and(|redistribution| redistribution.moves.is_empty()) {
         sentences.push("No load moves to other servers.".into());
@@ -97,11 +97,17 @@ pub(super) fn worst_time(report: &Report, summary: &FailureSummary) -> Option<St
     Some(format!("At the worst time ({name}), the outage goes on {}.", lasting(worst.recovery_time)))
 }
 
-pub(super) fn data_loss(summary: &FailureSummary) -> Option<String> {
-    if summary.data_loss.is_infinite() {
-        return Some("A service loses all its data.".into());
+pub(super) fn data_loss(report: &Report, summary: &FailureSummary) -> Option<String> {
+    if !summary.loses_data() {
+        return None;
     }
-    summary.loses_data().then(|| format!("The data loss is {} of writes.", time(summary.data_loss)))
+    let amount = time(summary.data_loss);
+    Some(match (summary.services_losing_most(report), summary.data_loss.is_infinite()) {
+        (None, true) => "A service loses all its data.".into(),
+        (None, false) => format!("The data loss is {amount} of writes."),
+        (Some(services), true) => format!("All data of {services} is lost."),
+        (Some(services), false) => format!("The data loss is {amount} of writes to {services}."),
+    })
 }
 
 pub(super) fn backlog(report: &Report, summary: &FailureSummary) -> Option<String> {

@@ -1,7 +1,7 @@
 //! The failure that decides the verdict, and the moment in it that does. All views take their default from here.
 
-use super::backlog;
 use super::failure_summary::FailureSummary;
+use super::{backlog, scope};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line};
 use hadr_results::cut_set::{CauseKind, CutSet};
@@ -22,8 +22,8 @@ pub(super) struct Moment {
 }
 
 /// The worst case of the largest miss, which views list first, or for an annual objective the failure in its main cause.
-/// Without a miss, it is the first failure with an overload, or else the worst case of the objective with the least
-/// margin. If none of these is a simulated failure, it is the first of `summaries`.
+/// Without a miss, it is the first failure with an overload that an objective covers, or else the worst case of the
+/// objective with the least margin, or else any overload. If there is none of these, it is the first of `summaries`.
 ///
 /// A view that can show only some failures passes only their summaries, and gets the one that decides among those.
 pub(super) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
@@ -39,10 +39,15 @@ pub(super) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) 
         return missed(report).find_map(explaining).or_else(|| names().next());
     }
     let overloads = overloads(report);
-    let overload = names().find(|name| overloads.iter().any(|(_, row)| row.when == *name) || refuses(report, name));
+    let is_overload = |name: &str| overloads.iter().any(|(_, row)| row.when == name) || refuses(report, name);
+    let is_covered = |name: &str| report.objectives.iter().any(|objective| scope::is_known_to_cover(objective, name));
     let mut measured: Vec<&Verdict> = report.objectives.iter().filter(|objective| objective.value > 0.0).collect();
     measured.shared_sort_by(|a, b| a.by_margin(b));
-    overload.or_else(|| measured.into_iter().find_map(worst_case)).or_else(|| names().next())
+    names()
+        .find(|name| is_overload(name) && is_covered(name))
+        .or_else(|| measured.into_iter().find_map(worst_case))
+        .or_else(|| names().find(|name| is_overload(name)))
+        .or_else(|| names().next())
 }
 
 /// That of the first missed objective whose worst case is this failure, or else that of its highest overload. None if

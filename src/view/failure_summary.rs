@@ -4,6 +4,7 @@ use super::phases::slowest;
 use super::terms;
 use hadr_core::numerals::with_unit;
 use hadr_core::ordering::{CollectTree, SharedSort};
+use hadr_core::phrase::some_of;
 use hadr_results::amount::{count, lasting, time, time_in};
 use hadr_results::failure_name::FailureName;
 use hadr_results::findings::until_repaired;
@@ -62,6 +63,20 @@ impl<'a> FailureSummary<'a> {
 
     pub(super) fn loses_data(&self) -> bool {
         self.data_loss > NEGLIGIBLE_SECONDS
+    }
+
+    /// The services that have `data_loss`. None if the report has figures on the data of only one.
+    pub(super) fn services_losing_most(&self, report: &Report) -> Option<String> {
+        const NAMED: usize = 3;
+        let losses = || report.rows.iter().filter(|row| row.metric == Metric::DataLost);
+        let mut with_data: BTreeSet<&str> = losses().map(|row| row.of.as_str()).collect_tree();
+        // A service that loses nothing has no rows.
+        for rpo in report.objectives.iter().filter(|objective| objective.metric == Metric::DataLost) {
+            with_data.extend(report.service_figures(rpo).iter().map(|figure| figure.service.as_str()));
+        }
+        let most = losses().filter(|row| row.when == self.failure.name && row.value * FULL >= self.data_loss);
+        let names: BTreeSet<&str> = most.map(|row| row.of.as_str()).collect_tree();
+        (with_data.len() > 1 && !names.is_empty()).then(|| some_of(names, NAMED))
     }
 
     pub(super) fn delays_work(&self) -> bool {

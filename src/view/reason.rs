@@ -52,8 +52,18 @@ impl TextStyle {
             }
             None => (String::new(), absence(verdict).into()),
         };
-        table + &wrap(&remark, self.width - 2, 0).iter().map(|line| format!("  {line}\n")).collect::<String>()
+        let paragraphs = [Some(remark), missing_failback(report, verdict)];
+        let lines = paragraphs.iter().flatten().flat_map(|text| wrap(text, self.width - 2, 0));
+        table + &lines.map(|line| format!("  {line}\n")).collect::<String>()
     }
+}
+
+/// The causes of annual downtime cannot show a primary that stays away, since its users then wait for a link or a site.
+fn missing_failback(report: &Report, verdict: &Verdict) -> Option<String> {
+    let missing = report.standing().missing_failback.as_ref()?;
+    let Arithmetic::Annual(causes) = &report.reason(&verdict.name)?.arithmetic else { return None };
+    let gains = missing.groups.iter().any(|group| group.users == causes.subject && group.saved() > 0.0);
+    (gains && !verdict.is_frequency()).then(|| format!("Behind these causes, {}.", missing.text()))
 }
 
 /// The section of a document. The objectives that are met are folded.

@@ -100,11 +100,17 @@ fn demand(load: &LoadRatio) -> String {
     let others = load.factors.iter().skip(1).filter(|factor| factor.kind != FactorKind::Demand || factor.key.is_some());
     let causes = clauses(load.factors.first().into_iter().chain(others));
     let verb = if load.instances == 1 { "has" } else { "have" };
+    let has_others = load.factors.iter().any(|factor| factor.kind == FactorKind::Imbalance);
+    let instances = match load.instances {
+        1 if has_others => "the busiest instance".into(),
+        several if has_others => format!("the {several} busiest instances"),
+        all => plural(all as usize, "instance"),
+    };
     format!(
         "A load of {} {} goes to {} of {}, which {verb} room for {}{}.",
         number(load.offered, 3),
         load.unit,
-        plural(load.instances as usize, "instance"),
+        instances,
         load.pool,
         number(load.capacity, 3),
         causes.map(|causes| format!(", because {causes}")).unwrap_or_default()

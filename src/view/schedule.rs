@@ -5,9 +5,14 @@ use super::timeline::clock;
 use super::which::which;
 use super::{csv, terms};
 use hadr_core::ordering::SharedSort;
-use hadr_results::schedule::{Schedule, ServiceFigure};
+use hadr_core::phrase::some_of;
+use hadr_results::amount::time;
+use hadr_results::schedule::{Activity, Schedule, ServiceFigure};
 use hadr_results::{Figure, Held, Metric, Report, Verdict};
 use std::collections::BTreeMap;
+
+/// The most services in a note.
+const NAMED: usize = 12;
 
 /// The tasks of each person after the failure `when`, or the worst one, as CSV. Times are h:mm:ss since the failure.
 pub fn schedule_csv(report: &Report, when: Option<&str>) -> Result<String, String> {
@@ -44,7 +49,23 @@ pub(super) fn by_person(schedule: &Schedule) -> Option<Table> {
             table.row([person, clock(task.from, 0), clock(task.to, 0), task.text.clone()].map(Cell::from).into());
         }
     }
+    if let Some(note) = waits_for_links(schedule) {
+        table.note(&note);
+    }
     (schedule.tasks.len() > 1).then_some(table)
+}
+
+/// How much of the tasks is a pause; none without one.
+fn waits_for_links(schedule: &Schedule) -> Option<String> {
+    let mut waits = Vec::new();
+    for recovery in &schedule.services {
+        let pauses = recovery.stages.iter().filter(|stage| stage.2 == Activity::BusyLink);
+        let seconds: f64 = pauses.map(|(from, to, _)| to - from).sum();
+        if seconds > 0.0 {
+            waits.push(format!("{} for {}", recovery.service, time(seconds)));
+        }
+    }
+    (!waits.is_empty()).then(|| format!("Paused while more urgent transfers use a link: {}.", some_of(waits, NAMED)))
 }
 
 /// None unless objectives name several services.

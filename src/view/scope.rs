@@ -46,6 +46,13 @@ pub(super) fn not_covering(failure: &Loss, recorded: &RecordedFailure, report: &
     others.map(|(_, verdict)| verdict.name.clone()).collect()
 }
 
+/// Whether a verdict lists this failure, or its objective has no `after` that could leave it out.
+pub(super) fn is_known_to_cover(verdict: &Verdict, when: &str) -> bool {
+    let has_list = verdict.figure.as_ref().is_some_and(|figure| !figure.measure.after.is_empty());
+    let covers_any = !verdict.is_annual() && verdict.verdict != Held::Untested && !has_list && after(verdict).is_none();
+    covers_any || verdict.failures.iter().any(|failure| failure.when == when)
+}
+
 /// `a site failure`, if an objective covers only one kind of failure.
 pub(super) fn only_after(verdict: &Verdict) -> Option<String> {
     after(verdict).map(|kind| occasion(Some(kind)))

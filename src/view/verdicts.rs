@@ -1,6 +1,6 @@
 //! The verdict on a screen: each objective as a bar against its limit, with the reason for a miss and every caveat.
 
-use super::caveats::clauses;
+use super::caveats::{clauses, shortened};
 use super::objectives::{self, endless, has_saturated_link, violations, worst_case};
 use super::style::TextStyle;
 use super::table::{Cell, Ink, Table};
@@ -31,7 +31,7 @@ impl TextStyle {
         let (ink, headline) = headline(report);
         let mut text = self.paragraph(ink, &headline, 2);
         if !report.objectives.is_empty() {
-            let mut table = table(report);
+            let mut table = table(report, self.width);
             for note in notes {
                 table.note(&sentence(note));
             }
@@ -73,12 +73,16 @@ fn is_overload_a_miss(report: &Report) -> bool {
     overloads(report).into_iter().chain(offered).all(|(utilization, row)| is_stated(utilization, &row.of))
 }
 
-/// Misses come first, and then the objectives that are nearest to their limits.
-fn table(report: &Report) -> Table {
+/// Misses come first, and then the objectives that are nearest to their limits. A caveat that several passes share
+/// follows the last row, with their names.
+fn table(report: &Report, width: usize) -> Table {
     let mut all: Vec<&Verdict> = report.objectives.iter().collect();
     all.shared_sort_by(|a, b| a.verdict.rank().cmp(&b.verdict.rank()).then(used(b).total_cmp(&used(a))));
     let longest_word = all.iter().map(|objective| length(terms::verdict(objective.verdict).0)).max().unwrap_or(0);
     let below_name = " ".repeat(longest_word + 2);
+    // A note has an indent of two, and ends with a period.
+    let room = width.saturating_sub(below_name.len() + 3);
+    let shared = shared_caveats(report, &all);
 
     let mut table = Table::text(&["", "OBJECTIVES", "measure", "result", "limit", ""]).with_figures(3..5);
     for objective in all {
@@ -99,7 +103,12 @@ fn table(report: &Report) -> Table {
         if !reason.is_empty() {
             table.row(vec![format!("  {below_name}{}", reason.join(" ")).into()]);
         }
-        let caveats = caveats(report, objective);
+        let mut caveats = Vec::new();
+        for clause in clauses(report, objective) {
+            if objective.verdict != Held::Met || shared.iter().all(|one| one.clause != clause) {
+                caveats.push(sentence(&shortened(report, objective, &clause, room)));
+            }
+        }
         if !caveats.is_empty() {
             table.note(&format!("{below_name}{}", caveats.join(" ")));
         }
@@ -107,7 +116,32 @@ fn table(report: &Report) -> Table {
             table.note(&format!("{below_name}{}", capitalized(&replay)));
         }
     }
+    for SharedCaveat { clause, passes } in &shared {
+        let names: Vec<String> = passes.iter().map(|pass| format!("“{}”", pass.name)).collect();
+        let names = reason_lines::listed(&names).unwrap_or_default();
+        table.note(&format!("For {names}: {}", sentence(&shortened(report, passes[0], clause, room))));
+    }
     table
+}
+
+/// A caveat that several objectives have, all of which are met.
+struct SharedCaveat<'a> {
+    clause: String,
+    passes: Vec<&'a Verdict>,
+}
+
+fn shared_caveats<'a>(report: &Report, objectives: &[&'a Verdict]) -> Vec<SharedCaveat<'a>> {
+    let mut all: Vec<SharedCaveat> = Vec::new();
+    for &pass in objectives.iter().filter(|objective| objective.verdict == Held::Met) {
+        for clause in clauses(report, pass) {
+            match all.iter().position(|known| known.clause == clause) {
+                Some(known) => all[known].passes.push(pass),
+                None => all.push(SharedCaveat { clause, passes: vec![pass] }),
+            }
+        }
+    }
+    all.retain(|caveat| caveat.passes.len() > 1);
+    all
 }
 
 /// The share of its limit that a figure takes.
@@ -197,6 +231,7 @@ pub(super) fn reason(report: &Report, objective: &Verdict) -> Vec<String> {
 }
 
 /// Sentences on what limits a verdict.
+#[cfg(feature = "charts")]
 pub(super) fn caveats(report: &Report, objective: &Verdict) -> Vec<String> {
     clauses(report, objective).iter().map(|clause| sentence(clause)).collect()
 }

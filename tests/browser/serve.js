@@ -198,7 +198,7 @@ serverTest("a click fails a pod, or the only site", CLUSTER, async (page) => {
 const SMALL_DATABASE = SHOP.replace("failover: patroni", "failover: patroni, capacity_each: 2000 users");
 
 serverTest("the first slider is the key that decides a missed objective", SMALL_DATABASE, async (page) => {
-  await shows(page.locator(".objective small"), /1,800 users goes to 1 instance .* room for 2,000/);
+  await shows(page.locator(".objective small"), /1,800 users goes to the busiest instance .* room for 2,000/);
   await shows(page.locator(".setting").first(), "database capacity per server");
   await page.getByRole("slider", { name: "services.database.capacity_each" }).press("End");
   await shows(verdicts(page), "PASS");

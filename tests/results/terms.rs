@@ -95,7 +95,7 @@ fn only_the_busiest_instances_count() {
     says(
         POOL,
         &["services.web.failover=patroni"],
-        &["5,000 users goes to 1 instance of web, which has room for 2,000", "only the primary serves"],
+        &["5,000 users goes to the busiest instance of web, which has room for 2,000", "only the primary serves"],
     );
     let sizes = POOL.must_replace(
         "instances: 4, capacity_each: 2000 users",

@@ -1,7 +1,7 @@
 //! An operator replaces a primary that no user can reach.
 
 use crate::support::{MustReplace, read, run_mean_times};
-use hadr::results::{Metric, Report};
+use hadr::results::{Held, Metric, Report};
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3600.0;
@@ -27,6 +27,13 @@ fn report(text: &str, settings: &[&str]) -> Report {
 fn figure(report: &Report, of: &str, metric: Metric) -> f64 {
     let row = report.rows.iter().find(|row| row.when == "cut" && row.of == of && row.metric == metric);
     row.map_or(0.0, |row| row.value)
+}
+
+/// The seconds in which any of the first users are down, up to so many seconds after the cut.
+fn downtime(report: &Report, until: f64) -> f64 {
+    let course = report.courses.iter().find(|course| course.when == "cut").expect("the course");
+    let down = course.users[0].points.windows(2).filter(|pair| pair[0][1] > 0.0);
+    down.map(|pair| pair[1][0].min(until) - pair[0][0].min(until)).sum()
 }
 
 #[track_caller]
@@ -91,8 +98,115 @@ fn a_switchover_loses_nothing_and_is_not_undone_meanwhile() {
         let report = report(OFFICE, &[no_transit[0], no_transit[1], failback]);
         assert_eq!(figure(&report, "db", Metric::DataLost), 0.0);
         assert_eq!(figure(&report, "db", Metric::TwoLeaders), 0.0);
-        let course = report.courses.iter().find(|course| course.when == "cut").expect("the course");
-        let down = course.users[0].points.windows(2).filter(|pair| pair[0][1] > 0.0);
-        assert_near(down.map(|pair| pair[1][0] - pair[0][0]).sum(), (25.0 + 10.0) * MINUTE, 1.0);
+        assert_near(downtime(&report, f64::INFINITY), (25.0 + 10.0) * MINUTE, 1.0);
     }
+}
+
+/// The majority and the primary are in east, and all users in west. The operator needs 15 min, and the promotion 2 min.
+const PLANT: &str = "
+hadr: 1
+places: [east, west]
+links: {wan: {between: [east, west]}}
+services:
+  tie: {in: east}
+  arbiters: {instances: {east: 2, west: 1}}
+  db:
+    instances: {east: 2, west: 1}
+    failover: {RULES, forced_by: on-call, promotion: 2 min}
+users: {plant: {count: 100, in: west, enter: db}}
+incidents: {cut: {cut: wan, for: 4 h}}
+objectives: {back: {rto: 20 min, after: incident}}
+";
+
+#[track_caller]
+fn assert_holds(rules: &str, settings: &[&str]) -> Report {
+    let report = report(&PLANT.must_replace("RULES", rules), settings);
+    let during_cut = downtime(&report, 4.0 * HOUR);
+    assert!((during_cut - 17.0 * MINUTE).abs() < 1.0, "{rules}: down for {during_cut} s of the cut");
+    // A failback is another promotion.
+    let in_all = downtime(&report, f64::INFINITY);
+    assert!(in_all < 25.0 * MINUTE, "{rules}: down for {in_all} s");
+    let split_brain = figure(&report, "db", Metric::TwoLeaders);
+    assert!(split_brain < 4.0 * HOUR - 16.0 * MINUTE, "{rules}: two primaries for {split_brain} s");
+    report
+}
+
+/// The old primary has no users, so only the lag of 1 s is lost.
+#[test]
+fn a_forced_quorum_holds_with_any_voters() {
+    let lease = "voters: tie, detect: {lease: {ttl: 30 s, renew: 10 s}}";
+    let dynamic_lease = format!("{lease}, dynamic_quorum: true");
+    for voters in [
+        "quorum: majority",
+        "witness: tie",
+        "witness: managed",
+        "voters: managed",
+        "voters: arbiters",
+        "voters: tie",
+        lease,
+        dynamic_lease.as_str(),
+        "dynamic_quorum: true",
+        "membership: shrinking",
+        "automatic: within_site",
+        "partitions: {count: 5, copies: 2}",
+        "partitions: {count: 5, copies: 3, passive_in: west}",
+    ] {
+        let report = assert_holds(&format!("replication: asynchronous, {voters}"), &[]);
+        let lost = figure(&report, "db", Metric::DataLost);
+        assert!((lost - 1.0).abs() < 0.1, "{voters}: {lost} s lost");
+    }
+}
+
+#[test]
+fn a_forced_quorum_holds_for_partitions_on_several_members() {
+    let rules = "replication: asynchronous, partitions: {count: 12, copies: 3, passive_in: west}";
+    assert_holds(rules, &["services.db.instances={east: 3, west: 2}"]);
+}
+
+/// Absent are the profiles that need no operator here (`active-passive`, `keepalived`), that serve meanwhile
+/// (`lync-pool-pairing`), that fence the member in west (`pacemaker`), or that cannot write alone (`pg-auto-failover`).
+#[test]
+fn a_forced_quorum_holds_in_each_profile() {
+    for profile in [
+        "patroni",
+        "cloudnative-pg",
+        "sql-mirroring",
+        "always-on",
+        "exchange-dag",
+        "azure-sql-failover-group",
+        "oracle-data-guard",
+        "lync-front-end-pool",
+        "etcd",
+        "consul",
+        "mongodb",
+        "redis-sentinel, voters: arbiters",
+        "group-replication",
+        "galera",
+        "orchestrator",
+        "aurora",
+        "aurora-global",
+        "rds-multi-az",
+        "elasticache",
+        "azure-sql-database",
+        "azure-flexible-server",
+        "cloud-sql",
+        "drbd",
+        "kafka",
+    ] {
+        assert_holds(&format!("like: {profile}"), &[]);
+    }
+}
+
+/// The failover takes 25 min, and the failback 10 min.
+#[test]
+fn a_pass_says_if_its_interruptions_add_up_to_more_than_the_limit() {
+    let note = |limit: &str| {
+        let text = OFFICE.must_replace("rto: 1 h", limit);
+        let report = report(&text, &["services.db.failover.failback=immediate"]);
+        assert_eq!(report.objectives[0].verdict, Held::Met);
+        report.objectives[0].note.clone().unwrap_or_default()
+    };
+    let exceeded = note("rto: 30 min");
+    assert!(exceeded.contains("2 of them add up to 35 min for staff"), "{exceeded}");
+    assert!(!note("rto: 36 min").contains("add up"));
 }

@@ -178,6 +178,40 @@ fn a_setting_comes_before_a_site_and_a_server_before_larger_ones() {
     assert_says(&pool[1].requirements.concat(), &["capacity_each"]);
 }
 
+/// Lisbon has three of five members, or four of seven, and with them the quorum. The busiest survivor in one site has
+/// 4 of the 10 partitions with six members (90 %), and 3 with eight (68 %).
+#[test]
+fn a_count_that_loses_the_quorum_gives_way_to_the_next() {
+    let text = read_text("tests/fixtures/fixes/even-members.yaml");
+    assert_fix(&text, "", "headroom", "services.mailbox.instances=6");
+    let judged = format!("{text}  back: {{rto: 5 min, after: site}}\n");
+    assert_fix(&judged, "", "headroom", "services.mailbox.instances=6");
+    assert_fix(
+        &judged.must_replace("utilization: 90%", "utilization: 80%"),
+        "",
+        "headroom",
+        "services.mailbox.instances=8",
+    );
+}
+
+/// The decision takes 30 min and erp 2 h, which leaves 3.5 h for the directory.
+#[test]
+fn the_copy_is_of_the_dependency_on_the_critical_path() {
+    let text = "\
+hadr: 1
+places: [main, dr]
+people: {ops: {count: 4, notice: 10 min, decide: 20 min}}
+services:
+  ad: {in: main, backups: {nightly: {every: 1 day, in: dr}}, restore: {to: dr, duration: 5 h, decided_by: ops}}
+  erp: {like: ad, needs: ad, restore: {duration: 2 h}}
+users: {clerks: {count: 200, enter: erp}}
+objectives: {back: {rto: 6 h, of: erp, after: disaster}}
+";
+    let fixes = explain(&model(text), "back").fixes;
+    let changes: Vec<String> = fixes.into_iter().flat_map(|fix| fix.changes).collect();
+    assert_eq!(changes, ["add a copy of ad in dr, which ops promotes"]);
+}
+
 #[test]
 fn all_reasons_are_out_before_the_search_begins() {
     let model = model(&POOL.must_replace("{headroom:", "{tight: {utilization: 70%}, headroom:"));

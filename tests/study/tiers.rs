@@ -67,7 +67,7 @@ fn without_tiers_the_file_decides_and_explain_proposes_them() {
     let model = model(&without_tiers().must_replace("rto: 4 h, rpo: 23.5 h", "rto: 5 h"));
     assert_eq!(hours(&study_mean_times(&model))["wiki"], 4.0);
     let explanation = Study::new(&model).without_annual_estimate().explain(&Inquiry::default()).unwrap();
-    assert_says(&view::explanation(&explanation, false), &["recover the services in the order of their RTO"]);
+    assert_says(&view::explanation(&explanation, false), &["first, in tier 1", "crm.tier=1", "erp.tier=1"]);
 }
 
 /// If `wiki` began while the team decides on `crm`, that would wait 4 h.

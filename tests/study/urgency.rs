@@ -4,6 +4,7 @@ use crate::support::{Cases, MustReplace, Random, assert_says, model, sample_size
 use hadr::results::Held;
 use hadr::results::reason::Arithmetic;
 use hadr::{Report, Study, view};
+use hadr_results::schedule::Activity;
 
 const HOUR: f64 = 3600.0;
 
@@ -167,6 +168,53 @@ fn a_paused_transfer_keeps_its_progress() {
     let waits =
         ["120 the transfer of wiki over line is paused for erp", "120 to copy 900 GB of wiki over line at 1 Gbit/s"];
     assert_eq!(path(&report, "wiki")[2..], waits);
+}
+
+/// `wiki` copies for 1 h, is paused for the 2 h of `erp`, and copies for another hour.
+#[test]
+fn a_pause_is_a_wait_for_the_link_in_the_schedule() {
+    let ad = "  ad: {like: wiki, data: null, restore: {duration: 1 h}}\n  erp: {like: wiki, tier: 1, needs: ad}";
+    let report = run(&LINE.must_replace("  erp: {like: wiki, tier: 1}", ad), "disaster main");
+    let services = &report.schedule("disaster main").unwrap().services;
+    let wiki = services.iter().find(|recovery| recovery.service == "wiki").unwrap();
+    let hours_of = |activity: Activity| {
+        let stages = wiki.stages.iter().filter(|stage| stage.2 == activity);
+        stages.map(|stage| stage.1 - stage.0).sum::<f64>().round() / HOUR
+    };
+    assert_eq!([Activity::BusyLink, Activity::Work].map(hours_of), [2.0, 2.0]);
+    assert_eq!(wiki.waited_for.as_deref(), Some("line"));
+    assert_says(&view::plan(&report, None, &[]).unwrap(), &["more urgent transfers use a link: wiki for 2 h"]);
+}
+
+/// `wiki` waits 2 h for `erp`, and is back after 4.25 h only because `files` waits for it in turn.
+#[test]
+fn a_pass_does_not_name_its_own_pause() {
+    let text = LINE.must_replace("wiki: {rto: 1 day", "wiki: {rto: 5 h");
+    let report = run(&text, "disaster main");
+    let verdict = report.objectives.iter().find(|verdict| verdict.name == "wiki").unwrap();
+    assert_says(verdict.note.as_ref().unwrap(), &["transfers are paused (files); otherwise 6.3 h"]);
+}
+
+#[test]
+fn work_that_waits_for_a_person_is_no_further_decision() {
+    let sheet = view::drill(&run(&LINE.must_replace("count: 3", "count: 1"), "disaster main"), None).unwrap();
+    assert_eq!(sheet.matches("team decides").count(), 1, "{sheet}");
+    assert_says(&sheet, &["team decides,0:15:00"]);
+}
+
+#[test]
+fn the_failover_of_many_partitions_is_one_step() {
+    let text = "
+hadr: 1
+places: [east, west]
+services:
+  store:
+    instances: {east: 3, west: 2}
+    failover: {partitions: {count: 12, copies: 3, passive_in: west}, automatic: within_site, forced_by: on-call}
+users: {fans: {count: 10, enter: store}}
+";
+    let sheet = view::drill(&run(text, "site east"), None).unwrap();
+    assert_eq!(sheet.matches("fails over store").count(), 1, "{sheet}");
 }
 
 fn alone(text: &str, events: &str) -> Report {

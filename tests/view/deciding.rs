@@ -153,3 +153,15 @@ users:
         assert_eq!(opening(&mean_times(&format!("{text}{objectives}"))), ("site east".into(), Some(600.0)));
     }
 }
+
+/// The failure of an instance overloads the pool too, but no objective covers it.
+#[test]
+fn a_design_that_passes_shows_a_failure_that_an_objective_covers() {
+    let report = mean_times(
+        "{hadr: 1, places: {eu: {zones: 3}}, users: {shop: {count: 1000, enter: web}},
+          services: {web: {in: eu, instances: 3, capacity_each: 400 users, overload: refuse, autoscale: {max: 4, target: 85%}}},
+          objectives: {back: {rto: 15 min, after: zone}}}",
+    );
+    assert_eq!(report.objectives[0].verdict, Held::Met);
+    assert!(view::which(&report, None).unwrap().starts_with("zone "));
+}

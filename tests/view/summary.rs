@@ -32,7 +32,16 @@ fn each_shipped_summary_is_short_and_keeps_every_verdict_and_caveat() {
             for objective in &report.objectives {
                 assert!(text.contains(&format!("  {}  ", objective.name)), "{text}");
                 for note in report.notes(objective).iter().filter(|note| !note.repeats_figure()) {
-                    assert_says(&text.to_lowercase(), &[&note::clause(note, objective).to_lowercase()]);
+                    let mut clause = note::clause(note, objective);
+                    // Of the omitted failures that are within the limit, a summary may name only the first.
+                    if let note::Note::Narrowed { above_limit, within_limit, .. } = note
+                        && above_limit.is_empty()
+                        && let Some(first) = within_limit.first()
+                    {
+                        let start = format!("not covered: {first}");
+                        clause.truncate(clause.find(&start).unwrap() + start.len());
+                    }
+                    assert_says(&text.to_lowercase(), &[&clause.to_lowercase()]);
                 }
             }
 
@@ -128,4 +137,59 @@ fn users_and_messages_move_separately() {
     assert!(text.contains("in use") && !text.contains("12,040"), "{text}");
     let diagram = view::mermaid(&report, None).expect("a diagram");
     assert!(diagram.contains("db") && !diagram.contains("12,040"), "{diagram}");
+}
+
+#[test]
+fn a_caveat_of_several_passes_is_said_once_and_a_long_one_is_shortened() {
+    let report = mean_times(
+        "{hadr: 1, places: [amsterdam, barcelona, copenhagen, dusseldorf, edinburgh],
+          services: {web: {in: [amsterdam, barcelona, copenhagen, dusseldorf, edinburgh]}},
+          users: {staff: {count: 10, enter: web}},
+          objectives: {quick: {rto: 1 h, after: site amsterdam}, slow: {rto: 2 h, after: site amsterdam}}}",
+    );
+    let text = view::answer(&report, false);
+    assert_eq!(text.matches("Judged only").count(), 1, "{text}");
+    assert_says(&text, &["For “quick” and “slow”: Judged only after site amsterdam; not covered: site"]);
+    assert!(!text.contains("site edinburgh"), "{text}");
+    assert_says(&view::full(&report, false), &["edinburgh"]);
+}
+
+#[test]
+fn a_data_loss_names_its_service_if_several_have_data() {
+    let report = mean_times(
+        "{hadr: 1, places: [main, dr], users: {staff: {count: 10, enter: orders, needs: logs}},
+          services: {orders: {in: [main, dr], failover: {decided_by: on-call, replication: {asynchronous: {lag: 5 min}}}},
+                     logs: {in: [main, dr], failover: {decided_by: on-call, replication: {asynchronous: {lag: 9 min}}}}},
+          objectives: {kept: {rpo: 1 min, of: orders, after: disaster}}}",
+    );
+    assert_says(&view::answer(&report, false), &["The data loss is 9 min of writes to logs."]);
+    assert_says(&view::plan(&report, None, &[]).unwrap(), &["data loss: 9 min (logs)"]);
+}
+
+/// The store fails over in 10 + 20 s. The four web servers that are left refuse 200 requests/s for minutes.
+#[test]
+fn a_move_does_not_wait_for_the_autoscaler_of_its_callers() {
+    let report = mean_times(
+        "
+hadr: 1
+places: {east: {zones: 3}}
+services:
+  web:
+    instances: 6
+    capacity_each: 1000 requests/s
+    autoscale: {max: 9, target: 70%, delay: 5 min}
+    overload: refuse
+    health_check: {noticed_after: 20 s}
+    needs: {store: {load: 50%}}
+  store:
+    instances: 3
+    capacity_each: 1200 requests/s
+    failover: {detect: {noticed_after: 10 s}, promotion: 20 s, partitions: {count: 12, copies: 3}}
+users: {fans: {rate: 4200 requests/s, enter: web}}
+objectives: {room: {utilization: 100%, after: zone}}
+",
+    );
+    let timeline = view::timeline(&report, Some("zone east-a"), false, false).expect("a timeline");
+    assert_says(&timeline, &["moved from store/1 to store/2-3, the last after 30 s"]);
+    assert_says(super::line(&view::answer(&report, false), "  store  "), &["58%", "88%"]);
 }

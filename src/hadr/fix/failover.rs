@@ -47,7 +47,8 @@ fn can_be_away(clues: &Clues, service: &Service) -> bool {
     !service.members.is_empty() || sites.len() > 1 || leaves_zone
 }
 
-/// An operator promotes a survivor that the group itself may not: without quorum, or with too much lag.
+/// An operator promotes a survivor that the group itself may not: without quorum, with too much lag, or while the
+/// primary runs but no user can reach it.
 pub(super) fn forced_failovers(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
     if clues.is_about_data() || clues.verdict.metric == Metric::Utilization {
@@ -60,7 +61,8 @@ pub(super) fn forced_failovers(clues: &Clues) -> Vec<Remedy> {
         // Only a recovery time says what a group lacks, and only of the first group that it waits for.
         let may_be_stuck = loses_majority && clues.may_lack_primary()
             || clues.lacks(name, ObstacleKind::Quorum)
-            || clues.lacks(name, ObstacleKind::Primary);
+            || clues.lacks(name, ObstacleKind::Primary)
+            || clues.lacks(name, ObstacleKind::Link) && can_be_away(clues, service);
         if may_be_stuck && failover.forced_by.is_none() && failover.decided_by.is_none() && !failover.is_manual() {
             let person = operator(clues, name);
             let owner = clues.owner(name, "failover");

@@ -1,7 +1,8 @@
-//! Changes in how a system is operated: duty hours, rollouts, and where users go.
+//! Changes in how a system is operated: duty hours, rollouts, where users go, and the order of recovery.
 
 use super::clues::Clues;
-use super::remedy::{Edit, Remedy, key};
+use super::remedy::{Edit, Remedy, distinct, key};
+use hadr_core::phrase::some_of;
 use hadr_results::Metric;
 use hadr_results::reason::WaitKind;
 use hadr_scenario::draft::scalar;
@@ -9,17 +10,28 @@ use hadr_scenario::model::Objective;
 use hadr_scenario::{find, without_place};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The usual times in which somebody on call comes in, the longest first.
+const CALL_IN: [&str; 2] = ["1 h", "30 min"];
+
+/// People who are called in outside their hours, or else are always on duty.
 pub(super) fn duty(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
     for (name, person) in &clues.scenario.people {
         // A repair can end the outage before the next shift begins.
         if person.hours.is_some() && clues.may_wait_for(&[WaitKind::Response, WaitKind::Repair]) {
-            let mut edit =
+            let path = format!("people.{}.call_in", key(name));
+            let always =
                 Edit::new(format!("put {name} on duty 24x7")).set(format!("people.{}.hours", key(name)), "null");
             if person.call_in.is_some() {
-                edit = edit.set(format!("people.{}.call_in", key(name)), "null");
+                all.push(Remedy::new([always.set(path, "null")]));
+                continue;
             }
-            all.push(Remedy::new([edit]));
+            let on_call = CALL_IN.map(|time| {
+                Edit::new(format!("call {name} in outside duty hours"))
+                    .set(path.clone(), time)
+                    .caveat(format!("this requires that {name} can come in within {time}"))
+            });
+            all.push(Remedy::new(on_call.into_iter().chain([always])));
         }
     }
     all
@@ -55,29 +67,61 @@ pub(super) fn fallbacks(clues: &Clues) -> Vec<Remedy> {
     all
 }
 
-/// For a design that has lists of services with an RTO, but recovers them in file order.
+/// Tiers decide who gets people, links and room on hosts. The first tier goes to the service that misses most, or else
+/// to all of its objective, or else all services are ranked.
 pub(super) fn tiers(clues: &Clues) -> Vec<Remedy> {
-    let scenario = clues.scenario;
-    let has_lists = scenario.objectives.keys().any(|name| scenario.subjects_of(name).len() > 1);
-    if !has_lists
-        || clues.verdict.metric != Metric::TimeToRecover
-        || scenario.services.values().any(|service| service.tier.is_some())
-    {
+    if clues.verdict.metric != Metric::TimeToRecover {
         return Vec::new();
     }
+    let worst = Vec::from_iter(clues.verdict.figure.as_ref().and_then(|figure| figure.of.as_deref()));
+    let judged = clues.scenario.subjects_of(&clues.verdict.name);
+    let edits = [recovered_first(clues, &worst), recovered_first(clues, &judged), ranked_by_rto(clues)];
+    vec![Remedy::new(distinct(edits.into_iter().flatten()))]
+}
+
+/// Gives the first tier to services, or to those that user groups enter. None if they all have it.
+fn recovered_first(clues: &Clues, subjects: &[&str]) -> Option<Edit> {
+    let scenario = clues.scenario;
+    let first = scenario.services.values().filter_map(|service| service.tier).min().unwrap_or(1);
+    let mut names: Vec<&str> = Vec::new();
+    for &subject in subjects {
+        let entry: &str = scenario.users.get(subject).map_or(subject, |users| &*users.enter);
+        for (name, service) in &scenario.services {
+            if (name == entry || without_place(name) == entry) && service.tier != Some(first) {
+                names.push(clues.owner(name, "tier"));
+            }
+        }
+    }
+    let names = distinct(names);
+    let mut edit = Edit::new(format!("recover {} first, in tier {first}", some_of(&names, 3)))
+        .caveat("other services can then wait longer for people, links and hosts".into());
+    for name in &names {
+        edit = edit.set(format!("services.{}.tier", key(name)), first);
+    }
+    (!names.is_empty()).then_some(edit)
+}
+
+/// None if the file has tiers already, or its services do not differ in their RTO.
+fn ranked_by_rto(clues: &Clues) -> Option<Edit> {
+    let scenario = clues.scenario;
+    let mut unranked: BTreeSet<&str> = scenario.services.keys().map(|name| without_place(name)).collect();
     // The bits of a positive time are in its order.
     let mut by_rto: BTreeMap<u64, Vec<&str>> = BTreeMap::new();
     for (name, objective) in &scenario.objectives {
         if let Objective::Rto(rto) = objective {
-            by_rto.entry(rto.at_most.0.to_bits()).or_default().extend(scenario.subjects_of(name));
+            for subject in scenario.subjects_of(name).into_iter().filter(|subject| unranked.contains(*subject)) {
+                by_rto.entry(rto.at_most.0.to_bits()).or_default().push(subject);
+            }
         }
     }
+    if by_rto.len() < 2 || scenario.services.values().any(|service| service.tier.is_some()) {
+        return None;
+    }
     let mut edit = Edit::new("recover the services in the order of their RTO".into());
-    let mut unranked: BTreeSet<&str> = scenario.services.keys().map(|name| without_place(name)).collect();
     for (tier, names) in (1..).zip(by_rto.values()) {
         for name in names.iter().filter(|name| unranked.remove(*name)) {
             edit = edit.set(format!("services.{}.tier", key(name)), tier);
         }
     }
-    vec![Remedy::new([edit])]
+    Some(edit)
 }

@@ -104,6 +104,23 @@ impl Plan {
         plan
     }
 
+    /// The nearest plans in which one remedy has more of the edits that it has in `full`, of which this is a weakening.
+    pub fn next_towards(&self, full: &Self, most: usize) -> Vec<Self> {
+        let mut plans = Vec::new();
+        for more in 1..=most {
+            for (position, remedy) in self.remedies.iter().enumerate() {
+                let whole = full.remedies.iter().find(|whole| whole.edits.starts_with(&remedy.edits));
+                if let Some(edits) = whole.and_then(|whole| whole.edits.get(..remedy.edits.len() + more)) {
+                    let mut plan = self.clone();
+                    plan.remedies[position].edits = edits.to_vec();
+                    plans.push(plan);
+                }
+            }
+        }
+        plans.truncate(most);
+        plans
+    }
+
     /// Its settings, and those that leave the entries which are `like` a changed one as they are.
     pub fn settings_for(&self, design: &Design) -> Vec<Setting> {
         let mut settings = self.settings();

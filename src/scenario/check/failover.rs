@@ -8,7 +8,7 @@ use crate::model::{Demand, Detect, Enough, Failover, Link, OrNever, Replication,
 use crate::without_place;
 use hadr_core::phrase::{plural, quote};
 use hadr_core::value::{Law, Span};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum number of members, copies and voters in one group. The simulator keeps sets of them in a `u64`.
 const MOST: usize = 63;
@@ -161,10 +161,44 @@ fn bandwidth(checker: &mut Checker<'_>, path: &str, name: &str, base: &str, fail
                 "give a link between its sites a `bandwidth`, or remove `write_rate`",
             );
         }
-    } else if let Some((link, _)) = links.find(|(_, link)| is_saturated(link)) {
+    } else if let Some((link, _)) = links.find(|(_, link)| is_saturated(link) && is_route(checker, link)) {
         let message = format!("the writes of {base} saturate {}, so a replica can never catch up", quote(link));
         checker.warn(&format!("links.{link}.bandwidth"), message, "raise `bandwidth`, or lower `write_rate`");
     }
+}
+
+/// Whether data between the ends of a link takes that link. The simulator prefers the lowest latency, then the fewest
+/// hops, and then the most bandwidth.
+fn is_route(checker: &Checker<'_>, link: &Link) -> bool {
+    let is_read = |name: &str| !checker.is_broken(&format!("links.{name}"));
+    let all: Vec<&Link> =
+        checker.scenario.links.iter().filter(|(name, _)| is_read(name)).map(|(_, other)| other).collect();
+    let microseconds = |link: &Link| (link.latency.0 * 1e6) as u64;
+    let rank = |link: &Link| (microseconds(link), -link.bandwidth.map_or(f64::INFINITY, |rate| rate.0));
+    let [from, to] = link.between.each_ref().map(|end| &**end);
+    let is_parallel = |other: &Link| other.between.iter().all(|end| **end == *from || **end == *to);
+    if all.iter().any(|other| is_parallel(other) && rank(other) < rank(link)) {
+        return false;
+    }
+
+    // Bellman-Ford over the transit links: the lowest latency from one end to each site.
+    let mut latencies: BTreeMap<&str, u64> = BTreeMap::from([(from, 0)]);
+    let mut has_changed = true;
+    while has_changed {
+        has_changed = false;
+        for other in all.iter().copied().filter(|other| other.transit) {
+            let [a, b] = other.between.each_ref().map(|end| &**end);
+            for (here, there) in [(a, b), (b, a)] {
+                let Some(&so_far) = latencies.get(here) else { continue };
+                let latency = so_far.saturating_add(microseconds(other));
+                if latencies.get(there).is_none_or(|&known| latency < known) {
+                    latencies.insert(there, latency);
+                    has_changed = true;
+                }
+            }
+        }
+    }
+    latencies.get(to).is_none_or(|&lowest| lowest >= microseconds(link))
 }
 
 fn votes(checker: &mut Checker<'_>, path: &str, service: &Service, failover: &Failover, members: usize) {

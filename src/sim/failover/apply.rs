@@ -221,7 +221,14 @@ impl Cluster {
         if !self.spec.rules.is_ordered {
             self.quorum.exclude(self.spec.all - reach);
         }
-        if self.spec.rules.recounts() { self.recount(node, at) } else { self.quorum.force(node, reach) }
+        let recounts = self.spec.rules.recounts();
+        if recounts {
+            self.recount(node, at);
+        }
+        // Without any vote, there is no recount that could readmit the voters.
+        if !recounts || self.quorum.counted().is_empty() {
+            self.quorum.force(node, reach);
+        }
     }
 
     fn recount(&mut self, primary: NodeId, at: &mut Moment) {

@@ -210,12 +210,13 @@ impl Cluster {
     }
 
     /// Finds the nodes that the primary of the first partition does not reach. They have no votes in other partitions.
+    /// A primary that a forced quorum has excluded takes no votes away.
     fn update_separated(&mut self) {
         if self.partitions.len() <= 1 || !self.spec.voters.intersects(self.spec.members) {
             return;
         }
         let first = self.view(PartitionId::FIRST);
-        let with_quorum = (first.primaries() & self.spec.members).filter(|node| first.has_quorum(node));
+        let with_quorum = (first.primaries() & self.spec.members).filter(|node| first.has_present_quorum(node));
         self.separated = match first.newest(with_quorum) {
             Some(primary) => first.up() - first.reach(primary),
             None => NodeSet::EMPTY,

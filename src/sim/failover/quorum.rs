@@ -31,8 +31,9 @@ struct Excluded {
 enum Mode {
     #[default]
     Running,
-    /// An operator has forced quorum on this node, and some voters are still excluded.
-    Forced { by: NodeId },
+    /// An operator has forced quorum on the node `by`, and some voters are still excluded. `joined` has the nodes that
+    /// it reached then, and those that have been readmitted since.
+    Forced { by: NodeId, joined: NodeSet },
     /// All members have stopped. A restart may need more than a quorum.
     Stopped,
 }
@@ -99,7 +100,7 @@ impl Quorum {
     /// Excludes the voters that a node does not reach. Forcing again can only exclude more.
     pub fn force(&mut self, by: NodeId, reach: NodeSet) {
         self.counted &= reach;
-        self.mode = Mode::Forced { by };
+        self.mode = Mode::Forced { by, joined: reach };
     }
 
     /// Remembers the votes for the nodes that cannot hear that quorum is forced. Call before the votes change.
@@ -156,6 +157,7 @@ impl Quorum {
     }
 
     /// Counts excluded voters again once the primary reaches them, or else the node on which quorum was forced.
+    /// A primary that was itself excluded readmits nobody.
     pub fn readmit(&mut self, primary: Option<NodeId>, nodes: &Nodes, spec: &ClusterSpec) {
         // A quorum that the primary reconfigures readmits voters in `recount`, as long as any vote counts.
         let is_recounted = spec.rules.recounts() && !self.counted.is_empty();
@@ -163,10 +165,14 @@ impl Quorum {
             return;
         }
         let reached = match (primary, self.mode) {
+            (Some(primary), Mode::Forced { joined, .. }) if joined.contains(primary) => nodes.reach(primary),
+            (_, Mode::Forced { by, .. }) if nodes.up().contains(by) => nodes.reach(by),
             (Some(primary), _) => nodes.reach(primary),
-            (None, Mode::Forced { by }) if nodes.up().contains(by) => nodes.reach(by),
             (None, _) => nodes.up(),
         };
+        if let Mode::Forced { joined, .. } = &mut self.mode {
+            *joined |= reached;
+        }
         self.counted |= self.configured & reached;
         if self.counted == self.configured && !self.is_stopped() {
             self.mode = Mode::Running;

@@ -199,7 +199,11 @@ impl Cluster {
     fn update_write_quorum(&mut self, id: PartitionId) {
         let view = self.view(id);
         let mut write_quorum = view.state.write_quorum;
-        write_quorum |= view.primary().map_or(NodeSet::EMPTY, |primary| view.acknowledgers(primary));
+        if let Some(primary) = view.primary()
+            && !view.is_being_overridden(primary)
+        {
+            write_quorum |= view.acknowledgers(primary);
+        }
         if self.spec.rules.shrinks() {
             write_quorum -= self.quorum.configured() - self.quorum.counted();
         }

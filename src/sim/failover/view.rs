@@ -1,6 +1,6 @@
 //! Queries on one partition of a cluster. No single node knows all of their answers.
 
-use super::member::{Member, Replica, Role};
+use super::member::{Cause, Member, Promotion, Replica, Role};
 use super::nodes::{NodeState, Nodes};
 use super::partition::Partition;
 use super::quorum::Quorum;
@@ -131,6 +131,13 @@ impl<'a> PartitionView<'a> {
         self.stores() & self.state.promoting()
     }
 
+    /// Whether an operator is forcing the promotion of a node that a primary does not reach. The two sides share one
+    /// record of the replicas, in which that primary must not undo the order.
+    pub(super) fn is_being_overridden(self, primary: NodeId) -> bool {
+        let is_forced = |node| matches!(self.member(node).role, Role::Promoting(Promotion { cause: Cause::Force, .. }));
+        (self.promoting() - self.reach(primary)).iter().any(is_forced)
+    }
+
     /// Whether a promotion is running, or a switchover waits for its target.
     pub fn is_switching(self) -> bool {
         self.state.switchover.is_some() || !self.promoting().is_empty()
@@ -235,6 +242,11 @@ impl<'a> PartitionView<'a> {
     /// Whether all members have stopped, and are too few to restart.
     pub fn is_stopped(self) -> bool {
         self.quorum.is_stopped()
+    }
+
+    /// The voters that a dynamic, shrinking or forced quorum does not count now.
+    pub fn uncounted(self) -> NodeSet {
+        self.quorum.configured() - self.quorum.counted()
     }
 
     /// The votes that a node can get.

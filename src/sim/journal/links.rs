@@ -29,6 +29,8 @@ pub struct FullLink {
     pub duration: f64,
     /// The other services whose data it has carried meanwhile, in the same direction.
     pub others: BTreeSet<Service>,
+    /// The mean rate of the service's own data, without pauses. None if that has had the whole link.
+    pub share: Option<f64>,
 }
 
 impl LinkHistory {
@@ -39,6 +41,8 @@ impl LinkHistory {
     /// The link that has been full for longest in a period, of those on the paths of a service's data.
     pub fn fullest(&self, service: Service, period: Range<f64>, system: &System) -> Option<FullLink> {
         let mut full: BTreeMap<Channel, FullLink> = BTreeMap::new();
+        // By channel: the bytes of the service, and the time for which it has sent them.
+        let mut sent: BTreeMap<Channel, (f64, f64)> = BTreeMap::new();
         let ends = self.0.iter().skip(1).map(|(time, _)| *time).chain([f64::INFINITY]);
         for ((start, users), end) in self.0.iter().zip(ends) {
             let duration = end.min(period.end) - start.max(period.start);
@@ -51,14 +55,22 @@ impl LinkHistory {
             for channel in channels {
                 let link = channel.link;
                 let sharing = || users.iter().filter(|user| user.rate > 0.0 && user.channels.contains(&channel));
+                let own_rate: f64 = sharing().filter(|user| user.service == service).map(|user| user.rate).sum();
+                let (bytes, seconds) = sent.entry(channel).or_default();
+                *bytes += own_rate * duration;
+                *seconds += duration;
                 if sharing().map(|user| user.rate).sum::<f64>() < FULL * system.link(link).bandwidth {
                     continue;
                 }
-                let known = full.entry(channel).or_insert(FullLink { link, duration: 0.0, others: BTreeSet::new() });
+                let unused = FullLink { link, duration: 0.0, others: BTreeSet::new(), share: None };
+                let known = full.entry(channel).or_insert(unused);
                 known.duration += duration;
                 known.others.extend(sharing().map(|user| user.service).filter(|&other| other != service));
             }
         }
-        full.into_values().max_by(|a, b| a.duration.total_cmp(&b.duration))
+        let (channel, fullest) = full.into_iter().max_by(|(_, a), (_, b)| a.duration.total_cmp(&b.duration))?;
+        let (bytes, seconds) = sent[&channel];
+        let rate = bytes / seconds;
+        Some(FullLink { share: (rate < FULL * system.link(fullest.link).bandwidth).then_some(rate), ..fullest })
     }
 }

@@ -20,6 +20,8 @@ pub enum Fault {
     },
     /// Enough are up, but these links and sites cut them off.
     Unreachable(Vec<Component>),
+    /// These cut the primary off. Its operator does not replace it, because other users reach it.
+    StaysForOthers(Vec<Component>),
     /// `held`, which is the service or its host pool, cannot start without a service that it calls from a site.
     AwaitsStart {
         held: Service,
@@ -156,7 +158,7 @@ fn too_few_instances(service: Service, from: Site, trial: &Trial) -> Option<Faul
 }
 
 /// The failures that keep some of these instances down, or out of reach of a site.
-fn causes(instances: impl Iterator<Item = Instance>, from: Site, trial: &Trial) -> Vec<Component> {
+pub(super) fn causes(instances: impl Iterator<Item = Instance>, from: Site, trial: &Trial) -> Vec<Component> {
     let Trial { system, health, .. } = trial;
     let mut causes = Vec::new();
     for instance in instances.filter(|&instance| !health.serves(instance, from, system)) {
@@ -291,7 +293,8 @@ fn without_writer(group: Group, from: Site, trial: &Trial) -> Fault {
     if !partition.writers().is_empty() {
         let cut_off = causes(partition.writers().iter().flat_map(instances_of), from, trial);
         if !cut_off.is_empty() {
-            return Fault::Unreachable(cut_off);
+            let stays = serve.stays_for_other_users(group, from, system, health);
+            return if stays { Fault::StaysForOthers(cut_off) } else { Fault::Unreachable(cut_off) };
         }
     }
     let causes = causes(partition.spec.all.iter().flat_map(instances_of), counting_site(group, from, trial), trial);

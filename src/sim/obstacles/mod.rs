@@ -1,7 +1,9 @@
 //! What keeps users or a service from being served in one state of a trial: a search down their dependencies.
 
+mod absences;
 mod faults;
 
+pub use absences::{Absence, Absences};
 pub use faults::{Fault, HostShortage, Overload};
 
 use super::engine::on_grid;
@@ -18,6 +20,9 @@ pub struct Obstacle {
     /// Ends with the service that has the fault. Empty if the users' own place is down.
     pub chain: Vec<Service>,
     pub fault: Fault,
+    /// The site from which the service is called.
+    pub from: Site,
+    pub absences: Vec<Absence>,
     pub relevance: Relevance,
 }
 
@@ -47,21 +52,29 @@ pub struct Search<'a> {
     trial: &'a Trial<'a>,
     /// The pools that have crashed from overload.
     crashes: &'a BTreeMap<Service, Overload>,
+    absences: &'a Absences,
     required: Level,
     open: VecDeque<Visit>,
     seen: BTreeSet<(Service, Site, Relevance)>,
 }
 
 impl<'a> Search<'a> {
-    pub fn new(trial: &'a Trial<'a>, crashes: &'a BTreeMap<Service, Overload>) -> Self {
-        Self { trial, crashes, required: Level::Limited, open: VecDeque::new(), seen: BTreeSet::new() }
+    pub fn new(trial: &'a Trial<'a>, crashes: &'a BTreeMap<Service, Overload>, absences: &'a Absences) -> Self {
+        Self { trial, crashes, absences, required: Level::Limited, open: VecDeque::new(), seen: BTreeSet::new() }
     }
 
     /// The obstacles of a user group. Those with the shortest chain of dependencies come first.
     pub fn of_users(mut self, group: UserGroup, lacks: Lacks) -> Vec<Obstacle> {
         if let Some(place) = self.failed_own_place(group) {
             let fault = Fault::Down { up: 0, causes: vec![Component::Place(place)] };
-            return vec![Obstacle { chain: Vec::new(), fault, relevance: Relevance::Direct }];
+            let from = self.trial.system.user_group(group).site;
+            return vec![Obstacle {
+                chain: Vec::new(),
+                fault,
+                from,
+                absences: Vec::new(),
+                relevance: Relevance::Direct,
+            }];
         }
         let Trial { system, serve, .. } = self.trial;
         let graph = &system.graph;
@@ -128,19 +141,16 @@ impl<'a> Search<'a> {
             self.add_causes(&visit, service, fault.as_ref());
             let Some(fault) = fault else { continue };
             let relevance = if self.is_symptom(service, &fault) { Relevance::Incidental } else { visit.relevance };
-            found.push(Obstacle { chain: visit.chain, fault, relevance });
+            let absences = self.absences.behind(service, &fault, self.trial);
+            found.push(Obstacle { chain: visit.chain, fault, from: visit.from, absences, relevance });
         }
         found
     }
 
-    /// Whether an operator cannot fail a service over, because each running member lacks a dependency.
+    /// Whether an operator cannot fail a service over, because each candidate lacks a dependency.
     fn is_symptom(&self, service: Service, fault: &Fault) -> bool {
-        let Trial { system, serve, .. } = self.trial;
-        let lacks_candidate = |group| {
-            let partition = serve.partition(group);
-            let members = partition.spec.members;
-            partition.up().intersects(members) && !partition.ready().intersects(members)
-        };
+        let Trial { system, health, serve, at, .. } = self.trial;
+        let lacks_candidate = |group| serve.awaits_dependency(group, at.now, system, health);
         matches!(fault, Fault::NoPrimary { blocker: Some(Blocker::NeedsOperator), .. })
             && system.partitions_of(service).all(lacks_candidate)
     }

@@ -187,14 +187,14 @@ impl People {
     fn try_to_begin(&mut self, due: f64, conditions: Conditions, context: &mut RunbookContext) -> Option<State> {
         let runbook = context.runbook;
 
-        // The timer of the decision, or a change of its service, advances the runbook again.
+        // The timer of the decision advances the runbook again.
         let is_decided = due <= context.at.now;
-        if context.awaits_dependency() || !is_decided {
+        if !is_decided {
             return None;
         }
 
-        // A restore can lack any service, so it joins the `waiting` runbooks, which any change wakes.
-        if context.is_restore_premature() {
+        // A failover or a restore can lack any service, so it joins the `waiting` runbooks, which any change wakes.
+        if context.awaits_dependency() || context.is_restore_premature() {
             self.waiting.push(runbook);
             return None;
         }

@@ -3,7 +3,7 @@
 use super::outages;
 use crate::failures::case::Case;
 use crate::record::periods::Periods;
-use crate::record::{Key, Of, Outcome, TrialRecord, UserGroupRecord};
+use crate::record::{Act, Key, Of, Outcome, TrialRecord, UserGroupRecord};
 use hadr_core::event::{EventKind, Subject, TimelineEvent};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::amount::count;
@@ -28,7 +28,15 @@ impl Outcome {
                 Of::Act(runbook, _) => follows_destruction(runbook, case, &self.history, system),
                 _ => false,
             };
-            let row = key.row_after(&when, is_destroyed, value, self.drawn.drawn(&key), system);
+            let mut row = key.row_after(&when, is_destroyed, value, self.drawn.drawn(&key), system);
+            if let Of::Act(runbook, Act::Decides) = key.of
+                && let Some(wait) = wait_after_decision(runbook, &self.history, system)
+                && wait < row.value
+            {
+                // The figure and its distribution are those of the start of the work.
+                row.value -= wait;
+                row.drawn = None;
+            }
             match key.of {
                 Of::Act(runbook, _) => report.add_step(row, &system.person(system.runbook(runbook).by).name),
                 _ => report.rows.push(row),
@@ -41,6 +49,17 @@ impl Outcome {
         report.courses.push(time_series(case, &self.history, system));
         report.losses.push(self.disruption.released());
     }
+}
+
+/// The seconds from the decision on the first run of a runbook to its first step, if that has to wait, such as for a
+/// free person. None for a runbook with a name, whose row says when it begins.
+fn wait_after_decision(runbook: Runbook, record: &TrialRecord, system: &System) -> Option<f64> {
+    if system.runbook(runbook).name.is_some() {
+        return None;
+    }
+    let run = record.works.iter().find(|run| run.runbook == runbook)?;
+    let decision = record.decisions.iter().find(|decision| decision.runbook == runbook && decision.work.is_some())?;
+    (decision.made < run.decided).then_some(run.decided - decision.made)
 }
 
 /// Whether a runbook restores data that a case has destroyed, and had not corrupted when the operator noticed.

@@ -1,19 +1,20 @@
 //! The reason of an RPO: what the copy that is used lacks, and why no newer one is.
 
 use super::deciding::DecidingTrial;
-use super::failovers::{Failovers, ROUNDING_SECONDS, total};
+use super::failovers::{Failovers, Loss, ROUNDING_SECONDS, total};
 use super::recovery::setting;
 use crate::record::TrialRecord;
 use crate::record::critical_path::Setting;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::event::EventKind;
-use hadr_core::ordering::SharedSort;
+use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::{plural, some_of};
-use hadr_results::amount::time;
+use hadr_results::amount::{data_rate, time};
 use hadr_results::reason::{Breakdown, BreakdownFields, Factor, FactorKind, Term, TermKind};
 use hadr_sim::system::data::{Holds, SourceSpec};
-use hadr_sim::system::{Service, System, Who};
-use hadr_sim::{DataHistory, OlderRestore, RecoveryPoint, Trial};
+use hadr_sim::system::{Link, Service, System, Who};
+use hadr_sim::{DataHistory, LinkUse, NormalOperation, OlderRestore, RecoveryPoint, Trial};
+use std::collections::BTreeSet;
 
 /// Two sums of the same writes can differ by the rounding of event times.
 const TOLERANCE_SECONDS: f64 = 1e-4;
@@ -69,6 +70,21 @@ fn holders(service: Service, system: &System) -> Vec<Service> {
     all
 }
 
+/// The link of a service's `route` that replication uses most in normal operation, and its other users.
+fn usual_bottleneck(service: Service, route: &[Link], system: &System) -> Option<(Link, BTreeSet<Service>)> {
+    let mut bottleneck = None;
+    let mut highest_share = 0.0;
+    for direction in LinkUse::new(system).directions {
+        let link = direction.link;
+        let share = direction.writes / system.link(link).bandwidth;
+        if share > highest_share && route.contains(&link) && direction.senders.contains(&service) {
+            highest_share = share;
+            bottleneck = Some((link, direction.senders.into_iter().filter(|&other| other != service).collect_tree()));
+        }
+    }
+    bottleneck
+}
+
 struct EndedTrial<'a> {
     setting: Setting<'a>,
     trial: &'a Trial<'a>,
@@ -112,18 +128,57 @@ impl EndedTrial<'_> {
     /// Says that a restore has left newer data unused, and whether the objective is missed only for that.
     fn older_source(&self, older: &OlderRestore, lost: f64, limit: f64) -> Factor {
         let OlderRestore { service, source, newer, .. } = older;
-        let rest = (lost - older.saving).max(0.0);
         let why = if older.is_named { "as stated".to_owned() } else { format!("to save {}", time(older.delay)) };
         let mut text = format!("{} is restored from {source} {why}", self.name(*service));
-        if rest <= limit && limit < lost {
-            text += ", and only that misses the RPO";
-        }
         let entry = older.newer_source.map(|number| self.sources(*service).swap_remove(number).0);
-        let Some((_, name)) = entry.as_deref().and_then(|entry| entry.split_once('.')) else {
-            return Factor::new(FactorKind::Backup, format!("{text}: {newer} would lose {}", time(rest)), None);
+        let name = entry.as_deref().and_then(|entry| entry.split_once('.'));
+        let Some(((_, name), worst)) = name.zip(self.worst_loss_with_newer(older, lost)) else {
+            text += &format!(": in this trial, {newer} would lose {}", time((lost - older.saving).max(0.0)));
+            return Factor::new(FactorKind::Backup, text, None);
         };
-        text += &format!(": with `restore.from: {name}` it loses {}", time(rest));
-        self.factor(FactorKind::Backup, text, *service, "restore.from")
+        if worst <= limit + TOLERANCE_SECONDS && limit < lost {
+            text += ", and only that misses the RPO in this failure";
+        }
+        text += &format!(": with `restore.from: {name}` it loses up to {}", time(worst));
+        let factor = self.factor(FactorKind::Backup, text, *service, "restore.from");
+        if worst < lost - TOLERANCE_SECONDS { factor } else { factor.into_remark() }
+    }
+
+    /// What the failure would lose with the newer source at its worst age, at which an RPO would judge it. None if its
+    /// schedule does not tell that age, because runs can be aborted or the last clean one can expire.
+    fn worst_loss_with_newer(&self, older: &OlderRestore, lost: f64) -> Option<f64> {
+        let in_this_trial = (lost - older.saving).max(0.0);
+        let (_, holds) = self.sources(older.service).swap_remove(older.newer_source?);
+        let Holds::Backups { every, lasts, keep, .. } = holds else { return Some(in_this_trial) };
+        let usual = NormalOperation::of(self.trial.system);
+        let may_be_aborted = usual.has_uncertain_rounds() || !usual.oldest_backups().is_empty();
+        let may_expire = keep < self.time_undetected(older.service).unwrap_or(0.0) + every + lasts;
+        if may_be_aborted || may_expire {
+            return None;
+        }
+        let history = self.history(older.service);
+        let used = history.restored.iter().chain(&history.pending).find(|point| point.name == older.source)?;
+        Some(in_this_trial.max(lost - used.before_damage + every + lasts))
+    }
+
+    /// Names the link of a `route` for which the writes of a service have waited, and who else uses it.
+    fn slow_link(&self, service: Service, route: &[Link]) -> Option<Factor> {
+        let system = self.trial.system;
+        let bandwidth = |link: Link| system.link(link).bandwidth;
+        let narrowest = route.iter().copied().min_by(|&a, &b| bandwidth(a).total_cmp(&bandwidth(b)))?;
+        let logged = self.record.journal.links.fullest(service, f64::NEG_INFINITY..self.record.end, system);
+        let (link, others) = match logged.filter(|full| route.contains(&full.link)) {
+            Some(full) => (full.link, full.others),
+            // The journal lacks the time before the failure, in which a peak of demand can have filled the link.
+            None => usual_bottleneck(service, route, system).unwrap_or((narrowest, BTreeSet::new())),
+        };
+        let name = &system.link(link).name;
+        let rate = data_rate(bandwidth(link));
+        let mut text = format!("link {name} at {rate} cannot keep up with the writes of {}", self.name(service));
+        if !others.is_empty() {
+            text += &format!(", beside the data of {}", some_of(others.iter().map(|&other| self.name(other)), 3));
+        }
+        Some(Factor::new(FactorKind::Capacity, text, Some(format!("links.{name}.bandwidth"))))
     }
 
     /// Says why the backups of an intact storage do not help a service that is corrupt on it.
@@ -149,11 +204,14 @@ impl EndedTrial<'_> {
         }
         let bottom = self.trial.system.bottom_storage(service);
         if history.pending.is_none()
-            && let Some((terms, holder)) = self.failovers.worst(bottom, self.trial)
+            && let Some(Loss { terms, holder, slow_route }) = self.failovers.worst(bottom, self.trial)
         {
             sum.terms.extend(terms);
             if sum.factors.is_empty() {
                 sum.factors = self.destroyed_instances(bottom);
+            }
+            if let Some(link) = self.slow_link(bottom, &slow_route) {
+                sum.factors.insert(0, link);
             }
             // A member that is a service itself can have lost further writes in its own restores and failovers.
             if let Who::Service(member) = holder {

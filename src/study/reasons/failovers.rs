@@ -2,7 +2,7 @@
 
 use hadr_results::reason::{Term, TermFields, TermKind};
 use hadr_scenario::Scenario;
-use hadr_sim::system::{Group, NodeId, Replication, Service, System, Who};
+use hadr_sim::system::{Group, Link, NodeId, Replication, Service, Site, System, Who};
 use hadr_sim::{Observer, Trial};
 use std::collections::BTreeMap;
 
@@ -14,6 +14,15 @@ pub(super) struct Failovers<'s> {
     scenario: &'s Scenario,
 }
 
+/// What a partition lacks at the end of a trial.
+pub(super) struct Loss {
+    pub terms: Vec<Term>,
+    /// The member that has its data.
+    pub holder: Who,
+    /// The links to that member, if some of the lost writes were waiting for them.
+    pub slow_route: Vec<Link>,
+}
+
 /// The losses of one partition, in seconds of writes.
 #[derive(Clone, Default)]
 struct Account {
@@ -23,6 +32,10 @@ struct Account {
     behind: BTreeMap<NodeId, f64>,
     /// What waited for the link to each replica, when it was last a replica.
     unsent: BTreeMap<NodeId, f64>,
+    /// The links over which each replica has last been reached.
+    routes: BTreeMap<NodeId, Vec<Link>>,
+    /// See `Loss::slow_route`.
+    slow_route: Vec<Link>,
     primary: Option<NodeId>,
 }
 
@@ -31,14 +44,13 @@ impl<'s> Failovers<'s> {
         Self { accounts: groups.map(|group| (group, Account::default())).collect(), scenario }
     }
 
-    /// What the worst partition lacks at the end of the trial, and the member that has its data. Without a primary,
-    /// the best replica counts.
-    pub fn worst(&self, service: Service, trial: &Trial) -> Option<(Vec<Term>, Who)> {
+    /// What the worst partition lacks at the end of the trial. Without a primary, the best replica counts.
+    pub fn worst(&self, service: Service, trial: &Trial) -> Option<Loss> {
         let losses = trial.system.partitions_of(service).filter_map(|group| self.final_loss(group, trial));
-        losses.max_by(|(a, _), (b, _)| total(a).total_cmp(&total(b)))
+        losses.max_by(|a, b| total(&a.terms).total_cmp(&total(&b.terms)))
     }
 
-    fn final_loss(&self, group: Group, trial: &Trial) -> Option<(Vec<Term>, Who)> {
+    fn final_loss(&self, group: Group, trial: &Trial) -> Option<Loss> {
         let view = trial.serve.partition(group);
         let survivors = if trial.serve.has_destruction() { view.stores() } else { view.stores() & view.up() };
         let replicas = survivors.iter().filter(|&node| view.has_data(node));
@@ -46,7 +58,7 @@ impl<'s> Failovers<'s> {
         let node = view.primary().or(best)?;
         let mut account = self.accounts.get(&group)?.clone();
         account.settle(group, node, self.scenario, trial);
-        Some((account.terms, trial.system.node(group, node)))
+        Some(Loss { terms: account.terms, holder: trial.system.node(group, node), slow_route: account.slow_route })
     }
 }
 
@@ -73,6 +85,7 @@ impl Account {
             return;
         }
         self.settle(group, primary, scenario, trial);
+        self.note_routes(group, primary, trial);
         if !view.is_in_use() {
             return;
         }
@@ -85,6 +98,16 @@ impl Account {
         }
     }
 
+    fn note_routes(&mut self, group: Group, primary: NodeId, trial: &Trial) {
+        let view = trial.serve.partition(group);
+        let Some(from) = site(group, primary, trial).filter(|_| view.up().contains(primary)) else { return };
+        for node in (view.stores() & view.reach(primary)).without(primary) {
+            if let Some(to) = site(group, node, trial).filter(|&to| to != from) {
+                self.routes.insert(node, trial.health.path(trial.system, from, to));
+            }
+        }
+    }
+
     /// Adds or removes terms, so that they sum to the writes that `node` has lost.
     fn settle(&mut self, group: Group, node: NodeId, scenario: &Scenario, trial: &Trial) {
         let view = trial.serve.partition(group);
@@ -93,6 +116,9 @@ impl Account {
         self.primary = Some(node);
 
         let rise = self.undo_fall(change);
+        if self.terms.is_empty() {
+            self.slow_route.clear();
+        }
         if rise <= ROUNDING_SECONDS {
             return;
         }
@@ -111,6 +137,9 @@ impl Account {
         let name = view.name(node);
         let path = |key: &str| path(group, key, trial.system);
         let unsent = self.unsent.remove(&node).unwrap_or(0.0).min(rise);
+        if unsent > ROUNDING_SECONDS {
+            self.slow_route = self.routes.get(&node).cloned().unwrap_or_default();
+        }
         let text = format!("of writes that wait for the link to {name}");
         self.add(Term::new(TermKind::Lag, unsent, text, path("failover.write_rate")));
         let rise = rise - unsent;
@@ -160,6 +189,16 @@ impl Account {
             _ => self.terms.push(term),
         }
     }
+}
+
+/// Where a node runs. One that is a service counts as its first instance.
+fn site(group: Group, node: NodeId, trial: &Trial) -> Option<Site> {
+    let instance = match trial.system.node(group, node) {
+        Who::Instance(instance) => instance,
+        Who::Service(service) => trial.system.service(service).instances.clone().next()?,
+        Who::Managed => return None,
+    };
+    Some(trial.health.site_of(instance, trial.system))
 }
 
 /// The path of a key in the service that a group belongs to.

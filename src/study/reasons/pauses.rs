@@ -1,12 +1,50 @@
 //! Notes an RTO that is met only because less urgent transfers are paused.
 
 use super::deciding::DecidingTrial;
+use crate::record::critical_path::Dependencies;
 use crate::record::{Goal, Key, Outcome, TrialRecord};
 use crate::trial::failure_study::{Detail, FailureStudy};
+use hadr_core::event::EventKind;
 use hadr_results::note::Note;
 use hadr_results::{Held, ReportBuilder};
 use hadr_sim::engine::Chance;
 use hadr_sim::{Trial, Unobserved};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A period in which the transfer of a service is paused or throttled. Times are in seconds on the trial's clock.
+pub(super) struct Hold<'a> {
+    pub service: &'a str,
+    pub link: &'a str,
+    /// The service that goes first when the period begins. Others can follow it.
+    behind: &'a str,
+    pub is_paused: bool,
+    pub from: f64,
+    /// Infinite if the transfer is never resumed.
+    pub to: f64,
+}
+
+/// Those of a logged trial, in the order in which they begin.
+pub(super) fn holds(record: &TrialRecord) -> Vec<Hold<'_>> {
+    let mut all: Vec<Hold> = Vec::new();
+    // By service: the index of its current hold.
+    let mut current: BTreeMap<&str, usize> = BTreeMap::new();
+    for logged in record.log.iter() {
+        let kind = &logged.event.kind;
+        if !kind.holds_transfer() && *kind != EventKind::TransferResumed {
+            continue;
+        }
+        let service = logged.event.subject.name.as_str();
+        if let Some(index) = current.remove(service) {
+            all[index].to = logged.at;
+        }
+        if let EventKind::TransferPaused { link, behind } | EventKind::TransferThrottled { link, behind } = kind {
+            current.insert(service, all.len());
+            let is_paused = matches!(kind, EventKind::TransferPaused { .. });
+            all.push(Hold { service, link, behind, is_paused, from: logged.at, to: f64::INFINITY });
+        }
+    }
+    all
+}
 
 /// Repeats trials that have a pause with equal shares: that of each covered failure with mean times, and the `deciding`
 /// one. What a trial loses by that is added to the judged value of its failure.
@@ -49,16 +87,44 @@ pub(super) fn add_note(
     }
 }
 
-/// Those whose transfers are paused or throttled before the recovery that the objective judges.
+/// Those whose transfers are paused or throttled for the subject of the recovery that the objective judges, or for what
+/// it needs. If there is none, any other service that is held before that recovery may have made room for it.
 fn paused_services(goal: &Goal, record: &TrialRecord, study: &FailureStudy) -> Vec<String> {
-    let mut services = Vec::new();
-    let Some(interruption) = goal.longest_interruption(record, study.context.system) else { return services };
-    for logged in record.log.iter().filter(|logged| logged.at < interruption.end) {
-        if logged.event.kind.holds_transfer() && !services.contains(&logged.event.subject.name) {
-            services.push(logged.event.subject.name.clone());
+    let system = study.context.system;
+    let Some(interruption) = goal.longest_interruption(record, system) else { return Vec::new() };
+    let mut earlier = holds(record);
+    earlier.retain(|hold| hold.from < interruption.end);
+    if earlier.is_empty() {
+        return Vec::new();
+    }
+    let dependencies = Dependencies::of(interruption.affected, system);
+    let mut needed = BTreeSet::new();
+    for (service, spec) in (0..).zip(&system.services) {
+        if dependencies.contain(service) {
+            needed.insert(spec.name.as_str());
         }
     }
-    services
+
+    let mut paused = Vec::new();
+    for hold in &earlier {
+        if !needed.contains(hold.service) && makes_room(hold, &needed, &earlier) {
+            paused.push(hold.service);
+        }
+    }
+    if paused.is_empty() {
+        paused.extend(earlier.iter().map(|hold| hold.service));
+        paused.retain(|service| *service != interruption.subject(system));
+    }
+    let mut seen = BTreeSet::new();
+    paused.into_iter().filter(|service| seen.insert(*service)).map(String::from).collect()
+}
+
+/// Whether one of the `needed` services goes first on the link of a hold, or is resumed on it, while that hold lasts.
+fn makes_room(hold: &Hold, needed: &BTreeSet<&str>, all: &[Hold]) -> bool {
+    let period = hold.from..hold.to;
+    let goes_first = |other: &Hold| needed.contains(other.behind) && period.contains(&other.from);
+    let is_resumed = |other: &Hold| needed.contains(other.service) && period.contains(&other.to);
+    all.iter().any(|other| other.link == hold.link && (goes_first(other) || is_resumed(other)))
 }
 
 /// The value of an objective in a trial, if no transfer goes before another.

@@ -1,6 +1,7 @@
 //! When each service is back after a failure, and who does what until then.
 
 use super::deciding::DecidingTrial;
+use super::pauses::{Hold, holds};
 use super::recovery::setting;
 use crate::failures::case::Case;
 use crate::record::critical_path::{Interruption, ObstacleProbe};
@@ -19,6 +20,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The most schedules in a report, besides that of a failure that is asked for.
 const SCHEDULES: usize = 6;
+/// The times of a path are sums, and so have rounding errors.
+const ROUNDING_SECONDS: f64 = 1e-6;
 
 /// The interruption of one service.
 struct Interrupted<'a> {
@@ -109,10 +112,11 @@ fn schedule(study: &FailureStudy, trial: &DecidingTrial) -> Schedule {
         trial.observe(study, &mut probe);
     }
 
+    let holds = holds(&record);
     let mut services = Vec::new();
     for (index, (service, Interrupted { interruption, goal })) in interrupted.into_iter().enumerate() {
         let path = setting.describe(&traces[index], Vec::new());
-        let mut stages = stages(&path, &own_releases(service, system));
+        let mut stages = stages(&path, &own_releases(service, system), &own_pauses(&path.subject, &holds, start));
         let queues = own_queues(service, interruption, &record, start, system);
         if let Some(&last) = queues.last() {
             stages = with_queue(&stages, last, queues[0].from);
@@ -157,23 +161,65 @@ fn own_releases(service: Service, system: &System) -> Vec<String> {
     names
 }
 
-/// One for each wait on a path.
-fn stages<'a>(path: &'a CriticalPath, own_releases: &[String]) -> Vec<Stage<'a>> {
+/// The periods in which the transfer of a service itself is paused, in order. Their subject is the link.
+fn own_pauses<'a>(service: &str, holds: &[Hold<'a>], start: f64) -> Vec<Stage<'a>> {
+    let mut pauses = Vec::new();
+    for hold in holds {
+        if hold.service == service && hold.is_paused && hold.to.is_finite() {
+            let (from, to) = (hold.from - start, hold.to - start);
+            pauses.push(Stage { from, to, activity: Activity::BusyLink, subject: hold.link });
+        }
+    }
+    pauses
+}
+
+/// One for each wait on a path, but the `pauses` divide a copy of the service's own data.
+fn stages<'a>(path: &'a CriticalPath, own_releases: &[String], pauses: &[Stage<'a>]) -> Vec<Stage<'a>> {
     let mut stages = Vec::new();
     for (wait, activity) in path.waits.iter().zip(activities(&path.subject, &path.waits, own_releases)) {
         let from = path.clock_start + wait.from;
-        stages.push(Stage { from, to: from + wait.duration, activity, subject: &wait.subject });
+        let stage = Stage { from, to: from + wait.duration, activity, subject: &wait.subject };
+        if activity == Activity::Work && wait.kind == WaitKind::Restore {
+            stages.extend(with_pauses(stage, pauses));
+        } else {
+            stages.push(stage);
+        }
     }
     stages
 }
 
-/// The rollback, the dependency or the busy team for which a service has waited longest.
+/// Replaces the parts of a stage that lie within `pauses` by those pauses.
+fn with_pauses<'a>(stage: Stage<'a>, pauses: &[Stage<'a>]) -> Vec<Stage<'a>> {
+    let mut parts = Vec::new();
+    let mut from = stage.from;
+    for &pause in pauses {
+        let to = if pause.to + ROUNDING_SECONDS < stage.to { pause.to } else { stage.to };
+        if to - pause.from.max(from) <= ROUNDING_SECONDS {
+            continue;
+        }
+        if from + ROUNDING_SECONDS < pause.from {
+            parts.push(Stage { from, to: pause.from, ..stage });
+            from = pause.from;
+        }
+        parts.push(Stage { from, to, ..pause });
+        from = to;
+    }
+    if parts.is_empty() || from < stage.to {
+        parts.push(Stage { from, ..stage });
+    }
+    parts
+}
+
+/// The rollback, the dependency, the busy team or the link for which a service has waited longest in all.
 fn longest_wait_for_others<'a>(stages: &[Stage<'a>]) -> Option<&'a str> {
-    let waits = stages
-        .iter()
-        .filter(|stage| matches!(stage.activity, Activity::Repair | Activity::Dependency | Activity::BusyTeam));
-    let longest = waits.max_by(|a, b| (a.to - a.from).total_cmp(&(b.to - b.from)))?;
-    Some(longest.subject)
+    let mut totals: Vec<(&'a str, f64)> = Vec::new();
+    for stage in stages.iter().filter(|stage| !matches!(stage.activity, Activity::Decision | Activity::Work)) {
+        match totals.iter().position(|(subject, _)| *subject == stage.subject) {
+            Some(known) => totals[known].1 += stage.to - stage.from,
+            None => totals.push((stage.subject, stage.to - stage.from)),
+        }
+    }
+    totals.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(subject, _)| subject)
 }
 
 /// The periods before a recovery in which a runbook of the service itself was ready, but its team was busy, in order.
@@ -209,8 +255,6 @@ fn own_queues<'a>(
 /// A critical path follows the person who takes a task through their earlier tasks. The service waits for that person
 /// only from the time `first_queued`, and for its dependencies until then. The end of a shift can split that wait.
 fn with_queue<'a>(stages: &[Stage<'a>], queue: Stage<'a>, first_queued: f64) -> Vec<Stage<'a>> {
-    /// The times of a path are sums, and so have rounding errors.
-    const ROUNDING_SECONDS: f64 = 1e-6;
     let mut all = Vec::new();
     for &stage in stages.iter().filter(|stage| stage.from + ROUNDING_SECONDS < queue.from) {
         let mut earlier = Stage { to: stage.to.min(queue.from), ..stage };

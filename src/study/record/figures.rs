@@ -58,7 +58,14 @@ impl Act {
                     (Action::Restore, service) => format!("restores {service}"),
                     _ => command.describe(system),
                 });
-                orders.collect::<Vec<_>>().join(" and ")
+                // A step has one command for each partition, and these read alike.
+                let mut distinct: Vec<String> = Vec::new();
+                for order in orders {
+                    if !distinct.contains(&order) {
+                        distinct.push(order);
+                    }
+                }
+                distinct.join(" and ")
             }
         }
     }

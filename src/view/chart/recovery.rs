@@ -1,7 +1,7 @@
 //! When each service is back after a failure: what it waited for, its own recovery, and its RTO.
 
 use super::letters::INK;
-use super::palette::{AMBER, BLUE, PURPLE, RED, SKY, SLATE};
+use super::palette::{AMBER, BLUE, OCHER, PURPLE, RED, SKY, SLATE};
 use super::plot::Plot;
 use super::request::Chart;
 use super::rows::{Cell, MOST, Rows, positions};
@@ -20,11 +20,12 @@ use hadr_scenario::objective_entry;
 use plotters::style::{Color, RGBColor};
 
 /// What the color of a bar stands for.
-const PARTS: [(Activity, RGBColor, &str); 5] = [
+const PARTS: [(Activity, RGBColor, &str); 6] = [
     (Activity::Decision, SLATE, "detection and decision"),
     (Activity::Repair, PURPLE, "rollback or repair"),
     (Activity::Dependency, SKY, "waits for a dependency"),
     (Activity::BusyTeam, AMBER, "waits for people"),
+    (Activity::BusyLink, OCHER, "waits for a link"),
     (Activity::Work, BLUE, "its own recovery"),
 ];
 

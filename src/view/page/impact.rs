@@ -18,7 +18,7 @@ pub(super) fn of_failure(report: &Report, summary: &FailureSummary, backticks: B
     let when = &*summary.failure.name;
     let occasion = verdicts::capitalized(&terms::occasion(report, when));
     let mut effects = Vec::from_iter(consequences::worst_time(report, summary));
-    effects.extend(consequences::data_loss(summary));
+    effects.extend(consequences::data_loss(report, summary));
     effects.extend(consequences::backlog(report, summary));
     let redistribution = report.redistribution.iter().find(|load| load.when == when);
     if let Some(redistribution) = redistribution {

@@ -245,3 +245,20 @@ objectives: {back: {rto: {at_most: 100 min, of: staff, after: site, since: decis
         assert_eq!((path_of(&report).clock_start, report.objectives[0].value), (900.0, 7200.0), "{subject}");
     }
 }
+
+#[test]
+fn the_promotion_of_a_copy_comes_after_the_restore_that_it_needs() {
+    let text = "hadr: 1
+places: [main, dr]
+people: {team: {notice: 5 min, decide: 10 min}}
+services:
+  directory: {in: main, backups: {nightly: {every: 1 day, in: dr}}, restore: {to: dr, duration: 3 h, decided_by: team}}
+  db: {in: main, needs: directory, copies: {dr: {in: dr, promoted_by: team}}, failover: {decided_by: team, promotion: {cross_site: 2 h}}}
+users: {staff: {count: 100, enter: db}}
+objectives: {back: {rto: 4 h, of: db, after: disaster}}";
+    let report = simulate(&model(text), "disaster main");
+    let waits = &path_of(&report).waits;
+    let minutes: Vec<f64> = waits.iter().map(|wait| (wait.duration / 60.0).round()).collect();
+    assert_eq!(minutes, [5.0, 10.0, 180.0, 120.0]);
+    assert_says(&waits[2].text, &["db needs it"]);
+}

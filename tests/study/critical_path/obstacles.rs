@@ -72,3 +72,21 @@ fn full_hosts_are_not_shown_as_a_repair() {
     let summary = hadr::view::full(&report, false);
     assert!(summary.lines().any(|line| line.starts_with("! disaster a") && line.ends_with("no host")), "{summary}");
 }
+
+#[test]
+fn a_primary_that_stays_for_other_users_says_so() {
+    let text_with = |failover: &str| {
+        let text = format!(
+            "hadr: 1\nplaces: [a, b]\nlinks: {{wan: {{between: [a, b]}}}}\n\
+             services: {{db: {{in: [a, a, b], failover: {{{failover}}}}}}}\n\
+             users: {{plant: {{count: 900, in: b, enter: db}}, office: {{count: 5, in: a, enter: db}}}}\n\
+             incidents: {{test: {{cut: wan, for: 4 h}}}}\nobjectives: {{back: {{rto: 1 min}}}}"
+        );
+        let report = simulate(&model(&text), "test");
+        path_of(&report).obstacles[0].text.clone()
+    };
+    let cut = "db is unreachable while link wan is down";
+    let rule = "nobody fails it over as long as other users reach its primary";
+    assert_eq!(text_with("decided_by: on-call"), format!("{cut}, and {rule}"));
+    assert_eq!(text_with("replication: asynchronous"), cut);
+}

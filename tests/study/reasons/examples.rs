@@ -118,7 +118,8 @@ objectives: {goal: {rto: {at_most: 3 h, after: disaster, of: sql}}}";
 #[test]
 fn a_shared_copy_names_the_other_transfers_and_ends_before_its_restore() {
     let report = simulate(&model(RESTORES), "disaster prod");
-    let copy = "to copy 900 GB of sql over wan at a share of 1 Gbit/s, beside the data of dns, mail";
+    let copy =
+        "to copy 900 GB of sql over wan at an average of 667 Mbit/s out of 1 Gbit/s, beside the data of dns, mail";
     assert_eq!(work(&report), [(180.0, copy), (60.0, "sql is restored from backup nightly")]);
     assert!(path(&report).waits.iter().all(|wait| wait.ties.is_empty()));
     assert_says(&summary(&report), &[copy]);

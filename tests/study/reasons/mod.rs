@@ -1,5 +1,6 @@
 //! A reason names what decides: generated designs against the removal of each cause, and examples against arithmetic.
 
+mod causes;
 mod designs;
 mod examples;
 mod removal;

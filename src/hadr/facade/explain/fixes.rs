@@ -1,6 +1,7 @@
 //! Chooses the fixes of a missed objective, and confirms each with a full run.
 
 use super::search::{Reach, Search, edited, has_new_overload, is_reliable};
+use super::side_effects::has_side_effect;
 use super::simulator::Simulator;
 use crate::facade::baseline::Baseline;
 use crate::facade::model::{Model, is_same};
@@ -245,5 +246,8 @@ fn is_no_worse(before: &Report, after: &Report) -> bool {
         let new = after.objectives.iter().find(|new| new.name == old.name);
         new.is_some_and(|new| new.verdict.rank() >= old.verdict.rank())
     };
-    is_reliable(after) && !has_new_overload(before, after) && before.objectives.iter().all(is_kept)
+    is_reliable(after)
+        && !has_new_overload(before, after)
+        && before.objectives.iter().all(is_kept)
+        && !has_side_effect(before, after)
 }

@@ -3,6 +3,7 @@
 mod failure;
 mod fixes;
 mod search;
+mod side_effects;
 mod simulator;
 
 pub(super) use simulator::Simulator;
@@ -96,7 +97,7 @@ pub(super) fn run(model: &Model, inquiry: &Inquiry, simulator: &Simulator) -> Re
     }
 
     let mut explanation =
-        ExplanationFields { file, ..inquiry.answer_from(simulator.full_run(model.design()))?.into() }.build();
+        ExplanationFields { file, ..inquiry.answer_from(simulator.run_for_reasons(model.design()))?.into() }.build();
     if inquiry.skips_fixes {
         return Ok(explanation);
     }

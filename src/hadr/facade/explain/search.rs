@@ -3,7 +3,7 @@
 //! Each remedy is probed on the deciding case: an addition at its smallest, and then any at full strength. If that
 //! helps, the next worst case suggests further remedies, depth first. A plan that passes everywhere is then relaxed:
 //! each remedy is bisected to its mildest edit that still passes, or dropped. Counts are not monotonic, so
-//! that edit passes but need not be the least.
+//! that edit passes but need not be the least. If it makes something else worse, the next stronger edits are tried.
 
 use super::simulator::Simulator;
 use crate::facade::model::Model;
@@ -22,6 +22,8 @@ const PROBES: usize = 80;
 const ANNUAL_PROBES: usize = 12;
 /// How many of the remedies that help without sufficing are followed up.
 const BREADTH: usize = 3;
+/// How many stronger plans follow one that is rejected. An odd number of members can lose a quorum that one more keeps.
+const RETRIES: usize = 3;
 /// A remedy helps if it brings the figure below this share.
 const PROGRESS: f64 = 0.97;
 /// A figure within this factor of the best is as good.
@@ -135,10 +137,22 @@ impl<'a> Search<'a> {
         self.verdict(&report).verdict == Held::Met && self.passes(model)
     }
 
-    /// Relaxes a plan that passes, and returns whether it is accepted.
+    /// Relaxes a plan that passes, and returns whether that or a slightly stronger one is accepted.
     fn offer(&mut self, plan: Plan, accept: Accept) -> bool {
-        let relaxed = self.relax(plan);
-        self.build(&relaxed).is_some_and(|model| accept(&model, &relaxed))
+        let relaxed = self.relax(plan.clone());
+        if self.build(&relaxed).is_some_and(|model| accept(&model, &relaxed)) {
+            return true;
+        }
+        for stronger in relaxed.next_towards(&plan, RETRIES) {
+            if !self.simulator.is_stopped()
+                && let Some(model) = self.build(&stronger)
+                && self.passes(&model)
+                && accept(&model, &stronger)
+            {
+                return true;
+            }
+        }
+        false
     }
 
     fn is_over(&self) -> bool {

@@ -30,7 +30,17 @@ impl Simulator<'_> {
 
     /// Everything that `hadr run` does for its verdicts.
     pub fn full_run(&self, design: &Design) -> Report {
+        self.run_with(self.runner(), design)
+    }
+
+    /// `full_run`, which also finds what a missing failback costs.
+    pub fn run_for_reasons(&self, design: &Design) -> Report {
         let mut runner = self.runner();
+        runner.request.weighs_failback = true;
+        self.run_with(runner, design)
+    }
+
+    fn run_with(&self, mut runner: Runner<'_>, design: &Design) -> Report {
         runner.skips_year = self.skips_year || !design.scenario.has_annual_objectives();
         runner.run(&self.as_judged(design), &self.asked)
     }

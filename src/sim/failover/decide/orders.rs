@@ -17,7 +17,7 @@ use hadr_scenario::model::Balance;
 pub enum OperatorOrder {
     /// Makes another node the primary, with or without quorum.
     FailOver,
-    /// Makes one of these members the primary, because no user reaches the present one.
+    /// Makes one of these nodes the primary: no user reaches the present one, or the others lack a dependency.
     Replace(NodeSet),
     /// Makes the first member the primary.
     FailBack,

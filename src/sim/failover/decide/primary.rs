@@ -198,7 +198,8 @@ impl Decider<'_> {
     fn next_recount(&self, primary: NodeId) -> Option<(NodeSet, f64)> {
         let view = self.view();
         let manages_votes = self.cluster.manager == Some(self.id) && view.spec.members.contains(primary);
-        if !manages_votes {
+        // A primary that a forced quorum has excluded has no say in the votes of the other side.
+        if !manages_votes || view.has_former_quorum(primary) {
             return None;
         }
         let votes = view.recounted(primary);

@@ -157,7 +157,7 @@ impl Decider<'_> {
     /// The members to which a primary will move the replicas, and when. None if it will not.
     fn plan_move(&self, primary: NodeId) -> Option<(NodeSet, f64)> {
         let view = self.view();
-        if view.keeps_initial_placement(primary) {
+        if view.keeps_initial_placement(primary) || view.is_being_overridden(primary) {
             return None;
         }
         let holders = view.placement(primary);

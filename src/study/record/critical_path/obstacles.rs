@@ -10,8 +10,8 @@ use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::reason::{Obstacle, ObstacleFields, ObstacleKind, ScenarioKey};
 use hadr_sim::journal::{Label, ServiceWait, Task, TaskWait};
-use hadr_sim::obstacles::{self, Fault, HostShortage, Overload, Relevance, Search};
-use hadr_sim::system::{Component, Level, Service, UserGroup};
+use hadr_sim::obstacles::{self, Absence, Absences, Fault, HostShortage, Overload, Relevance, Search};
+use hadr_sim::system::{Component, Level, Service, Site, UserGroup};
 use hadr_sim::{Lacks, Observer, Trial};
 use std::collections::BTreeMap;
 
@@ -25,13 +25,20 @@ pub(crate) struct ObstacleProbe<'a> {
     /// The pools that have crashed from overload and still have instances down, each with its state before the first
     /// crash.
     crashes: BTreeMap<Service, Overload>,
+    absences: Absences,
     /// The time of the previous instant, in seconds.
     previous: f64,
 }
 
 impl<'a> ObstacleProbe<'a> {
     pub fn new(traces: &'a [Trace]) -> Self {
-        Self { traces, found: vec![Vec::new(); traces.len()], crashes: BTreeMap::new(), previous: f64::NEG_INFINITY }
+        Self {
+            traces,
+            found: vec![Vec::new(); traces.len()],
+            crashes: BTreeMap::new(),
+            absences: Absences::default(),
+            previous: f64::NEG_INFINITY,
+        }
     }
 
     /// The obstacles of the trace with this index, the most important first.
@@ -94,12 +101,14 @@ impl Observer for ObstacleProbe<'_> {
             self.crashes.entry(service).or_insert_with(|| Overload::of(load));
         }
 
+        self.absences.observe(trial);
+
         let now = trial.at.now;
         for (trace, found) in self.traces.iter().zip(&mut self.found) {
             // One time can have several instants, and a crash loop drops some timers.
             let is_skipped = self.previous < trace.blocked_at && trace.blocked_at < now;
             if now == trace.blocked_at || is_skipped {
-                *found = search(trace.interruption.affected, &self.crashes, trial);
+                *found = search(trace.interruption.affected, Search::new(trial, &self.crashes, &self.absences));
             }
         }
         self.previous = now;
@@ -112,8 +121,7 @@ fn are_all_instances_up(service: Service, trial: &Trial) -> bool {
 }
 
 /// What keeps users or a service from recovering in the current state of a trial.
-fn search(affected: Affected, crashes: &BTreeMap<Service, Overload>, trial: &Trial) -> Vec<obstacles::Obstacle> {
-    let search = Search::new(trial, crashes);
+fn search(affected: Affected, search: Search) -> Vec<obstacles::Obstacle> {
     match affected {
         Affected::Users { group, full: true } => search.of_users(group as UserGroup, Lacks::FullService),
         Affected::Users { group, full: false } => search.of_users(group as UserGroup, Lacks::Service),
@@ -136,13 +144,13 @@ fn are_down_together(one: &obstacles::Obstacle, other: &obstacles::Obstacle) -> 
 impl Setting<'_> {
     /// `alike` has one obstacle, or several that `are_down_together`.
     fn obstacle(&self, alike: &[obstacles::Obstacle], subject: Node) -> Obstacle {
-        let obstacles::Obstacle { chain, fault, .. } = &alike[0];
+        let obstacles::Obstacle { chain, fault, from, absences, .. } = &alike[0];
         let mut names = Vec::new();
         if let Node::Users(_) = subject {
             names.push(self.name(subject).to_owned());
         }
         names.extend(chain.iter().map(|&service| self.service_name(service).to_owned()));
-        let (kind, text, key) = match (chain.last(), fault) {
+        let (kind, mut text, key) = match (chain.last(), fault) {
             (None, Fault::Down { causes, .. }) => {
                 let it = self.name(subject);
                 (
@@ -162,6 +170,13 @@ impl Setting<'_> {
             }
             (Some(&service), fault) => self.fault(service, fault),
         };
+        if let Fault::Unreachable(causes) = fault {
+            text += &self.cut_off_callers(*from, causes, subject);
+        }
+        let effect = if matches!(kind, ObstacleKind::Quorum) { "lost its vote" } else { "fell behind" };
+        for Absence { node, causes } in absences.iter().take(LISTED) {
+            text += &format!("; {node} {effect} during {}", self.occasion(causes));
+        }
         ObstacleFields { kind, chain: names, text, key: Some(ScenarioKey::new(key)) }.build()
     }
 
@@ -194,6 +209,10 @@ impl Setting<'_> {
             }
             Fault::Unreachable(causes) => {
                 (Link, format!("{it} is unreachable{}", self.because(causes)), self.link_key(causes))
+            }
+            Fault::StaysForOthers(causes) => {
+                let rule = "nobody fails it over as long as other users reach its primary";
+                (Link, format!("{it} is unreachable{}, and {rule}", self.because(causes)), self.link_key(causes))
             }
             &Fault::AwaitsStart { held, needs, .. } => {
                 let text = format!("{} cannot start without {}", self.service_name(held), self.service_name(needs));
@@ -252,6 +271,39 @@ impl Setting<'_> {
                 )
             }
         }
+    }
+
+    /// `; the users staff are in branch, whose only link, wan, leads to east`. Empty unless the users are in the site
+    /// `from`, or its only link leads to one of the failed places.
+    fn cut_off_callers(&self, from: Site, causes: &[Component], subject: Node) -> String {
+        let system = self.system;
+        if from == system.anywhere() {
+            return String::new();
+        }
+        let site = &system.place(system.place_of(from)).name;
+        let links: Vec<_> = system.links.iter().filter(|link| link.ends.contains(&from)).collect();
+        let mut dead_end = String::new();
+        if let [link] = links[..] {
+            let other_end = system.place_of(if link.ends[0] == from { link.ends[1] } else { link.ends[0] });
+            if causes.contains(&Component::Place(other_end)) {
+                dead_end = format!(", whose only link, {}, leads to {}", link.name, system.place(other_end).name);
+            }
+        }
+        match subject {
+            Node::Users(group) if system.user_group(group).site == from => {
+                format!("; the users {} are in {site}{dead_end}", self.name(subject))
+            }
+            _ if dead_end.is_empty() => dead_end,
+            _ => format!("; it is called from {site}{dead_end}"),
+        }
+    }
+
+    /// `its maintenance`, or `the outage of link wan`.
+    fn occasion(&self, causes: &[Component]) -> String {
+        if causes.iter().all(|cause| matches!(cause, Component::Work(_))) {
+            return "its maintenance".into();
+        }
+        format!("the outage of {}", self.components(causes))
     }
 
     /// The key of the first link among the causes, or that of all links if the scenario does not state this one.

@@ -84,10 +84,17 @@ impl Setting<'_> {
     }
 
     /// Puts a wait down to the link that has set its pace, which need not be the narrowest on its path.
-    fn over_link(&self, term: Term, label: Label, &FullLink { link, ref others, .. }: &FullLink) -> Term {
+    fn over_link(&self, term: Term, label: Label, &FullLink { link, ref others, share, .. }: &FullLink) -> Term {
         let mut term = match label {
-            Label::Service(service, ServiceWait::Transfer { is_shared, .. }) => {
-                self.of_service(service, ServiceWait::Transfer { link, is_shared })
+            Label::Service(service, ServiceWait::Transfer { .. }) => {
+                let mut whole = self.of_service(service, ServiceWait::Transfer { link, is_shared: false });
+                if let Some(rate) = share {
+                    let LinkSpec { name, bandwidth, .. } = self.system.link(link);
+                    let [rate, bandwidth] = [rate, *bandwidth].map(data_rate);
+                    whole.text =
+                        format!("{} over {name} at an average of {rate} out of {bandwidth}", self.data(service));
+                }
+                whole
             }
             _ => {
                 let name = &self.system.link(link).name;

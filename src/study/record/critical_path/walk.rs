@@ -318,7 +318,10 @@ impl<'a> Walk<'a> {
         for &(to, label) in &timer.parts {
             let to = to.min(end);
             if to > from + CLOCK_ROUNDING_SECONDS {
-                steps.push(Step { full_link: self.full_link(label, from..to), ..Step::new(from..to, label) });
+                // The pauses of a transfer are listed before it, but have occurred at any time since the timer's start.
+                let is_transfer = matches!(label, Label::Service(_, ServiceWait::Transfer { .. }));
+                let since = if is_transfer { timer.start } else { from };
+                steps.push(Step { full_link: self.full_link(label, since..to), ..Step::new(from..to, label) });
                 from = to;
             }
         }

@@ -11,6 +11,8 @@ use hadr_sim::system::System;
 
 /// In seconds: an interruption that starts this close to a second failure is caused by it.
 const COINCIDENT_SECONDS: f64 = 1.0;
+/// A sum of durations may be this far above a limit that it equals.
+const ROUNDING_SECONDS: f64 = 1e-3;
 
 impl Interruption {
     /// The part that an RTO covers. A failback counts for an RTO without `after`, and for one on failbacks.
@@ -93,6 +95,45 @@ impl Goal<'_> {
             true
         });
         interruptions
+    }
+
+    /// Beside an RTO that is met: the covered failure whose interruptions of one subject add up to the most, if that is
+    /// above the limit. `number` is the objective's index.
+    pub(crate) fn repeated_interruptions(
+        &self,
+        number: u32,
+        verdict: &Verdict,
+        outcomes: &[Outcome],
+        system: &System,
+    ) -> Option<Note> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        if verdict.verdict != Held::Met {
+            return None;
+        }
+        let mut highest = rto.at_most.0 + ROUNDING_SECONDS;
+        let mut note = None;
+        for outcome in outcomes {
+            // Each failure of a sequence may take the whole limit.
+            let is_sequence = outcome.history.last_failure.is_some();
+            if is_sequence || !outcome.expected.contains_key(&Key::objective(number)) {
+                continue;
+            }
+            let mut timed = self.timed_interruptions(rto, &outcome.history, system);
+            timed.retain(|interruption| interruption.duration() > 0.0);
+            for of_subject in timed.chunk_by(|a, b| a.affected == b.affected) {
+                let total: f64 = of_subject.iter().map(Interruption::duration).sum();
+                if of_subject.len() > 1 && total.is_finite() && total > highest {
+                    highest = total;
+                    note = Some(Note::RepeatedInterruptions {
+                        subject: of_subject[0].subject(system).into(),
+                        when: outcome.disruption.label(),
+                        interruptions: of_subject.len(),
+                        total,
+                    });
+                }
+            }
+        }
+        note
     }
 
     /// An RTO is missed if its subject never recovers in normal operation. Otherwise, unless a failure misses it, this

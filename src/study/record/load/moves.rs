@@ -5,6 +5,7 @@ use super::recorder::{Recorder, Sample, index_before, unit};
 use super::servers::{self, RELATIVE_TOLERANCE, Servers};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_results::{LoadMove, LoadMoveFields};
+use hadr_sim::WaitReason;
 use hadr_sim::system::graph::{PoolId, UserGroupId};
 use hadr_sim::system::{Instance, System};
 use hadr_sim::traffic::{MIN_LEVEL, PoolLoad};
@@ -255,7 +256,9 @@ fn net_within_pool(
             were_targets_down &= first.servers_up == 0;
             let points = &servers.series[range.clone()];
             let loads = points.iter().map(|point| (point.at, point.load / growth_until(just_after(point.at, span))));
-            arrived_at = arrived_at.max(arrival(loads, recorder));
+            let reached_at = arrival(loads, recorder);
+            let earlier = arrival_behind_full_callers(servers, samples, span, reached_at, recorder);
+            arrived_at = arrived_at.max(earlier.unwrap_or(reached_at));
         }
     }
     if source.instances.is_empty() || target.instances.is_empty() {
@@ -276,6 +279,30 @@ fn net_within_pool(
     }
     .build();
     Some(Move { pools: [pool; 2], record })
+}
+
+/// When some servers have taken over, if their load rises until `reached_at` only because the callers of their pool lack
+/// capacity until then. That is so if they have gained their final share of the pool's load, and have room for more,
+/// by the time when users begin to wait for capacity.
+fn arrival_behind_full_callers(
+    servers: &Servers,
+    samples: &[Sample],
+    span @ [start, _]: [f64; 2],
+    reached_at: f64,
+    recorder: &Recorder,
+) -> Option<f64> {
+    let &(since, reason) = recorder.reasons.iter().rev().find(|(at, _)| *at + MARGIN_SECONDS < reached_at)?;
+    if reason != Some(WaitReason::NoRoom) || since < start {
+        return None;
+    }
+    let (first, last) = indices(samples, span).into_inner();
+    let index = index_before(samples, since + MARGIN_SECONDS);
+    let point = servers.series[index];
+    let share = |index: usize| servers.series[index].load / samples[index].1.load;
+    let has_gained = point.load > servers.series[first].load * (1.0 + RELATIVE_TOLERANCE);
+    let has_final_share = (share(index) - share(last)).abs() <= RELATIVE_TOLERANCE;
+    let has_room = point.utilization.is_none_or(|utilization| utilization < 1.0 - RELATIVE_TOLERANCE);
+    (has_gained && has_final_share && has_room).then_some(point.at.max(start))
 }
 
 /// The factor by which demand alone changes a pool's load over a span, given its sample at the start.

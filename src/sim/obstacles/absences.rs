@@ -1,0 +1,65 @@
+//! The nodes that run again, but cannot help in a failover because of an earlier absence.
+
+use super::faults::{Fault, causes};
+use crate::system::{Component, Group, NodeId, Service};
+use crate::trial::Trial;
+use hadr_core::event::Blocker;
+use std::collections::BTreeMap;
+
+/// By node without its vote or without the latest writes: the failures or the maintenance that began that.
+#[derive(Default)]
+pub struct Absences(BTreeMap<(Group, NodeId), Vec<Component>>);
+
+/// A running node that a failover cannot count on.
+#[derive(Clone)]
+pub struct Absence {
+    pub node: String,
+    /// There is at least one.
+    pub causes: Vec<Component>,
+}
+
+impl Absences {
+    /// Call it after each instant. The first partition stands for its cluster.
+    pub fn observe(&mut self, trial: &Trial) {
+        let Trial { system, health, serve, .. } = trial;
+        for group in system.services.iter().filter_map(|service| service.group()) {
+            let partition = serve.partition(group);
+            // Only a running primary sends writes, or gives a vote back.
+            let Some(primary) = partition.primary().filter(|&node| partition.up().contains(node)) else { continue };
+            let Some(instance) = system.instances_of_node(group, primary).next() else { continue };
+            let site = health.site_of(instance, system);
+            let behind = partition.stores().without(primary).filter(|node| !partition.receives_writes(node));
+            let left_out = behind | partition.uncounted();
+            for node in partition.spec.all {
+                if left_out.contains(node) {
+                    let instances = system.instances_of_node(group, node);
+                    self.0.entry((group, node)).or_insert_with(|| causes(instances, site, trial));
+                } else {
+                    self.0.remove(&(group, node));
+                }
+            }
+        }
+    }
+
+    /// Those that explain the fault of a service. The nodes that are still down are among the causes of the fault.
+    pub fn behind(&self, service: Service, fault: &Fault, trial: &Trial) -> Vec<Absence> {
+        let Some(group) = trial.system.service(service).group() else { return Vec::new() };
+        let partition = trial.serve.partition(group);
+        let nodes = match fault {
+            Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { .. }), .. } => partition.uncounted(),
+            Fault::NoPrimary { blocker: Some(Blocker::NotInSync | Blocker::CatchingUp), .. } => partition.stores(),
+            // An operator steps in because the automatic failover has no candidate.
+            Fault::NoPrimary { blocker: Some(Blocker::NeedsOperator), .. } if !partition.is_manual() => {
+                partition.stores()
+            }
+            _ => return Vec::new(),
+        };
+        let mut all = Vec::new();
+        for node in nodes & partition.up() {
+            if let Some(causes) = self.0.get(&(group, node)).filter(|causes| !causes.is_empty()) {
+                all.push(Absence { node: partition.name(node).into(), causes: causes.clone() });
+            }
+        }
+        all
+    }
+}

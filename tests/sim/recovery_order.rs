@@ -1,0 +1,200 @@
+//! An operator's work on a service begins once the services that it needs are back, however each is recovered.
+
+use crate::support::{MustReplace, baseline, run_mean_times};
+
+const MINUTE: f64 = 60.0;
+const HOUR: f64 = 3600.0;
+
+/// The time in which the team notices and decides.
+const DECISION: f64 = 15.0 * MINUTE;
+
+/// How a service comes back from the incident, which destroys `main`.
+#[derive(Clone, Copy, PartialEq)]
+struct Recovery {
+    /// `WORK` stands for the duration of the recovery.
+    keys: &'static str,
+    /// A further event of the incident, if the service is not in `main`. `IT` stands for its name.
+    event: &'static str,
+}
+
+const fn in_main(keys: &'static str) -> Recovery {
+    Recovery { keys, event: "" }
+}
+
+const MEMBER: Recovery =
+    in_main("in: [main, dr], failover: {decided_by: team, promotion: WORK, replication: asynchronous}");
+const FORCED: Recovery = in_main("in: [main, dr], failover: {forced_by: team, promotion: WORK}");
+const COLD: Recovery =
+    in_main("in: [main, dr], start: WORK, failover: {decided_by: team, standby: cold, promotion: 0 s}");
+const COPY: Recovery = in_main(
+    "in: main, copies: {dr: {in: dr, promoted_by: team}}, failover: {decided_by: team, promotion: {cross_site: WORK}}",
+);
+const BACKUP: Recovery = in_main(
+    "in: main, backups: {nightly: {every: 1 day, in: dr}}, restore: {to: dr, duration: WORK, decided_by: team}",
+);
+const DELAYED_COPY: Recovery = Recovery {
+    keys: "in: dr, failover: {decided_by: team}, copies: {late: {in: dr, delay: 8 h, restore: WORK}}, \
+           restore: {noticed_after: 0 s, decided_by: team}",
+    event: ", {corrupt: IT}",
+};
+const MANUAL: [Recovery; 6] = [MEMBER, FORCED, COLD, COPY, BACKUP, DELAYED_COPY];
+
+const AUTOMATIC: Recovery = in_main("in: [main, dr], failover: {witness: third, promotion: WORK}");
+const RESTART: Recovery = in_main("runs_on: pool, in: [main, dr], instances: 1, start: WORK, stateful: false");
+const REPAIR: Recovery = Recovery { keys: "in: dr", event: ", {crash: IT, for: WORK}" };
+
+const DIRECT: &str = "needs: base";
+const INDIRECT: &str = "needs: middle";
+const THROUGH_HOST: &str = "runs_on: hosts";
+
+/// `base` takes 3 h of work, and `db` 2 h. `relation` holds the keys by which `db` depends on `base`.
+///
+/// `guest` and `neighbor` make host pools of `pool` and `hosts` also where neither `base` nor `db` runs on them.
+fn scenario(db: Recovery, relation: &str, base: Recovery) -> String {
+    let of_base = |text: &str| text.replace("WORK", "3 h").replace("IT", "base");
+    let of_db = |text: &str| text.replace("WORK", "2 h").replace("IT", "db");
+    let mut db_keys = of_db(db.keys);
+    if relation == THROUGH_HOST {
+        // A guest is restored onto any of its hosts.
+        db_keys = db_keys.replace("in: main, backups", "in: [main, dr], instances: 1, backups").replace("to: dr, ", "");
+    }
+    format!(
+        "hadr: 1
+places: [main, dr, third]
+people: {{team: {{count: 3, notice: 5 min, decide: 10 min}}}}
+services:
+  pool: {{in: [main, dr], reschedule: vmware-ha}}
+  guest: {{runs_on: pool}}
+  base: {{{}}}
+  middle: {{in: third, needs: base}}
+  hosts: {{in: [main, dr], reschedule: {{like: vmware-ha, start: 0 s}}, needs: base}}
+  neighbor: {{runs_on: hosts}}
+  db: {{{relation}, {db_keys}}}
+users: {{staff: {{count: 100, enter: db}}}}
+incidents: {{fire: [{{destroy: main}}{}{}]}}
+objectives:
+  back: {{rto: 1 h, of: db, after: incident}}
+  base back: {{rto: 1 h, of: base, after: incident}}
+",
+        of_base(base.keys),
+        of_base(base.event),
+        of_db(db.event),
+    )
+}
+
+/// The seconds from the return of `base` to that of `db`. A restore is decided only once it has a server, and a guest
+/// gets none until its hosts work. A team that has just brought `base` back notices that at once.
+fn remaining(db: Recovery, relation: &str, base: Recovery) -> f64 {
+    if db != BACKUP || relation != THROUGH_HOST {
+        return 2.0 * HOUR;
+    }
+    let decision = if MANUAL.contains(&base) { 10.0 * MINUTE } else { DECISION };
+    decision + 2.0 * HOUR
+}
+
+/// The recovery times of `db` and of `base`, in seconds.
+fn recovery_times(text: &str) -> (f64, f64) {
+    let report = run_mean_times(baseline(text));
+    let value = |name: &str| report.objectives.iter().find(|verdict| verdict.name == name).expect("a verdict").value;
+    (value("back"), value("base back"))
+}
+
+#[track_caller]
+fn assert_db_is_back_after(exact: f64, text: &str) {
+    let (db, _) = recovery_times(text);
+    assert!((db - exact).abs() < 1.0, "{db} s, exact {exact} s\n{text}");
+}
+
+#[test]
+fn manual_recoveries_follow_each_other() {
+    for relation in [DIRECT, INDIRECT, THROUGH_HOST] {
+        for db in MANUAL {
+            for base in MANUAL {
+                assert_db_is_back_after(
+                    DECISION + 3.0 * HOUR + remaining(db, relation, base),
+                    &scenario(db, relation, base),
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_manual_recovery_follows_one_that_needs_no_decision() {
+    for relation in [DIRECT, INDIRECT, THROUGH_HOST] {
+        for db in MANUAL {
+            for base in [AUTOMATIC, RESTART, REPAIR] {
+                let text = scenario(db, relation, base);
+                let (db_time, base_time) = recovery_times(&text);
+                // The failure of `base` may have to be detected first.
+                assert!((3.0 * HOUR - 1.0..3.0 * HOUR + 10.0 * MINUTE).contains(&base_time), "{base_time} s\n{text}");
+                let exact = base_time + remaining(db, relation, base);
+                assert!((db_time - exact).abs() < 1.0, "{db_time} s, exact {exact} s\n{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_failover_follows_that_of_its_storage() {
+    for db in [FORCED, COLD] {
+        for storage in [MEMBER, COPY, BACKUP] {
+            assert_db_is_back_after(DECISION + 5.0 * HOUR, &scenario(db, "stored_on: base", storage));
+        }
+    }
+}
+
+/// `db` is the more urgent, so it would take the only person if a waiting task could.
+#[test]
+fn a_waiting_promotion_leaves_its_person_to_the_dependency() {
+    for base in MANUAL {
+        let text = scenario(COPY, "tier: 1, needs: base", base).must_replace("count: 3", "count: 1");
+        assert_db_is_back_after(DECISION + 5.0 * HOUR, &text);
+    }
+}
+
+#[test]
+fn the_wait_counts_since_the_decision() {
+    for db in MANUAL {
+        let text = scenario(db, DIRECT, BACKUP).must_replace("of: db,", "of: db, since: decision,");
+        assert_db_is_back_after(5.0 * HOUR, &text);
+    }
+}
+
+#[test]
+fn nobody_waits_for_a_dependency_that_is_tolerated() {
+    for db in MANUAL {
+        assert_db_is_back_after(DECISION + 2.0 * HOUR, &scenario(db, "needs: {base: {tolerate: 1 day}}", BACKUP));
+    }
+}
+
+#[test]
+fn only_a_cold_standby_waits_for_a_startup_dependency() {
+    let relation = "needs: {base: {only: start}}";
+    assert_db_is_back_after(DECISION + 5.0 * HOUR, &scenario(COLD, relation, BACKUP));
+    for db in [MEMBER, FORCED, COPY] {
+        assert_db_is_back_after(DECISION + 2.0 * HOUR, &scenario(db, relation, BACKUP));
+    }
+}
+
+/// The copy in `dr` would come first, but it lacks the `base` of its site.
+#[test]
+fn the_copy_that_has_its_dependencies_is_promoted() {
+    let text = "hadr: 1
+places: [main, dr, third]
+people: {team: {notice: 5 min, decide: 10 min}}
+services:
+  base: {in_each: [main, dr, third]}
+  db:
+    in: main
+    needs: base
+    copies: {dr: {in: dr, promoted_by: team}, third: {in: third, promoted_by: team}}
+    failover: {decided_by: team, promotion: {cross_site: 2 h}}
+users: {staff: {count: 100, enter: db}}
+incidents: {fire: [{destroy: main}, {crash: base@dr, for: 9 h}]}
+objectives:
+  back: {rto: 1 h, of: db, after: incident}
+  base back: {rto: 1 h, of: base@dr, after: incident}
+";
+    assert_db_is_back_after(DECISION + 2.0 * HOUR, text);
+}

@@ -1,0 +1,104 @@
+//! A reason names each part of its cause, and promises only what holds in the worst case.
+
+use super::{simulate, summary};
+use crate::support::{MustReplace, assert_says, model, study_mean_times};
+use hadr::{Study, view};
+
+/// The local backup is up to 4 h old, and the corruption is noticed after 1 h.
+#[test]
+fn a_newer_source_is_taken_at_its_worst_age() {
+    let text = "hadr: 1
+places: [hq, vault]
+services:
+  erp:
+    in: hq
+    backups: {local: {every: 4 h, in: hq}, cloud: {every: 1 day, at: '22:00', in: vault}}
+    restore: {from: cloud, duration: 30 min, noticed_after: 1 h}
+users: {office: {count: 300, enter: erp}}
+incidents: {ransomware: {at: 'Wed 11:00', corrupt: erp}}
+objectives: {goal: {rpo: 4 h, after: data}}";
+    let reason = |text: &str| summary(&simulate(&model(text), "ransomware"));
+    let missed_anyway = reason(text);
+    assert_says(&missed_anyway, &["`restore.from: local` it loses up to 5 h"]);
+    assert!(!missed_anyway.contains("only that misses"), "{missed_anyway}");
+    assert_says(&reason(&text.must_replace("rpo: 4 h", "rpo: 6 h")), &["only that misses the RPO"]);
+}
+
+/// At the peak, each service fits into 12.5 MB/s, but both together do not.
+#[test]
+fn an_rpo_names_the_full_link_and_its_other_users() {
+    let text = "hadr: 1
+places: [main, dr]
+links: {wan: {between: [main, dr], bandwidth: 100 Mbit/s}}
+services:
+  orders:
+    in: [main, dr]
+    failover: {decided_by: on-call, replication: {asynchronous: {lag: 5 s}}, write_rate: 8 MB/s}
+  logs: {like: orders}
+users:
+  buyers: {count: 1000, enter: orders, demand: {base: 30%, periods: [{hours: 10:00-14:00, level: 100%}]}}
+  shippers: {count: 100, enter: logs, demand: {base: 30%, periods: [{hours: 10:00-14:00, level: 100%}]}}
+objectives: {goal: {rpo: 1 min, of: orders, after: disaster}}";
+    let cause = "link wan at 100 Mbit/s cannot keep up with the writes of orders, beside the data of logs";
+    assert_says(&summary(&study_mean_times(&model(text))), &[cause]);
+}
+
+#[test]
+fn a_lost_quorum_names_the_member_that_maintenance_has_cost_its_vote() {
+    let text = "hadr: 1
+places: [a, b, c]
+services:
+  db: {in: [a, b], instances: 2, failover: {like: always-on, witness: witness, forced_by: on-call}}
+  witness: {in: c}
+users: {staff: {count: 100, enter: db}}
+people: {on-call: {notice: 1 h, decide: 10 min}}
+maintenance: {patching: {of: db, every: 1 month, at: Sun 02:00, duration: 30 min}}
+objectives: {goal: {rto: {at_most: 1 min, during: maintenance}}}";
+    let report = simulate(&model(text), "maintenance patching, then site b after 10 min");
+    assert_says(&summary(&report), &["while b is down; db/1 lost its vote during its maintenance"]);
+}
+
+#[test]
+fn cut_off_users_are_named_with_their_only_link() {
+    let text = "hadr: 1
+places: [east, west, branch]
+links: {core: {between: [east, west]}, wan: {between: [east, branch]}}
+services: {app: {in: [east, west]}}
+users: {tellers: {count: 50, in: branch, enter: app}}
+objectives: {goal: {rto: 1 h, after: site}}";
+    let cause = "the users tellers are in branch, whose only link, wan, leads to east";
+    assert_says(&summary(&simulate(&model(text), "site east")), &[cause]);
+}
+
+#[test]
+fn annual_downtime_names_a_missing_failback() {
+    let text = "hadr: 1
+places: [hq, dr]
+links: {wan: {between: [hq, dr], mtbf: 2 months, mttr: 6 h}}
+services:
+  app: {in: hq, instances: 3, needs: db}
+  db: {in: [hq, dr], failover: {witness: managed, replication: synchronous, promotion: 30 s}}
+users: {staff: {count: 500, in: hq, enter: app}}
+objectives: {goal: {availability: 99.95%}}";
+    let report = Study::new(&model(text)).trials(0).threads(1).run().expect("a report");
+    assert_says(&hadr_view::reason::explained(&report, &report.objectives[0]), &["Behind these causes, db never fails back"]);
+}
+
+#[test]
+fn only_the_link_that_writes_take_can_be_saturated() {
+    let warns = |other_links: &str| {
+        let text = format!(
+            "hadr: 1
+places: [main, dr, hub]
+links: {{thin: {{between: [main, dr], bandwidth: 10 Mbit/s, latency: 5 ms}}, {other_links}}}
+services:
+  db: {{in: [main, dr], failover: {{write_rate: 50 Mbit/s, decided_by: on-call, replication: asynchronous}}}}
+users: {{staff: {{count: 10, enter: db}}}}"
+        );
+        model(&text).warnings().render(false).contains("saturate")
+    };
+    assert!(!warns("fat: {between: [main, dr], bandwidth: 1 Gbit/s, latency: 5 ms}"));
+    assert!(warns("fat: {between: [main, dr], bandwidth: 1 Gbit/s, latency: 6 ms}"));
+    assert!(!warns("up: {between: [main, hub], latency: 2 ms}, down: {between: [hub, dr], latency: 2 ms}"));
+    assert!(warns("up: {between: [main, hub], latency: 3 ms}, down: {between: [hub, dr], latency: 3 ms}"));
+}
