@@ -87,6 +87,14 @@ pub enum Note {
         #[serde(deserialize_with = "endless")]
         duration: f64,
     },
+    /// A utilization is met, but after a failure the user group `subject` stays down until the repair, and so puts no
+    /// load on the pools.
+    UsersStayDown {
+        subject: String,
+        when: String,
+        #[serde(deserialize_with = "endless")]
+        duration: f64,
+    },
     /// An RTO is met by each of the `interruptions` that one failure causes to `subject`, but not by their `total`.
     RepeatedInterruptions {
         subject: String,
@@ -138,7 +146,7 @@ pub enum Note {
         has_conditions: bool,
     },
     /// An RTO is met only because the service `subject` is restored from `source`, even if the copy `newer` loses less
-    /// data. That one would take `delay` longer.
+    /// data. With that one, the recovery would take `delay` longer.
     OlderBackup {
         subject: String,
         source: String,
@@ -285,9 +293,10 @@ impl Note {
                 format!("not counted: {}", interruption(subject, *duration))
             }
             Self::UsersDownLonger { subject, when, duration } => {
-                let lasts =
-                    if duration.is_finite() { format!("typically {}", time(*duration)) } else { "no recovery".into() };
-                format!("users are down for longer: {lasts} for {subject} ({when})")
+                format!("users are down for longer: {}", typical_outage(subject, when, *duration))
+            }
+            Self::UsersStayDown { subject, when, duration } => {
+                format!("users who stay down add no load: {}", typical_outage(subject, when, *duration))
             }
             Self::RepeatedInterruptions { subject, when, interruptions, total } => format!(
                 "only the longest interruption counts: {interruptions} of them add up to {} for {subject} ({when})",
@@ -356,6 +365,12 @@ fn selection(after: &[String], then: &[String]) -> Option<String> {
         ([], _) => Some(format!("judged only with the second failure {second}")),
         _ => Some(format!("judged only after {first}, then {second}")),
     }
+}
+
+/// `typically 14 h for staff (site east)`.
+fn typical_outage(subject: &str, when: &str, duration: f64) -> String {
+    let lasts = if duration.is_finite() { format!("typically {}", time(duration)) } else { "no recovery".into() };
+    format!("{lasts} for {subject} ({when})")
 }
 
 fn only_site_outage(site: &str, duration: f64) -> String {

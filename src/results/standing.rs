@@ -33,6 +33,18 @@ pub struct Standing {
     pub missing_failback: Option<MissingFailback>,
 }
 
+impl Standing {
+    /// Adds those that are not listed yet.
+    #[doc(hidden)]
+    pub fn add_left_out(&mut self, further: Vec<LeftOut>) {
+        for left_out in further {
+            if !self.leaves_out.contains(&left_out) {
+                self.leaves_out.push(left_out);
+            }
+        }
+    }
+}
+
 /// The downtime after losses of all data that lasts until the end of the annual trials.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct EndlessOutage {
@@ -90,7 +102,7 @@ pub enum LeftOut {
     Maintenance {
         name: String,
     },
-    /// `name` is an item of an objective's `after` or `then`.
+    /// `name` is an item of an objective's `after` or `then`, or a failure above the limit that those omit.
     Failure {
         name: String,
     },

@@ -22,7 +22,7 @@ pub(super) fn print(report: &Report, summary: &FailureSummary, style: TextStyle)
     sentences.extend(worst_time(report, summary));
     sentences.extend(data_loss(report, summary));
     sentences.extend(backlog(report, summary));
-    if redistribution.is_some_and(|redistribution| redistribution.moves.is_empty()) {
+    if redistribution.is_some_and(|found| found.moves.is_empty() && load::guest_moves(found).is_empty()) {
         sentences.push("No load moves to other servers.".into());
     }
     let mut text = style.paragraph(Ink::Heading, &heading(report, summary), 2);

@@ -5,8 +5,9 @@ use super::{backlog, scope};
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{cut, one_line};
 use hadr_results::cut_set::{CauseKind, CutSet};
+use hadr_results::note::Note;
 use hadr_results::overload::overloads;
-use hadr_results::{Held, Kind, Metric, Redistribution, Report, Verdict};
+use hadr_results::{Held, Kind, Loss, Metric, Redistribution, Report, Verdict};
 
 /// A load above this share of the peak is at its peak.
 const NEAR_PEAK: f64 = 0.999;
@@ -22,8 +23,9 @@ pub(super) struct Moment {
 }
 
 /// The worst case of the largest miss, which views list first, or for an annual objective the failure in its main cause.
-/// Without a miss, it is the first failure with an overload that an objective covers, or else the worst case of the
-/// objective with the least margin, or else any overload. If there is none of these, it is the first of `summaries`.
+/// Without a miss, it is the first failure with an overload that an objective covers, or else an outage that a PASS would
+/// hide, or else the worst case of the objective with the least margin, or else any overload. If there is none of these,
+/// it is the first of `summaries`.
 ///
 /// A view that can show only some failures passes only their summaries, and gets the one that decides among those.
 pub(super) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) -> Option<&'a str> {
@@ -43,11 +45,31 @@ pub(super) fn failure<'a>(report: &'a Report, summaries: &[FailureSummary<'a>]) 
     let is_covered = |name: &str| report.objectives.iter().any(|objective| scope::is_known_to_cover(objective, name));
     let mut measured: Vec<&Verdict> = report.objectives.iter().filter(|objective| objective.value > 0.0).collect();
     measured.shared_sort_by(|a, b| a.by_margin(b));
+    let tightest = measured.into_iter().find_map(worst_case);
     names()
         .find(|name| is_overload(name) && is_covered(name))
-        .or_else(|| measured.into_iter().find_map(worst_case))
+        .or_else(|| hidden_outage(report, summaries, tightest))
+        .or(tightest)
         .or_else(|| names().find(|name| is_overload(name)))
         .or_else(|| names().next())
+}
+
+/// A covered failure that says more than the `tightest` worst case: one in which users stay down beside a utilization
+/// that is met or, if that worst case is harmless, any that takes users down. None if an objective is inconclusive.
+fn hidden_outage<'a>(report: &Report, summaries: &[FailureSummary<'a>], tightest: Option<&str>) -> Option<&'a str> {
+    if report.objectives.iter().any(|objective| objective.verdict == Held::Undecided) {
+        return None;
+    }
+    let is_noted = |failure: &Loss| {
+        let mut notes = report.objectives.iter().flat_map(|objective| report.notes(objective));
+        notes.any(|note| matches!(note, Note::UsersStayDown { when, .. } if *when == failure.label()))
+    };
+    let is_harmless = summaries.iter().any(|summary| tightest == Some(&*summary.failure.name) && !summary.has_impact());
+    let is_covered = |failure: &Loss| report.objectives.iter().any(|objective| scope::selects(objective, failure));
+    let outages = || summaries.iter().filter(|summary| summary.recovery_time > 0.0).map(|summary| summary.failure);
+    let noted = outages().find(|failure| is_noted(failure));
+    let found = noted.or_else(|| outages().find(|failure| is_harmless && is_covered(failure)));
+    found.map(|failure| failure.name.as_str())
 }
 
 /// That of the first missed objective whose worst case is this failure, or else that of its highest overload. None if

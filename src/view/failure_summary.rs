@@ -135,19 +135,20 @@ impl<'a> FailureSummary<'a> {
         self.stage_texts().into_iter().chain(degraded).collect::<Vec<_>>().join(", ")
     }
 
-    /// For each stage of a partial recovery: `400 users down for 14 h`.
+    /// For each stage of a partial recovery: `1,200 users down for 1 min`, and then `400 of them down for 14 h`.
     pub(super) fn stage_texts(&self) -> Vec<String> {
         let endless = self.occurrence.recurring_outage.map(|outage| outage.text());
         let mut parts = Vec::new();
         for (unit, stages) in &self.stages {
-            for &(users, seconds) in stages {
+            for (index, &(users, seconds)) in stages.iter().enumerate() {
                 let duration = match &endless {
                     Some(text) if seconds.is_infinite() => text.clone(),
                     _ if seconds.is_infinite() => lasting(seconds),
                     _ => format!("for {}", distinct_time(seconds, stages)),
                 };
                 let bound = if self.shrinking.contains(&(*unit, users)) { " or more" } else { "" };
-                parts.push(format!("{} down {duration}{bound}", with_unit(users, unit)));
+                let who = if index == 0 { with_unit(users, unit) } else { format!("{} of them", count(users)) };
+                parts.push(format!("{who} down {duration}{bound}"));
             }
         }
         parts

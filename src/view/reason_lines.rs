@@ -39,6 +39,7 @@ pub(super) fn for_slide(report: &Report, verdict: &Verdict) -> String {
 #[deny(clippy::wildcard_enum_match_arm)]
 fn sentences(reason: &Reason, verdict: &Verdict) -> Vec<String> {
     let sentences = match &reason.arithmetic {
+        Arithmetic::Recovery(path) if awaits_absent_operator(path) => [circumstances(path), longest_waits(path)],
         Arithmetic::Recovery(path) => [longest_waits(path), circumstances(path)],
         Arithmetic::Utilization(load) => [Some(demand(load)), None],
         Arithmetic::DataLoss(parts) => [Some(loss(parts)), None],
@@ -47,6 +48,14 @@ fn sentences(reason: &Reason, verdict: &Verdict) -> Vec<String> {
         _ => unmatched_variant(),
     };
     sentences.iter().flatten().map(|sentence| one_line(sentence)).collect()
+}
+
+/// Whether a repair has ended the outage while the operator who would have ended it was still away. Only then does an
+/// obstacle have the key of a person's hours or call-in.
+fn awaits_absent_operator(path: &CriticalPath) -> bool {
+    let key = path.obstacles.first().and_then(|obstacle| obstacle.key.as_ref());
+    let of_person = key.and_then(|key| key.path.strip_prefix("people."));
+    of_person.is_some_and(|rest| rest.ends_with(".hours") || rest.ends_with(".call_in"))
 }
 
 /// `The longest of 4 waits takes 45 min: dba is called in (line 21). Another takes 15 min: dba decides.`
@@ -84,7 +93,11 @@ fn circumstances(path: &CriticalPath) -> Option<String> {
         // A wait for a restore already says that the data is missing.
         && !(obstacle.kind == ObstacleKind::Data && longest.is_some_and(|wait| wait.kind == WaitKind::Restore))
     {
-        let start = if longest.is_some() { "Meanwhile," } else { "There is no lasting recovery, because" };
+        let start = match longest {
+            Some(_) if awaits_absent_operator(path) => "Recovery waits for a repair, because",
+            Some(_) => "Meanwhile,",
+            None => "There is no lasting recovery, because",
+        };
         sentences.push(format!("{start} {}.", located(&obstacle.text, obstacle.key.as_ref())));
     }
     if let Some(wait) = path.before.iter().rfind(|wait| wait.kind == WaitKind::Tolerance) {

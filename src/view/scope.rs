@@ -53,6 +53,19 @@ pub(super) fn is_known_to_cover(verdict: &Verdict, when: &str) -> bool {
     covers_any || verdict.failures.iter().any(|failure| failure.when == when)
 }
 
+/// Whether an objective is known to cover a single failure or an incident, or its `after` has its kind or its name.
+pub(super) fn selects(verdict: &Verdict, failure: &Loss) -> bool {
+    let Some(figure) = &verdict.figure else { return false };
+    let is_of_kind = |kind: Kind| failure.kind == kind || failure.classes.contains(&kind);
+    let is_item = |item: &String| {
+        let is_own = |kind: &Kind| *item == kind.to_string() || *item == format!("{kind} {}", failure.of);
+        *item == failure.label() || *item == failure.of || failure.classes.iter().chain([&failure.kind]).any(is_own)
+    };
+    let items = &figure.measure.after;
+    let is_in_after = if items.is_empty() { after(verdict).is_some_and(is_of_kind) } else { items.iter().any(is_item) };
+    failure.is_standard() && (is_in_after || is_known_to_cover(verdict, &failure.name))
+}
+
 /// `a site failure`, if an objective covers only one kind of failure.
 pub(super) fn only_after(verdict: &Verdict) -> Option<String> {
     after(verdict).map(|kind| occasion(Some(kind)))

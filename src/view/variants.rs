@@ -4,10 +4,12 @@ use super::block::REST;
 use super::recommendation::caveats;
 use super::table::{Cell, Ink, Table};
 use super::{scorecards, terms};
+use hadr_core::phrase::some_of;
 use hadr_results::amount::beside;
+use hadr_results::standing::LeftOut;
 use hadr_results::{Comparison, Held, Metric, Scorecard, Summary, Verdict};
 
-/// Further variants are listed only if they do not pass.
+/// Further variants are listed only if they do not pass, or leave out a failure.
 const ROWS: usize = 5;
 
 /// None unless the first design is the scenario as it is written.
@@ -27,7 +29,7 @@ pub(super) fn table(comparison: &Comparison) -> Option<Table> {
     let mut hidden = 0;
     for (position, variant) in variants.iter().enumerate() {
         let scorecard = variant.scorecard.as_ref();
-        let obstacle = scorecard.and_then(obstacle);
+        let obstacle = scorecard.and_then(|scorecard| obstacle(scorecard).or_else(|| omitted(scorecard)));
         if position >= ROWS && obstacle.is_none() {
             hidden += 1;
             continue;
@@ -60,6 +62,14 @@ fn obstacle(scorecard: &Scorecard) -> Option<String> {
         return Some(format!("is not shown to meet “{}”{others}", worst.name));
     }
     Some(format!("misses {}{others}", with_figure(worst, scorecard)))
+}
+
+/// `leaves out the failure site north`, which a PASS would otherwise hide.
+fn omitted(scorecard: &Scorecard) -> Option<String> {
+    let is_failure = |left_out: &&LeftOut| matches!(left_out, LeftOut::Failure { .. });
+    let failures: Vec<String> =
+        scorecard.standing.leaves_out.iter().filter(is_failure).map(ToString::to_string).collect();
+    (!failures.is_empty()).then(|| format!("leaves out {}", some_of(&failures, 1)))
 }
 
 /// `meets “back” (5 min)`, for the largest miss of the baseline.

@@ -210,3 +210,62 @@ fn a_pass_says_if_its_interruptions_add_up_to_more_than_the_limit() {
     assert!(exceeded.contains("2 of them add up to 35 min for staff"), "{exceeded}");
     assert!(!note("rto: 36 min").contains("add up"));
 }
+
+/// The cut keeps the branches from `hq`, which `dr` still reaches. The operator needs 30 min, and the promotion 5 min.
+const BANK: &str = "
+hadr: 1
+places: [hq, dr, branches]
+links:
+  metro: {between: [hq, dr], transit: false}
+  to hq: {between: [branches, hq], transit: false}
+  to dr: {between: [branches, dr], transit: false}
+people: {ops: {notice: 10 min, decide: 20 min}}
+services:
+  core: {instances: {hq: 2, dr: 1}, failover: {forced_by: ops, promotion: 5 min, replication: asynchronous}}
+  CARDS
+users:
+  tellers: {count: 600, in: branches, enter: core}
+  desk: {count: 50, in: branches, enter: cards}
+incidents: {cut: {cut: to hq, for: 8 h}}
+objectives: {back: {rto: 45 min, of: tellers, after: incident}}
+";
+
+const IDLE_CALLERS: [&str; 5] = [
+    "cards: {in: hq, needs: core, failover: {}, copies: dr}",
+    "cards: {instances: {hq: 2, dr: 1}, needs: core, failover: {}}",
+    "cards: {instances: {hq: 2, dr: 1}, needs: core, failover: {partitions: {count: 4, copies: 3, passive_in: dr}}}",
+    "cards: {members: [first, spare]}\n  first: {in: hq, needs: core}\n  spare: {in: dr, needs: core, start: 9 min}",
+    "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: dr, needs: core}",
+];
+
+#[test]
+fn an_idle_caller_keeps_no_primary() {
+    let guest = "cards: {runs_on: hosts, in: [hq, dr], instances: 1, needs: core}\n  \
+                 hosts: {in: [hq, dr], reschedule: vmware-ha}";
+    for cards in IDLE_CALLERS.into_iter().chain([guest]) {
+        let recovery = report(&BANK.must_replace("CARDS", cards), &[]).objectives[0].value;
+        assert!((recovery - 35.0 * MINUTE).abs() < 1.0, "{cards}: {recovery} s");
+    }
+}
+
+/// The tellers are down for the failover, and for one failback of 5 min after the cut.
+#[test]
+fn no_failback_is_made_for_an_idle_caller() {
+    let report = report(&BANK.must_replace("CARDS", IDLE_CALLERS[0]), &["services.core.failover.failback=immediate"]);
+    let course = report.courses.iter().find(|course| course.when == "cut").expect("the course");
+    let outages = |points: &[[f64; 3]]| points.windows(2).filter(|pair| pair[0][1] == 0.0 && pair[1][1] > 0.0).count();
+    assert!(course.users.iter().all(|users| outages(&users.points) <= 2));
+    assert_near(report.objectives[0].value, 35.0 * MINUTE, 1.0);
+}
+
+#[test]
+fn a_caller_that_serves_or_takes_over_keeps_the_primary() {
+    for cards in [
+        "cards: {in: [hq, dr], needs: core}",
+        "cards: {in: [hq, dr], needs: core, failover: {decided_by: ops, promotion: 20 min}}",
+        "cards: {members: [first, second]}\n  first: {in: hq, needs: core}\n  second: {in: dr, needs: core}",
+    ] {
+        let recovery = report(&BANK.must_replace("CARDS", cards), &[]).objectives[0].value;
+        assert!((recovery - 8.0 * HOUR).abs() < MINUTE, "{cards}: {recovery} s");
+    }
+}

@@ -225,7 +225,7 @@ fn a_partial_recovery_reports_the_duration_of_each_stage() {
     );
     assert_says(
         &view::timeline(&report, None, false, false).unwrap(),
-        &["1,200 users down for 1 min, 400 users down for 14 h", "staff: 400 users down"],
+        &["1,200 users down for 1 min, 400 of them down for 14 h", "staff: 400 users down"],
     );
 }
 

@@ -198,3 +198,50 @@ objectives:
 ";
     assert_db_is_back_after(DECISION + 2.0 * HOUR, text);
 }
+
+/// The team notices and decides once, whether the site is down or cut off. The promotions take 15, 5 and 3 min.
+#[test]
+fn a_chain_recovers_from_a_cut_as_from_an_outage() {
+    let text = "hadr: 1
+places: [main, dr, office]
+links:
+  across: {between: [main, dr], transit: false}
+  to main: {between: [office, main], transit: false}
+  to dr: {between: [office, dr], transit: false}
+people: {team: {notice: 5 min, decide: 10 min}}
+services:
+  db: {in: [main, dr], failover: {decided_by: team, promotion: 15 min, replication: asynchronous}}
+  app: {APP, promotion: 5 min}, needs: db}
+  web: {in: [main, dr], failover: {decided_by: team, promotion: 3 min}, needs: app}
+users: {staff: {count: 100, in: office, enter: ENTRY}}
+incidents: {isolated: [{cut: across, for: 8 h}, {cut: to main, for: 8 h}]}
+objectives:
+  back: {rto: 1 h, after: incident}
+  base back: {rto: 1 h, after: site main}
+";
+    for app in
+        ["in: [main, dr], failover: {decided_by: team", "instances: {main: 2, dr: 1}, failover: {forced_by: team"]
+    {
+        for (entry, work) in [("app", 20.0 * MINUTE), ("web", 23.0 * MINUTE)] {
+            let text = text.must_replace("APP", app).must_replace("ENTRY", entry);
+            let (cut, outage) = recovery_times(&text);
+            assert!((cut - outage).abs() < 1.0, "{cut} s after the cut, {outage} s after the outage\n{text}");
+            assert!((cut - DECISION - work).abs() < 1.0, "{cut} s\n{text}");
+        }
+    }
+}
+
+/// `base` is back after 3 h, and the start takes 2 h.
+#[test]
+fn an_automatic_cold_start_waits_for_a_startup_dependency() {
+    let relation = "needs: {base: {only: start}}";
+    let standby = in_main("in: [main, dr], start: WORK, failover: {witness: third, standby: cold, promotion: 0 s}");
+    let with_spare = scenario(in_main("members: [first, spare]"), "tier: 1", REPAIR).must_replace(
+        "  middle:",
+        &format!("  first: {{in: main}}\n  spare: {{in: dr, start: 2 h, {relation}}}\n  middle:"),
+    );
+    for text in [scenario(standby, relation, REPAIR), with_spare] {
+        let (db, base) = recovery_times(&text);
+        assert!((db - base - 2.0 * HOUR).abs() < MINUTE, "{db} s, base after {base} s\n{text}");
+    }
+}

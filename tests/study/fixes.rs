@@ -60,7 +60,7 @@ fn shipped_designs_get_their_fix_without_the_help_of_variants_sampled() {
     let cases = [
         ("daily-peak", "headroom", "services.web.instances=4"),
         ("shared-database", "headroom", "services.cache.instances=2"),
-        ("dr-strategies", "orders kept", "services.orders.copies.dr={in: west}"),
+        ("dr-strategies", "orders kept", "services.orders.copies.west={in: west}"),
         ("ledger-three-sites", "merchants can pay", "links.bypass={between: [trondheim, bergen], latency: 6 ms}"),
         ("cloud-portal", "a region is lost", "people.on-call.hours=null; people.on-call.call_in=null"),
         ("kubernetes-three-zones", "open again in a minute", "services.shop.instances=14"),
@@ -176,6 +176,19 @@ fn a_setting_comes_before_a_site_and_a_server_before_larger_ones() {
     let pool = fixes("front-ends", "headroom");
     assert_eq!(pool[0].changes, ["run 4 instances of pool instead of 3"]);
     assert_says(&pool[1].requirements.concat(), &["capacity_each"]);
+}
+
+/// The busiest server has 7 of 12 partitions, and 4,083 users at 85 % need 4,804. With 5,000 users, an even split gives
+/// 2,500 of 3,000.
+#[test]
+fn a_capacity_has_two_digits_and_an_even_split_can_suffice() {
+    let text = read_text("tests/fixtures/fixes/uneven-halves.yaml");
+    let fixes = explain(&model(&text), "headroom").fixes;
+    assert_eq!(fixes.len(), 2, "{fixes:?}");
+    assert_eq!(fixes[0].inventory.servers, 7);
+    assert_eq!(fixes[1].requirements, ["`services.mail.capacity_each: 4900 users` instead of 3000 users"]);
+    let fewer = text.must_replace("count: 7000", "count: 5000");
+    assert_fix(&fewer, "", "headroom", "services.mail.failover.partitions.balance=always");
 }
 
 /// Lisbon has three of five members, or four of seven, and with them the quorum. The busiest survivor in one site has

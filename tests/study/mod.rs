@@ -28,4 +28,5 @@ mod since_decision;
 mod stress;
 mod tiers;
 mod urgency;
+mod waiting_work;
 mod winner;

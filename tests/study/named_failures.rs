@@ -230,6 +230,38 @@ fn a_variant_may_lack_a_name_but_cannot_win_by_that_in_silence() {
     assert!(model.variant("moved").unwrap().set("objectives.back.after", "site nowhere").is_err());
 }
 
+/// The only `db` in `north` is down for the whole repair of that site, which `after` does not name. Every design
+/// omits the site of the clerks.
+#[test]
+fn a_design_cannot_escape_the_named_failures_in_silence() {
+    let services = "{app: {in: [east, west], needs: db}, db: {in: [east, west]}}";
+    let text = after(BRANCH, "[site east, site west]").must_replace("{app: {in: [east, west]}}", services)
+        + "what_if: {north: {places: {north: {mttr: 9 h}}, services: {db: {in: north, instances: 1}}}}";
+    let model = model(&text);
+    let report = study_mean_times(&model);
+    let saved: serde_json::Value = serde_json::from_str(&view::json(&report)).unwrap();
+    let left_out = |design: usize| saved["comparison"]["designs"][design]["scorecard"]["leaves_out"].clone();
+    assert!(left_out(0).is_null());
+    assert_eq!(left_out(1), serde_json::json!([{"kind": "failure", "name": "site north"}]));
+    let search = Study::new(&model).trials(0).without_annual_estimate().optimize(&[]).unwrap();
+    assert_says(&view::recommendation(&search).join("\n"), &["which leaves out the failure site north"]);
+}
+
+#[test]
+fn a_setting_may_remove_a_named_instance() {
+    let text = "hadr: 1
+services: {web: {instances: 3}}
+users: {staff: {count: 40, enter: web}}
+objectives: {back: {rto: {at_most: 1 h, after: [web/3]}}}";
+    let model = model(text);
+    assert!(model.set("services.web.instances", 2).is_ok());
+    assert!(model.set("objectives.back.rto.after", "web/4").is_err());
+    let study = Study::new(&model).trials(0).without_annual_estimate();
+    assert_eq!(study.sweep("services.web.instances", [2, 3]).unwrap().comparison.unwrap().designs.len(), 2);
+    let search = study.optimize(&[hadr::Parameter::new("services.web.instances", [3, 2])]).unwrap();
+    assert!(search.optimization.unwrap().invalid.is_empty());
+}
+
 /// 400 users need four servers, so it takes five to lose one, and eight to lose one of two zones.
 #[test]
 fn capacity_sizes_a_pool_for_the_named_failures() {
@@ -280,4 +312,17 @@ fn a_wrong_name_is_an_error_that_suggests_the_nearest() {
         let Err(problems) = try_read(&after(text, selection), &[]) else { panic!("`{selection}` is valid") };
         assert_says(&problems.render(false), &[expected]);
     }
+}
+
+#[test]
+fn a_fix_that_escapes_the_named_failures_says_so() {
+    let text = after(BRANCH, "[site east, site west]")
+        .must_replace("{app: {in: [east, west]}}", "{app: {in: [east, west], needs: db}, db: {in: east}}")
+        + "what_if: {north: {places: {north: {mttr: 9 h}}, services: {db: {in: north}}}}";
+    let model = model(&text);
+    let explanation =
+        Study::new(&model).trials(0).without_annual_estimate().threads(1).explain(&hadr::Inquiry::default()).unwrap();
+    let fixes = &explanation.objectives[0].fixes;
+    let moved = fixes.iter().find(|fix| fix.variant.as_deref() == Some("north")).expect("the variant");
+    assert!(moved.caveats.contains(&"not covered, and above the limit: site north".to_owned()), "{:?}", moved.caveats);
 }

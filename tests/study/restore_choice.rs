@@ -118,7 +118,7 @@ fn an_rpo_that_only_the_choice_misses_names_the_key() {
     assert_eq!(missed.objectives[1].verdict, Held::Missed);
     assert_says(
         &view::json(&missed),
-        &["to save 9 h, and only that misses the RPO", "`restore.from: cloud` it loses up to 2 h"],
+        &["to save 9 h. With `restore.from: cloud` it loses up to 2 h", "which meets the RPO"],
     );
 
     let when = missed.objectives[1].when.clone();

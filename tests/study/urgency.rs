@@ -340,6 +340,8 @@ struct Estate {
     most_urgent: usize,
     /// Whether any of the services that it needs can be restored side by side.
     has_fork: bool,
+    /// The gigabytes of the other services of tier 1 that are smaller than it, or than one that it needs.
+    overtaking_gigabytes: u32,
 }
 
 impl Estate {
@@ -356,19 +358,29 @@ impl Estate {
         let most_urgent = random.below(3);
         let has_fork = most_urgent == 2 && random.one_in(2);
         let mut services = Vec::new();
+        let mut sizes = Vec::new();
+        let mut needs = [None; 8];
+        let mut first_tier = std::collections::BTreeSet::new();
         for number in 0..most_urgent + 3 + random.below(3) {
             let mut keys = String::new();
             if number >= most_urgent {
                 keys += if number == most_urgent { "tier: 1, " } else { random.pick(&["tier: 1, ", "tier: 2, ", ""]) };
             }
+            let is_first_tier = keys == "tier: 1, ";
             if has_fork && number == most_urgent {
                 keys += "needs: [s0, s1], ";
             } else if number > most_urgent && random.one_in(3) {
-                keys += &format!("needs: s{}, ", random.below(number));
+                let needed = random.below(number);
+                keys += &format!("needs: s{needed}, ");
+                needs[number] = Some(needed);
             } else if (1..=most_urgent).contains(&number) && !has_fork {
                 keys += &format!("needs: s{}, ", number - 1);
             }
             let size = random.pick(&[45, 450, 1800]);
+            sizes.push(size);
+            if is_first_tier {
+                first_tier.extend(std::iter::successors(Some(number), |&service| needs[service]));
+            }
             let throughput = random.pick(&[600, 10_000]);
             let source = random.pick(&["vault", "cloud"]);
             let minutes = random.pick(&[0, 30, 120]);
@@ -378,7 +390,10 @@ impl Estate {
                  restore: {{to: dr, duration: {minutes} min, decided_by: team}}}}"
             ));
         }
-        Self { links, services, decide_minutes: random.pick(&[0, 10]), most_urgent, has_fork }
+        let largest_urgent = sizes[..=most_urgent].iter().copied().max().unwrap_or(0);
+        let others = first_tier.range(most_urgent + 1..).map(|&service| sizes[service]);
+        let overtaking_gigabytes = others.filter(|&size| size < largest_urgent).sum();
+        Self { links, services, decide_minutes: random.pick(&[0, 10]), most_urgent, has_fork, overtaking_gigabytes }
     }
 
     fn text(&self, people: usize) -> String {
@@ -403,7 +418,8 @@ impl Estate {
 }
 
 /// Where its dependencies can be restored side by side, that needs a second person who happens to be free, since no
-/// restore is interrupted. The bound is then the time with one person.
+/// restore is interrupted. The bound is then the time with one person. Only a smaller service of the same tier may take
+/// the link first, at 450 GB an hour or more.
 #[test]
 fn more_people_do_not_delay_the_most_urgent_service_sampled() {
     Cases::new(sample_size(10, 200)).check(|seed| {
@@ -411,7 +427,8 @@ fn more_people_do_not_delay_the_most_urgent_service_sampled() {
         let mut bound = estate.hours(1)[estate.most_urgent];
         for people in [2, 3, 8] {
             let time = estate.hours(people)[estate.most_urgent];
-            if time > bound || time.is_infinite() {
+            let overtaken_for = f64::from(estate.overtaking_gigabytes) / 450.0;
+            if (time - bound - overtaken_for) * HOUR > 0.5 || time.is_infinite() {
                 return Err(format!("{time} h instead of {bound} h in\n{}", estate.text(people)));
             }
             if !estate.has_fork {
@@ -434,4 +451,38 @@ fn the_order_of_links_changes_nothing_sampled() {
         let after = estate.hours(8);
         if after == before { Ok(()) } else { Err(format!("{before:?} becomes {after:?} in\n{}", estate.text(8))) }
     });
+}
+
+/// `files` takes 6 min on the line, and `erp` 2 h after that.
+#[test]
+fn a_small_transfer_does_not_wait_for_a_large_one_of_its_tier() {
+    let text = LINE.must_replace("  files: {like: wiki}\n", "").must_replace(
+        "  erp: {like: wiki, tier: 1}",
+        "  erp: {like: wiki, tier: 1}\n  files: {like: erp, data: {size: 45 GB}}",
+    );
+    let report = run(&text, "disaster main");
+    assert_eq!(["files", "erp"].map(|name| (60.0 * hours(&report, name)).round()), [21.0, 141.0]);
+}
+
+/// The three sites share the line, so each takes 6 h after the decision.
+#[test]
+fn naming_a_site_in_an_objective_gives_it_no_turn_of_its_own() {
+    let text = "
+        hadr: 1
+        places: {hub: {}, vault: {}, store: {count: 3}}
+        links: {line: {between: [vault, hub], bandwidth: 1 Gbit/s}, spoke: {between: [hub, store]}}
+        services:
+          till:
+            in: store
+            tier: 1
+            data: {size: 900 GB, throughput: 10 Gbit/s}
+            backups: {nightly: {every: 1 day, in: vault}}
+            restore: {noticed_after: 0 s}
+        users: {staff: {in_each: store, count: 10, enter: till}}
+        incidents: {wipe: {corrupt: [till@store-1, till@store-2, till@store-3]}}
+        objectives:
+          two: {rto: 5 h, of: till@store-2, after: incident}";
+    for other in ["", "\n          other: {rto: 9 days, after: till@store-3}"] {
+        assert_eq!(hours(&run(&format!("{text}{other}"), "wipe"), "two"), 6.25, "{other}");
+    }
 }

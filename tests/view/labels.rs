@@ -30,7 +30,7 @@ objectives: {paid: {rto: 1 day, after: disaster, of: payroll}}
 #[test]
 fn all_users_of_a_stage_are_down_for_its_time() {
     let plan = view::plan(&mean_times(ESTATE), Some("disaster prod"), &[]).unwrap();
-    assert_says(&plan, &["6,320 users down for 1 h or more, 320 users down for 5 h, 20 users down for 33 h"]);
+    assert_says(&plan, &["6,320 users down for 1 h or more, 320 of them down for 5 h, 20 of them down for 33 h"]);
 }
 
 /// `payroll` is ready at 1 h, and gets the person who has restored `mail` at 3 h.

@@ -12,6 +12,8 @@ mod comparisons;
 mod deciding;
 mod examples;
 #[cfg(feature = "charts")]
+mod false_comfort;
+#[cfg(feature = "charts")]
 mod figures;
 #[cfg(feature = "charts")]
 mod flagship;

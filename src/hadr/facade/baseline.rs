@@ -5,26 +5,35 @@
 
 use hadr_core::checkpoint::digest_of;
 use hadr_core::ordering::CollectTree;
+use hadr_results::note::Note;
 use hadr_results::standing::LeftOut;
-use hadr_results::{Kind, Verdict};
+use hadr_results::{Kind, Report, Verdict};
 use hadr_scenario::model::{DataLossCost, Map, Objective};
 use hadr_scenario::selector::Target;
 use hadr_scenario::{Design, Scenario, without_place};
 use hadr_sim::system::{Component, System};
 use hadr_study::record::{Goal, Hazard};
+use hadr_study::{Asked, Runner};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
+use std::sync::atomic::AtomicBool;
 
 pub(super) struct Baseline {
-    scenario: Scenario,
+    design: Design,
     system: System,
     /// Its own, and those of every rival.
     hazards: BTreeSet<Hazard>,
+    /// Its `omissions`. They take a run, which only a rival with omissions asks for.
+    omissions: OnceLock<Vec<(String, String)>>,
 }
 
 impl Baseline {
     pub fn new(design: &Design) -> Self {
         let system = System::new(&design.scenario);
-        Self { scenario: design.scenario.clone(), hazards: Hazard::all(&design.scenario, &system), system }
+        let hazards = Hazard::all(&design.scenario, &system);
+        let mut design = design.clone();
+        design.guesses.clear();
+        Self { design, system, hazards, omissions: OnceLock::new() }
     }
 
     pub fn add_rival(&mut self, rival: &Scenario) {
@@ -45,11 +54,11 @@ impl Baseline {
         }
         let mut imposed = design.clone();
         for scenario in std::iter::once(&mut imposed.scenario).chain(&mut imposed.guesses) {
-            scenario.adopt_objectives(&self.scenario);
+            scenario.adopt_objectives(&self.design.scenario);
             // A shorter horizon can end a trial before users are affected, or before components age.
-            scenario.study.incidents.horizon = self.scenario.study.incidents.horizon;
-            scenario.study.year.horizon = self.scenario.study.year.horizon;
-            scenario.study.year.start = self.scenario.study.year.start;
+            scenario.study.incidents.horizon = self.design.scenario.study.incidents.horizon;
+            scenario.study.year.horizon = self.design.scenario.study.year.horizon;
+            scenario.study.year.start = self.design.scenario.study.year.start;
             scenario.retain_objectives(|_, of| of.is_none_or(|name| has_subject(&design.scenario, name)));
         }
         Some(imposed)
@@ -60,12 +69,12 @@ impl Baseline {
         let verdict = |goal: &Goal| {
             judged.iter().find(|verdict| verdict.name == goal.name).map_or(goal.untested(), Verdict::brief)
         };
-        Goal::all(&self.scenario, &self.system).iter().map(verdict).collect()
+        Goal::all(&self.design.scenario, &self.system).iter().map(verdict).collect()
     }
 
     /// What the baseline has to serve or to withstand, and another scenario does not.
     pub fn left_out_of(&self, other: &Scenario) -> Vec<LeftOut> {
-        let baseline = &self.scenario;
+        let baseline = &self.design.scenario;
         let system = System::new(other);
         let mut all = Vec::new();
         for users in &self.system.kinds {
@@ -130,9 +139,22 @@ impl Baseline {
         all
     }
 
+    /// The failures above the limit that the PASS of another design omits, unless the baseline passes without them too.
+    /// A design can so escape the failures that an objective names, as by moving to another site.
+    pub fn escaped_in(&self, report: &Report, asked: &Asked, stop: &AtomicBool) -> Vec<LeftOut> {
+        let measure = || {
+            let mut runner = Runner::new(stop);
+            runner.skips_year = true;
+            omissions(&runner.judge_again(&self.design, &Asked { trials: Some(0), ..asked.clone() }))
+        };
+        let mut escaped = omissions(report);
+        escaped.retain(|omission| !self.omissions.get_or_init(measure).contains(omission));
+        escaped.into_iter().map(|(_, name)| LeftOut::Failure { name }).collect()
+    }
+
     /// A further utilization objective could lift the limit of 100% from a pool that the baseline does not cover.
     fn is_enforced_by(&self, other: &Scenario) -> bool {
-        let baseline = &self.scenario;
+        let baseline = &self.design.scenario;
         let is_same = |(name, objective)| other.objectives.get(name).map(digest_of) == Some(digest_of(objective));
         let mut further = other.objectives.iter().filter(|(name, _)| !baseline.objectives.contains_key(*name));
         let periods =
@@ -154,13 +176,26 @@ impl Baseline {
     fn missing_modes(&self, other: &Scenario, system: &System) -> Vec<LeftOut> {
         let others = failure_modes(other, system);
         let mut all = Vec::new();
-        for (owner, modes) in failure_modes(&self.scenario, &self.system) {
+        for (owner, modes) in failure_modes(&self.design.scenario, &self.system) {
             let Some(kept) = others.get(&owner) else { continue };
             let left_out = |name: &&str| LeftOut::FailureMode { name: (*name).into(), of: owner.name().into() };
             all.extend(modes.difference(kept).map(left_out));
         }
         all
     }
+}
+
+/// (objective, failure) for each failure above the limit that an objective does not cover, and passes without.
+pub(super) fn omissions(report: &Report) -> Vec<(String, String)> {
+    let mut all = Vec::new();
+    for verdict in &report.objectives {
+        for note in report.notes(verdict) {
+            if let Note::Narrowed { above_limit, .. } = note {
+                all.extend(above_limit.iter().map(|failure| (verdict.name.clone(), failure.clone())));
+            }
+        }
+    }
+    all
 }
 
 /// What has failure modes.

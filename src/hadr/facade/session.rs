@@ -171,11 +171,17 @@ impl<'a> Session<'a> {
     /// Follows `run` for the same design.
     fn hold_to_baseline(&self, design: usize, asked: &Asked, report: &mut ReportBuilder) {
         let Some(baseline) = self.baseline else { return };
-        let Some(imposed) = baseline.imposed_on(&self.entries[design].design) else { return };
+        let Some(imposed) = baseline.imposed_on(&self.entries[design].design) else {
+            let escaped = baseline.escaped_in(report, asked, self.stop);
+            report.standing_mut().add_left_out(escaped);
+            report.interrupted |= self.is_stopped();
+            return;
+        };
         let mut judged = self.runner.judge_again(&imposed, asked);
         let overload = unjudged_overload(&imposed.scenario, &judged);
 
         let standing = report.standing_mut();
+        standing.add_left_out(baseline.escaped_in(&judged, asked, self.stop));
         standing.baseline_objectives = baseline.verdicts(&judged.objectives);
         standing.missing_hazards.extend(baseline.missing_hazards(&imposed.scenario));
         standing.overload = standing.overload.take().or(overload);

@@ -3,7 +3,7 @@
 use super::remedy::{distinct, key};
 use hadr_core::ordering::SharedSort;
 use hadr_results::cut_set::CutSet;
-use hadr_results::reason::{Arithmetic, Obstacle, ObstacleKind, Reason, Wait, WaitKind};
+use hadr_results::reason::{Arithmetic, LoadRatio, Obstacle, ObstacleKind, Reason, Wait, WaitKind};
 use hadr_results::{Held, Metric, Report, Verdict};
 use hadr_scenario::model::{Service, site_number};
 use hadr_scenario::{Design, Scenario, Setting, find, without_place};
@@ -42,6 +42,8 @@ pub(crate) struct Clues<'a> {
     /// The critical path with its ties and parts, the longest wait first.
     pub(super) waits: Vec<&'a Wait>,
     pub(super) obstacles: &'a [Obstacle],
+    /// The reason of a utilization.
+    pub(super) load: Option<&'a LoadRatio>,
     /// The services, places, links and releases that fail in the missed cases or major cut sets, the worst first.
     pub(super) failed: Vec<String>,
 }
@@ -78,6 +80,10 @@ impl<'a> Clues<'a> {
             verdict,
             waits,
             obstacles: obstacles(reason),
+            load: match reason {
+                Some(Reason { arithmetic: Arithmetic::Utilization(load), .. }) => Some(load),
+                _ => None,
+            },
             failed: distinct(failed),
         }
     }

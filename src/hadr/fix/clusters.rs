@@ -20,13 +20,33 @@ pub(super) fn witness_moves(clues: &Clues) -> Vec<Remedy> {
         let (mut edit, target) =
             third_place(clues, &clues.spots(members), Edit::new(format!("move {name} from {lost}")));
         edit.text += &format!(" to {target}");
-        // `witness: PLACE` declares no service, so only one of these is valid.
-        let implied = (name == format!("{cluster}-witness")).then(|| clues.path(cluster, "failover.witness"));
-        for path in implied.into_iter().chain([clues.path(name, "in")]) {
-            all.push(Remedy::new([edit.clone().set(path, scalar(&target))]));
+        all.extend(moved_witness(clues, cluster, name, &target, &edit));
+    }
+    all
+}
+
+/// A primary that is cut off from its users keeps its quorum while the witness is on its side of the link.
+pub(super) fn witness_swaps(clues: &Clues) -> Vec<Remedy> {
+    let mut all = Vec::new();
+    for (cluster, members) in clues.services().into_iter().filter(|(name, _)| clues.lacks(name, ObstacleKind::Link)) {
+        let name = members.failover.as_ref().and_then(|failover| failover.witness.as_deref());
+        let Some((name, witness)) = name.and_then(|name| clues.scenario.services.get_key_value(name)) else { continue };
+        for target in distinct(clues.spots(members)) {
+            if witness.in_each.is_empty() && clues.share_in(witness, &target) == 0.0 {
+                let edit = Edit::new(format!("move {name} to {target}"))
+                    .caveat(format!("{cluster} can then lose its quorum with {target}"));
+                all.extend(moved_witness(clues, cluster, name, &target, &edit));
+            }
         }
     }
     all
+}
+
+/// `witness: PLACE` declares no service, so only one of these is valid.
+fn moved_witness(clues: &Clues, cluster: &str, witness: &str, target: &str, edit: &Edit) -> Vec<Remedy> {
+    let implied = (witness == format!("{cluster}-witness")).then(|| clues.path(cluster, "failover.witness"));
+    let paths = implied.into_iter().chain([clues.path(witness, "in")]);
+    paths.map(|path| Remedy::new([edit.clone().set(path, scalar(target))])).collect()
 }
 
 /// Of two zones, one holds the majority of the votes. Instances that name only their site spread over a third.

@@ -111,6 +111,18 @@ pub(super) fn grown(clues: &Clues, name: &str) -> Vec<Remedy> {
         let counts = (service.initial_count() + 1..=service.stated()).chain(larger(service.stated()));
         return vec![Remedy::new(counts.map(|count| resized(clues, name, count)))];
     };
+    // A witness breaks the tie only between equal halves.
+    if let [(one, old), (other, count)] = &places[..]
+        && old == count
+        && service.failover.as_ref().is_some_and(|failover| failover.witness.is_some())
+    {
+        let path = |place: &str| clues.path(name, &format!("instances.{}", key(place)));
+        return vec![Remedy::new(larger(*old as usize).map(|new| {
+            Edit::new(format!("run {new} instances of {owner} in each of {one} and {other} instead of {old}"))
+                .set(path(one), new)
+                .set(path(other), new)
+        }))];
+    }
     let in_place = |(place, old): &(String, u32)| {
         Remedy::new(larger(*old as usize).map(|new| {
             Edit::new(format!("run {new} instances of {owner} in {place} instead of {old}"))

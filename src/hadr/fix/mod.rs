@@ -33,11 +33,12 @@ const TRIED_ANNUALLY: (usize, usize) = (1, 6);
 type Rule = fn(&Clues) -> Vec<Remedy>;
 
 /// From the smallest kind of change to the largest, each with what it usually takes.
-const RULES: [(Means, Rule); 27] = [
+const RULES: [(Means, Rule); 29] = [
     (Means::Setting, failover::failbacks),
     (Means::Setting, operations::tiers),
     (Means::Setting, failover::forced_failovers),
     (Means::Setting, counts::scaling_limits),
+    (Means::Setting, partitions::balance),
     (Means::Setting, operations::rollouts),
     (Means::Setting, operations::fallbacks),
     (Means::Setting, protection::restore_sources),
@@ -49,6 +50,7 @@ const RULES: [(Means, Rule); 27] = [
     (Means::Addition, operations::duty),
     (Means::Addition, partitions::copies),
     (Means::Addition, clusters::witness_moves),
+    (Means::Addition, clusters::witness_swaps),
     (Means::Addition, redundancy::member_moves),
     (Means::Addition, clusters::automatic_failovers),
     (Means::Addition, redundancy::local_instances),
@@ -77,11 +79,14 @@ pub(crate) fn remedies(clues: &Clues, means: &[Means]) -> Vec<Vec<Remedy>> {
             }
         }
         distinct.truncate(together);
-        groups.extend(distinct.iter().take(alone).map(|remedy| vec![remedy.clone()]));
+        // An even split saves servers. The first remedy is relaxed last, so it is dropped only if it saves none.
+        let support = if usual == Means::Addition { partitions::balance(clues) } else { Vec::new() };
+        let supported = |group: &[Remedy]| [&support[..], group].concat();
+        groups.extend(distinct.chunks(1).take(alone).map(supported));
         match &distinct[..] {
             // One requirement of any kind is easier to meet than several together.
             [_, _, ..] if usual == Means::Requirement => last.push(distinct),
-            [_, _, ..] => groups.push(distinct),
+            [_, _, ..] => groups.push(supported(&distinct)),
             _ => {}
         }
     }

@@ -1,9 +1,32 @@
-//! More copies of each partition, so that the failure of a server does not need the passive site.
+//! Edits of partitions: an even split of their primaries, and more copies of each.
 
 use super::clues::Clues;
 use super::remedy::{Edit, Remedy};
+use hadr_scenario::model::Balance;
 
-/// The copies go to the sites in turn, so it can take two more to give the active site one.
+const BALANCE: &str = "failover.partitions.balance";
+
+/// Evens out the load in a failover, if the reason blames the fixed order in which partitions move.
+pub(super) fn balance(clues: &Clues) -> Vec<Remedy> {
+    let Some(load) = clues.load else { return Vec::new() };
+    let name = load.pool.as_str();
+    let causes = load.factors.iter().filter(|factor| !factor.is_remark);
+    let is_cause = causes.filter_map(|factor| factor.key.as_ref()).any(|key| key.path.ends_with(BALANCE));
+    // What the profile of a product rules out stays so.
+    let is_choice = clues.scenario.partition_balance(name) == Balance::OnDrain
+        || clues.design.states(&format!("services.{name}.{BALANCE}"));
+    if !is_cause || !is_choice {
+        return Vec::new();
+    }
+    let owner = clues.owner(name, BALANCE);
+    let edit = Edit::new(format!("spread the partitions of {owner} evenly in a failover"))
+        .set(clues.path(name, BALANCE), "always")
+        .caveat(format!("{owner} must be able to choose new primaries by load"));
+    vec![Remedy::new([edit])]
+}
+
+/// So that the failure of a server does not need the passive site. The copies go to the sites in turn, so it can take
+/// two more to give the active site one.
 pub(super) fn copies(clues: &Clues) -> Vec<Remedy> {
     let mut all = Vec::new();
     for (name, service) in clues.services() {

@@ -7,7 +7,7 @@ use super::work::{ON_CALL, Work, of_new_copy, operator};
 use hadr_results::reason::{ObstacleKind, WaitKind};
 use hadr_scenario::draft::scalar;
 use hadr_scenario::model::{Replication, Service};
-use hadr_scenario::without_place;
+use hadr_scenario::{find, without_place};
 
 /// A fixed source for the restores of a service that has a choice: a faster one for an RTO, a newer one for an RPO.
 pub(super) fn restore_sources(clues: &Clues) -> Vec<Remedy> {
@@ -33,7 +33,7 @@ pub(super) fn restore_sources(clues: &Clues) -> Vec<Remedy> {
     all
 }
 
-/// A first backup, a backup outside the failed place, and somewhere to restore it.
+/// A first backup, a backup nearer to its restore or outside the failed place, and somewhere to restore it.
 pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {
     let lacks_data = clues.obstacles.iter().any(|obstacle| obstacle.kind == ObstacleKind::Data);
     let mut all = Vec::new();
@@ -56,12 +56,12 @@ pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {
                 }
             })));
         }
+        if clues.is_about_data() {
+            all.extend(nearer_backups(clues, name, service));
+        }
         let Some(refuge) = refuge else { continue };
         for (backup, _) in service.backups.iter().filter(|(_, backup)| backup.place.as_deref() != Some(&refuge)) {
-            let edit = Edit::new(format!("keep the backup {backup} of {base} in {refuge}"));
-            all.push(Remedy::new(
-                [edit.set(clues.path(name, &format!("backups.{}.in", key(backup))), scalar(&refuge))],
-            ));
+            all.push(moved_backup(clues, name, backup, &refuge));
         }
         if !clues.is_about_data() && service.runs_on.is_none() && service.recovery_place().is_none() {
             let edit = Edit::new(format!("restore {base} to new servers in {refuge}"));
@@ -69,6 +69,28 @@ pub(super) fn backups(clues: &Clues) -> Vec<Remedy> {
         }
     }
     all
+}
+
+/// A restore passes over a frequent backup if a rarer one is much quicker to fetch, so the frequent one joins it. No
+/// backup moves in with its service.
+fn nearer_backups(clues: &Clues, name: &str, service: &Service) -> Vec<Remedy> {
+    let mut all = Vec::new();
+    for rarer in service.backups.values() {
+        let Some(place) = rarer.place.as_deref().filter(|place| clues.share_in(service, place) == 0.0) else {
+            continue;
+        };
+        for (backup, spec) in &service.backups {
+            if spec.every.0 < rarer.every.0 && spec.place.as_deref() != Some(place) {
+                all.push(moved_backup(clues, name, backup, place));
+            }
+        }
+    }
+    all
+}
+
+fn moved_backup(clues: &Clues, name: &str, backup: &str, place: &str) -> Remedy {
+    let edit = Edit::new(format!("keep the backup {backup} of {} in {place}", without_place(name)));
+    Remedy::new([edit.set(clues.path(name, &format!("backups.{}.in", key(backup))), scalar(place))])
 }
 
 /// A copy outside the failed place. Its promotion takes as long as the recovery that the file states.
@@ -106,7 +128,7 @@ fn new_copy(clues: &Clues, name: &str, service: &Service) -> Option<(Edit, Strin
     if service.copies.iter().any(|(copy, spec)| spec.place.as_deref().unwrap_or(copy) == refuge) {
         return None;
     }
-    let copy = new_name("dr", |copy| service.copies.contains_key(copy));
+    let copy = key(&new_name(&refuge, |copy| service.copies.contains_key(copy) || service.backups.contains_key(copy)));
     let person = operator(clues, name);
     let promoter = if person == ON_CALL { String::new() } else { format!(", promoted_by: {}", scalar(person)) };
     let mut edit = Edit::new(format!("add a copy of {} in {refuge}, which {person} promotes", without_place(name)))
@@ -141,7 +163,11 @@ fn with_data<'a>(clues: &Clues<'a>) -> Vec<(&'a str, &'a Service)> {
     services
 }
 
-/// A place that survives the one which takes all instances of a service with it.
+/// A place that survives the one which takes all instances of a service with it: if possible, where it is restored.
 fn refuge(clues: &Clues, service: &Service) -> Option<String> {
-    clues.peers(clues.lost_with(service)?).into_iter().next()
+    let peers = clues.peers(clues.lost_with(service)?);
+    let is_target = |peer: &str| {
+        service.recovery_place().is_some_and(|place| place == peer || find::site(clues.scenario, place) == Some(peer))
+    };
+    peers.iter().find(|peer| is_target(peer.as_str())).or(peers.first()).cloned()
 }

@@ -120,16 +120,21 @@ pub(super) fn shorter(input: &Setting, share: f64, floor: f64) -> Vec<String> {
 pub(super) fn capacities(clues: &Clues) -> Vec<Remedy> {
     let scenario = clues.scenario;
     let mut all = Vec::new();
-    let mut raise = |path: String, old: f64, text: &dyn Fn(f64) -> String| {
-        all.push(requirement(clues, &path, &text(old), CAPACITY_FACTORS.map(|factor| text(old * factor)).into()));
-    };
     for (name, service) in full_pools(clues) {
         // A product or its partitions limit the size of a cluster.
         let is_limited = service.failover.is_some() || !scales_out(clues, name);
         if is_limited && let Some(capacity) = &service.capacity_each {
-            raise(clues.path(name, "capacity_each"), capacity.value, &|value| amount(value, &capacity.unit));
+            let text = |value: f64| amount(value, &capacity.unit);
+            // Each step of the bisection costs an annual objective a whole estimate.
+            let values =
+                if clues.verdict.is_annual() { multiples(capacity.value) } else { round_values_above(capacity.value) };
+            let path = clues.path(name, "capacity_each");
+            all.push(requirement(clues, &path, &text(capacity.value), values.into_iter().map(text).collect()));
         }
     }
+    let mut raise = |path: String, old: f64, text: &dyn Fn(f64) -> String| {
+        all.push(requirement(clues, &path, &text(old), multiples(old).into_iter().map(text).collect()));
+    };
     for name in scenario.users.keys() {
         if let Some(drain) = scenario.backlog_of(name).and_then(|backlog| backlog.drain.as_ref()) {
             raise(format!("users.{}.backlog.drain", key(without_place(name))), drain.value, &|value| {
@@ -157,6 +162,21 @@ pub(super) fn capacities(clues: &Clues) -> Vec<Remedy> {
         }
     }
     all
+}
+
+fn multiples(old: f64) -> Vec<f64> {
+    CAPACITY_FACTORS.map(|factor| old * factor).into()
+}
+
+/// The values with two significant digits, up to the largest of the `multiples`.
+fn round_values_above(old: f64) -> Vec<f64> {
+    let mut values = Vec::new();
+    for exponent in [magnitude(old) - 1, magnitude(old)] {
+        values.extend((10..100_u32).map(|digits| f64::from(digits) * 10_f64.powi(exponent)));
+    }
+    let most = old * CAPACITY_FACTORS[CAPACITY_FACTORS.len() - 1];
+    values.retain(|value| old < *value && *value <= most);
+    values
 }
 
 /// With at most two decimals from 1 on, since three would read like a separator of thousands.

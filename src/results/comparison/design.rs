@@ -116,7 +116,7 @@ impl<'a> DesignRows<'a> {
             .losses
             .iter()
             .filter(|failure| failure.is_standard())
-            .map(|failure| (failed_component(failure), failure))
+            .map(|failure| (without_role(failure), failure))
             .collect_tree();
         let names: BTreeMap<&str, &str> =
             failures.iter().map(|(component, failure)| (&*failure.name, *component)).collect_tree();
@@ -202,7 +202,7 @@ impl<'a> DesignRows<'a> {
                 let sources = if counterparts.is_follower(&point.of) { designs } else { std::slice::from_ref(self) };
                 let failures =
                     sources.iter().flat_map(|design| &design.report.losses).filter(|failure| point.concerns(failure));
-                names.extend(failures.map(|failure| FailureName(failed_component(failure)).usual()));
+                names.extend(failures.map(|failure| FailureName(without_role(failure)).usual()));
             }
             names.extend(point.instances.iter().map(String::as_str));
         }
@@ -392,8 +392,9 @@ impl<'a> DesignRows<'a> {
     }
 }
 
-/// The name of a failure without the component's role: `sql/1` for `leader sql/1`.
-fn failed_component(failure: &Loss) -> &str {
+/// The name of a failure without the component's role: `sql/1` for `leader sql/1`. It keeps the failure mode and
+/// the variation, so it still tells the failures of one component apart.
+fn without_role(failure: &Loss) -> &str {
     if matches!(failure.kind, Kind::Incident | Kind::Disaster) {
         return &failure.name;
     }

@@ -104,6 +104,16 @@ impl UnknownFailures {
         }
     }
 
+    /// Whether `report` would report any.
+    pub fn has_any(&self, is_checked: impl Fn(&str) -> bool) -> bool {
+        self.candidates.keys().any(|(_, text)| !self.known.contains(text) && is_checked(text))
+    }
+
+    /// Accepts the names that a further design has, whatever its own objectives say.
+    pub fn accept_those_of(&mut self, scenario: &Scenario) {
+        self.candidates.retain(|(_, text), _| !scenario.has_failure(text));
+    }
+
     /// Reports those whose text passes a test.
     pub fn report(self, is_checked: impl Fn(&str) -> bool, problems: &mut Problems) {
         for ((place, text), Candidate { variant, help }) in self.candidates {

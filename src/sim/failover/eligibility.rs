@@ -164,7 +164,7 @@ impl PartitionView<'_> {
         (self.missed(node, last, backlog) - unreported).max(0.0)
     }
 
-    fn may_be_forced(self, node: NodeId, environment: &dyn Environment) -> Result<(), Blocker> {
+    pub(crate) fn may_be_forced(self, node: NodeId, environment: &dyn Environment) -> Result<(), Blocker> {
         let last = self.last_primary();
         // While a promoted copy still has its data, only the members that have followed it may take over, since any
         // other would lose its writes. Its in-sync set lists those members.

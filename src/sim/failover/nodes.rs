@@ -11,7 +11,8 @@ pub struct Facts {
     pub running: NodeSet,
     /// Running nodes whose dependencies are available.
     pub ready: NodeSet,
-    /// Running nodes that lack their storage, or another dependency of their host.
+    /// Running nodes that lack their storage, or another dependency of their host, and cold standbys that lack a
+    /// startup dependency.
     pub without_storage: NodeSet,
     /// Nodes whose process is dead on a running server, which resets connections.
     pub refusing: NodeSet,

@@ -1,6 +1,6 @@
 //! Queries on one partition of a cluster. No single node knows all of their answers.
 
-use super::member::{Cause, Member, Promotion, Replica, Role};
+use super::member::{Cause, Member, Promotion, Replica, Role, Startup};
 use super::nodes::{NodeState, Nodes};
 use super::partition::Partition;
 use super::quorum::Quorum;
@@ -33,7 +33,19 @@ impl<'a> PartitionView<'a> {
         self.nodes.ready()
     }
 
-    /// Whether members are running, but none has the storage that a promotion needs.
+    /// The running nodes that lack the storage that a promotion needs, or what a cold standby needs to start.
+    pub(crate) fn without_storage(self) -> NodeSet {
+        self.nodes.without_storage()
+    }
+
+    /// The nodes that are not cold, or whose start has begun.
+    pub(crate) fn started(self) -> NodeSet {
+        let is_stalled =
+            |node| matches!(self.member(node).role, Role::Promoting(Promotion { startup: Startup::Stalled, .. }));
+        (self.primaries() | self.promoting().filter(|node| !is_stalled(node))).with(self.last_primary())
+    }
+
+    /// Whether members are running, but all are `without_storage`.
     pub fn awaits_storage(self) -> bool {
         let running = self.up() & self.spec.members;
         !running.is_empty() && self.nodes.without_storage().includes(running)

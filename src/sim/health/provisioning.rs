@@ -41,7 +41,7 @@ impl Health {
         }
         let here = self.placement_of(instance, system);
         let zones = system.rules_of(instance)?.zones.iter().copied();
-        let zones = zones.filter(|&zone| self.is_zone_up(zone, system) && self.may_move(instance, zone, system));
+        let zones = zones.filter(|&zone| self.is_placement_up(zone, system) && self.may_move(instance, zone, system));
         zones.min_by_key(|&zone| (!system.share(Locality::Site, zone, here), self.locations.count_at(zone)))
     }
 
@@ -58,7 +58,7 @@ impl Health {
 
         let home = system.initial_placement(instance);
         let is_away = self.host_of(instance).is_none() && self.placement_of(instance, system) != home;
-        if state == Provisioning::Unused && is_away && self.is_zone_up(home, system) {
+        if state == Provisioning::Unused && is_away && self.is_placement_up(home, system) {
             self.move_slot(instance, home, system);
         }
     }

@@ -4,8 +4,8 @@ use crate::failover::Wait;
 use crate::lead;
 use crate::storage::DataStage;
 use crate::system::graph::PoolId;
-use crate::system::{Component, Group, Instance, Level, RescheduleSpec, Service, Site, System};
-use crate::traffic::PoolLoad;
+use crate::system::{Component, Group, Instance, Level, RescheduleSpec, Service, Site, System, Who};
+use crate::traffic::{InstanceState, PoolLoad};
 use crate::trial::Trial;
 use crate::watch::Hosts;
 use hadr_core::event::Blocker;
@@ -22,6 +22,13 @@ pub enum Fault {
     Unreachable(Vec<Component>),
     /// These cut the primary off. Its operator does not replace it, because other users reach it.
     StaysForOthers(Vec<Component>),
+    /// `causes` cut the primary off. The callers reach a standby, but the primary in `site` still has its quorum.
+    KeepsQuorum {
+        causes: Vec<Component>,
+        site: Site,
+        /// The names of the other nodes that vote for it.
+        voters: Vec<String>,
+    },
     /// `held`, which is the service or its host pool, cannot start without a service that it calls from a site.
     AwaitsStart {
         held: Service,
@@ -57,6 +64,10 @@ pub enum HostShortage {
         slots: usize,
         /// The slots of its guests, and of those that wait for a host.
         wanted: usize,
+        /// The slots that this guest takes.
+        size: usize,
+        /// The most free slots on any one host.
+        most_free: usize,
     },
     /// The hosts or their scheduler lack a service, which they call from a site.
     Needs(Service, Site),
@@ -72,12 +83,22 @@ pub enum HostShortage {
 pub struct Overload {
     pub demand: f64,
     pub capacity: f64,
+    /// Whether every instance that has not failed is in use, so that an autoscaler has none left to add.
+    pub is_scaled_out: bool,
 }
 
 impl Overload {
-    pub fn of(pool: &PoolLoad) -> Self {
+    pub fn of(pool: &PoolLoad, trial: &Trial) -> Self {
         let serving = pool.classes.iter().filter(|class| class.load > 0.0);
-        Self { demand: pool.demand, capacity: serving.map(|class| class.instances.len() as f64 * class.capacity).sum() }
+        let capacity = serving.map(|class| class.instances.len() as f64 * class.capacity).sum();
+        let is_scaled_out = pool.classes.iter().all(|class| {
+            class.state == InstanceState::Serving
+                || class
+                    .instances
+                    .iter()
+                    .all(|instance| !trial.health.up(instance) && trial.health.is_missing(instance))
+        });
+        Self { demand: pool.demand, capacity, is_scaled_out }
     }
 }
 
@@ -105,10 +126,18 @@ pub(super) fn of(service: Service, from: Site, required: Level, trial: &Trial) -
     }
     if let Some(group) = failed_partition {
         // The storage is a dependency, and has a fault of its own.
-        if serve.partition(group).awaits_storage() {
-            return None;
+        let partition = serve.partition(group);
+        if partition.awaits_storage() {
+            let mut ready = (partition.ready() & partition.spec.members).iter();
+            return ready.find_map(|node| cold_start_dependency(system.node(group, node), trial));
         }
         return Some(without_writer(group, from, trial));
+    }
+    if !spec.members.is_empty() && serve.level(service, system.anywhere(), system, health) == Level::Nothing {
+        let mut off = spec.members.iter().enumerate().filter(|&(position, _)| !serve.is_called(service, position));
+        if let Some(fault) = off.find_map(|(_, &spare)| cold_start_dependency(Who::Service(spare), trial)) {
+            return Some(fault);
+        }
     }
     impairment(service, from, required, trial)
 }
@@ -129,7 +158,7 @@ fn impairment(service: Service, from: Site, required: Level, trial: &Trial) -> O
     }
     if traffic.is_refusing(PoolId(service), system) {
         let load = traffic.pool_load(service, system, &trial.stages());
-        return Some(Fault::Refuses(Overload::of(&load)));
+        return Some(Fault::Refuses(Overload::of(&load, trial)));
     }
     None
 }
@@ -182,6 +211,14 @@ fn start_dependency(instance: Instance, trial: &Trial) -> Option<Fault> {
     let is_down = |option| serve.level(option, placement.site, system, health) == Level::Nothing;
     let need = placement.to_start.iter().find(|need| serve.options(need).all(is_down))?;
     Some(Fault::AwaitsStart { held: placement.service, needs: serve.options(need).next()?, site: placement.site })
+}
+
+/// None unless a cold standby or spare lacks a startup dependency.
+fn cold_start_dependency(who: Who, trial: &Trial) -> Option<Fault> {
+    let Trial { system, health, serve, .. } = trial;
+    let (placement, needs) = serve.blocked_start(who, system, health)?;
+    let placement = system.placement(placement);
+    Some(Fault::AwaitsStart { held: placement.service, needs, site: placement.site })
 }
 
 /// None unless the instance, or a host below it, has no disks to start from.
@@ -263,8 +300,8 @@ fn missing_dependency(scheduler: &RescheduleSpec, host: Instance, trial: &Trial)
 fn lack_of_room(guest: Instance, allowed: &[Instance], hosts: &[Instance], trial: &Trial) -> HostShortage {
     let Trial { system, health, .. } = trial;
     let used = |&host: &Instance| system.slots_taken(health.guests_of(host), host);
-    let has_room =
-        |host: &Instance| system.slots_taken(&[guest], *host) <= system.slots_of(*host).saturating_sub(used(host));
+    let free = |host: &Instance| system.slots_of(*host).saturating_sub(used(host));
+    let has_room = |host: &Instance| system.slots_taken(&[guest], *host) <= free(host);
     if allowed.is_empty() || allowed.iter().any(has_room) {
         return HostShortage::NotAllowed;
     }
@@ -272,7 +309,12 @@ fn lack_of_room(guest: Instance, allowed: &[Instance], hosts: &[Instance], trial
     let waiting = evicted_guests(hosts, allowed[0], trial);
     let slots = allowed.iter().map(|&host| system.slots_of(host)).sum();
     let occupied: usize = allowed.iter().map(used).sum();
-    HostShortage::Full { slots, wanted: occupied + system.slots_taken(&waiting, allowed[0]) }
+    HostShortage::Full {
+        slots,
+        wanted: occupied + system.slots_taken(&waiting, allowed[0]),
+        size: system.slots_taken(&[guest], allowed[0]),
+        most_free: allowed.iter().map(free).max().unwrap_or(0),
+    }
 }
 
 /// The guests that are evicted from any of `hosts`, and may move to `target`. One that is bound to another place needs
@@ -293,8 +335,13 @@ fn without_writer(group: Group, from: Site, trial: &Trial) -> Fault {
     if !partition.writers().is_empty() {
         let cut_off = causes(partition.writers().iter().flat_map(instances_of), from, trial);
         if !cut_off.is_empty() {
-            let stays = serve.stays_for_other_users(group, from, system, health);
-            return if stays { Fault::StaysForOthers(cut_off) } else { Fault::Unreachable(cut_off) };
+            if serve.stays_for_other_users(group, from, system, health) {
+                return Fault::StaysForOthers(cut_off);
+            }
+            return match kept_quorum(group, from, trial) {
+                Some((site, voters)) => Fault::KeepsQuorum { causes: cut_off, site, voters },
+                None => Fault::Unreachable(cut_off),
+            };
         }
     }
     let causes = causes(partition.spec.all.iter().flat_map(instances_of), counting_site(group, from, trial), trial);
@@ -306,6 +353,27 @@ fn without_writer(group: Group, from: Site, trial: &Trial) -> Fault {
             Fault::NoPrimary { blocker: None, causes }
         }
     }
+}
+
+/// The site of a primary and its other voters, if their quorum keeps the standbys that the callers at `from` reach from
+/// an automatic failover.
+fn kept_quorum(group: Group, from: Site, trial: &Trial) -> Option<(Site, Vec<String>)> {
+    let Trial { system, health, serve, .. } = trial;
+    let partition = serve.partition(group);
+    let primary = partition.primary()?;
+    if partition.is_manual() || partition.is_switching() || partition.check_quorum(primary).is_err() {
+        return None;
+    }
+    let standbys = (partition.up() & partition.spec.members)
+        .without(primary)
+        .filter(|node| system.instances_of_node(group, node).any(|instance| health.serves(instance, from, system)));
+    let may_take_over = |node| !partition.reaches(node, primary) && partition.check_quorum(node).is_ok();
+    if standbys.is_empty() || standbys.iter().any(may_take_over) {
+        return None;
+    }
+    let site = health.site_of(system.instances_of_node(group, primary).next()?, system);
+    let voters = partition.votes(primary).without(primary).iter().map(|node| partition.name(node).to_owned()).collect();
+    (site != system.anywhere()).then_some((site, voters))
 }
 
 /// The site from which votes and acknowledgments are counted: that of the first running member which the callers at

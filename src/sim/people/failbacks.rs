@@ -3,7 +3,6 @@
 //!
 //! A failback falls due whenever it becomes possible, so a step that has failed is not repeated until something changes.
 
-use crate::serve::Sites;
 use crate::system::{Command, Level, Runbook, System, When};
 use crate::traffic::Stages;
 
@@ -156,7 +155,7 @@ fn is_away(failback: Command, system: &System, Stages { serve, health, .. }: &St
             partition.last_primary() != home
                 && partition.up().contains(home)
                 && partition.primary().is_some_and(|primary| primary != home)
-                && !partition.is_failback_held(&Sites::new(group, system, health))
+                && !partition.is_failback_held(&serve.failback_sites(group, system, health))
         }
         Command::Repoint(from, home) => {
             let target = serve.target(home);

@@ -4,12 +4,13 @@
 //! People are assigned only once all else in an instant has settled, so that the end of one task can make a more urgent
 //! one ready first.
 
+use super::readiness;
 use super::steps::RunbookContext;
 use super::triage::{Claim, Triage};
 use super::{People, State};
 use crate::order::Moment;
 use crate::storage::Services;
-use crate::system::{Person, Runbook, System, When};
+use crate::system::{Person, Runbook, Service, System, When};
 use crate::traffic::{Stages, Traffic};
 
 impl People {
@@ -80,9 +81,16 @@ impl RunbookContext<'_> {
         let Self { system, stages: Stages { health, serve, .. }, .. } = *self;
         let When::Bad(service) = self.spec().when else { return false };
         let spec = system.service(service);
-        // New servers can start meanwhile, and a stated runbook has other steps.
+        // A stated runbook has other steps.
+        if self.spec().name.is_some() {
+            return false;
+        }
+        if self.awaits_failover(service) {
+            return true;
+        }
+        // New servers can start meanwhile.
         let may_launch = spec.data.as_ref().is_some_and(|data| !data.recovery_placements().is_empty());
-        if !system.tiers.are_stated() || may_launch || self.spec().name.is_some() {
+        if !system.tiers.are_stated() || may_launch {
             return false;
         }
         let mut running = (spec.instances.start..spec.copies.end).filter(|&server| health.up(server)).peekable();
@@ -92,5 +100,16 @@ impl RunbookContext<'_> {
             serve.missing_dependency(placement, self.at.now, system, health).is_some()
         };
         has_running_server && running.all(lacks_dependency)
+    }
+
+    /// Whether the failovers that would make a restore needless only wait for a dependency, as the restore would.
+    fn awaits_failover(&self, service: Service) -> bool {
+        let Self { system, stages, .. } = *self;
+        let now = self.at.now;
+        let partitions = system.partitions_of(service);
+        let mut leaderless = partitions.filter(|&group| self.partition(group).primaries().is_empty()).peekable();
+        leaderless.peek().is_some()
+            && leaderless.all(|group| stages.serve.awaits_dependency(group, now, system, stages.health))
+            && readiness::lacks_dependency(service, now, system, stages)
     }
 }

@@ -24,7 +24,8 @@ pub(crate) fn review_queue(at: &mut Moment, system: &System, stages: &Stages) {
 }
 
 /// Whether a service lacks a dependency in each place that is up.
-fn lacks_dependency(service: Service, now: f64, system: &System, Stages { health, serve, .. }: &Stages) -> bool {
+pub(super) fn lacks_dependency(service: Service, now: f64, system: &System, stages: &Stages) -> bool {
+    let Stages { health, serve, .. } = stages;
     let is_up = |&placement: &Placement| health.is_placement_up(placement, system);
     let mut placements = system.service(service).placements().filter(is_up).peekable();
     placements.peek().is_some()

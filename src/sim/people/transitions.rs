@@ -117,6 +117,7 @@ impl People {
     /// Makes one transition. Returns `None` if there is nothing more to do for now.
     fn next_state(&mut self, state: State, conditions: Conditions, context: &mut RunbookContext) -> Option<State> {
         let steps = &context.spec().steps;
+        self.runbook_states[context.runbook].is_held = false;
         match state {
             State::Idle if conditions.is_triggered => Some(self.alert_operator(context)),
             State::Idle => None,
@@ -138,7 +139,10 @@ impl People {
             State::Executing { .. } => None,
 
             State::AwaitingReplica { step, .. } if context.keeps_waiting(&steps[step]) => None,
-            State::AwaitingDependency { step, .. } if context.is_restore_blocked(&steps[step]) => None,
+            State::AwaitingDependency { step, .. } if context.is_restore_blocked(&steps[step]) => {
+                self.runbook_states[context.runbook].is_held = true;
+                None
+            }
             // The operator may have taken another task during the wait.
             State::AwaitingSwitchover { .. } | State::AwaitingReplica { .. } | State::AwaitingDependency { .. }
                 if !conditions.has_operator =>
@@ -195,12 +199,14 @@ impl People {
 
         // A failover or a restore can lack any service, so it joins the `waiting` runbooks, which any change wakes.
         if context.awaits_dependency() || context.is_restore_premature() {
+            self.runbook_states[runbook].is_held = true;
             self.waiting.push(runbook);
             return None;
         }
 
         let is_admitted = context.update_admission(&mut self.runbook_states[runbook]);
         if !is_admitted {
+            self.runbook_states[runbook].is_held = true;
             return context.await_window();
         }
 

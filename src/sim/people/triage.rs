@@ -111,7 +111,7 @@ impl<'a> Triage<'a> {
     }
 
     /// Whether only a repair brings a service back: no other member stands in for it, and the crew has not decided on a
-    /// runbook that recovers it.
+    /// runbook that recovers it and can proceed.
     fn awaits_repair(self, service: Service, from: Site, crew: &[Person]) -> bool {
         let Outages { serve, system, health, .. } = self.outages;
         if !self.outages.is_impaired(service, from) || self.has_runbook(service, crew) {
@@ -126,12 +126,13 @@ impl<'a> Triage<'a> {
     fn has_runbook(self, service: Service, crew: &[Person]) -> bool {
         let Outages { system, now, .. } = self.outages;
         for (runbook, spec) in (0..).zip(&system.runbooks) {
-            let is_decided = match self.runbook_states[runbook].state {
+            let progress = &self.runbook_states[runbook];
+            let is_decided = match progress.state {
                 State::Idle => false,
                 State::Triggered(due) => due <= now,
                 _ => true,
             };
-            if is_decided && crew.contains(&spec.by) && recovers(runbook, service, system) {
+            if is_decided && !progress.is_held && crew.contains(&spec.by) && recovers(runbook, service, system) {
                 return true;
             }
         }

@@ -1,67 +1,212 @@
-//! Whether the network lets any user call a service.
+//! Whether any user calls a service.
 //!
-//! Users reach a node if the network joins each caller on their path to the next. Whether the callers' servers are up
-//! does not count, so that all of this changes only with the network.
+//! Users reach a node if the network joins each caller on their path to the next. A caller counts if it has the role to
+//! serve them, or is due to get it, even while its servers are down. An idle copy, standby, spare or fallback does not.
 
+use super::Serve;
+use super::connectivity::Sites;
+use crate::failover::PartitionView;
 use crate::health::Health;
-use crate::system::graph::{FlowId, ViewId};
-use crate::system::{Placement, Service, Site, System};
-use std::collections::BTreeSet;
+use crate::system::graph::{BranchSpec, FlowId, PoolId, PoolKind, RouteSpec, ViewId};
+use crate::system::{Group, Instance, Level, NodeSet, Placement, Service, Site, System, When, Who};
+use hadr_scenario::model::Writers;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The placements through which the path of a user may lead.
+///
+/// A primary is kept for `Possible` callers and replaced for `Present` ones. These are among the former, so no
+/// replacement calls for another.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Callers {
-    /// Wherever a caller can ever run.
+    /// Wherever a caller runs, or may be about to.
     Possible,
     /// Only where one has a server or a host now.
     Present,
 }
 
-/// Whether any user can call a service from a site that `reaches` the node in question.
-pub(super) fn has_user(
-    service: Service,
-    callers: Callers,
-    reaches: impl Fn(Site) -> bool,
-    system: &System,
-    health: &Health,
-) -> bool {
-    let graph = &system.graph;
-    for view in system.service(service).views.clone().map(ViewId) {
-        if reaches(graph.views[view].from) && is_called(view, callers, system, health) {
-            return true;
-        }
+/// The paths of users in the present state of a trial.
+pub(super) struct UserPaths<'a> {
+    serve: &'a Serve,
+    system: &'a System,
+    health: &'a Health,
+    /// The results of `serving_nodes`. Each depends on those of all callers, which would take exponential time.
+    serving: RefCell<BTreeMap<Service, NodeSet>>,
+}
+
+impl<'a> UserPaths<'a> {
+    pub fn new(serve: &'a Serve, system: &'a System, health: &'a Health) -> Self {
+        Self { serve, system, health, serving: RefCell::default() }
     }
-    // What users need only to sign in has no flows.
-    graph.gated.iter().any(|&group| {
-        let mut needed = graph.groups[group].sign_in_needs.iter().flat_map(|need| need.all());
-        needed.any(|other| other == service) && reaches(system.user_group(group.0).site)
-    })
+
+    /// Whether any user can call a service from a site that `reaches` the node in question.
+    pub fn has_user(&self, service: Service, callers: Callers, reaches: impl Fn(Site) -> bool) -> bool {
+        let system = self.system;
+        let graph = &system.graph;
+        let carries = |branch: &BranchSpec, route: &RouteSpec| self.carries(branch, route, callers);
+        for view in system.service(service).views.clone().map(ViewId) {
+            if reaches(graph.views[view].from) && is_called(view, &carries, system, self.health) {
+                return true;
+            }
+        }
+        // What users need only to sign in has no flows.
+        graph.gated.iter().any(|&group| {
+            let mut needed = graph.groups[group].sign_in_needs.iter().flat_map(|need| need.all());
+            needed.any(|other| other == service) && reaches(system.user_group(group.0).site)
+        })
+    }
+
+    pub fn has_user_of_primary(&self, group: Group) -> bool {
+        let serve = self.serve;
+        let partition = serve.partition(group);
+        let sites = Sites::new(group, self.system, self.health);
+        let reaches_primary = |from| {
+            partition.primaries().iter().any(|primary| serve.answers(partition.spec, primary, from, sites))
+                || serve.writer(partition, from, sites, self.health).is_some()
+        };
+        self.has_user(partition.spec.rules.service, Callers::Possible, reaches_primary)
+    }
+
+    /// Whether users who can reach a branch would go on along one of its routes.
+    fn carries(&self, branch: &BranchSpec, route: &RouteSpec, callers: Callers) -> bool {
+        let graph = &self.system.graph;
+        if let Some(placement) = branch.placement {
+            return (callers == Callers::Possible || is_present(placement, self.system, self.health))
+                && self.serves_at(placement)
+                && self.is_chosen(route);
+        }
+        if graph.edges[route.edge].is_dependency {
+            return self.is_chosen(route);
+        }
+        let owner = graph.flows[branch.flow].pool;
+        let member = graph.destination(route).0;
+        if let Some(group) = self.system.service(owner.0).group() {
+            return self
+                .serving_nodes(owner.0)
+                .iter()
+                .any(|node| self.system.node(group, node) == Who::Service(member));
+        }
+        let pool = &graph.pools[owner];
+        let uses_several = pool.balances_members || pool.sticky || pool.min_available > 1;
+        !self.serve.is_idle_spare(owner.0, member, self.system, self.health) && (uses_several || self.is_chosen(route))
+    }
+
+    /// Whether a route is neither a fallback behind one that takes all requests, nor the target of a repoint to come.
+    fn is_chosen(&self, route: &RouteSpec) -> bool {
+        let Self { serve, system, health, .. } = *self;
+        let graph = &system.graph;
+        let target = graph.destination(route);
+        let from = graph.views[graph.flows[route.to].view].from;
+        let may_have_users = route.weight > 0.0 || graph.pools[target].sticky;
+        for stated in &graph.routes[graph.edges[route.edge].stated] {
+            let option = serve.destination(stated, system);
+            if option == target.0 {
+                return true;
+            }
+            let pool = &graph.pools[PoolId(option)];
+            let may_turn_away =
+                pool.limits_admission() || pool.is_pinned() || !system.service(option).members.is_empty();
+            if !may_have_users && !may_turn_away && serve.level(option, from, system, health) == Level::Full {
+                return false;
+            }
+        }
+        false
+    }
+
+    /// Whether an instance that has the role to serve is at a placement, or may be about to start there.
+    fn serves_at(&self, placement: Placement) -> bool {
+        let Self { system, health, .. } = *self;
+        let spec = system.placement(placement);
+        let takes_others = spec.hosts.is_some() || spec.instances.is_empty();
+        let must_move =
+            |instance: Instance| !health.up(instance) || !health.can_reach(spec.site, health.site_of(instance, system));
+        let may_run_here = |instance: Instance| {
+            health.placement_of(instance, system) == placement || (takes_others && must_move(instance))
+        };
+        let service = system.service(spec.service);
+        let Some(group) = service.group() else {
+            return !takes_others || service.instances.clone().any(may_run_here);
+        };
+        let mut nodes = self.serving_nodes(spec.service).iter().map(|node| system.node(group, node));
+        nodes.any(|who| matches!(who, Who::Instance(instance) if may_run_here(instance)))
+    }
+
+    /// The nodes of a failover group that get requests, and those that are due to take over.
+    fn serving_nodes(&self, service: Service) -> NodeSet {
+        let known = self.serving.borrow().get(&service).copied();
+        if let Some(nodes) = known {
+            return nodes;
+        }
+        let has_read_replicas = matches!(self.system.graph.pools[PoolId(service)].kind, PoolKind::ReadReplicas(..));
+        let mut nodes = NodeSet::EMPTY;
+        for group in self.system.partitions_of(service) {
+            let partition = self.serve.partition(group);
+            let rules = &partition.spec.rules;
+            nodes |=
+                partition.primaries().with(partition.last_primary()) | partition.promoting() | partition.degraded();
+            if has_read_replicas || rules.relay || rules.writers == Writers::All {
+                nodes |= partition.spec.members;
+            }
+            if !nodes.includes(partition.stores()) {
+                nodes |= self.successors(group, partition);
+            }
+        }
+        self.serving.borrow_mut().insert(service, nodes);
+        nodes
+    }
+
+    /// The standbys that may take over as things stand, once they have their dependencies.
+    fn successors(&self, group: Group, partition: PartitionView) -> NodeSet {
+        let Self { serve, system, health, .. } = *self;
+        let sites = Sites::new(group, system, health);
+        let standbys = serve.running_standbys(partition, sites);
+        let Some(primary) = partition.primary().filter(|&primary| partition.has_authority(primary)) else {
+            return standbys;
+        };
+        // A runbook in `decided_by` replaces no running primary.
+        let mut runbooks = system.service(partition.spec.rules.service).runbooks.iter();
+        let is_watched = runbooks.any(|&runbook| matches!(system.runbook(runbook).when, When::Leaderless(_, false)));
+        if !standbys.is_empty() && partition.has_operator() && is_watched && !self.has_user_of_primary(group) {
+            return standbys;
+        }
+        // A primary that continues without quorum does not keep the other side from electing another.
+        let may_be_outvoted =
+            !partition.is_manual() && (!partition.has_quorum(primary) || partition.votes_needed() <= 1);
+        standbys.filter(|node| may_be_outvoted && !health.can_reach(sites.site(node), sites.site(primary)))
+    }
 }
 
 /// Whether the network keeps all users from the callers of a view, which then have nothing to write.
+///
+/// Idle callers count here, so that the answer changes only with the network.
 pub(super) fn is_cut_off_from_users(view: ViewId, system: &System, health: &Health) -> bool {
     health.has_network_split()
         && !system.graph.views[view].flows.is_empty()
-        && !is_called(view, Callers::Possible, system, health)
+        && !is_called(view, &|_, _| true, system, health)
 }
 
-/// Follows the flows of a view back toward their users.
-fn is_called(view: ViewId, callers: Callers, system: &System, health: &Health) -> bool {
+/// Follows the flows of a view back toward their users, over the routes that a caller `carries` them on.
+fn is_called(
+    view: ViewId,
+    carries: &dyn Fn(&BranchSpec, &RouteSpec) -> bool,
+    system: &System,
+    health: &Health,
+) -> bool {
     let graph = &system.graph;
     let mut own_flows = graph.views[view].flows.iter();
     let mut open: Vec<FlowId> = Vec::new();
     let mut seen = BTreeSet::new();
     while let Some(flow) = open.pop().or_else(|| own_flows.next()) {
         for route in graph.flows[flow].inflow.all() {
-            let Some(branch) = graph.edges[graph.routes[route].edge].source else { return true };
-            let caller = graph.branches[branch].flow;
-            let from = graph.views[graph.flows[caller].view].from;
-            let is_reached = graph.branches[branch].placement.is_none_or(|placement| {
-                health.can_reach(from, system.placement(placement).site)
-                    && (callers == Callers::Possible || is_present(placement, system, health))
-            });
-            if is_reached && seen.insert(caller) {
-                open.push(caller);
+            let route = &graph.routes[route];
+            let Some(branch) = graph.edges[route.edge].source else { return true };
+            let branch = &graph.branches[branch];
+            let from = graph.views[graph.flows[branch.flow].view].from;
+            let is_reached =
+                branch.placement.is_none_or(|placement| health.can_reach(from, system.placement(placement).site));
+            if is_reached && !seen.contains(&branch.flow) && carries(branch, route) {
+                seen.insert(branch.flow);
+                open.push(branch.flow);
             }
         }
     }

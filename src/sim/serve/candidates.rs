@@ -5,11 +5,14 @@ use super::connectivity::Sites;
 use crate::failover::By;
 use crate::health::Health;
 use crate::storage::DataStage;
-use crate::system::{Group, NodeSet, Placement, System, Who};
+use crate::system::{Group, NodeSet, Placement, Service, System, Who};
 
 impl Serve {
     /// Whether an operator has nodes to promote in a partition, but each of them lacks a dependency.
     pub(crate) fn awaits_dependency(&self, group: Group, now: f64, system: &System, health: &Health) -> bool {
+        if self.awaits_replacement(group, system, health) {
+            return true;
+        }
         let partition = self.partition(group);
         let candidates = if partition.primaries().is_empty() {
             partition.called_candidates(&Sites::new(group, system, health))
@@ -34,24 +37,51 @@ impl Serve {
     fn lacking_dependency(&self, nodes: NodeSet, group: Group, now: f64, system: &System, health: &Health) -> NodeSet {
         let partition = self.partition(group);
         let rules = &partition.spec.rules;
-        let cannot_start = |placement: Placement| self.missing_start_dependency(placement, system, health).is_some();
         nodes.filter(|node| {
+            let who = system.node(group, node);
             let must_start = rules.standby_is_cold && node != partition.last_primary();
-            match system.node(group, node) {
+            if must_start && self.blocked_start(who, system, health).is_some() {
+                return true;
+            }
+            match who {
                 Who::Instance(instance) => {
                     let placement = health.placement_of(instance, system);
                     self.missing_runtime_dependency(placement, now, system, health).is_some()
-                        || (must_start && cannot_start(placement))
                 }
-                who @ Who::Service(member) => {
-                    // Damaged data also stops a member, and its restore may need a primary first.
-                    let is_stopped =
-                        !self.works(who, system, health) && self.data_stage(rules.service) == DataStage::Good;
-                    let mut placements = system.service(member).placements();
-                    is_stopped || (must_start && !placements.is_empty() && placements.all(cannot_start))
+                // Damaged data also stops a member, and its restore may need a primary first.
+                Who::Service(_) => {
+                    !self.works(who, system, health) && self.data_stage(rules.service) == DataStage::Good
                 }
                 Who::Managed => false,
             }
         })
+    }
+
+    /// Those of `nodes` that are cold in all partitions from `first` on, and lack a startup dependency.
+    pub(super) fn unable_to_start(&self, nodes: NodeSet, first: Group, system: &System, health: &Health) -> NodeSet {
+        let cluster = self.clusters.of(first);
+        let mut blocked = (nodes & cluster.spec().data_nodes())
+            .filter(|node| self.blocked_start(system.node(first, node), system, health).is_some());
+        if !blocked.is_empty() {
+            for partition in cluster.views() {
+                blocked = blocked - partition.started();
+            }
+        }
+        blocked
+    }
+
+    /// If a cold standby or spare can start in none of its placements: the first, and the dependency that it lacks.
+    pub(crate) fn blocked_start(&self, who: Who, system: &System, health: &Health) -> Option<(Placement, Service)> {
+        let blocked =
+            |placement: Placement| Some((placement, self.missing_start_dependency(placement, system, health)?));
+        match who {
+            Who::Instance(instance) => blocked(health.placement_of(instance, system)),
+            Who::Service(service) => {
+                let mut placements = system.service(service).placements();
+                let first = blocked(placements.next()?)?;
+                placements.all(|placement| blocked(placement).is_some()).then_some(first)
+            }
+            Who::Managed => None,
+        }
     }
 }

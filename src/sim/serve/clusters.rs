@@ -45,14 +45,19 @@ impl Serve {
         let first = groups.start;
         let cluster = self.clusters.of(groups.start);
         let facts = self.facts(cluster.spec(), cluster.up(), Sites::new(first, system, health));
+        // A startup dependency changes what a cold standby may do, but no level.
+        let have_starts_changed =
+            cluster.spec().rules.standby_is_cold && facts.without_storage != self.partition(first).without_storage();
+        let is_service_changed = is_service_changed || have_starts_changed;
         let observed = self.clusters.of_mut(first).0.observe(&facts, at.now);
-        let is_first_changed = self.refresh(first, at, system, health);
+        let is_first_changed = self.refresh(first, at, system, health) || have_starts_changed;
         if groups.len() == 1 {
             // `notify` adds the only partition of a service to `updates`.
             return is_first_changed;
         }
         let mut has_changed = is_first_changed;
-        if is_first_changed || is_service_changed {
+        // The reach of users decides on a failback, although it changes nothing in the partition.
+        if is_first_changed || is_service_changed || health.reach_changed() {
             self.updates.push(first);
         }
         // After a network split or destroyed data, a partition can be affected by nodes that it does not use.

@@ -1,7 +1,8 @@
 //! Which copy a restore takes: the one for which its expected duration plus the data lost is least.
 //!
-//! An operator knows the mean times and the bandwidths, but no sampled duration, and not when a failure will end. A
-//! replica that can take over is never given up for older data, and `restore.from` goes before the other sources.
+//! An operator knows the mean times, the bandwidths and the more urgent restores, but no sampled duration, and not when
+//! a failure will end.
+//! A replica that can take over is never given up for older data, and `restore.from` goes before the other sources.
 //! All times are in seconds.
 
 use super::backups::Damage;
@@ -87,7 +88,7 @@ impl Storage {
 
         let mut costs = Vec::new();
         for &copy in copies.iter() {
-            let duration = if at.restores_newest { 0.0 } else { self.expected_duration(store, shard, copy, at.now) };
+            let duration = if at.restores_newest { 0.0 } else { self.expected_duration(store, shard, copy, at) };
             // Whole milliseconds keep rounding error from breaking a tie.
             costs.push(((1e3 * (copy.loss + duration)).round(), copy));
         }
@@ -99,16 +100,18 @@ impl Storage {
         *copies = costs.into_iter().map(|(_, copy)| copy).collect();
     }
 
-    /// The mean time of a restore that starts now, and has the links to itself.
-    pub(super) fn expected_duration(&self, store: Store, shard: Shard, copy: Candidate, now: f64) -> f64 {
-        copy.expected_end - now + self.expected_copy_time(store, shard, copy)
+    /// The mean time of a restore that starts now, and leaves the links to the more urgent ones.
+    pub(super) fn expected_duration(&self, store: Store, shard: Shard, copy: Candidate, at: &Moment) -> f64 {
+        let load = self.expected_load(store, shard, copy);
+        copy.expected_end - at.now + load.map_or(0.0, |load| load.seconds() + self.expected_pause(store, load, at))
     }
 
     /// `expected_duration` for any complete copy that one of `DataSpec::sources` may hold.
-    pub(super) fn source_duration(&self, store: Store, shard: Shard, number: usize, now: f64) -> f64 {
+    pub(super) fn source_duration(&self, store: Store, shard: Shard, number: usize, at: &Moment) -> f64 {
+        let now = at.now;
         let end = now + store.spec.sources[number].takes.mean();
         let copy = Candidate { origin: Origin::Source(number), point: now, loss: 0.0, done: end, expected_end: end };
-        self.expected_duration(store, shard, copy, now)
+        self.expected_duration(store, shard, copy, at)
     }
 
     /// The copy to which a damaged shard returns: that of its running restore, or else the one that it would take.
@@ -138,7 +141,7 @@ impl Storage {
         damage: Option<Damage>,
         at: &Moment,
     ) -> Tradeoff {
-        let duration = |copy| self.expected_duration(store, shard, copy, at.now);
+        let duration = |copy| self.expected_duration(store, shard, copy, at);
         let newer = others.iter().filter(|other| other.done.is_finite() && other.loss < chosen.loss - NOTABLE_SECONDS);
         let newer = newer.min_by(|a, b| a.loss.total_cmp(&b.loss)).map(|&newest| Newer {
             origin: newest.origin,
@@ -168,11 +171,11 @@ impl Storage {
             Origin::Node(..) => data.backups.idle.rewind(data.stranded_since(shard).unwrap_or(at.now), chosen.loss),
             _ => chosen.point,
         };
-        let duration = self.expected_duration(store, shard, chosen, at.now);
+        let duration = self.expected_duration(store, shard, chosen, at);
         let mut fastest = None;
         let mut highest_gain = NOTABLE_SECONDS;
         for (number, source) in store.spec.sources.iter().enumerate() {
-            let gain = duration - self.source_duration(store, shard, number, at.now);
+            let gain = duration - self.source_duration(store, shard, number, at);
             if gain <= highest_gain || !gain.is_finite() || chosen.origin == Origin::Source(number) {
                 continue;
             }

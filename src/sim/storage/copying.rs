@@ -2,7 +2,7 @@
 
 use super::restore::{Plan, Progress, Restore};
 use super::sources::{Candidate, Origin};
-use super::transfer::{Purpose, Transfer};
+use super::transfer::{Load, Purpose, Transfer};
 use super::{Shard, Storage, Store};
 use crate::bandwidth::{Flow, Share};
 use crate::health::Health;
@@ -125,13 +125,13 @@ impl Storage {
         transfers
     }
 
-    /// The seconds to copy all that is damaged from one copy, with the links to itself.
-    pub(super) fn expected_copy_time(&self, store: Store, shard: Shard, copy: Candidate) -> f64 {
-        let Some(size) = store.size() else { return 0.0 };
+    /// What it takes to copy all that is damaged from one copy. None if no bytes are copied.
+    pub(super) fn expected_load(&self, store: Store, shard: Shard, copy: Candidate) -> Option<Load> {
+        let size = store.size()?;
         let server =
             self.servers(store, shard).into_iter().find(|&server| self.can_restore(store, copy.origin, server));
         let plan = Plan::new(shard, copy, server.unwrap_or(store.members().start));
-        let Some(from) = self.transfer_source(store, plan) else { return 0.0 };
+        let from = self.transfer_source(store, plan)?;
         let site = store.storage_site().or(server.map(|server| store.site_of(server)));
         let to = site.or_else(|| store.future_site()).unwrap_or(from);
 
@@ -143,7 +143,7 @@ impl Storage {
         let partitions = store.system.partitions_of(store.service).len();
         let is_partial = partitions > 1 && !data.stranded.is_empty() && !data.is_known_corrupt();
         let share = if is_partial { data.stranded.len() as f64 / partitions as f64 } else { 1.0 };
-        share * size.bytes / rate
+        Some(Load { path: [from, to], bytes: share * size.bytes, rate })
     }
 
     /// Whether a server would need the bandwidth of a link to get restored data from another site.

@@ -11,6 +11,7 @@ mod copying;
 mod corruption;
 mod destruction;
 mod history;
+mod link_queue;
 mod loading;
 mod loss;
 mod restore;

@@ -116,10 +116,12 @@ impl Run {
         alone.end() - at.now
     }
 
-    /// What an operator takes `left` to be.
-    fn expected_left(&self, store: Store, at: &Moment) -> f64 {
+    /// What an operator takes `left` to be, plus the wait for more urgent restores.
+    fn expected_left(&self, storage: &Storage, store: Store, at: &Moment) -> f64 {
         let copy = self.slowest().copy;
-        (self.left(store, at) - (copy.done - copy.expected_end)).max(0.0)
+        let pause = |transfer: &Transfer| storage.expected_pause(store, transfer.load(store, at.now), at);
+        let longest_pause = self.transfers.iter().map(pause).fold(0.0, f64::max);
+        (self.left(store, at) - (copy.done - copy.expected_end)).max(0.0) + longest_pause
     }
 
     fn pause(&mut self, now: f64) {
@@ -317,7 +319,7 @@ impl Storage {
         }
         let other = self.new_run(store, plans, at.now);
         let may_save_time = other.slowest().copy.origin != origin && !store.is_named(origin) && !at.restores_newest;
-        let delay = other.expected_left(store, at) - run.expected_left(store, at);
+        let delay = other.expected_left(self, store, at) - run.expected_left(self, store, at);
         let delay = if may_save_time { delay } else { delay.max(0.0) };
         let is_comparable = may_gain && other.plans.len() >= run.plans.len();
         let gains = is_comparable && run.worst_loss() - other.worst_loss() > delay + LOSS_TOLERANCE_SECONDS;

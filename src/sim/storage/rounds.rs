@@ -66,7 +66,7 @@ impl Storage {
         let sources = &store.spec.sources[..];
         let mut durations = vec![0.0; sources.len()];
         if sources.len() > 1 {
-            durations = (0..sources.len()).map(|source| self.source_duration(store, None, source, at.now)).collect();
+            durations = (0..sources.len()).map(|source| self.source_duration(store, None, source, at)).collect();
         }
         let log = &mut self.data_mut(store).backups;
         for (schedule, excess) in log.schedules.iter_mut().zip(&usual.excess) {

@@ -175,6 +175,18 @@ impl Storage {
     pub(super) fn own_copies(&self, store: Store, shard: Shard, at: &Moment) -> Vec<Candidate> {
         let data = &self.data[&store.service];
         let Some(damage) = data.damage_to_undo(shard, at.now) else { return Vec::new() };
+        let mut copies = self.source_copies(store, shard, damage, at);
+        copies.extend(match shard {
+            Some(group) if data.is_known_corrupt() => self.spared_members(store, group, at),
+            Some(group) => self.replicas(store, group, None, at),
+            None => self.spared_pieces(store, at),
+        });
+        self.with_volume(store, shard, copies, at)
+    }
+
+    /// The newest copy that each of `DataSpec::sources` offers.
+    pub(super) fn source_copies(&self, store: Store, shard: Shard, damage: Damage, at: &Moment) -> Vec<Candidate> {
+        let data = &self.data[&store.service];
         let mut copies = Vec::new();
         for (number, source) in store.spec.sources.iter().enumerate() {
             let Some((point, ready)) = data.newest_point(shard, number, source, damage, at) else { continue };
@@ -182,12 +194,7 @@ impl Storage {
             let loss = self.restore_loss(store, shard, origin, point, at.now);
             copies.push(Candidate::new(origin, point, loss, ready, (&source.takes, source.key), at));
         }
-        copies.extend(match shard {
-            Some(group) if data.is_known_corrupt() => self.spared_members(store, group, at),
-            Some(group) => self.replicas(store, group, None, at),
-            None => self.spared_pieces(store, at),
-        });
-        self.with_volume(store, shard, copies, at)
+        copies
     }
 
     /// The members that were offline during a corruption. The cluster can be restarted from one of them.

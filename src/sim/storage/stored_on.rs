@@ -267,7 +267,7 @@ impl Storage {
             && let Some(below) = store.world().store(storage)
         {
             // Twice the margin lets the volume win even if a faster backup is at its tipping point too.
-            let gain = self.expected_duration(store, None, chosen, at.now) - 2.0 * TIPPING_MARGIN_SECONDS;
+            let gain = self.expected_duration(store, None, chosen, at) - 2.0 * TIPPING_MARGIN_SECONDS;
             let earliest = self.data[&store.service].backups.idle.rewind(chosen.point, gain);
             let spec = &below.spec.sources[number];
             if let Some(start) = self.data[&storage].backups.first_possible(number, spec, damage, earliest) {

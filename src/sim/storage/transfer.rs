@@ -32,6 +32,23 @@ pub(super) struct Transfer {
     yielded: Option<Yielded>,
 }
 
+/// The bytes that a transfer has yet to send, as an operator sees them.
+#[derive(Clone, Copy)]
+pub(super) struct Load {
+    /// From and to.
+    pub path: [Site; 2],
+    pub bytes: f64,
+    /// The bytes per second with the links to itself.
+    pub rate: f64,
+}
+
+impl Load {
+    /// The seconds that it takes with the links to itself.
+    pub fn seconds(self) -> f64 {
+        self.bytes / self.rate
+    }
+}
+
 #[derive(Clone, Copy)]
 struct Yielded {
     seconds: f64,
@@ -76,6 +93,11 @@ impl Transfer {
 
     pub fn end(&self) -> f64 {
         self.bytes.due() + self.rest
+    }
+
+    pub fn load(&self, store: Store, now: f64) -> Load {
+        let rate = self.throughput.min(store.health.bandwidth(store.system, self.from, self.to));
+        Load { path: [self.from, self.to], bytes: self.bytes.at(now), rate }
     }
 
     /// Begins or continues as if it had the links to itself. `set_rates` then gives it its share.

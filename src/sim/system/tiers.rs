@@ -2,8 +2,9 @@
 
 use super::graph::Table;
 use super::{Command, Component, Runbook, Service, System};
+use hadr_core::ordering::SharedSort;
 use hadr_scenario::Scenario;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The lowest is recovered first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,6 +22,7 @@ pub(crate) struct Tiers {
     services: Table<Service, Tier>,
     /// The lowest of the services that trigger it, or that it gives orders to.
     runbooks: Table<Runbook, Tier>,
+    transfer_ranks: Table<Service, u32>,
 }
 
 impl Tiers {
@@ -30,7 +32,7 @@ impl Tiers {
         }
         let services = service_tiers(scenario, system);
         let runbooks = runbook_tiers(&services, system);
-        Self { services, runbooks }
+        Self { services, runbooks, transfer_ranks: transfer_ranks(scenario, system) }
     }
 
     pub fn are_stated(&self) -> bool {
@@ -39,6 +41,12 @@ impl Tiers {
 
     pub fn of_service(&self, service: Service) -> Tier {
         self.services.get(service as usize).copied().unwrap_or(Tier::FIRST)
+    }
+
+    /// The order on a link within a tier: the least data first, so that none ends later than with equal shares, and
+    /// then the order of the file. The sites of one entry have one rank, since the figures of one can stand for all.
+    pub fn transfer_rank(&self, service: Service) -> u32 {
+        self.transfer_ranks[service]
     }
 
     pub fn of_runbook(&self, runbook: Runbook) -> Tier {
@@ -72,6 +80,20 @@ fn service_tiers(scenario: &Scenario, system: &System) -> Table<Service, Tier> {
         }
     }
     tiers
+}
+
+fn transfer_ranks(scenario: &Scenario, system: &System) -> Table<Service, u32> {
+    // For each entry of the file: the least (bytes, position) of its services.
+    let mut keys: BTreeMap<&str, (u64, u32)> = BTreeMap::new();
+    for (service, stated) in (0..).zip(scenario.services.values()) {
+        let key = (stated.data.as_ref().map_or(0, |data| data.size.0 as u64), system.rank(service));
+        let known = keys.entry(&system.service(service).base).or_insert(key);
+        *known = key.min(*known);
+    }
+    let mut ordered = Vec::from_iter(keys.values().copied());
+    ordered.shared_sort_by_key(|key| *key);
+    let rank = |base: &str| ordered.partition_point(|key| *key < keys[base]) as u32;
+    system.services.iter().map(|spec| rank(&spec.base)).collect()
 }
 
 fn runbook_tiers(services: &Table<Service, Tier>, system: &System) -> Table<Runbook, Tier> {

@@ -4,7 +4,7 @@
 //! 2. The lowest tier goes first. A dependency has the tier of its most urgent caller: see `tiers.rs`.
 //! 3. Within a tier, a service that is down goes before one that may lack capacity.
 //!
-//! People and links take the rest in file order, and hosts the largest guest first.
+//! People take the rest in file order, links the smallest service first, and hosts the largest guest first.
 
 use super::tiers::Tier;
 use super::{Service, System};
@@ -35,7 +35,7 @@ impl Urgency {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Turn {
     urgency: Urgency,
-    /// The position of its service in the file. None for a service without a tier.
+    /// See `Tiers::transfer_rank`. None for a service without a tier.
     rank: Option<u32>,
 }
 
@@ -45,15 +45,12 @@ impl System {
     }
 
     /// None in a scenario without tiers, whose transfers all have equal shares.
-    ///
-    /// The order within a tier is that in which people take the restores, or a further person would slow the first one
-    /// down. Equal sites have one turn, since the figures of the first stand for all.
     pub(crate) fn turn(&self, restores: Restores, service: Service) -> Option<Turn> {
         if !self.tiers.are_stated() {
             return None;
         }
         let has_tier = self.tiers.of_service(service) != Tier::LAST;
-        let rank = has_tier.then(|| self.rank(self.repeats.in_failures().first_service(service)));
+        let rank = has_tier.then(|| self.tiers.transfer_rank(service));
         Some(Turn { urgency: self.urgency(restores, service), rank })
     }
 }

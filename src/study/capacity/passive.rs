@@ -1,49 +1,61 @@
 //! Whether the next server of a partitioned group goes to its active site or to a passive one.
 //!
-//! The active members carry all the load, also while some of them are down. The passive ones carry it when the active
-//! site is lost. The next server goes to the side that can carry less within the limits.
+//! The passive members carry load only in some failures, and only if they can take over. So this is measured: the next
+//! server is a passive one if twice as many of those would lower the worst load. One more might not show that, since
+//! partitions fall unevenly. A tie goes to the active side, which so keeps its votes ahead.
 
-use hadr_scenario::model::{Kind, Utilization};
+use super::reading::Reading;
+use crate::{Asked, Request, Runner};
+use hadr_results::Held;
+use hadr_scenario::model::Objective;
+use hadr_scenario::{Design, Setting};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
 
-/// How many members a group has on each side.
-#[derive(Clone, Copy)]
-pub(super) struct Sides {
-    pub active: u32,
-    pub passive: u32,
+/// A lower load is below this share of the other one.
+const IMPROVEMENT: f64 = 0.999;
+
+/// Measures one group with other numbers of members, at today's demand.
+pub(super) struct SideProbe<'a> {
+    /// Utilization objectives for this group alone, each with its name.
+    pub limits: Vec<(String, Objective)>,
+    /// For each of `limits` that is a copy: the name of its original, and its own.
+    pub copies: Vec<(String, String)>,
+    pub asked: Asked,
+    pub stop: &'a AtomicBool,
+    /// The results of `worst_ratio`, by the value of `instances`.
+    pub known: RefCell<BTreeMap<String, Option<f64>>>,
 }
 
-impl Sides {
-    /// Whether the passive side is the first to exceed one of these limits. A tie goes to the active side, which so
-    /// keeps its votes ahead.
-    pub fn is_passive_shorter(self, limits: &[Utilization]) -> bool {
-        // The load that each side can carry, in servers.
-        let mut active = f64::INFINITY;
-        let mut passive = f64::INFINITY;
-        for limit in limits {
-            let failures = covered_failures(limit);
-            let lost_servers = failures.iter().filter(|&&kind| can_be_server(kind)).count() as u32;
-            let lost_servers = lost_servers + u32::from(limit.during.is_some());
-            active = active.min(limit.at_most.0 * f64::from(self.active.saturating_sub(lost_servers)));
-            if let Some(&site_loss) = failures.iter().find(|&&kind| can_be_site(kind)) {
-                let besides_site = lost_servers - u32::from(can_be_server(site_loss));
-                passive = passive.min(limit.at_most.0 * f64::from(self.passive.saturating_sub(besides_site)));
-            }
-        }
-        passive < active
+impl SideProbe<'_> {
+    /// Whether the group is less loaded with `doubled` than with `present`. None if either cannot be measured.
+    pub fn is_relieved(
+        &self,
+        present: Setting,
+        doubled: Setting,
+        derive: impl Fn(Setting) -> Option<Design>,
+    ) -> Option<bool> {
+        let ratio = |setting: Setting| {
+            let mut known = self.known.borrow_mut();
+            *known.entry(setting.value.clone()).or_insert_with(|| self.worst_ratio(derive(setting)?))
+        };
+        Some(ratio(doubled)? < IMPROVEMENT * ratio(present)?)
     }
-}
 
-/// The kind of each failure that a limit covers at one time. None is any kind.
-fn covered_failures(limit: &Utilization) -> Vec<Option<Kind>> {
-    let is_double = limit.failures == Some(2) || limit.then.is_some();
-    if is_double { vec![limit.after, limit.then] } else { vec![limit.after] }
-}
-
-fn can_be_server(kind: Option<Kind>) -> bool {
-    kind != Some(Kind::Site)
-}
-
-/// Whether a failure of this kind can move all the load to the passive side.
-fn can_be_site(kind: Option<Kind>) -> bool {
-    !matches!(kind, Some(Kind::Instance | Kind::Leader))
+    /// The highest load relative to its limit, with mean times. None if no limit is tested.
+    fn worst_ratio(&self, mut design: Design) -> Option<f64> {
+        let is_limit = |name: &str| self.limits.iter().any(|(limit, _)| limit == name);
+        design.guesses.clear();
+        design.scenario.objectives.extend(self.limits.iter().cloned());
+        for (original, copy) in &self.copies {
+            design.scenario.copy_selectors(original, copy);
+        }
+        design.scenario.retain_objectives(|name, _| is_limit(name));
+        design.scenario.serve_all_users();
+        let request = Request { is_covered_only: true, ..Request::default() };
+        let report = Runner { skips_year: true, request, ..Runner::new(self.stop) }.run(&design, &self.asked);
+        let tested = report.objectives.iter().filter(|verdict| verdict.verdict != Held::Untested);
+        tested.map(|verdict| Reading::of(verdict).ratio()).reduce(f64::max)
+    }
 }

@@ -7,6 +7,7 @@
 //! that were worst in earlier runs. It is a lower bound: it can show that a limit is exceeded, but not that it holds.
 
 use super::allowance::Allowance;
+use super::passive::SideProbe;
 use super::reading::{Accuracy, Reading};
 use super::root::Shape;
 use super::sizes::{Pool, Pools, Sizes};
@@ -168,22 +169,25 @@ impl<'a> Probe<'a> {
             latest: RefCell::default(),
             pools,
         };
-        probe.pools.side_limits = probe.pools.all().map(|pool| probe.side_limits(pool)).collect();
+        for pool in probe.pools.all() {
+            if !scenario.passive_sites(probe.pools.names[pool]).is_empty() {
+                let side_probe = probe.side_probe(pool);
+                probe.pools.side_probes.insert(pool, side_probe);
+            }
+        }
         probe
     }
 
-    /// The objectives that cover a pool. The default limit counts if there are none, or if a lack of servers after any
-    /// failure could prolong a recovery.
-    fn side_limits(&self, pool: Pool) -> Vec<Utilization> {
+    /// It has the objectives that cover a pool. The default limit counts if there are none, or if a lack of servers
+    /// after any failure could prolong a recovery.
+    fn side_probe(&self, pool: Pool) -> SideProbe<'a> {
         let has_recoveries = self.gauges.iter().any(|gauge| matches!(gauge, Gauge::Recovery(_)));
         let needs_default = self.limits[pool].len() == 1 || (has_recoveries && self.can_delay_users(pool));
-        let mut limits = Vec::new();
-        for (_, objective) in self.limits[pool].iter().skip(usize::from(!needs_default)) {
-            if let Objective::Utilization(limit) = objective {
-                limits.push(limit.clone());
-            }
-        }
-        limits
+        let limits = self.limits[pool][usize::from(!needs_default)..].to_vec();
+        let mut copies = self.copies.clone();
+        copies.retain(|(_, copy)| limits.iter().any(|(name, _)| name == copy));
+        let asked = Asked { trials: Some(0), ..self.asked.clone() };
+        SideProbe { limits, copies, asked, stop: self.runner.stop, known: RefCell::default() }
     }
 
     /// Whether the size of a pool can delay users: by a limit on sign-ins, by refusing, by crashing or by a backlog.

@@ -1,13 +1,14 @@
 //! The design with other numbers of instances, and the settings that give it.
 
-use super::passive::Sides;
+use super::passive::SideProbe;
 use hadr_core::ordering::SharedSort;
 use hadr_results::{PoolSize, PoolSizeFields};
 use hadr_scenario::find::{carriers, ground, host_pools, said, site};
 use hadr_scenario::hosts::Hosting;
-use hadr_scenario::model::{Instances, PlaceName, Service, Utilization};
+use hadr_scenario::model::{Instances, PlaceName, Service};
 use hadr_scenario::without_place;
 use hadr_scenario::{Design, Scenario, Setting};
+use std::collections::BTreeMap;
 
 /// Hosts that may be added in a row without placing another guest: a pool may cover many zones in turn.
 const IDLE_HOSTS: u32 = 64;
@@ -48,8 +49,8 @@ pub(super) struct Pools<'a> {
     pub today: Sizes,
     /// By pool: the host pools that it runs on.
     pub hosts: Vec<Vec<Pool>>,
-    /// By pool: the limits that decide which side grows, if it has a passive site.
-    pub side_limits: Vec<Vec<Utilization>>,
+    /// For each pool that has a passive site.
+    pub side_probes: BTreeMap<Pool, SideProbe<'a>>,
     derive: Derive<'a>,
 }
 
@@ -64,8 +65,8 @@ impl<'a> Pools<'a> {
         }
         names.shared_sort_by_key(|name| scenario.order.service(name));
 
-        let side_limits = vec![vec![Utilization::within_capacity()]; names.len()];
-        let mut pools = Self { design, names, today: Vec::new(), hosts: Vec::new(), side_limits, derive };
+        let side_probes = BTreeMap::new();
+        let mut pools = Self { design, names, today: Vec::new(), hosts: Vec::new(), side_probes, derive };
         for pool in pools.all() {
             let service = pools.service(pool);
             let hosts = host_pools(scenario, service).into_iter().filter_map(|host| pools.find(host)).collect();
@@ -230,13 +231,7 @@ impl<'a> Pools<'a> {
 
     /// The value of `instances`, in the form that the file uses.
     fn instances(&self, pool: Pool, total: u32) -> String {
-        let Some(counts) = self.per_place(pool, total) else { return total.to_string() };
-        let key = |place: &str| match place.chars().all(|letter| letter.is_alphanumeric() || letter == '-') {
-            true => place.to_owned(),
-            false => serde_json::Value::from(place).to_string(),
-        };
-        let counts: Vec<String> = counts.iter().map(|(place, count)| format!("{}: {count}", key(place))).collect();
-        format!("{{{}}}", counts.join(", "))
+        self.per_place(pool, total).map_or_else(|| total.to_string(), |counts| counts_text(&counts))
     }
 
     /// Counts that the file states per place grow in proportion, among the places that may grow.
@@ -254,13 +249,11 @@ impl<'a> Pools<'a> {
     }
 
     /// The positions in `counts` that may get the next instance: those in use, and of a group with one active site
-    /// only those on the side that is shorter of servers.
+    /// only those on the side that is shorter of servers, where that can be measured.
     fn growing_places(&self, pool: Pool, counts: &[(&str, u32)]) -> Vec<usize> {
         let scenario = &self.design.scenario;
         let in_use: Vec<usize> = (0..counts.len()).filter(|&at| counts[at].1 > 0).collect();
-        if scenario.passive_sites(self.names[pool]).is_empty() {
-            return in_use;
-        }
+        let Some(probe) = self.side_probes.get(&pool) else { return in_use };
         let site_at = |at: usize| site(scenario, counts[at].0).unwrap_or_default();
         let (passive, active): (Vec<usize>, Vec<usize>) =
             in_use.iter().partition(|&&at| scenario.is_passive_in(self.names[pool], site_at(at)));
@@ -269,9 +262,17 @@ impl<'a> Pools<'a> {
         if passive.is_empty() || !has_one_active_site {
             return in_use;
         }
-        let members = |side: &[usize]| side.iter().map(|&at| counts[at].1).sum::<u32>();
-        let sides = Sides { active: members(&active), passive: members(&passive) };
-        if sides.is_passive_shorter(&self.side_limits[pool]) { passive } else { active }
+        let mut doubled = counts.to_vec();
+        for &at in &passive {
+            doubled[at].1 *= 2;
+        }
+        let path = self.path(pool, Key::Instances, &self.today);
+        let setting = |counts: &[(&str, u32)]| Setting { path: path.clone(), value: counts_text(counts) };
+        match probe.is_relieved(setting(counts), setting(&doubled), |setting| (self.derive)(&[setting]).ok()) {
+            Some(true) => passive,
+            Some(false) => active,
+            None => in_use,
+        }
     }
 
     /// The scenario with these sizes. It is not checked, so its guests need not fit on their hosts.
@@ -298,6 +299,16 @@ impl<'a> Pools<'a> {
         }
         scenario
     }
+}
+
+/// `{main: 3, dr: 2}`.
+fn counts_text(counts: &[(&str, u32)]) -> String {
+    let key = |place: &str| match place.chars().all(|letter| letter.is_alphanumeric() || letter == '-') {
+        true => place.to_owned(),
+        false => serde_json::Value::from(place).to_string(),
+    };
+    let counts: Vec<String> = counts.iter().map(|(place, count)| format!("{}: {count}", key(place))).collect();
+    format!("{{{}}}", counts.join(", "))
 }
 
 fn size(service: &Service) -> PoolSize {

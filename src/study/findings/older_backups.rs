@@ -37,16 +37,16 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
     }
 }
 
-/// Adds a note to each RTO that is met, but would not be if this trial restored the newest copies.
+/// Adds a note to each RTO that is met, but would not be if this trial restored the newest copies. Of several
+/// failures, the one whose recovery they would delay most has the note.
 fn add_notes(study: &FailureStudy, case: &Case, record: &TrialRecord, outcome: &Outcome, report: &mut ReportBuilder) {
     let system = study.context.system;
     let mut with_newest = None;
     for (number, goal) in study.context.goals.iter().enumerate() {
         let verdict = &report.objectives[number];
         let mut notes = report.notes(verdict).to_vec();
-        let is_noted = notes.iter().any(|note| matches!(note, Note::OlderBackup { .. }));
         let applies = goal.limits_recovery() && verdict.verdict == Held::Met && goal.covers(&case.disruption, record);
-        if is_noted || !applies {
+        if !applies {
             continue;
         }
         let with_newest = with_newest.get_or_insert_with(|| {
@@ -58,22 +58,28 @@ fn add_notes(study: &FailureStudy, case: &Case, record: &TrialRecord, outcome: &
         // The verdict judges a quantile, which exceeds the figure with mean times by this much.
         let judged = goal.judge_failure(outcome, Key::objective(number as u32));
         let spread = judged.map_or(0.0, |judged| (judged.value - judged.mean_times).max(0.0));
-        if recovery > goal.measure(record, system) && recovery + spread > goal.limit() {
-            notes.extend(note(goal, &record.restores.older, system));
+        let delay = recovery - goal.measure(record, system);
+        let is_noted =
+            notes.iter().any(|note| matches!(note, Note::OlderBackup { delay: noted, .. } if *noted >= delay));
+        if delay > 0.0 && recovery + spread > goal.limit() && !is_noted {
+            notes.retain(|note| !matches!(note, Note::OlderBackup { .. }));
+            notes.extend(note(goal, &record.restores.older, delay, system));
             report.set_notes(number, notes);
         }
     }
 }
 
-/// Names the restore that saves the most time, among those of the objective's own services if there are any.
-fn note(goal: &Goal, restores: &[OlderRestore], system: &System) -> Option<Note> {
+/// Names the restore that saves the most time, among those of the objective's own services if there are any. `delay` is
+/// how much later the simulated recovery ends with the newest copies.
+fn note(goal: &Goal, restores: &[OlderRestore], delay: f64, system: &System) -> Option<Note> {
     let is_own = |older: &OlderRestore| goal.watches().contains(&older.service);
     let older = restores.iter().max_by(|a, b| is_own(a).cmp(&is_own(b)).then(a.delay.total_cmp(&b.delay)))?;
     Some(Note::OlderBackup {
         subject: system.service(older.service).name.clone(),
         source: older.source.clone(),
         newer: older.newer.clone(),
-        delay: older.delay,
+        // A recovery that outlasts its trial has only the operator's estimate.
+        delay: if delay.is_finite() { delay } else { older.delay },
     })
 }
 

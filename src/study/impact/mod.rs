@@ -171,6 +171,7 @@ fn assemble(study: FailureStudy, results: Results, normal: &TrialRecord, pairs: 
     backlogs::report(normal, &outcomes, system, &mut report);
     backlogs::note_queued_load(context.goals, system, &mut report);
     add_findings(&study, &outcomes, normal, &link_use, asked.trial, &mut report);
+    note_users_who_stay_down(context.goals, &outcomes, system, &mut report);
     add_topology_and_schedules(&study, &outcomes, task, &mut report);
     if has_replay {
         add_replay(&study, traces, normal, task, &mut report);
@@ -393,6 +394,18 @@ fn note_selections(goals: &[Goal], outcomes: &[Outcome], system: &System, report
         let added = goal.notes_on_selection(verdict, outcomes, system);
         if !added.is_empty() {
             let notes = [report.notes(verdict), &added].concat();
+            report.set_notes(number, notes);
+        }
+    }
+}
+
+/// Qualifies each utilization that is met while users are down. This needs the rows and bottlenecks of the `outcomes`.
+fn note_users_who_stay_down(goals: &[Goal], outcomes: &[Outcome], system: &System, report: &mut ReportBuilder) {
+    for (number, goal) in goals.iter().enumerate() {
+        let verdict = &report.objectives[number];
+        if let Some(note) = goal.users_stay_down(verdict, outcomes, report, system) {
+            let mut notes = report.notes(verdict).to_vec();
+            notes.push(note);
             report.set_notes(number, notes);
         }
     }

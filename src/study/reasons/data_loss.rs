@@ -47,7 +47,9 @@ pub(super) fn breakdown(
     if let Some(older) =
         of_holders.filter(|older| older.saving <= lost + TOLERANCE_SECONDS).min_by_key(|older| older.service != service)
     {
-        sum.factors.insert(0, ended.older_source(older, lost, limit));
+        // A summary names two causes. This one ends with a sentence of its own, so it is the second.
+        let position = sum.factors.iter().position(|factor| !factor.is_remark).map_or(0, |first| first + 1);
+        sum.factors.insert(position, ended.older_source(older, lost, limit));
     }
     sum.factors.shared_sort_by_key(|factor| factor.is_remark);
     Some(sum)
@@ -136,10 +138,10 @@ impl EndedTrial<'_> {
             text += &format!(": in this trial, {newer} would lose {}", time((lost - older.saving).max(0.0)));
             return Factor::new(FactorKind::Backup, text, None);
         };
+        text += &format!(". With `restore.from: {name}` it loses up to {}", time(worst));
         if worst <= limit + TOLERANCE_SECONDS && limit < lost {
-            text += ", and only that misses the RPO in this failure";
+            text += ", which meets the RPO in this failure";
         }
-        text += &format!(": with `restore.from: {name}` it loses up to {}", time(worst));
         let factor = self.factor(FactorKind::Backup, text, *service, "restore.from");
         if worst < lost - TOLERANCE_SECONDS { factor } else { factor.into_remark() }
     }

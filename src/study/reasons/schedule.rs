@@ -10,7 +10,7 @@ use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_results::reason::{CriticalPath, Wait, WaitKind};
 use hadr_results::schedule::{Activity, Schedule, ScheduledTask, ServiceRecovery};
-use hadr_results::{ReportBuilder, obstacle_label};
+use hadr_results::{Held, ReportBuilder, obstacle_label};
 use hadr_sim::Unobserved;
 use hadr_sim::journal::{Label, Task, TaskWait};
 use hadr_sim::system::graph::Table;
@@ -37,7 +37,8 @@ impl Interrupted<'_> {
     }
 }
 
-/// Adds the failures that interrupt the most services with an RTO, and those whose name `is_asked` for.
+/// Adds the worst cases of missed RTOs, the failures that interrupt the most services with an RTO, and those
+/// whose name `is_asked` for.
 pub(crate) fn add_schedules(
     study: &FailureStudy,
     outcomes: &[Outcome],
@@ -48,9 +49,14 @@ pub(crate) fn add_schedules(
     let mut candidates = Vec::new();
     for (case, outcome) in study.cases.iter().zip(outcomes) {
         let services = interrupted(study, case, &outcome.history);
-        if services.len() > 1 || is_asked(case) {
-            candidates.push((Reverse(relevance(case, &services, report)), case));
+        let rank = relevance(case, &services, report);
+        if rank.all > 1 || rank.has_miss || is_asked(case) {
+            candidates.push((Reverse(rank), case));
         }
+    }
+    // The miss of a single service needs a schedule only so that those of other failures do not hide it.
+    if candidates.iter().all(|(Reverse(rank), _)| rank.all <= 1) {
+        candidates.retain(|(_, case)| is_asked(case));
     }
     candidates.shared_sort_by_key(|(rank, _)| *rank);
     for (position, (_, case)) in candidates.into_iter().enumerate() {
@@ -63,6 +69,8 @@ pub(crate) fn add_schedules(
 /// Counts of interrupted services, which rank failures in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Relevance {
+    /// Whether one of them has a missed RTO whose worst case is this failure.
+    has_miss: bool,
     /// Those with an RTO whose worst case is this failure.
     in_worst_case: usize,
     with_rto: usize,
@@ -70,12 +78,17 @@ struct Relevance {
 }
 
 fn relevance(case: &Case, services: &BTreeMap<Service, Interrupted>, report: &ReportBuilder) -> Relevance {
-    let is_worst_case_of = |goal: &&Goal| {
-        let mut verdicts = report.objectives.iter();
-        verdicts.any(|verdict| verdict.name == goal.name && verdict.when.as_ref() == Some(&case.disruption.name))
-    };
-    let rtos = || services.values().filter_map(|service| service.goal);
-    Relevance { in_worst_case: rtos().filter(is_worst_case_of).count(), with_rto: rtos().count(), all: services.len() }
+    let mut rank = Relevance { has_miss: false, in_worst_case: 0, with_rto: 0, all: services.len() };
+    for goal in services.values().filter_map(|service| service.goal) {
+        rank.with_rto += 1;
+        if let Some(verdict) = report.objectives.iter().find(|verdict| verdict.name == goal.name)
+            && verdict.when.as_ref() == Some(&case.disruption.name)
+        {
+            rank.in_worst_case += 1;
+            rank.has_miss |= verdict.verdict == Held::Missed;
+        }
+    }
+    rank
 }
 
 /// Of several interruptions of a service, keeps the one whose RTO expires first.

@@ -1,6 +1,7 @@
 //! The reason of a utilization: the state of the pool when it first reaches the judged load.
 
 use super::partitions;
+use super::recovery::setting;
 use crate::failures::case::Case;
 use crate::failures::script::follow_demand;
 use crate::record::{Goal, TrialRecord};
@@ -203,7 +204,7 @@ impl Peak<'_> {
         if !is_consumer {
             factors.extend(self.rise(load, trial));
         }
-        if !is_imbalance_explained {
+        if !is_imbalance_explained && !self.awaits_health_check(load, trial) {
             factors.extend(self.imbalance(others));
         }
         if !system.graph.profiled.is_empty() {
@@ -299,7 +300,7 @@ impl Peak<'_> {
         let mut by_cause: BTreeMap<String, usize> = BTreeMap::new();
         for class in load.classes.iter().filter(|class| class.state != InstanceState::NotProvisioned) {
             for instance in class.instances.iter() {
-                if trial.health.is_launching(instance) {
+                if trial.health.is_launching(instance) || self.is_in_first_start(instance, trial) {
                     continue;
                 }
                 total += 1;
@@ -317,17 +318,52 @@ impl Peak<'_> {
         causes.into_iter().map(factor).collect()
     }
 
+    /// Whether the autoscaler has added an instance since the script began.
+    fn is_added(&self, instance: Instance) -> bool {
+        let classes = self.first_load.iter().flat_map(|first| &first.classes);
+        let mut unused = classes.filter(|class| class.state == InstanceState::NotProvisioned);
+        unused.any(|class| class.instances.count_within(&(instance..instance + 1)) > 0)
+    }
+
+    fn is_in_first_start(&self, instance: Instance, trial: &Trial) -> bool {
+        trial.health.starts(instance) && self.is_added(instance)
+    }
+
+    /// Whether an added instance is up, but gets no load although another in its site does.
+    fn awaits_health_check(&self, load: &PoolLoad, trial: &Trial) -> bool {
+        let Trial { system, health, .. } = trial;
+        let in_state = |state: InstanceState| {
+            load.classes.iter().filter(move |class| class.state == state).flat_map(|class| class.instances.iter())
+        };
+        let has_serving_neighbor = |idle: Instance| {
+            let site = health.site_of(idle, system);
+            in_state(InstanceState::Serving).any(|other| health.site_of(other, system) == site)
+        };
+        in_state(InstanceState::Idle).any(|idle| self.is_added(idle) && has_serving_neighbor(idle))
+    }
+
+    /// What keeps an autoscaler from relieving the pool.
     fn scaling(&self, load: &PoolLoad, trial: &Trial) -> Option<Factor> {
         let autoscaler = trial.system.graph.autoscalers.iter().find(|spec| spec.pool.0 == self.pool)?;
-        let mut instances = trial.system.service(self.pool).instances.clone();
-        let (text, key) = if instances.any(|instance| trial.health.is_launching(instance)) {
-            ("the autoscaler's new instances are not ready yet".into(), "autoscale.delay")
-        } else if load.classes.iter().all(|class| class.state != InstanceState::NotProvisioned) {
-            ("the autoscaler is at its maximum".into(), "autoscale.max")
+        let instances = || trial.system.service(self.pool).instances.clone();
+        let setting = setting(self.study, None);
+        let running =
+            load.classes.iter().filter(|class| matches!(class.state, InstanceState::Serving | InstanceState::Idle));
+        let capacity: f64 = running.map(|class| class.capacity * class.instances.len() as f64).sum();
+        let wants_more = self.utilization > FULL || load.load > autoscaler.target * capacity;
+        let (text, key) = if instances().any(|instance| trial.health.is_launching(instance)) {
+            ("the autoscaler's new instances are not ready yet".into(), self.path("autoscale.delay"))
+        } else if instances().any(|instance| self.is_in_first_start(instance, trial)) {
+            ("the autoscaler's new instances are still starting".into(), setting.start_key(self.pool))
+        } else if self.awaits_health_check(load, trial) {
+            let text = "the autoscaler's new instances have not passed their health check yet";
+            (text.into(), setting.health_check_key(self.pool))
+        } else if wants_more && load.classes.iter().all(|class| class.state != InstanceState::NotProvisioned) {
+            ("the autoscaler is at its maximum".into(), self.path("autoscale.max"))
         } else {
-            (format!("the autoscaler aims at {}", percent(autoscaler.target)), "autoscale.target")
+            (format!("the autoscaler aims at {}", percent(autoscaler.target)), self.path("autoscale.target"))
         };
-        Some(Factor::new(FactorKind::Scaling, text, Some(self.path(key))))
+        Some(Factor::new(FactorKind::Scaling, text, Some(key)))
     }
 
     /// Why the other instances that are up carry less than the busiest.

@@ -47,7 +47,8 @@ struct Line<'a> {
 
 impl Chart<'_> {
     /// The recovery of each service that an RTO names, after the failure `when`. By default, that is the one that
-    /// decides among those with a schedule of such services. Too many for a slide are grouped by tier.
+    /// decides among those in which such a service misses its RTO, or else among all that interrupt such services. Too
+    /// many for a slide are grouped by tier.
     pub fn recovery(&self, when: Option<&str>) -> Result<Vec<u8>, String> {
         let report = self.report;
         let schedule = schedule(report, when)?;
@@ -81,7 +82,16 @@ impl Chart<'_> {
 
 fn schedule<'a>(report: &'a Report, when: Option<&str>) -> Result<&'a Schedule, String> {
     let drawable = |name: &str| report.schedule(name).filter(|schedule| !schedule.services.is_empty());
-    let name = which_drawn(report, when, |name| drawable(name).is_some())?;
+    let shows_miss = |name: &str| {
+        let Some(schedule) = drawable(name) else { return false };
+        schedule.services.iter().any(|recovery| Entry::new(recovery, schedule, report).verdict == Some(Held::Missed))
+    };
+    // Services that are all back in time would reassure a reader, although another failure misses their RTO.
+    let name = if report.losses.iter().any(|failure| shows_miss(&failure.name)) {
+        which_drawn(report, when, shows_miss)?
+    } else {
+        which_drawn(report, when, |name| drawable(name).is_some())?
+    };
     let help = "this chart needs a failure that interrupts services with an RTO, such as `{rto: 4 h, of: [erp, crm]}`";
     drawable(name).ok_or_else(|| help.into())
 }

@@ -35,10 +35,11 @@ pub(super) fn of_failure(report: &Report, summary: &FailureSummary, backticks: B
 fn moves(report: &Report, redistribution: &Redistribution) -> Vec<String> {
     let Redistribution { moves, when, .. } = redistribution;
     let mut parts: Vec<String> = moves.iter().take(MOVES).map(|moved| load::sentence(report, when, moved)).collect();
+    parts.extend(load::guest_moves(redistribution).into_iter().take(MOVES));
     if moves.len() > MOVES {
         parts.push(format!("“Failures” lists all {} moves", moves.len()));
     }
-    if !load::is_telling(redistribution) && moves.is_empty() {
+    if !load::is_telling(redistribution) && parts.is_empty() {
         parts.push("No load moves to other servers".into());
     }
     parts

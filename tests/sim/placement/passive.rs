@@ -226,11 +226,29 @@ fn the_diagram_counts_every_partition() {
     assert_eq!(counts, [(0, 9), (0, 9), (6, 6), (6, 6), (6, 6)]);
 }
 
+/// 2,535 users need four servers at 80%. One passive member has no quorum, so it never carries any of them.
+#[test]
+fn capacity_adds_nothing_to_a_side_that_cannot_take_over() {
+    let text = "hadr: 1
+places: [main, dr]
+services:
+  db:
+    instances: {main: 3, dr: 1}
+    capacity_each: 1000 users
+    failover: {partitions: {count: 12, copies: 3, passive_in: dr}}
+users: {staff: {count: 1500, enter: db}}
+objectives: {load: {utilization: {at_most: 80%, after: site}}}";
+    let report = Study::new(&model(text)).trials(0).without_annual_estimate().threads(1).capacity(0.3, 2);
+    assert_says(&view::capacity(&report.expect("a report"), false, false), &["{main: 4, dr: 1}"]);
+}
+
 /// 6,750 users need three working servers in the site that carries them.
 #[test]
 fn capacity_adds_servers_to_the_side_that_lacks_them() {
     for (today, after, expected) in [
         ("main: 3, dr: 2", "after: instance", "{main: 4, dr: 2}"),
+        ("main: 3, dr: 2", "after: db", "{main: 4, dr: 2}"),
+        ("main: 3, dr: 2", "after: [instance, link]", "{main: 4, dr: 2}"),
         ("main: 3, dr: 2", "", "{main: 4, dr: 3}"),
         ("main: 6, dr: 2", "", "{main: 6, dr: 3}"),
     ] {

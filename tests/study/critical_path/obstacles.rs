@@ -54,10 +54,7 @@ fn a_wait_for_a_repair_names_why_nothing_takes_over() {
 
     let people = "people: {ops: {hours: Sat 08:00-18:00}}";
     let manual = obstacle("app: {in: [a, b], failover: {decided_by: ops}}", people, "{outage: a}");
-    assert_says(
-        &manual,
-        &["app needs a manual failover while a is down; ops is off duty meanwhile (people.ops.hours)"],
-    );
+    assert_says(&manual, &["app needs a manual failover while a is down, and ops is off duty (people.ops.hours)"]);
 
     let runbook = "runbooks: {move: {when: {lost: app}, steps: [{fail_over: app, requires: {up: dns}}]}}";
     let aborted = obstacle("app: {in: [a, b], failover: {decided_by: move}}, dns: {in: a}", runbook, "{outage: a}");
@@ -88,5 +85,6 @@ fn a_primary_that_stays_for_other_users_says_so() {
     let cut = "db is unreachable while link wan is down";
     let rule = "nobody fails it over as long as other users reach its primary";
     assert_eq!(text_with("decided_by: on-call"), format!("{cut}, and {rule}"));
-    assert_eq!(text_with("replication: asynchronous"), cut);
+    let quorum = "no standby takes over by itself, since the primary in a keeps its quorum with db/2";
+    assert_eq!(text_with("replication: asynchronous"), format!("{cut}, and {quorum}; the users plant are in b"));
 }

@@ -2,7 +2,7 @@
 
 use super::{simulate, summary};
 use crate::support::{MustReplace, assert_says, model, study_mean_times};
-use hadr::{Study, view};
+use hadr::Study;
 
 /// The local backup is up to 4 h old, and the corruption is noticed after 1 h.
 #[test]
@@ -20,8 +20,8 @@ objectives: {goal: {rpo: 4 h, after: data}}";
     let reason = |text: &str| summary(&simulate(&model(text), "ransomware"));
     let missed_anyway = reason(text);
     assert_says(&missed_anyway, &["`restore.from: local` it loses up to 5 h"]);
-    assert!(!missed_anyway.contains("only that misses"), "{missed_anyway}");
-    assert_says(&reason(&text.must_replace("rpo: 4 h", "rpo: 6 h")), &["only that misses the RPO"]);
+    assert!(!missed_anyway.contains("meets the RPO"), "{missed_anyway}");
+    assert_says(&reason(&text.must_replace("rpo: 4 h", "rpo: 6 h")), &["which meets the RPO"]);
 }
 
 /// At the peak, each service fits into 12.5 MB/s, but both together do not.
@@ -81,7 +81,10 @@ services:
 users: {staff: {count: 500, in: hq, enter: app}}
 objectives: {goal: {availability: 99.95%}}";
     let report = Study::new(&model(text)).trials(0).threads(1).run().expect("a report");
-    assert_says(&hadr_view::reason::explained(&report, &report.objectives[0]), &["Behind these causes, db never fails back"]);
+    assert_says(
+        &hadr_view::reason::explained(&report, &report.objectives[0]),
+        &["Behind these causes, db never fails back"],
+    );
 }
 
 #[test]
@@ -101,4 +104,79 @@ users: {{staff: {{count: 10, enter: db}}}}"
     assert!(warns("fat: {between: [main, dr], bandwidth: 1 Gbit/s, latency: 6 ms}"));
     assert!(!warns("up: {between: [main, hub], latency: 2 ms}, down: {between: [hub, dr], latency: 2 ms}"));
     assert!(warns("up: {between: [main, hub], latency: 3 ms}, down: {between: [hub, dr], latency: 3 ms}"));
+}
+
+/// 700 requests/s load six instances to 58%, four to 88%, and eight to 44%. The sale brings 2,100.
+const AUTOSCALED: &str = "hadr: 1
+places: {eu: {zones: 3}}
+services:
+  api:
+    instances: 6
+    capacity_each: 200 requests/s
+    overload: refuse
+    start: 0 s
+    autoscale: {max: 8, target: 70%, delay: 0 s}
+    needs: db
+  db: {instances: 3, failover: patroni}
+users: {apps: {rate: 700 requests/s, enter: api}}
+incidents: {sale: {at: 1 h, demand: 3x, for: 4 h}}
+objectives:
+  served: {rto: 20 min, after: incident}
+  headroom: {utilization: 80%, after: zone, of: api}";
+
+#[test]
+fn an_overload_names_what_new_instances_wait_for() {
+    let reason = |from: &str, to: &str| summary(&simulate(&model(&AUTOSCALED.must_replace(from, to)), "zone eu-a"));
+    for max in ["max: 8, target", "max: 30, target"] {
+        assert_says(&reason("max: 8, target", max), &["new instances have not passed their health check yet"]);
+    }
+    assert_says(&reason("start: 0 s", "start: 2 min"), &["2 of 6 are down", "new instances are still starting"]);
+}
+
+#[test]
+fn refused_users_name_the_maximum_of_the_autoscaler() {
+    let report = simulate(&model(AUTOSCALED), "sale");
+    assert_says(&summary(&report), &["for a capacity of 1,600, with the autoscaler at its maximum (line 9)"]);
+}
+
+#[test]
+fn an_absent_operator_comes_before_the_repair() {
+    let text = "hadr: 1
+places: [east, west]
+people: {dba: {hours: Mon-Fri 08:00-18:00}}
+services: {db: {in: [east, west], failover: {decided_by: dba}}}
+users: {staff: {count: 50, enter: db}}
+incidents: {test: {at: 'Sat 04:00', outage: east, for: 9 h}}
+objectives: {goal: {rto: 2 h}}";
+    let reason = summary(&simulate(&model(text), "test"));
+    let cause = "because db needs a manual failover while east is down, and dba is off duty (line 3). The ";
+    assert_says(&reason, &[cause]);
+    assert!(!reason.contains("eanwhile"), "{reason}");
+}
+
+#[test]
+fn a_lost_external_vote_names_the_quorum_of_the_voter() {
+    let text = "hadr: 1
+places: [east, west]
+services:
+  db: {in: [east, west], failover: {like: patroni, voters: etcd}}
+  etcd: {instances: {east: 2, west: 1}, failover: etcd}
+users: {staff: {count: 50, enter: db}}
+objectives: {goal: {rto: 5 min, after: site}}";
+    let cause = "db can have no primary without etcd, and etcd has 1 of the 2 votes needed while east is down (line 5)";
+    assert_says(&summary(&simulate(&model(text), "site east")), &[cause]);
+}
+
+#[test]
+fn a_guest_that_fits_on_no_host_names_its_size_and_the_largest_gap() {
+    let text = "hadr: 1
+services:
+  esx: {instances: 3, capacity_each: 256 GB, reschedule: vmware-ha, mttr: 8 h, mtbf: 3 years}
+  erp: {runs_on: esx, size_each: 160 GB}
+  bi: {runs_on: esx, size_each: 128 GB}
+  crm: {runs_on: esx, size_each: 128 GB}
+users: {clerks: {count: 200, enter: erp}}
+objectives: {goal: {rto: 15 min, after: instance}}";
+    let cause = "erp has no host: it needs 160 GB, and no usable host of esx has more than 128 GB free";
+    assert_says(&summary(&simulate(&model(text), "instance esx/1")), &[cause]);
 }

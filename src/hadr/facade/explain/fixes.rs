@@ -3,7 +3,7 @@
 use super::search::{Reach, Search, edited, has_new_overload, is_reliable};
 use super::side_effects::has_side_effect;
 use super::simulator::Simulator;
-use crate::facade::baseline::Baseline;
+use crate::facade::baseline::{Baseline, omissions};
 use crate::facade::model::{Model, is_same};
 use crate::fix::{Means, Plan, assumed_values, changes_premises, hunks};
 use hadr_core::ordering::SharedSort;
@@ -40,6 +40,8 @@ struct Outcome {
     /// By objective.
     reasons: BTreeMap<String, Reason>,
     inventory: Inventory,
+    /// The failures that the change adds, and that exceed the limit of an objective which does not name them.
+    uncovered: Vec<String>,
 }
 
 pub(super) struct Fixer<'a> {
@@ -136,7 +138,20 @@ impl<'a> Fixer<'a> {
         let verdicts = after.objectives.iter().map(Verdict::brief).collect();
         let reason = |verdict: &Verdict| Some((verdict.name.clone(), after.reason(&verdict.name)?.clone()));
         let reasons = after.objectives.iter().filter_map(reason).collect();
-        Some(Outcome { verdicts, reasons, inventory: after.inventory?.detached() })
+        let uncovered = self.uncovered_additions(&after);
+        Some(Outcome { verdicts, reasons, inventory: after.inventory?.detached(), uncovered })
+    }
+
+    /// See `Outcome::uncovered`.
+    fn uncovered_additions(&self, after: &Report) -> Vec<String> {
+        let is_known = |name: &str| self.report.losses.iter().any(|failure| failure.label() == name);
+        let mut added = Vec::new();
+        for (_, failure) in omissions(after) {
+            if !is_known(&failure) && !added.contains(&failure) {
+                added.push(failure);
+            }
+        }
+        added
     }
 
     /// The fix, if a full run meets the objective. `fixed` is a variant, or the model with the edits of `plan`.
@@ -148,7 +163,7 @@ impl<'a> Fixer<'a> {
             let outcome = self.run_in_full(design, adds_site);
             self.confirmed.insert(digest.clone(), outcome);
         }
-        let Outcome { verdicts: objectives, reasons, inventory } = self.confirmed[&digest].clone()?;
+        let Outcome { verdicts: objectives, reasons, inventory, uncovered } = self.confirmed[&digest].clone()?;
         let is_met = objectives.iter().any(|verdict| verdict.name == objective && verdict.verdict == Held::Met);
         if !is_met {
             return None;
@@ -162,6 +177,9 @@ impl<'a> Fixer<'a> {
         caveats.extend(self.inherited_edits(design, &settings));
         if !settings.is_empty() {
             caveats.extend(assumed_values(original, design, &settings, reasons.get(objective)));
+        }
+        if !uncovered.is_empty() {
+            caveats.push(format!("not covered, and above the limit: {}", uncovered.join(", ")));
         }
         if adds_site {
             caveats.push("with a second site in use, the objectives cover site outages too".into());

@@ -185,6 +185,9 @@ impl Decider<'_> {
         if !view.spec.rules.failback || primary == home || view.is_failback_held(self.environment) {
             return false;
         }
+        if view.without_storage().contains(home) {
+            return false;
+        }
         let is_in_sync = view.is_synchronized(home) && view.in_sync(primary).0.contains(home);
         // Members that follow a promoted copy are running, so the failback is the bootstrap that they wait for.
         let bootstraps = view.is_detached() && view.quorum.awaits_bootstrap(view.reach(home), view.spec);

@@ -9,6 +9,7 @@ use hadr_core::numerals::count;
 use hadr_core::ordering::SharedSort;
 use hadr_core::phrase::{plural, some_of};
 use hadr_results::reason::{Obstacle, ObstacleFields, ObstacleKind, ScenarioKey};
+use hadr_scenario::without_place;
 use hadr_sim::journal::{Label, ServiceWait, Task, TaskWait};
 use hadr_sim::obstacles::{self, Absence, Absences, Fault, HostShortage, Overload, Relevance, Search};
 use hadr_sim::system::{Component, Level, Service, Site, UserGroup};
@@ -54,9 +55,10 @@ impl<'a> ObstacleProbe<'a> {
             }
         }
         if let (Some(first), Some(obstacle)) = (found.first(), obstacles.first_mut()) {
-            setting.add_tied_services(&found, trace, obstacle);
+            setting.blame_voter(first, &self.found[index], obstacle);
             setting.add_aborted_runbook(&first.chain, trace, record, obstacle);
             setting.add_pending_task(&first.chain, trace, record, obstacle);
+            setting.add_tied_services(&found, trace, obstacle);
         }
         obstacles
     }
@@ -98,7 +100,7 @@ impl Observer for ObstacleProbe<'_> {
     fn after(&mut self, trial: &Trial) {
         self.crashes.retain(|&service, _| !are_all_instances_up(service, trial));
         for (service, load) in trial.traffic.crashes() {
-            self.crashes.entry(service).or_insert_with(|| Overload::of(load));
+            self.crashes.entry(service).or_insert_with(|| Overload::of(load, trial));
         }
 
         self.absences.observe(trial);
@@ -170,7 +172,7 @@ impl Setting<'_> {
             }
             (Some(&service), fault) => self.fault(service, fault),
         };
-        if let Fault::Unreachable(causes) = fault {
+        if let Fault::Unreachable(causes) | Fault::KeepsQuorum { causes, .. } = fault {
             text += &self.cut_off_callers(*from, causes, subject);
         }
         let effect = if matches!(kind, ObstacleKind::Quorum) { "lost its vote" } else { "fell behind" };
@@ -186,9 +188,14 @@ impl Setting<'_> {
         let it = self.service_name(service);
         let stated = self.stated(service);
         let key = |key| self.service_key(service, key);
-        let excess = |&Overload { demand, capacity }| {
-            format!("{} {} for a capacity of {}", count(demand), self.system.unit_of(service), count(capacity))
+        let is_at_maximum = |load: &Overload| stated.autoscale.is_some() && load.is_scaled_out;
+        let excess = |load: &Overload| {
+            let unit = self.system.unit_of(service);
+            let limit = if is_at_maximum(load) { ", with the autoscaler at its maximum" } else { "" };
+            format!("{} {unit} for a capacity of {}{limit}", count(load.demand), count(load.capacity))
         };
+        let capacity_key =
+            |load: &Overload| key(if is_at_maximum(load) { "autoscale.max" } else { stated.key_for_more_capacity() });
         let failover = key(if stated.failover.is_none() { "copies" } else { "failover" });
         match fault {
             Fault::Down { causes, .. } if causes.is_empty() => {
@@ -212,6 +219,14 @@ impl Setting<'_> {
             }
             Fault::StaysForOthers(causes) => {
                 let rule = "nobody fails it over as long as other users reach its primary";
+                (Link, format!("{it} is unreachable{}, and {rule}", self.because(causes)), self.link_key(causes))
+            }
+            Fault::KeepsQuorum { causes, site, voters } => {
+                let site = &self.system.place(self.system.place_of(*site)).name;
+                let mut rule = format!("no standby takes over by itself, since the primary in {site} keeps its quorum");
+                if !voters.is_empty() {
+                    rule += &format!(" with {}", some_of(voters, LISTED));
+                }
                 (Link, format!("{it} is unreachable{}, and {rule}", self.because(causes)), self.link_key(causes))
             }
             &Fault::AwaitsStart { held, needs, .. } => {
@@ -249,13 +264,11 @@ impl Setting<'_> {
             }
             Fault::AwaitsRestore => (Data, format!("the data of {it} is not restored yet"), key("restore")),
             Fault::Refuses(load) if load.demand <= load.capacity => {
-                (Capacity, format!("{it} refuses users on its full instances"), key(stated.key_for_more_capacity()))
+                (Capacity, format!("{it} refuses users on its full instances"), capacity_key(load))
             }
-            Fault::Refuses(load) => {
-                (Capacity, format!("{it} refuses users: {}", excess(load)), key(stated.key_for_more_capacity()))
-            }
+            Fault::Refuses(load) => (Capacity, format!("{it} refuses users: {}", excess(load)), capacity_key(load)),
             Fault::Crashes(load) => {
-                (Capacity, format!("{it} crashes from overload: {}", excess(load)), key(stated.key_for_more_capacity()))
+                (Capacity, format!("{it} crashes from overload: {}", excess(load)), capacity_key(load))
             }
             &Fault::Gray(cause) => {
                 let key = match cause {
@@ -320,13 +333,16 @@ impl Setting<'_> {
     fn missing_host(&self, guest: Service, pool: Service, shortage: HostShortage) -> (ObstacleKind, String, String) {
         let hosts = self.service_name(pool);
         let (reason, key) = match shortage {
-            HostShortage::Full { slots, wanted } => {
+            HostShortage::Full { slots, wanted, size, most_free } => {
                 let in_units = |slots| hadr_core::numerals::number(self.system.room_in_units(slots, pool), 4);
                 let room = in_units(slots);
                 let demand = in_units(wanted);
                 let reason = match self.system.placement_rules.size_units.get(&pool) {
                     Some(unit) if wanted <= slots => {
-                        format!("{hosts} has {room} {unit} for {demand}, but too little on any one host")
+                        let (size, free) = (in_units(size), in_units(most_free));
+                        format!(
+                            "it needs {size} {unit}, and no usable host of {hosts} has more than {free} {unit} free"
+                        )
                     }
                     Some(unit) => format!("{hosts} has {room} {unit} for {demand} {unit} of guests"),
                     None => format!("{hosts} has {} for {wanted} guests", plural(slots, "slot")),
@@ -390,6 +406,30 @@ impl Setting<'_> {
         some_of(components.iter().map(name), LISTED)
     }
 
+    /// If the only vote of a cluster is that of another service, says what is wrong with that one. `all` has the
+    /// obstacles of every relevance.
+    fn blame_voter(&self, first: &obstacles::Obstacle, all: &[obstacles::Obstacle], obstacle: &mut Obstacle) {
+        if !matches!(first.fault, Fault::NoPrimary { blocker: Some(Blocker::NoQuorum { needed: 1, .. }), .. }) {
+            return;
+        }
+        let Some(&service) = first.chain.last() else { return };
+        let Some(voters) = self.stated(service).failover.as_ref().and_then(|failover| failover.voters.as_ref()) else {
+            return;
+        };
+        for other in all {
+            if let Some((&voter, callers)) = other.chain.split_last()
+                && callers == first.chain.as_slice()
+                && without_place(self.service_name(voter)) == without_place(voters)
+            {
+                let (_, text, key) = self.fault(voter, &other.fault);
+                let (it, voter) = (self.service_name(service), self.service_name(voter));
+                obstacle.text = format!("{it} can have no primary without {voter}, and {text}");
+                obstacle.key = Some(ScenarioKey::new(key));
+                return;
+            }
+        }
+    }
+
     /// Mentions the other services that the same repair brings back, or that never come back. Ending only the first of
     /// the `ranked` obstacles would gain nothing.
     fn add_tied_services(&self, ranked: &[obstacles::Obstacle], trace: &Trace, obstacle: &mut Obstacle) {
@@ -430,7 +470,7 @@ impl Setting<'_> {
             let is_for_chain = chain.iter().any(|&service| self.system.service(service).runbooks.contains(&runbook));
             if is_for_chain {
                 let term = self.of_task(task, person, wait);
-                obstacle.text += &format!("; {} meanwhile", term.text);
+                obstacle.text += &format!(", and {}", term.text);
                 obstacle.key = term.key.map(ScenarioKey::new);
                 return;
             }

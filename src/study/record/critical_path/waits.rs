@@ -142,7 +142,7 @@ impl Setting<'_> {
     }
 
     /// A guest without a start time has that of its scheduler.
-    pub(super) fn start_key(&self, service: Service) -> String {
+    pub(crate) fn start_key(&self, service: Service) -> String {
         let hosts = self.system.guests.get(&service).into_iter().flat_map(|guest| &guest.on);
         let scheduler =
             hosts.map(|&host| self.system.service_of(host)).find(|&pool| self.stated(pool).reschedule.is_some());
@@ -150,6 +150,12 @@ impl Setting<'_> {
             Some(pool) if self.stated(service).start.is_none() => self.service_key(pool, "reschedule.start"),
             _ => self.service_key(service, "start"),
         }
+    }
+
+    /// A service that states no health check has that of `assume`, if there is one.
+    pub(crate) fn health_check_key(&self, service: Service) -> String {
+        let is_inherited = !self.stated(service).health_check_is_stated && self.scenario.assume.health_check.is_some();
+        if is_inherited { "assume.health_check".into() } else { self.service_key(service, "health_check") }
     }
 
     fn eviction_key(&self, pool: Service, index: u32) -> String {
@@ -169,9 +175,7 @@ impl Setting<'_> {
         use WaitKind::{CatchUp, Detection, Rerouting, Restore, Scaling, SignIn, Start};
         let it = self.service_name(service);
         let key = |key| self.service_key(service, key);
-        let inherits_check =
-            !self.stated(service).health_check_is_stated && self.scenario.assume.health_check.is_some();
-        let check = if inherits_check { "assume.health_check".into() } else { key("health_check") };
+        let check = self.health_check_key(service);
         let term = match wait {
             ServiceWait::HealthCheck { passes: true } => (Detection, format!("{it} passes its health check"), check),
             ServiceWait::HealthCheck { passes: false } => {

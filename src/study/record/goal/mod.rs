@@ -12,6 +12,7 @@ mod narrowing;
 mod rto;
 mod selection;
 mod services;
+mod unloaded;
 
 use super::binomial::BinomialTest;
 use super::{Key, Outcome, TrialRecord};

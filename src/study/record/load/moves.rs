@@ -48,8 +48,11 @@ impl Move {
         let samples = &recorder.pools[&pool];
         let (_, before) = &samples[index_before(samples, self.record.at)];
         let mut parts: BTreeMap<String, LoadMove> = BTreeMap::new();
-        let total: f64 = before.groups.iter().map(|(_, load)| load).sum();
-        for &(group, load) in before.groups.iter().filter(|(_, load)| *load > 0.0) {
+        let has_moved = |group| self.record.users.contains(&system.user_group(group).name);
+        let moved: Vec<_> =
+            before.groups.iter().copied().filter(|&(group, load)| load > 0.0 && has_moved(group)).collect();
+        let total: f64 = moved.iter().map(|(_, load)| load).sum();
+        for (group, load) in moved {
             let unit = unit_of_group(UserGroupId(group), pool, system);
             let part = parts.entry(unit.clone()).or_insert_with(|| {
                 LoadMoveFields { amount: 0.0, unit, users: Vec::new(), ..self.record.clone().into() }.build()
@@ -57,7 +60,7 @@ impl Move {
             part.amount += self.record.amount * load / total;
             part.users.push(system.user_group(group).name.clone());
         }
-        if parts.len() < 2 || system.hosts.contains_key(&pool.0) {
+        if parts.keys().all(|unit| *unit == self.record.unit) || system.hosts.contains_key(&pool.0) {
             return vec![self];
         }
         parts.into_values().map(|record| Self { pools: self.pools, record }).collect()
@@ -268,12 +271,20 @@ fn net_within_pool(
     // If all targets were down at the start, the load left its servers then, and others carried it meanwhile. So the
     // amount is given at the demand of the start.
     let growth_meanwhile = if were_targets_down { growth_in_span / growth_until(start.next_up()) } else { 1.0 };
+    let (_, after) = &samples[*range.end()];
+    let mut users = Vec::new();
+    for &(group, load) in &before.groups {
+        // A group that no longer loads the pool is down or elsewhere, and has not moved within it.
+        if load_of(UserGroupId(group), after) > RELATIVE_TOLERANCE * load * recorder.growth(group, span, system) {
+            users.push(system.user_group(group).name.clone());
+        }
+    }
     let record = LoadMoveFields {
         amount: source.load.min(target.load) / growth_meanwhile,
         from: name(source.instances, system),
         to: name(target.instances, system),
         unit: unit(pool, system),
-        users: before.groups.iter().map(|&(group, _)| system.user_group(group).name.clone()).collect(),
+        users,
         at: start,
         within: arrived_at - start,
     }

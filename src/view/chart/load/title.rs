@@ -2,10 +2,12 @@
 
 use super::pools::{Series, VISIBLE};
 use crate::failure_summary::FailureSummary;
+use hadr_core::numerals::with_unit;
 use hadr_core::phrase::{cut, one_line};
-use hadr_results::amount::{data, lasting, percent, time};
+use hadr_results::amount::{count, data, lasting, percent, time};
 use hadr_results::overload::FULL;
 use hadr_results::{Curve, Metric, Redistribution, Report, stages};
+use std::collections::BTreeMap;
 
 /// In seconds: a shorter difference is rounding.
 const NEGLIGIBLE: f64 = 0.05;
@@ -46,7 +48,7 @@ pub(super) fn titles(
     let is_degraded = impaired > down + NEGLIGIBLE && time(impaired) != time(down);
     let recovery = match &feature {
         Some(feature) => format!("{outage}, {feature}"),
-        None if down.is_infinite() => "service does not return".into(),
+        None if down.is_infinite() => without_recovery(curves),
         None if !is_degraded && down > 0.0 && is_immediate => format!("service is restored in {}", time(down)),
         None if !is_degraded => outage,
         None if down == 0.0 || impaired.is_infinite() => format!("{outage}, degraded {}", lasting(impaired)),
@@ -75,6 +77,26 @@ pub(super) fn titles(
     };
     let facts = [basis, affected.map(|users| format!("{users} affected")), degraded, delay, data_loss, omitted];
     [title, facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")].map(|text| one_line(&text))
+}
+
+/// `no recovery for 400 of 9,600 users`: those who are down at the end of the curves, and at their peak.
+fn without_recovery(curves: &[&Curve]) -> String {
+    let mut by_unit: BTreeMap<&str, Vec<&Curve>> = BTreeMap::new();
+    for &curve in curves {
+        by_unit.entry(&curve.unit).or_default().push(curve);
+    }
+    let mut parts = Vec::new();
+    for (unit, of_unit) in by_unit {
+        let points = stages::total(&of_unit);
+        let at_end = points.last().map_or(0.0, |point| point[1]);
+        let at_peak = points.iter().map(|point| point[1]).fold(0.0, f64::max);
+        if at_end > 0.0 {
+            let part = if count(at_end) == count(at_peak) { String::new() } else { format!("{} of ", count(at_end)) };
+            parts.push(part + &with_unit(at_peak, unit));
+        }
+    }
+    // An outage that keeps recurring can have nobody down at the end.
+    if parts.is_empty() { "no lasting recovery".into() } else { format!("no recovery for {}", parts.join(" and ")) }
 }
 
 /// Whether each affected user group has a backlog that rejects work.
