@@ -16,7 +16,7 @@ pub(in crate::legacy) struct Note {
 
 pub(super) fn scenario(scenario: &Value, remarks: &[Remark]) -> Result<(String, Vec<Note>), String> {
     let mut draft = Draft::default();
-    draft.comment("Converted from hadr 0.1. docs/upgrading-0.1.md explains where the figures differ.");
+    draft.comment("Converted from hadr 0.1. docs/upgrading.md explains where the figures differ.");
     for key in HEAD {
         draft.entry(0, key, &scenario[key]);
     }
