@@ -1,0 +1,141 @@
+# Runs the stages of `.ci/run` for each change, and the generated suites with fresh seeds every night.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  # Runs the generated suites on request.
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+defaults:
+  run:
+    shell: bash
+
+env:
+  # Pinned, because a later release has further lints, and may change the rustdoc JSON that `.ci/api` reads.
+  RUST: "1.95.0"
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }}
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, api, test, sampled, release]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # `api` compares the archived callers of each release with its commit.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Install Rust
+        run: |
+          rustup toolchain install "$RUST" --profile minimal --component clippy,rustfmt --no-self-update
+          rustup default "$RUST"
+      - uses: Swatinem/rust-cache@v2
+        with:
+          shared-key: ${{ matrix.stage }}
+          save-if: ${{ github.event_name == 'push' }}
+      - run: .ci/run "$STAGE"
+        env:
+          STAGE: ${{ matrix.stage }}
+
+  integration:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    # This stage installs Debian's Chromium and Slurm, as root.
+    container:
+      image: rust:1-bookworm
+      options: --init
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Install Rust
+        run: |
+          rustup toolchain install "$RUST" --profile minimal --no-self-update
+          rustup default "$RUST"
+      - uses: Swatinem/rust-cache@v2
+        with:
+          save-if: ${{ github.event_name == 'push' }}
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: .ci/run integration
+
+  minimum-rust:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Install the Rust version that Cargo.toml states
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
+          rustup toolchain install "${version:?}" --profile minimal --no-self-update
+          rustup default "$version"
+      - uses: Swatinem/rust-cache@v2
+        with:
+          save-if: ${{ github.event_name == 'push' }}
+      - run: cargo test --locked
+
+  fresh-seeds:
+    name: fresh seeds (${{ matrix.suite }})
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # Every suite at its full size, and then larger samples of four.
+          - {suite: all, filter: _sampled}
+          - {suite: audit, filter: nothing_comes_from_nowhere, cases: 200000}
+          - {suite: sequences, filter: "sim::sequences::", cases: 2000}
+          - {suite: reference, filter: "study::reference::", cases: 40}
+          - {suite: mutations, filter: "scenario::input::mutations::", cases: 10000}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Install Rust
+        run: |
+          rustup toolchain install "$RUST" --profile minimal --no-self-update
+          rustup default "$RUST"
+      - uses: Swatinem/rust-cache@v2
+        with:
+          shared-key: sampled
+          save-if: false
+      - name: Run the suite
+        env:
+          FILTER: ${{ matrix.filter }}
+          CASES: ${{ matrix.cases }}
+        run: |
+          # Each run has its own million seeds, so a repeated job draws the same cases.
+          settings=(HADR_FULL=1 "HADR_SEED=$((GITHUB_RUN_NUMBER * 1000000))" ${CASES:+"HADR_CASES=$CASES"})
+          mkdir -p target/tmp
+          echo "${settings[*]} cargo test --test main $FILTER" | tee target/tmp/tests.log
+          env "${settings[@]}" cargo test --locked --test main "$FILTER" 2>&1 | tee -a target/tmp/tests.log
+      - name: Keep the failing cases
+        if: ${{ !success() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: failing-cases-${{ matrix.suite }}-${{ github.run_attempt }}
+          path: target/tmp
+          retention-days: 30

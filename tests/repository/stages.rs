@@ -1,0 +1,28 @@
+//! The GitHub workflow and the guide for contributors follow the stages of `.ci/run`.
+
+use crate::support::read_text;
+
+#[test]
+fn the_workflow_runs_every_stage() {
+    let workflow = read_text(".github/workflows/ci.yml");
+    let mut jobs: Vec<&str> = between(&workflow, "stage: [", "]").split(", ").collect();
+    jobs.extend(workflow.lines().filter_map(|line| line.trim().strip_prefix("- run: .ci/run ")));
+    jobs.retain(|stage| *stage != "\"$STAGE\"");
+    assert_eq!(jobs, stages());
+}
+
+#[test]
+fn the_guide_describes_every_stage() {
+    let guide = read_text("CONTRIBUTING.md");
+    let rows = between(&guide, "| stage |", "\n\n").lines();
+    assert_eq!(rows.filter_map(|row| row.strip_prefix("| `")?.split('`').next()).collect::<Vec<_>>(), stages());
+}
+
+fn stages() -> Vec<String> {
+    between(&read_text(".ci/run"), "all_stages=(", ")").split(' ').map(str::to_owned).collect()
+}
+
+fn between<'t>(text: &'t str, start: &str, end: &str) -> &'t str {
+    let found = text.split_once(start).and_then(|(_, rest)| rest.split_once(end));
+    found.unwrap_or_else(|| panic!("`{start}` was not found")).0
+}
