@@ -2,8 +2,8 @@
 //! shows.
 //!
 //! In the README, the tutorial and the recipes:
-//! - a `yaml` block that starts with `# NAME` is that file, and one with `# NAME, continued` is appended to it;
-//! - the `hadr` lines of an `sh` block are run, and its `cp FILE .` lines copy from the repository;
+//! - a `yaml` or `csv` block that starts with `# NAME` is that file, and one with `# NAME, continued` is added to it;
+//! - the `hadr` lines of an `sh` block are run;
 //! - a `console` block is one command and its output. With `...` lines it is an excerpt of whole paragraphs, each
 //!   identified by its first word.
 
@@ -107,8 +107,13 @@ fn every_scenario_key_is_documented() {
 
 #[test]
 fn every_scenario_and_page_is_listed() {
-    for (index, directory, suffix) in [("scenarios/README.md", "scenarios", ".yaml"), ("README.md", "docs", ".md")] {
-        assert_mentions(&read_text(index), files(directory, suffix).iter().map(|file| file_name(file)).collect());
+    for (index, directory, suffix) in [
+        ("scenarios/README.md", "scenarios", ".yaml"),
+        ("docs/README.md", "docs", ".md"),
+        ("docs/README.md", "docs/methods", ".md"),
+    ] {
+        let names = files(directory, suffix).iter().map(|file| file_name(file)).collect();
+        assert_mentions(&read_text(index), names);
     }
 }
 
@@ -127,11 +132,8 @@ fn follow(page: &str) {
 /// Returns the block as it should read.
 fn execute(directory: &Path, block: &str) -> String {
     match block.split_once('\n') {
-        Some(("yaml", text)) => save(directory, text),
+        Some(("yaml" | "csv", text)) => save(directory, text),
         Some(("sh", script)) => {
-            for file in script.lines().filter_map(|line| line.strip_prefix("cp ")?.strip_suffix(" .")) {
-                fs::copy(file, directory.join(file_name(Path::new(file)))).expect("the file is in the repository");
-            }
             for arguments in script.lines().filter_map(|line| line.strip_prefix("hadr ")) {
                 hadr(directory, arguments);
             }
