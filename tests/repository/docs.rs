@@ -216,7 +216,7 @@ fn indent(line: &str) -> usize {
 fn pages() -> Vec<PathBuf> {
     let manual =
         ["docs", "docs/methods", "scenarios", "tests"].into_iter().flat_map(|directory| files(directory, ".md"));
-    manual.chain(["README.md".into()]).collect()
+    manual.chain(["README.md".into(), "CONTRIBUTING.md".into()]).collect()
 }
 
 fn file_name(path: &Path) -> String {
