@@ -64,7 +64,7 @@ impl Serve {
             .filter(|node| self.blocked_start(system.node(first, node), system, health).is_some());
         if !blocked.is_empty() {
             for partition in cluster.views() {
-                blocked = blocked - partition.started();
+                blocked -= partition.started();
             }
         }
         blocked
