@@ -54,16 +54,21 @@ fn beginnings(team: &Team, Evidence { design, history, trial, .. }: &Evidence) -
             continue;
         }
         let subject = format!("{}: restore ", service.name);
-        let mut is_waiting = false;
+        let mut waits_since = None;
         for (instant, line) in history.lines() {
             let Some(event) = line.strip_prefix(&subject) else {
-                is_waiting &= !line.ends_with(&format!(" starts restoring {}", service.name));
+                if line.ends_with(&format!(" starts restoring {}", service.name)) {
+                    waits_since = None;
+                }
                 continue;
             };
-            if is_waiting && (event == "continues" || event.starts_with("starts over")) {
-                all.push((history.instants[instant].at, line.into()));
+            let now = history.instants[instant].at;
+            // Nobody leaves a restore whose dependency is back at once, as after a switchover.
+            let has_waited = waits_since.is_some_and(|since| since < now);
+            if has_waited && (event == "continues" || event.starts_with("starts over")) {
+                all.push((now, line.into()));
             }
-            is_waiting = event.starts_with("waits");
+            waits_since = if event.starts_with("waits") { waits_since.or(Some(now)) } else { None };
         }
     }
     all
