@@ -54,6 +54,9 @@ pub enum Note {
         after: Vec<String>,
         then: Vec<String>,
         above_limit: Vec<String>,
+        /// Also above the limit, but of kinds that the objective does not ask about, so no design escapes by them.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        other_kinds: Vec<String>,
         within_limit: Vec<String>,
     },
     /// The names in `after` or `then` that select no failure of this design.
@@ -167,6 +170,10 @@ pub enum Note {
     DrainNotCounted {
         subject: String,
     },
+    /// An RTO is met, but these service-wide outages, which count only in the annual estimate, can stop its subject.
+    OutagesNotCovered {
+        outages: Vec<String>,
+    },
 }
 
 /// Destroying a component loses up to `loss` seconds of the writes to the service `subject`.
@@ -207,6 +214,7 @@ pub fn clause(note: &Note, verdict: &Verdict) -> String {
         Note::OnlySiteNotCovered { site, duration } => {
             format!("it does not cover {}", only_site_outage(site, *duration))
         }
+        Note::OutagesNotCovered { outages } => format!("it does not cover {}", service_wide_outages(outages)),
         Note::OutageWithoutFailure { subject, duration } => {
             format!("it does not count {}", interruption(subject, *duration))
         }
@@ -259,7 +267,8 @@ impl Note {
             Self::OutsideHours { incidents } => {
                 format!("outside its hours, and not covered: {}", some_of(incidents.iter().cloned(), NAMED))
             }
-            Self::Narrowed { after, then, above_limit, within_limit } => {
+            Self::Narrowed { after, then, above_limit, other_kinds, within_limit } => {
+                let above_limit = &[above_limit.as_slice(), other_kinds.as_slice()].concat();
                 let mut parts = Vec::from_iter(selection(after, then));
                 if !above_limit.is_empty() {
                     parts.push(format!("not covered, and above the limit: {}", some_of(above_limit, NAMED_FAILURES)));
@@ -289,6 +298,7 @@ impl Note {
             Self::OnlySiteNotCovered { site, duration } => {
                 format!("not covered: {}", only_site_outage(site, *duration))
             }
+            Self::OutagesNotCovered { outages } => format!("not covered: {}", service_wide_outages(outages)),
             Self::OutageWithoutFailure { subject, duration } => {
                 format!("not counted: {}", interruption(subject, *duration))
             }
@@ -296,7 +306,8 @@ impl Note {
                 format!("users are down for longer: {}", typical_outage(subject, when, *duration))
             }
             Self::UsersStayDown { subject, when, duration } => {
-                format!("users who stay down add no load: {}", typical_outage(subject, when, *duration))
+                let outage = typical_outage(subject, when, *duration);
+                format!("the load is measured without the users who are down: {outage}")
             }
             Self::RepeatedInterruptions { subject, when, interruptions, total } => format!(
                 "only the longest interruption counts: {interruptions} of them add up to {} for {subject} ({when})",
@@ -371,6 +382,10 @@ fn selection(after: &[String], then: &[String]) -> Option<String> {
 fn typical_outage(subject: &str, when: &str, duration: f64) -> String {
     let lasts = if duration.is_finite() { format!("typically {}", time(duration)) } else { "no recovery".into() };
     format!("{lasts} for {subject} ({when})")
+}
+
+fn service_wide_outages(outages: &[String]) -> String {
+    format!("service-wide outages, which count only in annual figures ({})", some_of(outages, NAMED))
 }
 
 fn only_site_outage(site: &str, duration: f64) -> String {

@@ -402,8 +402,8 @@ impl Weakness {
             TransientPeak { when, peak, limit, duration, .. } => {
                 let failure = when.as_deref().map(failure);
                 format!(
-                    "{}: {it} peaks at {}, and is above {} for {} while servers await their health check; no \
-                     objective counts this",
+                    "{}: {it} peaks at {}, and is above {} for {} while returning servers await their health \
+                     check; no objective counts this",
                     failure.as_deref().unwrap_or("normal operation"),
                     percent(*peak),
                     percent(*limit),

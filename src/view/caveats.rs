@@ -40,14 +40,20 @@ pub(super) fn shortened(report: &Report, objective: &Verdict, clause: &str, room
         return clause.into();
     }
     for narrowed in report.notes(objective) {
-        let Note::Narrowed { after, then, above_limit, within_limit } = narrowed else { continue };
-        if !above_limit.is_empty() || within_limit.len() < 2 || note::clause(narrowed, objective) != clause {
+        let Note::Narrowed { after, then, above_limit, other_kinds, within_limit } = narrowed else { continue };
+        let omits_a_miss = !above_limit.is_empty() || !other_kinds.is_empty();
+        if omits_a_miss || within_limit.len() < 2 || note::clause(narrowed, objective) != clause {
             continue;
         }
         let naming = |count: usize| {
             let within_limit = vec![some_of(within_limit, count)];
-            let short =
-                Note::Narrowed { after: after.clone(), then: then.clone(), above_limit: Vec::new(), within_limit };
+            let short = Note::Narrowed {
+                after: after.clone(),
+                then: then.clone(),
+                above_limit: Vec::new(),
+                other_kinds: Vec::new(),
+                within_limit,
+            };
             note::clause(&short, objective)
         };
         let fitting = (1..within_limit.len().min(room)).rev().map(naming).find(|text| length(text) <= room);

@@ -61,6 +61,7 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
     }
     let best = comparison.cheapest_passing().and_then(|best| best.scorecard.as_ref());
     lines.extend(horizon_warning(best, &scorecards, &[]));
+    lines.extend(missing_failback_in(comparison));
     lines.extend(caveats(comparison));
     lines
 }
@@ -69,8 +70,7 @@ pub(super) fn of_comparison(comparison: &Comparison) -> Vec<String> {
 pub(super) fn caveats(comparison: &Comparison) -> Vec<String> {
     let designs = || comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?)));
     let unpriced = unpriced(designs().map(|(_, scorecard)| scorecard));
-    let caveats =
-        [failback_warning(designs()), only_by_own_objectives(comparison), missing_hazards(designs()), unpriced];
+    let caveats = [only_by_own_objectives(comparison), missing_hazards(designs()), unpriced];
     caveats.into_iter().flatten().collect()
 }
 
@@ -90,7 +90,7 @@ pub(super) fn missing_failback(report: &Report) -> Option<String> {
     }
 }
 
-fn missing_failback_in(comparison: &Comparison) -> Option<String> {
+pub(super) fn missing_failback_in(comparison: &Comparison) -> Option<String> {
     failback_warning(comparison.designs.iter().filter_map(|design| Some((&design.title, design.scorecard.as_ref()?))))
 }
 

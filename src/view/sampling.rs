@@ -21,7 +21,7 @@ pub fn caveats(report: &Report) -> Vec<String> {
 
 /// [`caveats`] without the advice.
 pub(super) fn doubts(report: &Report) -> Vec<String> {
-    let sentence = |caveats: &Vec<Found>| format!("{}{}.", statement(caveats), usual_cause(caveats[0].1));
+    let sentence = |caveats: &Vec<Found>| format!("{}{}.", statement(caveats, report), usual_cause(caveats[0].1));
     by_kind(report).iter().map(sentence).collect()
 }
 
@@ -50,7 +50,7 @@ fn subject((run, caveat): &Found) -> String {
 
 /// For the caveats of one kind, the gravest first.
 #[deny(clippy::wildcard_enum_match_arm)]
-fn statement(caveats: &[Found]) -> String {
+fn statement(caveats: &[Found], report: &Report) -> String {
     let (run, caveat) = caveats[0];
     let subject = some_of(caveats.iter().map(subject), 1);
     let target = percent(run.target_precision);
@@ -77,12 +77,20 @@ fn statement(caveats: &[Found]) -> String {
                 "All data of {} can be lost, and that outage never ends, so downtime grows with study.year.horizon ({subject}). restore.start_empty would end it",
                 one_line(service)
             ),
-            None => format!("Downtime depends on study.year.horizon ({subject})"),
+            None => format!("Downtime changes over the years ({subject}), as when a failover has no failback"),
         },
         CaveatKind::NoDataLoss => format!("No loss of data was seen, so the figure is an upper bound ({subject})"),
+        CaveatKind::NoOutages if has_backlog(&caveat.of, report) => format!(
+            "No outage was seen, so the figure is an upper bound ({subject}); work that waits in a backlog is not downtime"
+        ),
         CaveatKind::NoOutages => format!("No outage was seen, so the figure is an upper bound ({subject})"),
         _ => unmatched_variant(),
     }
+}
+
+/// Whether the work of a user group waits in some failure.
+fn has_backlog(users: &str, report: &Report) -> bool {
+    report.backlogs().iter().any(|backlog| backlog.of == users)
 }
 
 /// What follows the statement if there is room.
@@ -92,7 +100,7 @@ fn usual_cause(caveat: &Caveat) -> &'static str {
     } else if caveat.risk.is_some() {
         ": it changes over the years, as when a restored service stays beside its backups"
     } else if caveat.lost_data.is_none() {
-        ": it changes over the years, as when a failover has no failback or components age"
+        " or components age. The figure is the mean over study.year.horizon"
     } else {
         ""
     }
@@ -112,7 +120,7 @@ pub(super) fn statements(report: &Report) -> Vec<String> {
         .into_iter()
         .partition(|caveats| matches!(caveats[0].1.kind, PrecisionMissed | FewOutages | UntriedCombinations));
     let shown = small_sample.first().into_iter().chain(&others);
-    shown.map(|caveats| statement(caveats) + ".").collect()
+    shown.map(|caveats| statement(caveats, report) + ".").collect()
 }
 
 fn trials_needed(report: &Report) -> Option<u32> {

@@ -1,7 +1,7 @@
 //! The variants of a scenario in its summary: the verdict on each, and why.
 
 use super::block::REST;
-use super::recommendation::caveats;
+use super::recommendation::{caveats, missing_failback_in};
 use super::table::{Cell, Ink, Table};
 use super::{scorecards, terms};
 use hadr_core::phrase::some_of;
@@ -38,7 +38,10 @@ pub(super) fn table(comparison: &Comparison) -> Option<Table> {
         table.row(cells(&variant.title, scorecard, remark.unwrap_or_else(|| main_change(comparison, variant))));
     }
     table.more(hidden, REST);
-    for caveat in caveats(comparison) {
+    // The summary has that of the baseline already, below its objectives.
+    let is_said = baseline.scorecard.as_ref().is_some_and(|scorecard| scorecard.standing.missing_failback.is_some());
+    let failback = if is_said { None } else { missing_failback_in(comparison) };
+    for caveat in failback.into_iter().chain(caveats(comparison)) {
         table.note(&caveat);
     }
     Some(table)

@@ -163,8 +163,45 @@ fn a_forced_quorum_holds_for_partitions_on_several_members() {
     assert_holds(rules, &["services.db.instances={east: 3, west: 2}"]);
 }
 
+/// The side with quorum powers off the member in west, which leaves the operator nothing to promote.
+#[test]
+fn a_fenced_member_is_not_forced() {
+    for rules in ["like: pacemaker", "replication: asynchronous, fencing: {duration: 5 s}"] {
+        let report = report(&PLANT.must_replace("RULES", rules), &[]);
+        assert_near(downtime(&report, 4.0 * HOUR), 4.0 * HOUR, 0.01);
+        assert_near(report.objectives[0].value, 4.0 * HOUR, 1.0);
+        assert_eq!(figure(&report, "db", Metric::DataLost), 0.0, "{rules}");
+        assert_eq!(figure(&report, "db", Metric::TwoLeaders), 0.0, "{rules}");
+    }
+}
+
+/// With three nodes, pg_auto_failover sets `number_sync_standbys` to 1, so a commit waits for a standby. A second
+/// member in west is one.
+#[test]
+fn a_forced_primary_still_needs_its_synchronous_standby() {
+    let alone = report(&PLANT.must_replace("RULES", "like: pg-auto-failover"), &[]);
+    assert_near(downtime(&alone, 4.0 * HOUR), 4.0 * HOUR, 0.01);
+    assert_near(alone.objectives[0].value, 4.0 * HOUR, 1.0);
+    assert_holds("like: pg-auto-failover", &["services.db.instances={east: 3, west: 2}"]);
+}
+
+/// Each member has the only replica of one partition. The operator brings back only the partition in west.
+#[test]
+fn a_forced_quorum_restores_no_partition_without_a_replica() {
+    let rules = "replication: asynchronous, partitions: {count: 3, copies: 1}";
+    let report = report(&PLANT.must_replace("RULES", rules), &[]);
+    let course = report.courses.iter().find(|course| course.when == "cut").expect("the course");
+    let down_at = |time: f64| course.users[0].points.iter().rfind(|point| point[0] <= time).expect("a point")[1];
+    for time in [18.0 * MINUTE, 4.0 * HOUR - 1.0] {
+        let share = down_at(time) / down_at(10.0 * MINUTE);
+        assert!((share - 2.0 / 3.0).abs() < 1e-3, "{share} of the users are down after {time} s");
+    }
+    assert_near(report.objectives[0].value, 4.0 * HOUR, 1.0);
+    assert_eq!(figure(&report, "db", Metric::DataLost), 0.0);
+}
+
 /// Absent are the profiles that need no operator here (`active-passive`, `keepalived`), that serve meanwhile
-/// (`lync-pool-pairing`), that fence the member in west (`pacemaker`), or that cannot write alone (`pg-auto-failover`).
+/// (`lync-pool-pairing`), and that stay down (`pacemaker`, `pg-auto-failover`), which have their own tests.
 #[test]
 fn a_forced_quorum_holds_in_each_profile() {
     for profile in [
@@ -268,4 +305,46 @@ fn a_caller_that_serves_or_takes_over_keeps_the_primary() {
         let recovery = report(&BANK.must_replace("CARDS", cards), &[]).objectives[0].value;
         assert!((recovery - 8.0 * HOUR).abs() < MINUTE, "{cards}: {recovery} s");
     }
+}
+
+/// From the cut on, only callers in `side` reach the primary in `hq`. The operator replaces it after 35 min.
+const SIDE_DOOR: &str = "
+hadr: 1
+places: [hq, dr, side, branches]
+links:
+  metro: {between: [hq, dr], transit: false}
+  to hq: {between: [branches, hq], transit: false}
+  to dr: {between: [branches, dr], transit: false}
+  to side: {between: [branches, side], transit: false}
+  side to hq: {between: [side, hq], transit: false}
+  side to dr: {between: [side, dr], transit: false}
+people: {ops: {notice: 10 min, decide: 20 min}}
+services:
+  core: {in: [hq, dr], failover: {decided_by: ops, promotion: 5 min, replication: asynchronous}}
+  CARDS
+users:
+  tellers: {count: 600, in: branches, enter: core}
+  desk: {count: 50, in: branches, enter: cards}
+incidents: {cut: {cut: [to hq, metro], for: 6 h}}
+";
+
+/// Only the lag of 1 s is lost, and not the 35 min until callers in `side` would use the new primary.
+#[test]
+fn an_idle_caller_writes_nothing_to_an_isolated_primary() {
+    for cards in [
+        "cards: {in: dr, needs: core, failover: {}, copies: side}",
+        "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: side, needs: core}",
+    ] {
+        let report = report(&SIDE_DOOR.must_replace("CARDS", cards), &[]);
+        assert_near(figure(&report, "core", Metric::DataLost), 1.0, 0.1);
+    }
+}
+
+/// `second` never reaches the new primary. It serves for the 2 h in which `first` is down, and those writes are lost.
+#[test]
+fn a_caller_writes_to_an_isolated_primary_while_it_serves() {
+    let cards = "cards: {members: [first, second]}\n  first: {in: branches}\n  second: {in: side, needs: core}";
+    let events = "[{at: 1 h, cut: [to hq, metro, side to dr], for: 6 h}, {at: 3 h, crash: first, for: 2 h}]";
+    let text = SIDE_DOOR.must_replace("CARDS", cards).must_replace("{cut: [to hq, metro], for: 6 h}", events);
+    assert_near(figure(&report(&text, &[]), "core", Metric::DataLost), 2.0 * HOUR + 1.0, 0.1);
 }

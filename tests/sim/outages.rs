@@ -144,3 +144,15 @@ fn outages_that_cannot_apply_are_refused() {
         assert_says(&try_read(&scenario(&services), &[]).err().expect("an error").render(false), &[message]);
     }
 }
+
+#[test]
+fn a_met_rto_names_the_outages_that_it_does_not_cover() {
+    let note = |web: &str| {
+        let services = scenario(&format!("web: {{in: a{web}}}, db: {{in: a, {OUTAGES}}}"));
+        let report =
+            run_mean_times(baseline(&format!("{services}objectives: {{back: {{rto: 30 days, after: instance}}}}")));
+        report.objectives[0].note.clone().unwrap_or_default()
+    };
+    assert_says(&note(", needs: db"), &["not covered: service-wide outages", "db outage: history"]);
+    assert!(!note("").contains("service-wide"));
+}

@@ -102,3 +102,46 @@ fn a_work_directory_gives_the_same_finding() {
         assert_eq!(finding(&study.run().unwrap()), plain);
     }
 }
+
+/// `db` moves to `dr`, and is ready to return 2 h after its crash. But `web/1` is then cut off from `main`, until 13 h.
+const CUT_OFF_CALLER: &str = "hadr: 1
+places: [office, main, dr]
+links:
+  to main: {between: [office, main], latency: 0 s, transit: false}
+  to dr: {between: [office, dr], latency: 0 s, transit: false}
+  across: {between: [main, dr], latency: 0 s, transit: false}
+people: {admin: {count: 2, notice: 5 min, decide: 10 min}}
+services:
+  web: {in: [office, dr], needs: db, failover: {decided_by: admin, promotion: 1 min}}
+  db: {in: [main, dr], failover: {decided_by: admin, promotion: 10 min, failback: immediate}}
+users: {staff: {count: 100, enter: web}}
+incidents:
+  test:
+    - {at: 1 h, crash: db/1, for: 2 h}
+    - {at: 2 h, cut: to main, for: 12 h}
+";
+
+/// `web/2` reaches `main`, and its promotion begins 4 h after the crash. That of `db/1` takes 10 min.
+#[test]
+fn the_new_role_of_a_caller_releases_a_failback() {
+    for (event, time) in [("", "13:10:00"), ("    - {at: 5 h, fail_over: web}", "4:10:00")] {
+        let model = model(&format!("{CUT_OFF_CALLER}{event}"));
+        let report = Study::new(&model).only("test").trials(0).without_annual_estimate().run().unwrap();
+        let timeline = view::timeline(&report, Some("test"), false, false).unwrap();
+        let line = timeline.lines().find(|line| line.contains("db/1 is primary")).expect("a failback");
+        assert_eq!(line.split_whitespace().next(), Some(time), "{timeline}");
+    }
+}
+
+#[test]
+fn a_summary_with_variants_names_a_missing_failback_once() {
+    let one_site = "{services: {db: {in: east, instances: 2}}}";
+    let stretched = TWO_SITES.must_replace("20 years", "5 years");
+    let local = stretched.must_replace("in: [east, west]", "in: east, instances: 2");
+    for (text, variant) in [(stretched, one_site), (local, "{services: {db: {in: [east, west]}}}")] {
+        let text = text.must_replace("objectives: {uptime: {availability: {at_least: 99.95%, of: eastern}}}\n", "");
+        let summary = view::answer(&run(&format!("{text}what_if: {{other: {variant}}}")), false);
+        let summary = summary.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(summary.matches("never fails back").count(), 1, "{summary}");
+    }
+}

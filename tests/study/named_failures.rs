@@ -326,3 +326,18 @@ fn a_fix_that_escapes_the_named_failures_says_so() {
     let moved = fixes.iter().find(|fix| fix.variant.as_deref() == Some("north")).expect("the variant");
     assert!(moved.caveats.contains(&"not covered, and above the limit: site north".to_owned()), "{:?}", moved.caveats);
 }
+
+/// The mean outage of a managed service is 3.2 h, and `web` is back after its health check.
+const MANAGED: &str = "hadr: 1
+services: {web: {instances: 2, needs: queue}, queue: {sla: 99.9%}}
+users: {staff: {count: 40, enter: web}}
+objectives: {back: {rto: {at_most: 10 min, after: site}}}";
+
+#[test]
+fn a_pass_names_the_failures_of_other_kinds_that_exceed_its_limit() {
+    for selection in ["instance", "instance web", "[zone, instance]"] {
+        let text = after(MANAGED, selection);
+        assert_says(&note(&text), &["not covered, and above the limit: service queue"]);
+        assert!(!note(&text.must_replace("10 min", "2 days")).contains("above the limit"), "{selection}");
+    }
+}

@@ -55,6 +55,19 @@ fn an_hour_of_writes_is_not_worth_39_hours_of_downtime() {
     assert_says(&plan, &["on-call restores db from backup disk, unless backup cloud is newer by over 39 h"]);
 }
 
+/// 1,800 GB take 1 h from disk, and 40 h or 20 h over the link.
+#[test]
+fn the_results_have_the_delay_of_the_newer_backup() {
+    for (bandwidth, exact) in [("100 Mbit/s", 40.0 - 1.0), ("200 Mbit/s", 20.0 - 1.0)] {
+        let report = report(DISK_AND_CLOUD, &[&format!("links.wan.bandwidth={bandwidth}")]);
+        let saved: serde_json::Value = serde_json::from_str(&view::json(&report)).unwrap();
+        let notes = saved["objectives"][0]["notes"].as_array().expect("notes");
+        let note = notes.iter().find(|note| note["kind"] == "older_backup").expect("the note");
+        assert_eq!([&note["subject"], &note["source"], &note["newer"]], ["db", "backup disk", "backup cloud"]);
+        assert_hours(note["delay"].as_f64().unwrap() / HOUR, exact);
+    }
+}
+
 #[test]
 fn a_pass_that_holds_with_any_backup_has_no_note() {
     assert_eq!(report(DISK_AND_CLOUD, &["objectives.back.rto=2 days"]).objectives[0].note, None);

@@ -150,7 +150,8 @@ fn users_whose_own_site_is_down_send_no_requests() {
     let text = BRANCH.must_replace("[main, branch]\nlinks", "{main: {failures: {}}, branch: {mttr: 9 h}}\nlinks");
     let verdict = verdict(&text.must_replace("after: link", "after: site"));
     assert_eq!((verdict.verdict, verdict.value), (Held::Met, 0.0));
-    assert_eq!(verdict.note, None);
+    let note = verdict.note.unwrap();
+    assert!(note.starts_with("not covered, and above the limit: ") && !note.contains("users"), "{note}");
 }
 
 /// The release fails requests for 3 h. No user sends any to `erp` or `web` if they enter `other`.
@@ -219,7 +220,7 @@ objectives: {back: {rto: 90 min, of: db, after: instance}}";
 fn a_pass_says_that_users_are_down_for_longer() {
     let few = verdict(&BRANCH.must_replace("count: 100", "count: 5"));
     assert_eq!((few.verdict, few.value), (Held::Met, 0.0));
-    assert_eq!(few.note.unwrap(), "users are down for longer: typically 5 h for shop (link wan)");
+    assert_says(&few.note.unwrap(), &["users are down for longer: typically 5 h for shop (link wan); not covered"]);
     assert_eq!(verdict(&RELEASE.must_replace("rto: 1 h", "rto: 4 h")).note, None);
 }
 

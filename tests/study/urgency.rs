@@ -5,6 +5,7 @@ use hadr::results::Held;
 use hadr::results::reason::Arithmetic;
 use hadr::{Report, Study, view};
 use hadr_results::schedule::Activity;
+use std::collections::BTreeSet;
 
 const HOUR: f64 = 3600.0;
 
@@ -334,14 +335,16 @@ objectives: {{kept: {{rpo: 1 min, after: disaster}}}}"
 /// Services `s0`, `s1` and so on, which are restored from two vaults after a disaster. Each has an RTO of its name.
 struct Estate {
     links: Vec<String>,
+    /// The entry of each service, with `SIZE` in place of its size.
     services: Vec<String>,
+    gigabytes: Vec<u32>,
     decide_minutes: usize,
     /// It has tier 1. It needs all services before it, and those after it have any tier from 1 on, or none.
     most_urgent: usize,
     /// Whether any of the services that it needs can be restored side by side.
     has_fork: bool,
-    /// The gigabytes of the other services of tier 1 that are smaller than it, or than one that it needs.
-    overtaking_gigabytes: u32,
+    /// The services that state tier 1, and all that they need.
+    first_tier: BTreeSet<usize>,
 }
 
 impl Estate {
@@ -358,9 +361,9 @@ impl Estate {
         let most_urgent = random.below(3);
         let has_fork = most_urgent == 2 && random.one_in(2);
         let mut services = Vec::new();
-        let mut sizes = Vec::new();
+        let mut gigabytes = Vec::new();
         let mut needs = [None; 8];
-        let mut first_tier = std::collections::BTreeSet::new();
+        let mut first_tier = BTreeSet::from_iter(0..most_urgent);
         for number in 0..most_urgent + 3 + random.below(3) {
             let mut keys = String::new();
             if number >= most_urgent {
@@ -376,8 +379,7 @@ impl Estate {
             } else if (1..=most_urgent).contains(&number) && !has_fork {
                 keys += &format!("needs: s{}, ", number - 1);
             }
-            let size = random.pick(&[45, 450, 1800]);
-            sizes.push(size);
+            gigabytes.push(random.pick(&[45, 450, 1800]));
             if is_first_tier {
                 first_tier.extend(std::iter::successors(Some(number), |&service| needs[service]));
             }
@@ -385,27 +387,34 @@ impl Estate {
             let source = random.pick(&["vault", "cloud"]);
             let minutes = random.pick(&[0, 30, 120]);
             services.push(format!(
-                "s{number}: {{{keys}in: main, data: {{size: {size} GB, throughput: {throughput} Mbit/s}}, \
+                "s{number}: {{{keys}in: main, data: {{size: SIZE, throughput: {throughput} Mbit/s}}, \
                  backups: {{nightly: {{every: 1 day, in: {source}}}}}, \
                  restore: {{to: dr, duration: {minutes} min, decided_by: team}}}}"
             ));
         }
-        let largest_urgent = sizes[..=most_urgent].iter().copied().max().unwrap_or(0);
-        let others = first_tier.range(most_urgent + 1..).map(|&service| sizes[service]);
-        let overtaking_gigabytes = others.filter(|&size| size < largest_urgent).sum();
-        Self { links, services, decide_minutes: random.pick(&[0, 10]), most_urgent, has_fork, overtaking_gigabytes }
+        Self { links, services, gigabytes, decide_minutes: random.pick(&[0, 10]), most_urgent, has_fork, first_tier }
+    }
+
+    /// Makes the rest of tier 1 at least as large as the most urgent service and those that it needs.
+    fn put_most_urgent_first_on_links(&mut self) {
+        let largest = self.gigabytes[..=self.most_urgent].iter().copied().max().unwrap_or(0);
+        for &service in self.first_tier.range(self.most_urgent + 1..) {
+            self.gigabytes[service] = self.gigabytes[service].max(largest);
+        }
     }
 
     fn text(&self, people: usize) -> String {
         let objective = |number| format!("s{number}: {{rto: 1 h, of: s{number}, after: disaster}}");
         let objectives: Vec<String> = (0..self.services.len()).map(objective).collect();
+        let sized = self.services.iter().zip(&self.gigabytes);
+        let services: Vec<String> = sized.map(|(entry, size)| entry.replace("SIZE", &format!("{size} GB"))).collect();
         format!(
             "hadr: 1\nplaces: [main, dr, hub, vault, cloud]\nlinks:\n  {}\n\
              people: {{team: {{count: {people}, decide: {} min}}}}\nservices:\n  {}\n\
              users: {{staff: {{count: 1, enter: s0}}}}\nobjectives:\n  {}\n",
             self.links.join("\n  "),
             self.decide_minutes,
-            self.services.join("\n  "),
+            services.join("\n  "),
             objectives.join("\n  "),
         )
     }
@@ -417,22 +426,43 @@ impl Estate {
     }
 }
 
-/// Where its dependencies can be restored side by side, that needs a second person who happens to be free, since no
-/// restore is interrupted. The bound is then the time with one person. Only a smaller service of the same tier may take
-/// the link first, at 450 GB an hour or more.
+/// A service that is first both for people and on links waits for no other. Where its dependencies can be restored side
+/// by side, that needs a second person who happens to be free, since no restore is interrupted. The bound is then the
+/// time with one person.
 #[test]
 fn more_people_do_not_delay_the_most_urgent_service_sampled() {
     Cases::new(sample_size(10, 200)).check(|seed| {
-        let estate = Estate::new(&mut Random::new(seed));
+        let mut estate = Estate::new(&mut Random::new(seed));
+        estate.put_most_urgent_first_on_links();
         let mut bound = estate.hours(1)[estate.most_urgent];
         for people in [2, 3, 8] {
             let time = estate.hours(people)[estate.most_urgent];
-            let overtaken_for = f64::from(estate.overtaking_gigabytes) / 450.0;
-            if (time - bound - overtaken_for) * HOUR > 0.5 || time.is_infinite() {
+            if time > bound || time.is_infinite() {
                 return Err(format!("{time} h instead of {bound} h in\n{}", estate.text(people)));
             }
             if !estate.has_fork {
                 bound = time;
+            }
+        }
+        Ok(())
+    });
+}
+
+/// One person needs the sum of the restores of tier 1. With more, whoever ends one takes the next that can begin, so
+/// one is always under way, and the first of them on the links runs as fast as it would alone, whatever the sizes.
+#[test]
+fn more_people_do_not_delay_the_most_urgent_tier_sampled() {
+    Cases::new(sample_size(10, 200)).check(|seed| {
+        let estate = Estate::new(&mut Random::new(seed));
+        let last_recovery = |people: usize| {
+            let hours = estate.hours(people);
+            estate.first_tier.iter().map(|&service| hours[service]).fold(0.0, f64::max)
+        };
+        let bound = last_recovery(1);
+        for people in [2, 3, 8] {
+            let time = last_recovery(people);
+            if time > bound || time.is_infinite() {
+                return Err(format!("{time} h instead of {bound} h in\n{}", estate.text(people)));
             }
         }
         Ok(())
@@ -453,15 +483,17 @@ fn the_order_of_links_changes_nothing_sampled() {
     });
 }
 
-/// `files` takes 6 min on the line, and `erp` 2 h after that.
+/// `files` takes 6 min on the line, and `erp` 2 h after that. One person follows the file, and ends at the same time.
 #[test]
 fn a_small_transfer_does_not_wait_for_a_large_one_of_its_tier() {
     let text = LINE.must_replace("  files: {like: wiki}\n", "").must_replace(
         "  erp: {like: wiki, tier: 1}",
         "  erp: {like: wiki, tier: 1}\n  files: {like: erp, data: {size: 45 GB}}",
     );
-    let report = run(&text, "disaster main");
-    assert_eq!(["files", "erp"].map(|name| (60.0 * hours(&report, name)).round()), [21.0, 141.0]);
+    for (team, expected) in [("count: 3", [21.0, 141.0]), ("count: 1", [141.0, 135.0])] {
+        let report = run(&text.must_replace("count: 3", team), "disaster main");
+        assert_eq!(["files", "erp"].map(|name| minutes(&report, name)), expected, "{team}");
+    }
 }
 
 /// The three sites share the line, so each takes 6 h after the decision.

@@ -56,6 +56,28 @@ fn the_default_of_each_shipped_scenario_decides_a_miss() {
     }
 }
 
+/// The highest load, 100 users on two servers, follows the loss of a `web` server, which no user notices.
+#[test]
+fn a_harmless_worst_case_gives_way_to_a_covered_outage() {
+    let text = "
+hadr: 1
+services:
+  web: {instances: 3, capacity_each: 100 users, health_check: {noticed_after: 0 s}}
+  wiki: {}
+users: {staff: {count: 100, enter: web}, writers: {count: 5, enter: wiki}}
+objectives: {headroom: {utilization: 90%, of: web, after: instance}}
+";
+    let with_harm = text.must_replace("noticed_after: 0 s", "noticed_after: 30 s");
+    let uncovered = text.must_replace("after: instance", "after: instance web");
+    for (text, deciding) in
+        [(text, "instance wiki/1"), (&*with_harm, "instance web/1"), (&*uncovered, "instance web/1")]
+    {
+        let report = mean_times(text);
+        assert_eq!(report.objectives[0].when.as_deref(), Some("instance web/1"));
+        assert_eq!(view::which(&report, None), Ok(deciding), "{text}");
+    }
+}
+
 /// By name, the smaller miss comes first.
 #[test]
 fn the_miss_that_is_listed_first_decides() {

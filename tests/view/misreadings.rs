@@ -99,3 +99,18 @@ objectives: {back: {rto: 1 h, after: incident}}
     );
     assert_says(&view::answer(&report, false), &["down for 10.6 h", "down for 11.4 h"]);
 }
+
+#[test]
+fn a_managed_service_is_down_by_its_sla_and_waiting_work_is_no_downtime() {
+    let text = "hadr: 1
+services: {worker: {instances: 3, capacity_each: 120 jobs/s, needs: queue}, queue: {sla: 99.9%}}
+users: {jobs: {rate: 150 jobs/s, enter: worker, backlog: unlimited}}
+objectives: {prompt: {delay: 10 min}}
+study: {year: {trials: 2}}";
+    let model = crate::support::model(text);
+    let report = hadr::Study::new(&model).trials(0).run().unwrap();
+    crate::support::assert_says(
+        &hadr::view::answer(&report, false),
+        &["queue is down, as its SLA allows", "work that waits in a backlog is not downtime"],
+    );
+}

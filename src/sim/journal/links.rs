@@ -31,6 +31,8 @@ pub struct FullLink {
     pub others: BTreeSet<Service>,
     /// The mean rate of the service's own data, without pauses. None if that has had the whole link.
     pub share: Option<f64>,
+    /// The bytes of the service that it has carried while it was full.
+    pub bytes: f64,
 }
 
 impl LinkHistory {
@@ -62,9 +64,10 @@ impl LinkHistory {
                 if sharing().map(|user| user.rate).sum::<f64>() < FULL * system.link(link).bandwidth {
                     continue;
                 }
-                let unused = FullLink { link, duration: 0.0, others: BTreeSet::new(), share: None };
+                let unused = FullLink { link, duration: 0.0, others: BTreeSet::new(), share: None, bytes: 0.0 };
                 let known = full.entry(channel).or_insert(unused);
                 known.duration += duration;
+                known.bytes += own_rate * duration;
                 known.others.extend(sharing().map(|user| user.service).filter(|&other| other != service));
             }
         }

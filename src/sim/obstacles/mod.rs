@@ -231,10 +231,14 @@ impl<'a> Search<'a> {
         self.add_options(caller, self.trial.serve.options(need).map(|option| (option, from)).collect());
     }
 
-    /// Queues the alternatives of one dependency. If none works, the most promising is the first that is running.
+    /// Queues the alternatives of one dependency. If none works, the most promising is the first that is running
+    /// within reach, or else the first that is only cut off.
     fn add_options(&mut self, caller: &Visit, options: Vec<(Service, Site)>) {
         let has_alternative = options.iter().any(|&(option, from)| self.works(option, from));
-        let promising = options.iter().position(|&(option, from)| self.is_running(option, from)).unwrap_or(0);
+        let anywhere = self.trial.system.anywhere();
+        let reachable = options.iter().position(|&(option, from)| self.is_running(option, from));
+        let cut_off = || options.iter().position(|&(option, _)| self.is_running(option, anywhere));
+        let promising = reachable.or_else(cut_off).unwrap_or(0);
         for (position, (option, from)) in options.into_iter().enumerate() {
             let relevance = if self.works(option, from) {
                 Relevance::Direct

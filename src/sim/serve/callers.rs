@@ -43,9 +43,11 @@ impl<'a> UserPaths<'a> {
     pub fn has_user(&self, service: Service, callers: Callers, reaches: impl Fn(Site) -> bool) -> bool {
         let system = self.system;
         let graph = &system.graph;
-        let carries = |branch: &BranchSpec, route: &RouteSpec| self.carries(branch, route, callers);
+        let carries = |branch: &BranchSpec, route: &RouteSpec| {
+            is_reached(branch, system, self.health) && self.carries(branch, route, callers)
+        };
         for view in system.service(service).views.clone().map(ViewId) {
-            if reaches(graph.views[view].from) && is_called(view, &carries, system, self.health) {
+            if reaches(graph.views[view].from) && is_called(view, &carries, system) {
                 return true;
             }
         }
@@ -65,6 +67,28 @@ impl<'a> UserPaths<'a> {
                 || serve.writer(partition, from, sites, self.health).is_some()
         };
         self.has_user(partition.spec.rules.service, Callers::Possible, reaches_primary)
+    }
+
+    /// Those of the `reached` primaries of a partition that get writes, which idle callers do not make.
+    ///
+    /// Callers that no user needs have work of their own. A service that is idle itself, such as a standby cluster, is
+    /// taken to get writes, as it is without a split.
+    pub fn written_primaries(&self, group: Group, reached: NodeSet) -> NodeSet {
+        let Self { serve, system, health, .. } = *self;
+        let partition = serve.partition(group);
+        let service = partition.spec.rules.service;
+        let views = || system.service(service).views.clone().map(ViewId);
+        let carries = |branch: &BranchSpec, route: &RouteSpec| self.carries(branch, route, Callers::Possible);
+        if !views().any(|view| is_called(view, &carries, system)) {
+            return reached;
+        }
+        let sites = Sites::new(group, system, health);
+        reached.filter(|node| {
+            let writes_to_node = |from: Site| serve.writer(partition, from, sites, health) == Some(node);
+            let mut specs = views().map(|view| &system.graph.views[view]);
+            specs.any(|view| view.flows.is_empty() && writes_to_node(view.from))
+                || self.has_user(service, Callers::Possible, writes_to_node)
+        })
     }
 
     /// Whether users who can reach a branch would go on along one of its routes.
@@ -178,20 +202,15 @@ impl<'a> UserPaths<'a> {
 
 /// Whether the network keeps all users from the callers of a view, which then have nothing to write.
 ///
-/// Idle callers count here, so that the answer changes only with the network.
+/// Idle callers count here, so that the answer changes only with the network. See `written_primaries`.
 pub(super) fn is_cut_off_from_users(view: ViewId, system: &System, health: &Health) -> bool {
     health.has_network_split()
         && !system.graph.views[view].flows.is_empty()
-        && !is_called(view, &|_, _| true, system, health)
+        && !is_called(view, &|branch, _| is_reached(branch, system, health), system)
 }
 
 /// Follows the flows of a view back toward their users, over the routes that a caller `carries` them on.
-fn is_called(
-    view: ViewId,
-    carries: &dyn Fn(&BranchSpec, &RouteSpec) -> bool,
-    system: &System,
-    health: &Health,
-) -> bool {
+fn is_called(view: ViewId, carries: &dyn Fn(&BranchSpec, &RouteSpec) -> bool, system: &System) -> bool {
     let graph = &system.graph;
     let mut own_flows = graph.views[view].flows.iter();
     let mut open: Vec<FlowId> = Vec::new();
@@ -201,16 +220,20 @@ fn is_called(
             let route = &graph.routes[route];
             let Some(branch) = graph.edges[route.edge].source else { return true };
             let branch = &graph.branches[branch];
-            let from = graph.views[graph.flows[branch.flow].view].from;
-            let is_reached =
-                branch.placement.is_none_or(|placement| health.can_reach(from, system.placement(placement).site));
-            if is_reached && !seen.contains(&branch.flow) && carries(branch, route) {
+            if !seen.contains(&branch.flow) && carries(branch, route) {
                 seen.insert(branch.flow);
                 open.push(branch.flow);
             }
         }
     }
     false
+}
+
+/// Whether the network joins the callers of a branch to its placement.
+fn is_reached(branch: &BranchSpec, system: &System, health: &Health) -> bool {
+    let graph = &system.graph;
+    let from = graph.views[graph.flows[branch.flow].view].from;
+    branch.placement.is_none_or(|placement| health.can_reach(from, system.placement(placement).site))
 }
 
 fn is_present(placement: Placement, system: &System, health: &Health) -> bool {

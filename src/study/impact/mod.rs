@@ -380,6 +380,7 @@ fn judge(
         notes.extend(goal.incidents_outside_hours(outcomes));
         notes.extend(goal.exceeded_in_maintenance(&verdict, outcomes, system));
         notes.extend(goal.outage_of_only_site(&verdict, system));
+        notes.extend(goal.uncovered_outages(&verdict, system));
         if time_matters {
             add_time_of_worst_case(&mut verdict, study.cases);
         }

@@ -156,3 +156,13 @@ what_if: {{v: {{{changes}}}}}"
         design(&text.must_replace(key, &format!("{}, {key}", quoted(&text)[0])), &[]);
     }
 }
+
+#[test]
+fn an_unknown_product_suggests_those_with_its_words() {
+    for (name, meant) in [("sql-server", "`always-on`"), ("rds", "`rds-multi-az`"), ("MySQL", "`group-replication`")] {
+        let text = format!("hadr: 1\nservices:\n  db:\n    instances: 3\n    failover: {name}\n");
+        let Err(problems) = crate::support::try_read(&text, &[]) else { panic!("`{name}` is valid") };
+        let message = problems.render(false);
+        assert!(message.contains("did you mean") && message.contains(meant) && !message.contains("kafka"), "{message}");
+    }
+}

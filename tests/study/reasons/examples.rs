@@ -125,6 +125,80 @@ fn a_shared_copy_names_the_other_transfers_and_ends_before_its_restore() {
     assert_says(&summary(&report), &[copy]);
 }
 
+/// The disks take 360 GB/h. Beside `dns`, `sql` gets half of the link, which is 225 GB/h.
+fn slow_disks(size_of_dns: &str) -> String {
+    let text = RESTORES.must_replace("10 Gbit/s", "100 MB/s").must_replace("45 GB", size_of_dns);
+    text.must_replace("  mail: {like: sql, data: {size: 1800 GB}, needs: dns}\n", "")
+}
+
+/// 225 GB beside `dns` take 1 h, and the other 675 GB 1.875 h. 675 GB beside it take 3 h, and the other 225 GB 0.625 h.
+#[test]
+fn a_copy_that_a_link_slows_for_a_time_states_both_rates() {
+    let cases = [("225 GB", 1, 2.875, "services.sql.data.throughput"), ("675 GB", 3, 3.625, "links.wan.bandwidth")];
+    for (size, shared_hours, hours, key) in cases {
+        let design = model(&slow_disks(size));
+        let report = simulate(&design, "disaster prod");
+        let copy = path(&report).waits.iter().find(|wait| wait.text.starts_with("to copy")).expect("a copy");
+        let rates = format!("100 MB/s, but for {shared_hours} h at 62.5 MB/s over wan");
+        assert_eq!(copy.text, format!("to copy 900 GB of sql at {rates}, beside the data of dns"));
+        assert!((copy.duration - hours * 3600.0).abs() < 1.0, "{}", copy.duration);
+        assert_eq!(copy.key.as_ref().expect("a key").path, key);
+
+        let without = simulate(&design.set(key, "100 Gbit/s").unwrap(), "disaster prod");
+        assert!(without.objectives[0].value < report.objectives[0].value - 60.0, "{key}");
+    }
+}
+
+/// 180 GB are copied in the 30 min before `dns` fails.
+#[test]
+fn a_resumed_copy_states_what_was_left() {
+    let text = "hadr: 1
+places: [prod, dr]
+people: {team: {notice: 0 s, decide: 0 s}}
+services:
+  sql:
+    in: prod
+    needs: dns
+    data: {size: 900 GB, throughput: 100 MB/s}
+    backups: {nightly: {every: 1 day, in: dr}}
+    restore: {to: dr, duration: 1 h, decided_by: team}
+  dns: {in: dr}
+users: {staff: {count: 100, enter: sql}}
+incidents: {fire: [{at: 1 min, destroy: prod}, {at: 31 min, crash: dns, for: 10 min}]}
+objectives: {goal: {rto: {at_most: 1 h, after: fire, of: sql}}}";
+    let report = simulate(&model(text), "fire");
+    let work = work(&report);
+    assert!(work.contains(&(120.0, "to copy 720 of the 900 GB of sql at 100 MB/s")), "{work:?}");
+}
+
+const BRANCH: &str = "hadr: 1
+places: [east, west, branch]
+links: {core: {between: [east, west]}, wan: {between: [east, branch]}}
+services:
+  front: {members: [pool@east, pool@west], failover: {decided_by: admin}}
+  pool: {in_each: [east, west], needs: sql}
+  sql: {in_each: [east, west]}
+people: {admin: {notice: 5 min, decide: 5 min}}
+users: {staff: {count: 10, in: branch, enter: front}}
+objectives: {goal: {rto: {at_most: 1 h, after: site east}}}";
+
+#[test]
+fn users_behind_one_link_need_only_what_a_second_link_would_not_restore() {
+    let with_fallback = BRANCH.must_replace("enter: front", "enter: pool@east, fallback: pool@west");
+    let with_directory = BRANCH.must_replace("services:", "services:\n  ldap: {in: east}");
+    let with_directory = with_directory.must_replace("enter: front", "enter: front, needs: ldap");
+    for (text, also_needed) in [(BRANCH, None), (&*with_fallback, None), (&*with_directory, Some("ldap"))] {
+        let report = simulate(&model(text), "site east");
+        let obstacle = &path(&report).obstacles[0].text;
+        assert_says(obstacle, &["is unreachable while east is down", "whose only link, wan, leads to east"]);
+        assert_eq!(obstacle.split_once("; recovery also needs ").map(|(_, others)| others), also_needed);
+
+        let linked = model(&text.must_replace("links: {", "links: {spare: {between: [west, branch]}, "));
+        let is_cured = simulate(&linked, "site east").objectives[0].verdict == Held::Met;
+        assert_eq!(is_cured, also_needed.is_none(), "{text}");
+    }
+}
+
 /// Four servers survive a zone, and carry 2,000 of 2,400 requests/s.
 #[test]
 fn capacity_tries_less_demand_before_it_says_that_none_helps() {

@@ -1,5 +1,6 @@
 //! Traces an interruption in a logged trial back to its failure, and finds what was missing meanwhile.
 
+mod copies;
 mod dependencies;
 mod obstacles;
 mod repairs;

@@ -143,6 +143,13 @@ fn are_down_together(one: &obstacles::Obstacle, other: &obstacles::Obstacle) -> 
         && service != other_service
 }
 
+/// Whether both services run, but the same callers cannot reach them. One more link can then bring back both.
+fn are_cut_off_together(one: &obstacles::Obstacle, other: &obstacles::Obstacle) -> bool {
+    let is_cut_off =
+        |fault: &Fault| matches!(fault, Fault::Unreachable(_) | Fault::StaysForOthers(_) | Fault::KeepsQuorum { .. });
+    one.from == other.from && is_cut_off(&one.fault) && is_cut_off(&other.fault)
+}
+
 impl Setting<'_> {
     /// `alike` has one obstacle, or several that `are_down_together`.
     fn obstacle(&self, alike: &[obstacles::Obstacle], subject: Node) -> Obstacle {
@@ -205,7 +212,9 @@ impl Setting<'_> {
                 let spec = self.system.service(service);
                 let is_only_instance =
                     causes[..] == [Component::Instance(spec.instances.start)] && spec.instances.len() == 1;
-                let text = if is_only_instance {
+                let text = if is_only_instance && spec.is_managed {
+                    format!("{it} is down, as its SLA allows")
+                } else if is_only_instance {
                     format!("{it} is down, and has no second instance")
                 } else if *up == 0 {
                     format!("{it} has no instance{}", self.because(causes))
@@ -440,7 +449,8 @@ impl Setting<'_> {
         }
         let mut services: Vec<Service> = first.iter().filter_map(|one| one.chain.last().copied()).collect();
         let named = services.len();
-        for &service in ranked.iter().filter(|one| must_end(one)).filter_map(|one| one.chain.last()) {
+        let tied = ranked.iter().filter(|one| must_end(one) && !are_cut_off_together(one, &first[0]));
+        for &service in tied.filter_map(|one| one.chain.last()) {
             if !services.contains(&service) {
                 services.push(service);
             }

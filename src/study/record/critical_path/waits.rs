@@ -5,14 +5,13 @@ use super::walk::Step;
 use super::{Interruption, Setting};
 use hadr_core::numerals::number;
 use hadr_core::phrase::some_of;
-use hadr_results::amount::data_rate;
 use hadr_results::reason::{ScenarioKey, Wait, WaitFields, WaitKind};
 use hadr_scenario::model::{self, Via};
 use hadr_scenario::without_place;
 use hadr_sim::journal::{
     ClusterWait, FullLink, InstanceWait, Label, MaintenanceWait, ServiceWait, Task, TaskWait, UsersWait,
 };
-use hadr_sim::system::{Component, Group, Instance, LinkSpec, Person, Placement, Replication, Service, UserGroup};
+use hadr_sim::system::{Component, Group, Instance, Person, Placement, Replication, Service, UserGroup};
 
 /// The most other users of a link that a wait names.
 const NAMED: usize = 3;
@@ -39,17 +38,14 @@ impl Setting<'_> {
             Label::Repair(component, mode) => self.repair(component, mode, step.ended_at),
             Label::Failure(mode, wait) => self.of_failure(mode, wait),
             Label::Instance(instance, wait) => self.of_instance(instance, wait),
-            Label::Service(service, wait) => self.of_service(service, wait),
+            Label::Service(service, wait) => self.of_service(service, wait, step),
             Label::Cluster(group, wait) => self.of_cluster(group, wait),
             Label::Users(group, wait) => self.of_users(group, wait),
             Label::Tolerance(placement, need) => self.tolerance(placement, need as usize),
             Label::Task(task, person, wait) => self.of_task(task, person, wait),
             Label::Maintenance(key, wait) => self.of_maintenance(key, wait),
         };
-        let Term { kind, subject, mut text, key } = match &step.full_link {
-            Some(full) => self.over_link(term, step.label, full),
-            None => term,
-        };
+        let Term { kind, subject, mut text, key } = self.with_full_link(term, step);
         let is_countable =
             matches!(kind, WaitKind::Step | WaitKind::Restore | WaitKind::Start | WaitKind::Repair | WaitKind::Scaling);
         if step.count > 1 && is_countable {
@@ -83,25 +79,14 @@ impl Setting<'_> {
         .build()
     }
 
-    /// Puts a wait down to the link that has set its pace, which need not be the narrowest on its path.
-    fn over_link(&self, term: Term, label: Label, &FullLink { link, ref others, share, .. }: &FullLink) -> Term {
-        let mut term = match label {
-            Label::Service(service, ServiceWait::Transfer { .. }) => {
-                let mut whole = self.of_service(service, ServiceWait::Transfer { link, is_shared: false });
-                if let Some(rate) = share {
-                    let LinkSpec { name, bandwidth, .. } = self.system.link(link);
-                    let [rate, bandwidth] = [rate, *bandwidth].map(data_rate);
-                    whole.text =
-                        format!("{} over {name} at an average of {rate} out of {bandwidth}", self.data(service));
-                }
-                whole
-            }
-            _ => {
-                let name = &self.system.link(link).name;
-                let key = Some(format!("links.{name}.bandwidth"));
-                Term { text: format!("{} over {name}", term.text), key, ..term }
-            }
-        };
+    /// Adds the link that has held back a catch-up, and the other users of any link that has held back a wait.
+    fn with_full_link(&self, mut term: Term, step: &Step) -> Term {
+        let Some(FullLink { link, others, .. }) = &step.full_link else { return term };
+        if !matches!(step.label, Label::Service(_, ServiceWait::Transfer { .. })) {
+            let name = &self.system.link(*link).name;
+            term.text += &format!(" over {name}");
+            term.key = Some(format!("links.{name}.bandwidth"));
+        }
         if !others.is_empty() {
             let names = some_of(others.iter().map(|&other| self.service_name(other)), NAMED);
             term.text += &format!(", beside the data of {names}");
@@ -171,8 +156,8 @@ impl Setting<'_> {
         self.service_key(pool, "reschedule.evict_after")
     }
 
-    fn of_service(&self, service: Service, wait: ServiceWait) -> Term {
-        use WaitKind::{CatchUp, Detection, Rerouting, Restore, Scaling, SignIn, Start};
+    fn of_service(&self, service: Service, wait: ServiceWait, step: &Step) -> Term {
+        use WaitKind::{Detection, Rerouting, Restore, Scaling, SignIn, Start};
         let it = self.service_name(service);
         let key = |key| self.service_key(service, key);
         let check = self.health_check_key(service);
@@ -183,7 +168,7 @@ impl Setting<'_> {
             }
             ServiceWait::SpareDetection => {
                 let first = self.system.service(service).members[0];
-                return self.of_service(first, ServiceWait::HealthCheck { passes: false });
+                return self.of_service(first, ServiceWait::HealthCheck { passes: false }, step);
             }
             ServiceWait::SpareStart => (Start, format!("the spare {it} starts"), key("start")),
             ServiceWait::PrimaryDiscovery => (Rerouting, format!("callers find the new primary of {it}"), check),
@@ -205,18 +190,9 @@ impl Setting<'_> {
             ServiceWait::EmptyStart => {
                 (Restore, format!("{it} is set up without its data"), key("restore.start_empty"))
             }
-            ServiceWait::Copy { is_rebuild: false } => {
-                let bytes_per_second = self.system.sizes.get(&service).map_or(0.0, |size| size.restore_rate);
-                let text = format!("{} at {} MB/s", self.data(service), number(bytes_per_second / 1e6, 3));
-                (Restore, text, key("data.throughput"))
-            }
-            ServiceWait::Copy { is_rebuild: true } => (CatchUp, format!("a replica of {it} is rebuilt"), key("data")),
-            ServiceWait::Transfer { link, is_shared } => {
-                let LinkSpec { name, bandwidth, .. } = self.system.link(link);
-                let share = if is_shared { "a share of " } else { "" };
-                let text = format!("{} over {name} at {share}{}", self.data(service), data_rate(*bandwidth));
-                (Restore, text, format!("links.{name}.bandwidth"))
-            }
+            ServiceWait::Copy { is_rebuild: false } => self.copy(service, step),
+            ServiceWait::Copy { is_rebuild: true } => self.rebuild(service),
+            ServiceWait::Transfer { link, is_shared } => self.transfer(service, link, is_shared, step),
             ServiceWait::Paused { link, behind, has_others } => {
                 let name = &self.system.link(link).name;
                 let others = if has_others { " and others" } else { "" };
@@ -228,10 +204,9 @@ impl Setting<'_> {
         Term::new(it, term)
     }
 
-    /// `to copy 450 GB of db`. Only data with a size takes time to copy.
-    fn data(&self, service: Service) -> String {
-        let bytes = self.system.sizes.get(&service).map_or(0.0, |size| size.bytes);
-        format!("to copy {} GB of {}", number(bytes / 1e9, 3), self.service_name(service))
+    fn rebuild(&self, service: Service) -> (WaitKind, String, String) {
+        let text = format!("a replica of {} is rebuilt", self.service_name(service));
+        (WaitKind::CatchUp, text, self.service_key(service, "data"))
     }
 
     fn restore(&self, service: Service, source: Option<u32>) -> (WaitKind, String, String) {
@@ -301,7 +276,7 @@ impl Setting<'_> {
                 (Failover, format!("the failback of {it} waits for its check"), key("failback_check"))
             }
             ClusterWait::CatchUp => (CatchUp, format!("a replica of {it} catches up"), key("resync_per_hour")),
-            ClusterWait::Rebuild => return self.of_service(rules.service, ServiceWait::Copy { is_rebuild: true }),
+            ClusterWait::Rebuild => self.rebuild(rules.service),
         };
         Term::new(it, term)
     }

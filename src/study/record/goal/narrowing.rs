@@ -1,8 +1,9 @@
 //! Notes on the failures that an objective selects: what a PASS omits, and how to narrow a FAIL that no design avoids.
 
-use super::Goal;
 use super::selection::{Failed, Item, Selection};
+use super::{Aim, Goal};
 use crate::record::Outcome;
+use hadr_core::ordering::SharedSort;
 use hadr_results::failure_name::FailureName;
 use hadr_results::note::Note;
 use hadr_results::repeated::with_others;
@@ -31,7 +32,8 @@ impl Goal<'_> {
         notes
     }
 
-    /// What it would cover if it stated kinds instead of names, and if every incident were judged.
+    /// What it would cover if it stated kinds instead of names, and if every incident were judged; and the failures of
+    /// other kinds that exceed its limit.
     fn omissions(&self, singles: &[&Outcome], system: &System) -> Option<Note> {
         let widened = [&self.after, &self.then].map(|selection| (selection, named_kinds(selection, singles)));
         let is_omitted = |failure: &Disruption| {
@@ -54,7 +56,8 @@ impl Goal<'_> {
             if is_above { &mut above_limit } else { &mut within_limit }.push(usual_label(disruption, system));
         }
         let mut seen = BTreeSet::new();
-        for labels in [&mut above_limit, &mut within_limit] {
+        let mut other_kinds = self.unselected_above_limit(singles, system);
+        for labels in [&mut above_limit, &mut other_kinds, &mut within_limit] {
             labels.retain(|label| seen.insert(label.clone()));
         }
 
@@ -66,8 +69,34 @@ impl Goal<'_> {
             after: texts(&self.after),
             then: texts(&self.then),
             above_limit,
+            other_kinds,
             within_limit,
         })
+    }
+
+    /// The failures that only `after` keeps it from covering, and that typically exceed its limit; the worst first.
+    fn unselected_above_limit(&self, singles: &[&Outcome], system: &System) -> Vec<String> {
+        // A failback has its own clock. For an RPO on one kind, the views name the worst omission with its loss.
+        if self.is_on_failbacks() || matches!(self.objective, Aim::Rpo(_)) && self.after.only_kind().is_some() {
+            return Vec::new();
+        }
+        let mut found: Vec<(f64, String)> = Vec::new();
+        for Outcome { disruption, history, .. } in singles.iter().copied() {
+            let failed = Failed::alone(disruption);
+            let is_for_pairs = self.covers_pairs() && (disruption.is_scripted() || self.then.selects(failed));
+            let is_exempt = disruption.is_hypothetical() || self.skips(disruption.kind());
+            let is_in_hours = history.start.is_none_or(|start| self.covers_start(start));
+            if self.after.selects(failed) || is_for_pairs || is_exempt || !is_in_hours {
+                continue;
+            }
+            let value = self.measure(history, system);
+            if value > self.limit() + 1e-9 {
+                found.push((value, usual_label(disruption, system)));
+            }
+        }
+        // Single precision keeps rounding error from breaking a tie.
+        found.shared_sort_by(|a, b| (b.0 as f32).total_cmp(&(a.0 as f32)));
+        found.into_iter().map(|(_, label)| label).collect()
     }
 
     /// The names that select nothing: this design lacks them, or they never fail in that way.

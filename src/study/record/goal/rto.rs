@@ -187,7 +187,7 @@ impl Goal<'_> {
 
     /// Visits each part of the objective's subject, with what may still be down when the clock stops: see
     /// `TrialRecord::outages`.
-    fn visit_subjects(&self, rto: &Rto, system: &System, mut visit: impl FnMut(Affected, f64)) {
+    pub(super) fn visit_subjects(&self, rto: &Rto, system: &System, mut visit: impl FnMut(Affected, f64)) {
         let full = rto.level == ServedAt::Full;
         if let Subject::Services(services) = &self.of {
             for &service in services {

@@ -90,6 +90,26 @@ impl Goal<'_> {
         is_longer.then(|| Note::UsersDownLonger { subject, when: outcome.disruption.label(), duration })
     }
 
+    /// Beside an RTO that is met: the service-wide outages of all that its subject needs. No failure stands for them.
+    pub(crate) fn uncovered_outages(&self, verdict: &Verdict, system: &System) -> Option<Note> {
+        let Aim::Rto(rto) = self.objective else { return None };
+        let stated = &system.releases[system.bad_releases..];
+        if stated.is_empty() || verdict.verdict != Held::Met {
+            return None;
+        }
+        let mut needs = Vec::new();
+        self.visit_subjects(rto, system, |subject, _| needs.push(Dependencies::of(subject, system)));
+        let mut outages = Vec::new();
+        // A corruption is a release too, but has no instances.
+        for outage in stated {
+            let mut services = outage.instances.iter().map(|&instance| system.service_of(instance));
+            if services.any(|service| needs.iter().any(|needed| needed.contain(service))) {
+                outages.push(outage.name.clone());
+            }
+        }
+        (!outages.is_empty()).then_some(Note::OutagesNotCovered { outages })
+    }
+
     /// For each of its services: the user groups that need it, other than for a feature alone. With `full`, this
     /// includes the groups that its outage only degrades.
     fn users_by_service(&self, full: bool, system: &System) -> BTreeMap<Service, Vec<usize>> {
