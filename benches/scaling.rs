@@ -35,7 +35,7 @@ enum Analysis {
     Plan,
 }
 
-const AXES: [Axis; 18] = [
+const AXES: [Axis; 20] = [
     Axis { name: "services", usual: 20, scenario: services, analysis: Analysis::Run },
     Axis { name: "sites", usual: 3, scenario: sites, analysis: Analysis::Run },
     Axis { name: "servers", usual: 30, scenario: servers, analysis: Analysis::Run },
@@ -63,6 +63,8 @@ const AXES: [Axis; 18] = [
         analysis: Analysis::Stress,
     },
     Axis { name: "branches with one crew", usual: 10, scenario: shared_crew, analysis: Analysis::Run },
+    Axis { name: "servers patched weekly, capacity", usual: 100, scenario: weekly_fleet, analysis: Analysis::Capacity },
+    Axis { name: "applications", usual: 25, scenario: estate, analysis: Analysis::Run },
     Axis { name: "applications, plan", usual: 25, scenario: estate, analysis: Analysis::Plan },
 ];
 const ZONES: &str = "places: {east: {zones: 3}}\n";
@@ -198,6 +200,16 @@ fn half_used(count: u32) -> String {
 
 fn fleet(count: u32) -> String {
     half_used(count) + "maintenance: {patch: {of: web, every: 1 month, duration: 5 min}}"
+}
+
+/// With 1,000 servers, a round takes half of the week.
+fn weekly_fleet(count: u32) -> String {
+    let rate = 80 * count;
+    format!(
+        "services: {{api: {{instances: {count}, capacity_each: 200 rps}}}}\n\
+         users: {{apps: {{rate: {rate} rps, enter: api}}}}\n\
+         maintenance: {{patch: {{of: api, every: 1 week, duration: 5 min}}}}"
+    )
 }
 
 fn judged_pairs(count: u32) -> String {

@@ -3,5 +3,7 @@
 #[doc(hidden)]
 pub use crate::compat::{cases, losses};
 #[doc(hidden)]
+pub use hadr_sim::simulated_instants;
+#[doc(hidden)]
 pub use hadr_study::{Asked, Runner, begin, run};
 pub use hadr_study::{Phase, Progress};

@@ -93,7 +93,12 @@ impl RepeatedSites {
     pub fn neutral(&self, text: &str, site: &str) -> String {
         let neutral =
             |word| self.words.get(word).filter(|local| local.site == site).map_or(word, |local| &*local.neutral);
-        name_parts(text).flat_map(|(word, separator)| [neutral(word), separator]).collect()
+        let mut neutral_text = String::with_capacity(text.len());
+        for (word, separator) in name_parts(text) {
+            neutral_text.push_str(neutral(word));
+            neutral_text.push_str(separator);
+        }
+        neutral_text
     }
 
     /// Gives the counterpart of a name if two equal sites trade places.
@@ -231,7 +236,7 @@ impl RepeatedSites {
             }
 
             // `@any` prefers the sites in file order.
-            let is_any = name_parts(text).any(|(word, _)| word == "any") && text.contains('@');
+            let is_any = text.contains('@') && name_parts(text).any(|(word, _)| word == "any");
             if is_any {
                 for site in self.places.values().flatten() {
                     if scenario.services.contains_key(&format!("{}@{site}", without_place(text))) {
@@ -300,15 +305,29 @@ fn words_of<'s>(sites: impl Iterator<Item = &'s String>, scenario: &Scenario) ->
 
 /// The keys and texts in a value, without those of a `repair`: failures at random times join its queue in any order.
 fn texts(value: &Value) -> Vec<&str> {
+    let mut all = Vec::new();
+    add_texts(value, &mut all);
+    all
+}
+
+fn add_texts<'v>(value: &'v Value, all: &mut Vec<&'v str>) {
     match value {
-        Value::String(text) => vec![text],
-        Value::Array(items) => items.iter().flat_map(texts).collect(),
-        Value::Object(entries) => {
-            let is_repair = |key: &str, child: &Value| key == "repair" && child.get("by").is_some();
-            let others = entries.iter().filter(|(key, child)| !is_repair(key, child));
-            others.flat_map(|(key, child)| [vec![key.as_str()], texts(child)].concat()).collect()
+        Value::String(text) => all.push(text),
+        Value::Array(items) => {
+            for item in items {
+                add_texts(item, all);
+            }
         }
-        Value::Null | Value::Bool(_) | Value::Number(_) => Vec::new(),
+        Value::Object(entries) => {
+            for (key, child) in entries {
+                let is_repair = key == "repair" && child.get("by").is_some();
+                if !is_repair {
+                    all.push(key);
+                    add_texts(child, all);
+                }
+            }
+        }
+        Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }
 }
 

@@ -28,6 +28,12 @@ pub fn find<'s>(scenario: &'s Scenario, name: &str, here: Option<&str>) -> Resul
     if let Some((exact, _)) = exact {
         return Ok(vec![exact]);
     }
+    // Nothing is nearer than the same place, so the services of all other places need not be sorted.
+    if let (None, Some(here)) = (at, here)
+        && let Some((local, _)) = scenario.services.get_key_value(format!("{base}@{here}").as_str())
+    {
+        return Ok(vec![local]);
+    }
     let from = here.map(|here| (here, site(scenario, here)));
     let all = each(scenario, base).into_iter();
     let mut all: Vec<(u8, &str, &str)> =

@@ -23,7 +23,7 @@ impl SchedulePhase {
     }
 }
 
-/// For a trial without random numbers.
+/// For a trial without random numbers. Only `cohorts` applies to a random one too.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Deviation {
     /// The quantile that replaces the mean of every duration.
@@ -32,12 +32,14 @@ pub struct Deviation {
     pub failed: Option<AttemptSet>,
     /// Demand keeps the level that it has at this time of the week, in seconds.
     pub demand_at: Option<f64>,
+    /// Users move and retry in so few cohorts: see `Schedule::progress`. Ramps must be disabled, since they assume all.
+    pub cohorts: Option<u8>,
 }
 
 impl Deviation {
     /// `tail` is the probability of a longer duration.
     pub fn at_tail(tail: f64, failed: Option<AttemptSet>) -> Self {
-        Self { quantile: Some(1.0 - tail), failed, demand_at: None }
+        Self { quantile: Some(1.0 - tail), failed, ..Self::default() }
     }
 }
 

@@ -39,6 +39,7 @@ pub mod system;
 pub mod traffic;
 mod trial;
 mod watch;
+mod worklist;
 
 pub use admitted::Admitted;
 pub use attempts::{Action, Attempt, AttemptId, Attempts};
@@ -46,7 +47,7 @@ pub use compat::*;
 pub use deviation::{AttemptSet, Deviation, SchedulePhase};
 pub use exposure::Exposure;
 pub use health::{Failure, Occurrence, Source};
-pub use limits::{Activity, EventLimit};
+pub use limits::{Activity, EventLimit, simulated_instants};
 pub use link_use::{Direction, LinkUse};
 pub use order::{LoggedEvent, NoEffect};
 pub use people::{Decision, Work};

@@ -3,6 +3,7 @@
 use super::order::{Event, Order};
 use super::system::{Service, System};
 use std::mem::discriminant;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 /// A limit on events that grows with the system. Simultaneous events count as one.
 struct Budget {
@@ -15,6 +16,19 @@ const CASCADE: Budget = Budget { fixed: 1_000_000, each: 200 };
 const TOTAL: Budget = Budget { fixed: 50_000_000, each: 5_000 };
 /// The limits are checked, and the activity is judged, after so many events.
 const INTERVAL: u64 = 4096;
+
+/// Only for diagnosis: no trial reads it.
+static SIMULATED_INSTANTS: AtomicU64 = AtomicU64::new(0);
+
+/// The instants of all trials of this process so far. It measures work, and is repeatable on one thread.
+#[doc(hidden)]
+pub fn simulated_instants() -> u64 {
+    SIMULATED_INSTANTS.load(Relaxed)
+}
+
+pub(super) fn add_simulated_instants(instants: u64) {
+    SIMULATED_INSTANTS.fetch_add(instants, Relaxed);
+}
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum EventLimit {

@@ -3,17 +3,19 @@
 //! The causes of downtime cannot show that: a primary that stays in another site makes users wait for a link, so the
 //! link is the cause.
 
+use crate::annual::Baseline;
 use crate::execution::context::Context;
 use crate::execution::options::Asked;
 use crate::record::Goal;
-use crate::{Runner, impact};
+use crate::record::annual::{Estimates, add_rows};
+use crate::{First, Runner, impact};
 use hadr_core::checkpoint::Unit;
 use hadr_core::event::Subject;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::seconds::{MINUTE, YEAR};
 use hadr_results::failback::{FailbackEffect, MissingFailback};
 use hadr_results::weakness::WeaknessKind;
-use hadr_results::{Metric, Report, ReportBuilder, Row};
+use hadr_results::{Metric, Report, ReportBuilder, Row, SamplingSummary};
 use hadr_scenario::find::{site, spots};
 use hadr_scenario::model::{Failback, Service, Writers};
 use hadr_scenario::{Scenario, without_place};
@@ -26,6 +28,8 @@ const NOTABLE_SECONDS: f64 = MINUTE;
 /// The second estimate is no more precise than a default one, which has at least so many trials.
 const PRECISION: f64 = 0.1;
 const FEWEST_TRIALS: u32 = 12;
+/// The relative half-width at which the figures of a clear saving are good enough for advice.
+const ROUGH_PRECISION: f64 = 0.25;
 
 impl Runner<'_> {
     /// Adds the finding to a report that has its annual estimate, and records it for a recommendation.
@@ -34,12 +38,13 @@ impl Runner<'_> {
         context: &Context,
         scenario: &Scenario,
         asked: &Asked,
+        annual: &Baseline,
         report: &mut ReportBuilder,
     ) {
         // Of a design that is only compared, no finding is shown, so it matters only where downtime can decide.
         let can_decide = scenario.has_annual_objectives() || expected_cost(report).is_some();
-        let has_downtime = totals(report).any(|row| row.value * YEAR >= NOTABLE_SECONDS);
-        if (asked.verdicts_only && !can_decide) || !has_downtime || context.is_stopped() {
+        let thresholds: Vec<Threshold> = totals(report).filter_map(Threshold::of).collect();
+        if (asked.verdicts_only && !can_decide) || thresholds.is_empty() || context.is_stopped() {
             return;
         }
         let services = staying_away(scenario);
@@ -47,8 +52,9 @@ impl Runner<'_> {
             return;
         }
 
-        let compute =
-            |_: &Context| compare(report, &self.estimate_with_failback(scenario, &services, asked)?, &services);
+        let compute = |_: &Context| {
+            compare(report, &self.estimate_with_failback(scenario, &services, &thresholds, asked, annual)?, &services)
+        };
         // Shards that divide the trials of a design have no estimate of it, so the merge does this work.
         let is_saved = context.checkpoint.is_some_and(|checkpoint| checkpoint.store.striped.is_none());
         let missing = if is_saved {
@@ -64,8 +70,16 @@ impl Runner<'_> {
         report.standing_mut().missing_failback = Some(missing);
     }
 
-    /// A report with only the annual estimate; none if that has not run to its end.
-    fn estimate_with_failback(&self, scenario: &Scenario, services: &[&str], asked: &Asked) -> Option<Report> {
+    /// A report with only the annual estimate; none if that was stopped. It has the sampling plan of `annual`, the
+    /// first estimate, and ends as soon as it is clear whether a user group gets below its threshold.
+    fn estimate_with_failback(
+        &self,
+        scenario: &Scenario,
+        services: &[&str],
+        thresholds: &[Threshold],
+        asked: &Asked,
+        annual: &Baseline,
+    ) -> Option<Report> {
         let mut changed = scenario.clone();
         for &name in services {
             changed.services.get_mut(name)?.failover.as_mut()?.failback = Failback::Immediate;
@@ -76,13 +90,62 @@ impl Runner<'_> {
 
         let system = System::new(&changed);
         let goals = Goal::all(&changed, &system);
-        let runner = Runner { checkpoint: None, ..self.quiet() };
-        let context = runner.context(&changed, &system, &goals, asked);
+        let baseline = Some(First { annual: Some(annual.for_failback()), failures: None });
+        let runner = Runner { checkpoint: None, baseline, ..self.quiet() };
+        let first_trials = annual.trials();
+        let is_answered = |estimates: &Estimates, summary: &SamplingSummary, simulated: &System| {
+            let has_rough_figures = summary.precision.is_some_and(|precision| precision <= ROUGH_PRECISION);
+            // Further trials gain little, since the error of the first estimate remains.
+            if has_rough_figures && estimates.trials >= first_trials {
+                return true;
+            }
+            let mut so_far = impact::empty(&changed, &system);
+            add_rows(estimates, simulated, &mut so_far);
+            thresholds.iter().all(|threshold| threshold.is_out_of_reach(&so_far))
+                || (has_rough_figures && thresholds.iter().any(|threshold| threshold.is_clearly_passed(&so_far)))
+        };
+        let context = Context { is_answered: Some(&is_answered), ..runner.context(&changed, &system, &goals, asked) };
         let mut report = impact::empty(&changed, &system);
         runner.estimate_year(&context, &changed, &mut report);
         let is_settled = context.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty());
         (is_settled && !context.is_stopped()).then(|| report.finish())
     }
+}
+
+/// The unavailability that a failback must take a user group below, to be reported.
+struct Threshold {
+    users: String,
+    unavailability: f64,
+    /// The unavailability without a failback.
+    before: f64,
+}
+
+impl Threshold {
+    /// None if even a failback that ends all downtime would not be reported. A saving within the interval of the `total`
+    /// is within `sampling_error` too.
+    fn of(total: &Row) -> Option<Self> {
+        let (low, _) = total.interval?;
+        let unavailability = low.min(total.value - notable_saving(total.value * YEAR) / YEAR);
+        (unavailability > 0.0).then(|| Self { users: total.of.clone(), unavailability, before: total.value })
+    }
+
+    /// Whether the whole interval of the estimate with a failback is above it.
+    fn is_out_of_reach(&self, with_failback: &Report) -> bool {
+        let interval = totals(with_failback).find(|row| row.of == self.users).and_then(|row| row.interval);
+        interval.is_some_and(|(low, _)| low >= self.unavailability)
+    }
+
+    /// Whether the whole interval is below it, and narrow in relation to the saving.
+    fn is_clearly_passed(&self, with_failback: &Report) -> bool {
+        let Some(row) = totals(with_failback).find(|row| row.of == self.users) else { return false };
+        let Some((_, high)) = row.interval else { return false };
+        high < self.unavailability && high - row.value <= ROUGH_PRECISION * (self.before - row.value)
+    }
+}
+
+/// Both are in seconds a year.
+fn notable_saving(downtime: f64) -> f64 {
+    (NOTABLE_SHARE * downtime).max(NOTABLE_SECONDS)
 }
 
 /// The failover groups that nothing moves back, and for which it can matter which member is the primary. In file order.
@@ -125,7 +188,7 @@ fn compare(report: &Report, with_failback: &Report, services: &[&str]) -> Option
         let Some(changed) = totals(with_failback).find(|other| other.of == row.of) else { continue };
         let effect =
             FailbackEffect { users: row.of.clone(), downtime: row.value * YEAR, with_failback: changed.value * YEAR };
-        let least = (NOTABLE_SHARE * effect.downtime).max(NOTABLE_SECONDS).max(sampling_error(row, changed) * YEAR);
+        let least = notable_saving(effect.downtime).max(sampling_error(row, changed) * YEAR);
         if effect.saved() > least { notable.push(effect) } else { others.push(effect) }
     }
     notable.shared_sort_by(|a, b| a.saved().total_cmp(&b.saved()));

@@ -281,6 +281,7 @@ impl<'a> Runner<'a> {
             memo: None,
             reference,
             extent: self.request.extent,
+            is_answered: None,
             seed: asked.seed.unwrap_or(scenario.study.seed),
             threads: thread_count(asked.threads),
             stop: self.stop,
@@ -315,8 +316,10 @@ impl<'a> Runner<'a> {
         } else {
             self.estimate_year(&context, scenario, &mut report)
         };
-        if self.request.weighs_failback && baseline.is_some() {
-            self.weigh_failback(&context, scenario, asked, &mut report);
+        if self.request.weighs_failback
+            && let Some(annual) = &baseline
+        {
+            self.weigh_failback(&context, scenario, asked, annual, &mut report);
         }
         report.interrupted = context.is_interrupted();
         findings::observed::add_crash_loops(

@@ -363,3 +363,12 @@ fn an_interrupt_after_the_timeline_says_that_the_objectives_are_not_judged() {
     assert_eq!(status.code(), Some(130));
     assert_says(&String::from_utf8_lossy(&stderr), &["the timeline is complete, but the objectives are not judged"]);
 }
+
+#[test]
+fn counting_instants_is_repeatable_and_changes_no_output() {
+    let run = |options: &str| hadr(&format!("run tests/fixtures/cli/pair.yaml --threads 1 {options}"));
+    let [plain, counted, again] = ["", "--count-instants", "--count-instants"].map(run);
+    assert_eq!((&counted.stdout, &counted.stderr), (&plain.stdout, &again.stderr));
+    let count = counted.stderr.lines().find_map(|line| line.strip_prefix("instants: ")).expect("a count");
+    assert!(count.parse::<u64>().unwrap() > 0);
+}

@@ -139,6 +139,24 @@ fn a_result_without_a_replay_or_with_a_damaged_one_gives_a_page() {
     assert!(!page_of(&saved).contains("<script"));
 }
 
+/// Each server has two tracks, with a step of four numbers for each other one: at least 5 million numbers for 800.
+#[test]
+fn the_replay_of_maintenance_is_cut_short_only_in_a_large_fleet() {
+    for (servers, is_cut_short) in [(100, false), (800, true)] {
+        let scenario = format!(
+            "hadr: 1\n\
+             services: {{api: {{instances: {servers}, capacity_each: 200 rps}}}}\n\
+             users: {{apps: {{rate: 8000 rps, enter: api}}}}\n\
+             maintenance: {{patch: {{of: api, every: 1 week, duration: 5 min}}}}"
+        );
+        let replay = saved_replay(&study_mean_times(&model(&scenario)));
+        let failures = items(&replay["recording"]["failures"]);
+        assert_eq!(failures.iter().any(|failure| failure["is_cut_short"] == true), is_cut_short, "{servers}");
+        let numbers: usize = items(&replay["recording"]["tracks"]).iter().map(|track| items(track).len()).sum();
+        assert!(numbers < 3_000_000, "{numbers}");
+    }
+}
+
 fn only(design: &Model, when: &str) -> Report {
     Study::new(design).only(when).trials(0).without_annual_estimate().run().expect("a report")
 }

@@ -2,8 +2,10 @@
 
 use crate::support::{MustReplace, assert_says, model};
 use hadr::results::Metric;
+use hadr::study::{Phase, Progress};
 use hadr::{Report, Study, read_report, view};
 use serde_json::Value;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 const YEAR: f64 = 365.25 * 86_400.0;
 
@@ -143,5 +145,31 @@ fn a_summary_with_variants_names_a_missing_failback_once() {
         let summary = view::answer(&run(&format!("{text}what_if: {{other: {variant}}}")), false);
         let summary = summary.split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(summary.matches("never fails back").count(), 1, "{summary}");
+    }
+}
+
+/// How many annual estimates a study begins.
+fn estimates(study: Study) -> u32 {
+    let count = AtomicU32::new(0);
+    let on_progress = |progress: Progress| _ = count.fetch_add(u32::from(progress.phase == Phase::Planning), Relaxed);
+    study.trials(0).on_progress(on_progress).run().unwrap();
+    count.load(Relaxed)
+}
+
+/// One trial gives no interval, so no saving could be beyond sampling error.
+#[test]
+fn there_is_no_second_estimate_if_no_saving_could_be_reported() {
+    let short = TWO_SITES.must_replace("20 years", "5 years");
+    assert_eq!(estimates(Study::new(&model(&short))), 2);
+    assert_eq!(estimates(Study::new(&model(&short)).without_failback_estimate()), 1);
+    assert_eq!(estimates(Study::new(&model(&short.must_replace("trials: 12", "trials: 1")))), 1);
+}
+
+/// A failback spares `eastern` nearly all its downtime, and adds to that of `western`, which must not end the estimate.
+#[test]
+fn a_clear_saving_is_found_if_the_estimates_choose_their_trials() {
+    let model = model(&TWO_SITES.must_replace("20 years, trials: 12", "5 years"));
+    for seed in 0..3 {
+        assert!(finding(&Study::new(&model).seed(seed).trials(0).run().unwrap()).is_some(), "seed {seed}");
     }
 }

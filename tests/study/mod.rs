@@ -12,6 +12,7 @@ mod disasters;
 mod events;
 mod exemptions;
 mod failback;
+mod fewer_instants;
 mod fixes;
 mod named_failures;
 mod never_fails;

@@ -90,9 +90,14 @@ impl Job<'_> {
     }
 }
 
-/// Leaves out the annual estimate, unless an objective of the `preview` needs it.
+/// Leaves out the annual estimate, unless an objective of the `preview` needs it: if that is missed, its main cause can
+/// be the deciding failure. No verdict needs the estimate with a failback.
 pub fn for_verdicts<'a>(study: Study<'a>, preview: &Report) -> Study<'a> {
-    if preview.objectives.iter().any(Verdict::is_annual) { study } else { study.without_annual_estimate() }
+    if preview.objectives.iter().any(Verdict::is_annual) {
+        study.without_failback_estimate()
+    } else {
+        study.without_annual_estimate()
+    }
 }
 
 /// A timeline has no verdicts, so this explains its exit code. The study may have stopped at the first miss.

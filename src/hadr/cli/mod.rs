@@ -12,6 +12,7 @@ mod csv;
 mod end;
 mod explain;
 mod fit;
+mod forecast;
 mod help;
 mod import;
 mod init;
@@ -59,6 +60,9 @@ The language reference is docs/language.md in the source; `hadr schema` describe
 struct Args {
     #[command(subcommand)]
     verb: Verb,
+    /// Print the number of simulated instants on the standard error, as a measure of work
+    #[arg(long, global = true, hide = true)]
+    count_instants: bool,
 }
 
 #[derive(Subcommand)]
@@ -90,7 +94,16 @@ fn run() -> Result<end::End, end::Failure> {
     for warning in &arguments.warnings {
         console::say(&format!("warning: {warning}"));
     }
-    match parse::arguments::<Args>(help::with_groups(Args::command()), &arguments.words).verb {
+    let Args { verb, count_instants } = parse::arguments(help::with_groups(Args::command()), &arguments.words);
+    let end = dispatch(verb);
+    if count_instants {
+        console::say_verbatim(&format!("instants: {}", hadr::study::simulated_instants()));
+    }
+    end
+}
+
+fn dispatch(verb: Verb) -> Result<end::End, end::Failure> {
+    match verb {
         Verb::Init(init) => init.run(),
         Verb::Import(import) => import.run(),
         Verb::Completions(completions) => completions.run(Args::command()),

@@ -1,75 +1,87 @@
-//! The progress bar. It is drawn only on a terminal, and erased before the result is printed.
+//! The progress bar of a whole study, below its first results. Both are drawn only on a terminal, and erased before the
+//! result is printed.
 
-use super::console::error_style;
-use hadr::phrase::{cut, one_line};
+use super::console::{color, error_style};
+use super::forecast::Forecast;
+use hadr::phrase::{cut, one_line, plural};
 use hadr::results::Report;
 use hadr::results::amount::{count, percent, time};
 use hadr::study::{Phase, Progress};
 use hadr::view;
-use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use indicatif::{ProgressBar, ProgressFinish, ProgressState, ProgressStyle};
+use std::fmt::Write;
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+use terminal_size::{Height, terminal_size_of};
 
 const REFRESH: Duration = Duration::from_millis(100);
+/// The width of the bar, in columns.
+const WIDTH: usize = 16;
+/// The rows of the terminal that the first results leave to the title, the bar and the empty lines around them.
+const SPARE_ROWS: usize = 5;
 
 pub struct Bar {
     bar: ProgressBar,
-    /// The first design's failure table, shown above the bar.
-    table: OnceLock<String>,
-    state: Mutex<State>,
+    /// The bar locks this while it draws, so no method of the bar may be called with the lock held.
+    state: Arc<Mutex<State>>,
 }
 
 struct State {
-    design: String,
-    phase: Option<Phase>,
-    phase_began: Instant,
-    drawn: Instant,
-    /// When the second design began. The first takes longer than the others, so it is no guide.
-    second_began: Option<Instant>,
-    /// The forecast end of a study of many designs.
-    end: Option<Instant>,
+    began: Instant,
+    /// The name of the current design; none if there is only one.
+    title: Option<String>,
+    /// What is being simulated, as the beginning of the status.
+    subject: String,
+    progress: Option<Progress>,
+    /// None once the rest of the work cannot be foreseen.
+    forecast: Option<Forecast>,
+    has_shown_failures: bool,
 }
 
 impl Bar {
     pub fn new() -> Self {
-        let style = ProgressStyle::with_template("{prefix}{spinner} {bar:16} {msg}").expect("the template is valid");
+        let state = Arc::new(Mutex::new(State {
+            began: Instant::now(),
+            title: None,
+            subject: String::new(),
+            progress: None,
+            forecast: Some(Forecast::new()),
+            has_shown_failures: false,
+        }));
+        // The line is made for each frame, so the time left also counts down in a phase that reports nothing.
+        let drawn = Arc::clone(&state);
+        let draw = move |_: &ProgressState, out: &mut dyn Write| _ = out.write_str(&lock(&drawn).line());
+        let style = ProgressStyle::with_template("{prefix}{spinner} {line}").expect("the template is valid");
         let bar = if super::old_flags::get().hides_progress { ProgressBar::hidden() } else { ProgressBar::new(1) };
-        let bar = bar.with_style(style).with_finish(ProgressFinish::AndClear);
+        let bar = bar.with_style(style.with_key("line", draw)).with_finish(ProgressFinish::AndClear);
         if !bar.is_hidden() {
             bar.enable_steady_tick(REFRESH);
         }
-        let state = State {
-            design: String::new(),
-            phase: None,
-            phase_began: Instant::now(),
-            drawn: Instant::now(),
-            second_began: None,
-            end: None,
-        };
-        Self { bar, table: OnceLock::new(), state: Mutex::new(state) }
+        Self { bar, state }
     }
 
     /// Names the design that runs next, if there are several.
     pub fn start_design(&self, title: &str, number: usize, designs: usize) {
+        let mut state = lock(&self.state);
         if designs > 1 {
-            let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-            state.design = format!("{number}/{designs} {}: ", cut(&one_line(view::design_title(title)), 16));
-            state.phase = None;
-            if number == 2 {
-                state.second_began = Some(Instant::now());
-            }
-            state.end = state
-                .second_began
-                .and_then(|began| time_left(began.elapsed(), number, designs))
-                .map(|left| Instant::now() + left);
+            let title = one_line(view::design_title(title));
+            state.subject = format!("{number}/{designs} {}: ", cut(&title, 16));
+            state.title = Some(title);
+        }
+        state.progress = None;
+        let now = state.now();
+        if let Some(forecast) = &mut state.forecast {
+            forecast.start_design(now, number, designs);
         }
     }
 
-    /// Names the objective for which a fix is searched, and counts the simulations for it.
+    /// Names the objective for which a fix is searched, and counts the simulations for it. Their number is not known.
     pub fn start_probe(&self, objective: &str, tried: usize) {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        state.design = format!("fix for {}, try {}: ", cut(&one_line(objective), 16), tried + 1);
-        state.phase = None;
+        let mut state = lock(&self.state);
+        state.subject = format!("fix for {}, try {}: ", cut(&one_line(objective), 16), tried + 1);
+        state.progress = None;
+        state.forecast = None;
     }
 
     /// Hides the bar while something else is printed.
@@ -77,67 +89,88 @@ impl Bar {
         self.bar.suspend(print);
     }
 
-    /// The table of `show_failures` takes its place.
+    /// `show_failures` replaces it.
     pub fn show_preview(&self, report: &Report) {
-        if !self.bar.is_hidden() && self.table.get().is_none() {
-            self.bar.set_prefix(format!("\n{}\n", error_style(false).failures(report)));
+        let is_replaced = lock(&self.state).has_shown_failures;
+        if !self.bar.is_hidden() && !is_replaced {
+            self.show(&error_style(false).failures(report));
         }
     }
 
+    /// Shows the verdicts of the first design that need no annual estimate, or else its table of failures.
     pub fn show_failures(&self, report: &Report) {
-        if !self.bar.is_hidden() {
-            self.bar
-                .set_prefix(self.table.get_or_init(|| format!("\n{}\n", error_style(false).failures(report))).clone());
+        let is_first = !std::mem::replace(&mut lock(&self.state).has_shown_failures, true);
+        if is_first && !self.bar.is_hidden() {
+            let title = lock(&self.state).title.clone();
+            self.show(&verdicts(report, title.as_deref()).unwrap_or_else(|| error_style(false).failures(report)));
         }
+    }
+
+    /// Puts as much of a text above the bar as leaves that in view.
+    fn show(&self, text: &str) {
+        let rows = terminal_size_of(io::stderr()).map_or(usize::MAX, |(_, Height(rows))| rows.into());
+        let lines: Vec<&str> = text.lines().take(rows.saturating_sub(SPARE_ROWS)).collect();
+        self.bar.set_prefix(format!("\n{}\n\n", lines.join("\n")));
     }
 
     pub fn update(&self, progress: Progress) {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        if state.phase.replace(progress.phase) != Some(progress.phase) {
-            state.phase_began = Instant::now();
-        } else if state.drawn.elapsed() < REFRESH {
-            return;
+        let mut state = lock(&self.state);
+        state.progress = Some(progress);
+        let now = state.now();
+        if let Some(forecast) = &mut state.forecast {
+            forecast.note_progress(now, progress.phase, progress.done, progress.expected);
         }
-        state.drawn = Instant::now();
-        self.bar.set_length(progress.expected.max(1));
-        self.bar.set_position(progress.done);
-        self.bar.set_message(state.design.clone() + &status(progress, &state));
     }
 }
 
-/// For the designs from this `number` on, at the pace of those since the second.
-fn time_left(elapsed: Duration, number: usize, designs: usize) -> Option<Duration> {
-    (number > 2).then(|| elapsed.mul_f64((designs + 1 - number) as f64 / (number - 2) as f64))
+fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {
+    state.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn status(Progress { phase, done, expected, precision, .. }: Progress, state: &State) -> String {
-    if let Some(left) = state.end.and_then(|end| end.checked_duration_since(Instant::now())) {
-        return format!("about {} left for all designs", time(left.as_secs_f64().ceil()));
+impl State {
+    /// In seconds since the study began.
+    fn now(&self) -> f64 {
+        self.began.elapsed().as_secs_f64()
     }
-    let elapsed = state.phase_began.elapsed();
+
+    /// The bar, the time left, and what is being done.
+    fn line(&mut self) -> String {
+        let now = self.now();
+        let mut line = String::new();
+        if let Some(forecast) = &mut self.forecast {
+            forecast.advance(now);
+            let filled = (forecast.share() * WIDTH as f64) as usize;
+            line = format!("{}{} ", "█".repeat(filled), "░".repeat(WIDTH - filled));
+            line.extend(forecast.time_left().map(|left| format!("{} left, ", time(left.ceil().max(1.0)))));
+        }
+        line + &self.subject + &self.progress.map_or("starting".into(), status)
+    }
+}
+
+fn status(Progress { phase, done, precision, .. }: Progress) -> String {
     let name = match phase {
         Phase::Failures => "failure",
         Phase::Annual => "annual",
-        Phase::Pairs => "double-failure",
-        _ => return "searching for rare failure combinations".into(),
+        Phase::Pairs => "pair",
+        Phase::Starts => return "finding worst starts".into(),
+        _ => return "finding rare failures".into(),
     };
-    let mut parts = vec![format!("{} {name} trials", count(done as f64))];
-    parts.extend(precision.map(|precision| format!("±{}", percent(precision))));
-    if done > 0 && elapsed >= REFRESH {
-        let left = elapsed.as_secs_f64() * expected.saturating_sub(done) as f64 / done as f64;
-        parts.push(format!("{} left", time(left.ceil())));
-    }
-    parts.join(", ")
+    let precision = precision.map(|precision| format!(", ±{}", percent(precision)));
+    format!("{} {name} trials{}", count(done as f64), precision.unwrap_or_default())
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Designs 2 to 11 took 20 s, and 12 to 100 remain.
-    #[test]
-    fn the_time_left_covers_all_designs() {
-        assert_eq!(time_left(Duration::from_secs(20), 12, 100), Some(Duration::from_secs(178)));
-        assert_eq!(time_left(Duration::ZERO, 2, 100), None);
+/// The verdicts on failures, below a line that says what they leave open. None if there are no such objectives.
+fn verdicts(report: &Report, title: Option<&str>) -> Option<String> {
+    let mut known = report.clone();
+    known.objectives.retain(|verdict| !verdict.is_annual());
+    if known.objectives.is_empty() {
+        return None;
     }
+    let mut heading = title.map_or("Verdicts so far".into(), |title| format!("Verdicts so far for {title}"));
+    let annual = report.objectives.len() - known.objectives.len();
+    if annual > 0 {
+        heading += &format!(", without {}", plural(annual, "annual objective"));
+    }
+    let style = error_style(color(&io::stderr()));
+    Some(format!("{}:\n{}", style.message(&heading).trim_end(), style.verdict(&known)))
 }

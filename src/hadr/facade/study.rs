@@ -34,6 +34,7 @@ pub struct Study<'a> {
     on_event: Box<dyn Fn(Event) + Sync + 'a>,
     work_dir: Option<PathBuf>,
     is_until_decided: bool,
+    weighs_failback: bool,
 }
 
 /// The result of the shards so far.
@@ -58,6 +59,7 @@ impl<'a> Study<'a> {
             on_event: Box::new(|_| {}),
             work_dir: None,
             is_until_decided: false,
+            weighs_failback: true,
         }
     }
 
@@ -114,6 +116,13 @@ impl<'a> Study<'a> {
     /// or with a work directory.
     pub fn until_decided(self) -> Self {
         Self { is_until_decided: true, ..self }
+    }
+
+    /// Skips the second annual estimate, which only the finding on a missing failback needs. Not for a work directory,
+    /// which does not record it.
+    #[doc(hidden)]
+    pub fn without_failback_estimate(self) -> Self {
+        Self { weighs_failback: false, ..self }
     }
 
     /// The smallest difference that marks a design as better or worse. The default is 60 seconds.
@@ -405,7 +414,8 @@ impl<'a> Study<'a> {
             _ => Extent::Whole,
         };
         let verdicts_only = runner.request.extent == Extent::UntilDecided;
-        runner.request.weighs_failback = !verdicts_only && !matches!(analysis, Analysis::Sensitivity);
+        runner.request.weighs_failback =
+            self.weighs_failback && !verdicts_only && !matches!(analysis, Analysis::Sensitivity);
         runner.request.needs_single_points = !matches!(analysis, Analysis::Optimize(_));
         runner.request.needs_replay = !verdicts_only && replay::covers_all(analysis, designs);
         let seed = Some(self.common_seed(designs));

@@ -17,12 +17,29 @@ pub fn name_parts(text: &str) -> impl Iterator<Item = (&str, &str)> {
     let mut rest = Some(text);
     std::iter::from_fn(move || {
         let text = rest.take()?;
-        let separators =
-            ["@", "/", " to "].into_iter().filter_map(|separator| Some((text.find(separator)?, separator)));
-        let Some((at, separator)) = separators.min() else { return Some((text, "")) };
+        let Some((at, separator)) = first_separator(text) else { return Some((text, "")) };
         rest = Some(&text[at + separator.len()..]);
         Some((&text[..at], separator))
     })
+}
+
+/// The position of the first separator of a reference, and that separator. One pass over the bytes, because every key
+/// and name of a scenario with repeated sites is split.
+fn first_separator(text: &str) -> Option<(usize, &'static str)> {
+    let mut rest = text.as_bytes();
+    loop {
+        let separator = match rest {
+            [] => return None,
+            [b'@', ..] => "@",
+            [b'/', ..] => "/",
+            [b' ', b't', b'o', b' ', ..] => " to ",
+            [_, later @ ..] => {
+                rest = later;
+                continue;
+            }
+        };
+        return Some((text.len() - rest.len(), separator));
+    }
 }
 
 /// One site of a place with a `count`, numbered from 1.

@@ -184,7 +184,7 @@ impl Cluster {
 
     /// A rebuilt node joins the cluster when it reaches the primary of any partition.
     fn admit_rebuilt_nodes(&mut self, facts: &Facts) {
-        let rebuilt = (facts.running - self.nodes.up()).filter(|node| self.nodes.state(node) == NodeState::Blank);
+        let rebuilt = (facts.running - self.nodes.up()) & self.nodes.in_state(NodeState::Blank);
         if !rebuilt.is_empty() {
             // A primary may return in the same instant.
             let unfenced = facts.running - self.nodes.in_state(NodeState::Fenced);

@@ -109,10 +109,10 @@ impl Detectors {
 /// The only primary, and the other nodes that go on hearing it if they do now.
 fn undisputed_primary(view: PartitionView) -> Option<(NodeId, NodeSet)> {
     let primary = view.primary()?;
-    let is_present = |node| matches!(view.nodes.state(node), NodeState::Up | NodeState::Restarting);
+    let present = view.nodes.in_state(NodeState::Up) | view.nodes.in_state(NodeState::Restarting);
     let recipients =
         if view.has_quorum(primary) { view.reach(primary) } else { view.reach(primary) & view.spec.members };
-    let rivals = view.state.claimants().without(primary).filter(is_present);
+    let rivals = view.state.claimants().without(primary) & present;
     rivals.is_empty().then_some((primary, recipients.without(primary)))
 }
 

@@ -211,11 +211,13 @@ impl PartitionView<'_> {
     /// The candidates for which an operator is called when there is no primary.
     pub fn called_candidates(self, environment: &dyn Environment) -> NodeSet {
         let is_always_called = self.has_operator() || self.is_detached();
-        self.candidates(By::Operator, environment).filter(|node| {
+        let is_called = |node: NodeId| {
             is_always_called
                 || self.spec.copies.contains(node)
                 || self.quorum.awaits_bootstrap(self.reach(node), self.spec)
-        })
+        };
+        let running = self.stores() & self.up();
+        running.filter(|node| is_called(node) && self.eligible(node, By::Operator, environment).is_ok())
     }
 
     /// A running primary that could write if an operator accepted fewer replicas, or moved them.

@@ -18,7 +18,9 @@ pub struct Member {
     pub promoted_at: f64,
 }
 
+// A tag of its own is quicker to read than one that is packed into a field.
 #[derive(Clone)]
+#[repr(u8)]
 pub enum Role {
     Standby,
     /// It stands for election at `due`.
@@ -99,6 +101,7 @@ pub(super) enum Rejoin {
 
 /// The copy of a partition's data on one node.
 #[derive(Clone, Copy, Debug, PartialEq)]
+#[repr(u8)]
 pub(super) enum Replica {
     /// The node stores no copy of this partition.
     Absent,

@@ -1,6 +1,7 @@
 //! Which nodes take part in a cluster, and which reach each other. All partitions share this.
 
 use super::spec::ClusterSpec;
+use crate::refill::clone_in_place;
 use crate::system::graph::{Id, Table};
 use crate::system::{NodeId, NodeSet};
 use smallvec::SmallVec;
@@ -36,9 +37,40 @@ pub enum NodeState {
     Blank,
 }
 
-#[derive(Clone, Default)]
+/// The nodes in each `NodeState`. The sets are disjoint, and a node in none of them has `Failed`.
+#[derive(Clone, Copy, Default)]
+struct States {
+    up: NodeSet,
+    restarting: NodeSet,
+    shut_down: NodeSet,
+    fenced: NodeSet,
+    blank: NodeSet,
+}
+
+impl States {
+    fn fail(&mut self, nodes: NodeSet) {
+        for set in [&mut self.up, &mut self.restarting, &mut self.shut_down, &mut self.fenced, &mut self.blank] {
+            *set -= nodes;
+        }
+    }
+
+    /// The states that the facts imply. `alive` are the nodes that could be up, and none of them is blank.
+    fn next(self, alive: NodeSet, facts: &Facts, spec: &ClusterSpec) -> Self {
+        let unfenced = (alive & spec.members) - self.fenced;
+        let may_rejoin = |node: NodeId| !unfenced.is_empty() && facts.links[node.index()].includes(unfenced);
+        let fenced = self.fenced - (self.fenced & alive).filter(may_rejoin);
+        let with_agent = if spec.rules.restart_first > 0.0 { facts.refusing } else { NodeSet::EMPTY };
+        let restarting = ((self.up | self.restarting) & with_agent) - alive;
+        let shut_down = ((self.up & facts.shut_down) | self.shut_down) - alive - restarting;
+        Self { up: (spec.all & alive) - fenced, restarting, shut_down, fenced, blank: self.blank }
+    }
+}
+
+#[derive(Default)]
 pub struct Nodes {
-    states: Table<NodeId, NodeState>,
+    all: NodeSet,
+    /// Unlike the sets below, they also change between two calls of `observe`.
+    states: States,
     /// When each node last came up.
     returned_at: Table<NodeId, f64>,
     /// By node: the `present` nodes that it reaches, directly or through relays, including itself. Empty if it is not
@@ -55,10 +87,25 @@ pub struct Nodes {
     has_new_fence: bool,
 }
 
+clone_in_place!(Nodes {
+    all,
+    states,
+    returned_at,
+    links,
+    up,
+    present,
+    ready,
+    without_storage,
+    refusing,
+    is_intact,
+    has_new_fence
+});
+
 impl Nodes {
     pub fn new(spec: &ClusterSpec) -> Self {
         Self {
-            states: spec.all.iter().map(|_| NodeState::Up).collect(),
+            all: spec.all,
+            states: States { up: spec.all, ..States::default() },
             returned_at: spec.all.iter().map(|_| f64::NEG_INFINITY).collect(),
             up: spec.all,
             ..Self::default()
@@ -97,11 +144,26 @@ impl Nodes {
 
     #[inline]
     pub fn state(&self, node: NodeId) -> NodeState {
-        self.states[node]
+        use NodeState::{Blank, Failed, Fenced, Restarting, ShutDown, Up};
+        for state in [Up, Restarting, ShutDown, Fenced, Blank] {
+            if self.in_state(state).contains(node) {
+                return state;
+            }
+        }
+        Failed
     }
 
+    #[inline]
     pub fn in_state(&self, state: NodeState) -> NodeSet {
-        self.states.ids().filter(|&node| self.states[node] == state).collect()
+        let States { up, restarting, shut_down, fenced, blank } = self.states;
+        match state {
+            NodeState::Up => up,
+            NodeState::Restarting => restarting,
+            NodeState::Failed => self.all - (up | restarting | shut_down | fenced | blank),
+            NodeState::ShutDown => shut_down,
+            NodeState::Fenced => fenced,
+            NodeState::Blank => blank,
+        }
     }
 
     pub fn returned_at(&self, node: NodeId) -> f64 {
@@ -126,94 +188,79 @@ impl Nodes {
         let ready = joined & facts.ready;
         // A member with a failed dependency is down, unless all have one: then a failover would not help.
         let alive = if ready.intersects(spec.members) { ready } else { joined };
-        let unfenced = (alive & spec.members) - self.in_state(NodeState::Fenced);
-        let mut up = NodeSet::EMPTY;
-        let mut present = NodeSet::EMPTY;
-        for node in spec.all {
-            let state = self.next_state(node, alive, unfenced, facts, spec);
-            self.states[node] = state;
-            up.set(node, state == NodeState::Up);
-            present.set(node, matches!(state, NodeState::Up | NodeState::Restarting));
-        }
+        self.states = self.states.next(alive, facts, spec);
+        let up = self.states.up;
+        let present = up | self.states.restarting;
 
         // `self.up` and the other fields still hold the previous observation, until they have been compared.
         for node in up - self.up {
             self.returned_at[node] = now;
         }
-        let links = links_among(present, facts, spec);
+        let have_links_changed = self.update_links(present, facts, spec);
         let has_changed = self.has_new_fence
             || up != self.up
             || ready != self.ready
             || facts.without_storage != self.without_storage
-            || links != self.links;
+            || have_links_changed;
         self.has_new_fence = false;
         self.up = up;
         self.present = present;
         self.ready = ready;
         self.without_storage = facts.without_storage;
         self.refusing = facts.refusing;
-        self.links = links;
         self.is_intact = facts.ready == spec.all && facts.links.iter().all(|&links| links == spec.all);
         has_changed
     }
 
-    /// `alive` are the nodes that could be up, and `unfenced` the members among them that are not fenced.
-    #[inline]
-    fn next_state(
-        &self,
-        node: NodeId,
-        alive: NodeSet,
-        unfenced: NodeSet,
-        facts: &Facts,
-        spec: &ClusterSpec,
-    ) -> NodeState {
-        let is_alive = alive.contains(node);
-        let may_rejoin = || is_alive && !unfenced.is_empty() && facts.links[node.index()].includes(unfenced);
-        let has_agent = spec.rules.restart_first > 0.0 && facts.refusing.contains(node);
-        match self.states[node] {
-            NodeState::Blank => NodeState::Blank,
-            NodeState::Fenced if !may_rejoin() => NodeState::Fenced,
-            _ if is_alive => NodeState::Up,
-            NodeState::Up | NodeState::Restarting if has_agent => NodeState::Restarting,
-            NodeState::Up if facts.shut_down.contains(node) => NodeState::ShutDown,
-            NodeState::ShutDown => NodeState::ShutDown,
-            NodeState::Up | NodeState::Restarting | NodeState::Failed | NodeState::Fenced => NodeState::Failed,
+    /// Returns whether any has changed.
+    fn update_links(&mut self, present: NodeSet, facts: &Facts, spec: &ClusterSpec) -> bool {
+        let direct =
+            |node: NodeId| if present.contains(node) { facts.links[node.index()] & present } else { NodeSet::EMPTY };
+        let needs_relays = spec.rules.relay && present.iter().any(|node| direct(node) != present);
+        if needs_relays || self.links.is_empty() {
+            let mut links: SmallVec<[NodeSet; 8]> = spec.all.iter().map(direct).collect();
+            if needs_relays {
+                // Copies are not part of the cluster's network, and relay nothing.
+                add_relayed_links(&mut links, present - spec.copies);
+            }
+            let has_changed = links != self.links;
+            self.links = links;
+            return has_changed;
         }
+        let mut has_changed = false;
+        for (node, links) in spec.all.iter().zip(self.links.iter_mut()) {
+            let reached = direct(node);
+            has_changed |= *links != reached;
+            *links = reached;
+        }
+        has_changed
     }
 
     pub fn fence(&mut self, node: NodeId) {
-        if self.states[node] != NodeState::Blank {
-            self.states[node] = NodeState::Fenced;
+        if !self.states.blank.contains(node) {
+            self.states.fail(NodeSet::only(node));
+            self.states.fenced.set(node, true);
             self.has_new_fence = true;
         }
     }
 
     pub fn erase(&mut self, nodes: NodeSet) {
-        for node in nodes {
-            self.states[node] = NodeState::Blank;
-        }
+        self.states.fail(nodes);
+        self.states.blank |= nodes;
     }
 
     /// Lets blank or fenced nodes come up at the next `observe`.
     pub fn admit(&mut self, nodes: NodeSet) {
-        for node in nodes - self.up {
-            self.states[node] = NodeState::Failed;
-        }
+        self.states.fail(nodes - self.up);
     }
 }
 
-fn links_among(present: NodeSet, facts: &Facts, spec: &ClusterSpec) -> SmallVec<[NodeSet; 8]> {
-    let direct =
-        |node: NodeId| if present.contains(node) { facts.links[node.index()] & present } else { NodeSet::EMPTY };
-    let mut links: SmallVec<[NodeSet; 8]> = spec.all.iter().map(direct).collect();
-    if spec.rules.relay {
-        // Warshall's transitive closure. Copies are not part of the cluster's network, and relay nothing.
-        for relay in present - spec.copies {
-            let onward = links[relay.index()];
-            for reachable in links.iter_mut().filter(|reachable| reachable.contains(relay)) {
-                *reachable |= onward;
-            }
+/// Warshall's transitive closure.
+fn add_relayed_links(links: &mut [NodeSet], relays: NodeSet) {
+    for relay in relays {
+        let onward = links[relay.index()];
+        for reachable in links.iter_mut().filter(|reachable| reachable.contains(relay)) {
+            *reachable |= onward;
         }
     }
-    links
 }

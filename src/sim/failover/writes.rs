@@ -30,9 +30,32 @@ pub struct WriteLog {
     acknowledged: Vec<Segment>,
     /// The members that store no replica. The logs are truncated without waiting for them.
     ignored: NodeSet,
+    shared: SharedPrefix,
 }
 
-clone_in_place!(WriteLog { nodes, logs, acknowledged, ignored });
+clone_in_place!(WriteLog { nodes, logs, acknowledged, ignored, shared });
+
+/// The first `len` segments are equal in the logs of these nodes. Lost writes keep logs from being truncated, so
+/// comparing them from the start would take ever longer.
+#[derive(Clone, Copy, Default)]
+struct SharedPrefix {
+    nodes: NodeSet,
+    len: usize,
+}
+
+impl SharedPrefix {
+    /// The log of a node is changing from this position on.
+    fn end_at(&mut self, position: usize, node: NodeId) {
+        if self.nodes.contains(node) {
+            self.len = self.len.min(position);
+        }
+    }
+
+    /// How many segments two logs are known to have in common.
+    fn of(self, a: NodeId, b: NodeId) -> usize {
+        if self.nodes.contains(a) && self.nodes.contains(b) { self.len } else { 0 }
+    }
+}
 
 impl WriteLog {
     pub fn reset(&mut self, nodes: usize) {
@@ -44,6 +67,7 @@ impl WriteLog {
             self.logs[node].clear();
         }
         self.acknowledged.clear();
+        self.shared = SharedPrefix::default();
     }
 
     pub(super) fn ignore(&mut self, members: NodeSet) {
@@ -52,18 +76,27 @@ impl WriteLog {
 
     /// Records that a primary acknowledged writes throughout `from..to`.
     pub fn write(&mut self, primary: NodeId, term: u32, from: f64, to: f64) {
-        for log in [&mut self.logs[primary], &mut self.acknowledged] {
-            match log.iter_mut().rev().find(|segment| segment.term == term) {
-                Some(last) if last.to == from => last.to = to,
-                _ => log.push(Segment { term, from, to }),
-            }
+        let written = Segment { term, from, to };
+        let count = self.acknowledged.len();
+        append(&mut self.acknowledged, written);
+        let position = append(&mut self.logs[primary], written);
+        self.shared.end_at(position, primary);
+        let has_grown_long = self.acknowledged.len() > count.max(KEPT_SEGMENTS);
+        if has_grown_long {
+            let nodes = self.nodes - self.ignored;
+            let lengths = nodes.iter().map(|node| common_prefix(&self.logs[node], &self.logs[primary]));
+            let len = lengths.min().unwrap_or(0);
+            self.shared = SharedPrefix { nodes, len };
         }
     }
 
     /// Replicates the log of a primary up to the time `until`. The replica keeps later writes that it already shares
     /// with the primary, and discards those that the primary lacks.
     pub fn follow(&mut self, replica: NodeId, primary: NodeId, until: f64) {
-        let common = common_prefix(&self.logs[replica], &self.logs[primary]);
+        let known = self.shared.of(replica, primary);
+        let common = known + common_prefix(&self.logs[replica][known..], &self.logs[primary][known..]);
+        debug_assert_eq!(common, common_prefix(&self.logs[replica], &self.logs[primary]));
+        self.shared.end_at(common, replica);
         // Usually the logs differ only in the end of their last segment, which can then be updated in place.
         if let ([held], [source]) = (&self.logs[replica][common..], &self.logs[primary][common..])
             && (held.term, held.from) == (source.term, source.from)
@@ -101,6 +134,7 @@ impl WriteLog {
     /// Adds the writes that only a replica holds to the log of its primary.
     pub fn merge(&mut self, replica: NodeId, primary: NodeId) {
         if self.lacks(primary, replica) > 0.0 {
+            self.shared.end_at(0, primary);
             let mut log = std::mem::take(&mut self.logs[primary]);
             for &segment in &self.logs[replica] {
                 match log.iter_mut().find(|held| held.term == segment.term && held.from == segment.from) {
@@ -115,11 +149,17 @@ impl WriteLog {
 
     /// Replaces the log of one node with that of another.
     pub fn copy(&mut self, from: NodeId, to: NodeId) {
-        self.logs[to] = self.logs[from].clone();
+        self.shared.end_at(0, to);
+        if from != to {
+            let mut log = std::mem::take(&mut self.logs[to]);
+            log.clone_from(&self.logs[from]);
+            self.logs[to] = log;
+        }
     }
 
     /// Removes the writes after a time from the log of a node.
     pub(super) fn discard_after(&mut self, node: NodeId, time: f64) {
+        self.shared.end_at(0, node);
         self.logs[node].retain_mut(|segment| {
             segment.to = segment.to.min(time);
             segment.from < segment.to
@@ -134,6 +174,7 @@ impl WriteLog {
                 return;
             }
             self.acknowledged.remove(0);
+            self.shared = SharedPrefix::default();
             for node in self.logs.stored() {
                 self.logs[node].retain(|segment| (segment.term, segment.from) != (first.term, first.from));
             }
@@ -142,7 +183,8 @@ impl WriteLog {
 
     /// The seconds of writes that `other` holds and `node` does not.
     pub fn lacks(&self, node: NodeId, other: NodeId) -> f64 {
-        missing(&self.logs[other], &self.logs[node])
+        let known = self.shared.of(node, other);
+        missing(&self.logs[other][known..], &self.logs[node][known..])
     }
 
     /// The most that a node lacks of any other one.
@@ -204,6 +246,20 @@ impl WriteLog {
     }
 }
 
+/// Adds writes to a log. They extend the last segment of their term if they follow it directly. Returns their position.
+fn append(log: &mut Vec<Segment>, written: Segment) -> usize {
+    match log.iter().rposition(|segment| segment.term == written.term) {
+        Some(last) if log[last].to == written.from => {
+            log[last].to = written.to;
+            last
+        }
+        _ => {
+            log.push(written);
+            log.len() - 1
+        }
+    }
+}
+
 /// The time at which the last `seconds` of writes in a log begin. Minus infinity if it has fewer.
 fn start_of_last(log: &[Segment], seconds: f64) -> f64 {
     let mut left = seconds;
@@ -235,13 +291,46 @@ fn first_missing(writes: &[Segment], log: &[Segment]) -> Option<f64> {
 
 /// The seconds of `writes` that are not in `log`.
 fn missing(writes: &[Segment], log: &[Segment]) -> f64 {
-    let held_until = |segment: &Segment| find(log, segment).map_or(segment.from, |held| held.to.min(segment.to));
-    writes[common_prefix(writes, log)..].iter().fold(0.0, |sum, segment| sum + (segment.to - held_until(segment)))
+    let common = common_prefix(writes, log);
+    // Both lists are mostly in the same order, so the search begins after the last match. No segment is there twice.
+    let mut next = common;
+    let mut seconds = 0.0;
+    for segment in &writes[common..] {
+        let is_same = |&position: &usize| log[position].term == segment.term && log[position].from == segment.from;
+        let position = (next..log.len()).chain(0..next).find(is_same);
+        debug_assert_eq!(position.map(|position| &log[position]), find(log, segment));
+        let mut held_until = segment.from;
+        if let Some(position) = position {
+            held_until = log[position].to.min(segment.to);
+            next = position + 1;
+        }
+        seconds += segment.to - held_until;
+    }
+    seconds
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// Each of the failovers loses two seconds, so no segment is ever truncated.
+    #[test]
+    fn losses_add_up_in_a_long_log() {
+        let mut log = WriteLog::default();
+        log.reset(2);
+        for term in 1..=30u32 {
+            let primary = NodeId((term % 2) as u8);
+            let replica = NodeId(1 - primary.0);
+            let start = 100.0 * f64::from(term);
+            log.discard_diverged(replica, primary);
+            for from in [start, start + 50.0] {
+                log.write(primary, term, from, from + 50.0);
+                log.follow(replica, primary, from + 48.0);
+            }
+            assert_eq!(log.lost(replica), 2.0 * f64::from(term));
+        }
+        assert_eq!(log.shared.len, 29);
+    }
 
     #[test]
     fn a_failover_loses_what_the_replica_had_not_received() {

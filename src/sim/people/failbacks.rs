@@ -3,6 +3,7 @@
 //!
 //! A failback falls due whenever it becomes possible, so a step that has failed is not repeated until something changes.
 
+use crate::refill::clone_in_place;
 use crate::system::{Command, Level, Runbook, System, When};
 use crate::traffic::Stages;
 
@@ -41,12 +42,15 @@ impl Failback {
     }
 }
 
-#[derive(Clone)]
 pub(super) struct Failbacks {
     all: Vec<Failback>,
+    /// The runbook of each failback that is `State::Due`.
+    due: Vec<Runbook>,
     /// Whether an order has been noted since the last review.
     has_orders: bool,
 }
+
+clone_in_place!(Failbacks { all, due, has_orders });
 
 impl Failbacks {
     pub fn new(system: &System) -> Self {
@@ -58,7 +62,16 @@ impl Failbacks {
                 }
             }
         }
-        Self { all, has_orders: false }
+        Self { all, due: Vec::new(), has_orders: false }
+    }
+
+    pub fn reset(&mut self) {
+        for failback in &mut self.all {
+            failback.state = State::Impossible;
+            failback.latest = failback.first;
+        }
+        self.due.clear();
+        self.has_orders = false;
     }
 
     pub fn has_orders(&self) -> bool {
@@ -66,7 +79,16 @@ impl Failbacks {
     }
 
     pub fn is_due(&self, runbook: Runbook) -> bool {
-        self.all.iter().any(|failback| failback.state == State::Due(runbook))
+        self.due.contains(&runbook)
+    }
+
+    fn list_due(&mut self) {
+        self.due.clear();
+        for failback in &self.all {
+            if let State::Due(runbook) = failback.state {
+                self.due.push(runbook);
+            }
+        }
     }
 
     /// Notes an order whose effect no runbook is to undo.
@@ -90,6 +112,7 @@ impl Failbacks {
                 failback.state = State::Settled;
             }
         }
+        self.list_due();
     }
 
     /// Whether any failback would be left to another runbook than in a fresh system.
@@ -126,6 +149,9 @@ impl Failbacks {
                 (State::Due(no_longer_due), State::Impossible) => changed.push(no_longer_due),
                 _ => {}
             }
+        }
+        if !changed.is_empty() {
+            self.list_due();
         }
         changed
     }

@@ -2,31 +2,34 @@
 
 use super::{People, State};
 use crate::engine::on_grid;
-use crate::system::{Command, System};
-use crate::traffic::PendingOrder;
+use crate::system::{Purpose, Runbook, System};
 use hadr_core::wait_reason::WaitReason;
 
 impl People {
-    /// The orders of the current and later steps of all runbooks that are triggered or running.
-    pub(crate) fn pending_orders(&self, now: f64, system: &System) -> Vec<PendingOrder> {
-        let mut orders = Vec::new();
-        for (progress, spec) in self.runbook_states.iter().zip(&system.runbooks) {
-            let is_unnoticed = self.marks_notices && now < on_grid(progress.noticed);
-            let (first_step, phase) = match progress.state {
-                State::Idle => continue,
-                State::Triggered(_) if is_unnoticed => (0, WaitReason::Undetected),
-                State::Triggered(_) => (0, WaitReason::Deciding),
-                State::AwaitingDependency { step, .. } => (step, WaitReason::Deciding),
-                State::Executing { step, .. }
-                | State::AwaitingEffect { step, .. }
-                | State::AwaitingSwitchover { step, .. }
-                | State::AwaitingReplica { step, .. } => (step, WaitReason::Switching),
-            };
-            for &command in spec.steps[first_step..].iter().flat_map(|step| &step.commands) {
-                let is_restoring = phase == WaitReason::Switching && matches!(command, Command::Restore(_));
-                orders.push(PendingOrder { command, phase: if is_restoring { WaitReason::Restoring } else { phase } });
+    /// The phase of the most advanced runbook that has yet to give or to complete an order with this purpose.
+    pub(crate) fn pending_phase(&self, purpose: Purpose, now: f64, system: &System) -> Option<WaitReason> {
+        let phase_of_order = |&(runbook, step): &(Runbook, usize)| {
+            let (current_step, phase) = self.step_and_phase(runbook, now)?;
+            let is_restoring = phase == WaitReason::Switching && matches!(purpose, Purpose::Restore(_));
+            (step >= current_step).then_some(if is_restoring { WaitReason::Restoring } else { phase })
+        };
+        system.purposes.steps(purpose).iter().filter_map(phase_of_order).max()
+    }
+
+    /// None unless the runbook is triggered or running.
+    fn step_and_phase(&self, runbook: Runbook, now: f64) -> Option<(usize, WaitReason)> {
+        let progress = &self.runbook_states[runbook];
+        match progress.state {
+            State::Idle => None,
+            State::Triggered(_) if self.marks_notices && now < on_grid(progress.noticed) => {
+                Some((0, WaitReason::Undetected))
             }
+            State::Triggered(_) => Some((0, WaitReason::Deciding)),
+            State::AwaitingDependency { step, .. } => Some((step, WaitReason::Deciding)),
+            State::Executing { step, .. }
+            | State::AwaitingEffect { step, .. }
+            | State::AwaitingSwitchover { step, .. }
+            | State::AwaitingReplica { step, .. } => Some((step, WaitReason::Switching)),
         }
-        orders
     }
 }

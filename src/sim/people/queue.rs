@@ -76,8 +76,13 @@ impl People {
 }
 
 impl RunbookContext<'_> {
+    /// Whether it is a failover or a restore that cannot begin for lack of a dependency. Its trigger must hold.
+    pub(super) fn is_blocked(&self) -> bool {
+        self.awaits_dependency() || self.is_restore_premature()
+    }
+
     /// Whether it is a restore that would stop at once, on any server, for lack of a dependency. It takes no turn yet.
-    pub(super) fn is_restore_premature(&self) -> bool {
+    fn is_restore_premature(&self) -> bool {
         let Self { system, stages: Stages { health, serve, .. }, .. } = *self;
         let When::Bad(service) = self.spec().when else { return false };
         let spec = system.service(service);

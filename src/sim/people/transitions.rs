@@ -11,7 +11,6 @@ use crate::journal::{Task, TaskWait};
 use crate::order::Event;
 use crate::system::{Command, Runbook, When};
 use hadr_core::event::{EventKind, StepFault};
-use std::cmp::Reverse;
 
 /// What decides the next transition of a runbook, besides its state.
 #[derive(Clone, Copy)]
@@ -23,6 +22,14 @@ struct Conditions {
     has_operator: bool,
     /// The position of the repair from which it would take that operator, since nobody is free.
     interrupts: Option<usize>,
+}
+
+/// Where `People::advance` has stopped, which tells what a second call would do if nothing changes before it.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Pause {
+    /// The runbook waits for its trigger, its timer or a dependency. A second call does nothing.
+    AtRest,
+    Other,
 }
 
 /// Whether a runbook is running, or is called to run by a trigger that still holds.
@@ -38,19 +45,30 @@ fn is_active(state: State, conditions: Conditions) -> bool {
 
 impl People {
     /// Advances the state machine of a runbook until it has to wait, or issues an order.
-    pub(super) fn advance(&mut self, context: &mut RunbookContext, source: Source) {
+    pub(super) fn advance(&mut self, context: &mut RunbookContext, source: Source) -> Pause {
         let runbook = context.runbook;
-        let may_take_operator = source == Source::Queue || !Self::has_queue(context.spec().by, context.system);
         loop {
             let before = self.runbook_states[runbook].state;
             self.track_trigger(before, context);
 
-            let conditions = self.conditions(before, may_take_operator, context);
-            let Some(next) = self.next_state(before, conditions, context) else { return };
+            let is_triggered = !before.has_begun() && self.is_triggered(context);
+            if before == State::Idle && !is_triggered {
+                debug_assert!(!self.runbook_states[runbook].is_held && !self.blocked.contains_key(&runbook));
+                return Pause::AtRest;
+            }
+            let conditions = self.conditions(before, is_triggered, source, context);
+            let Some(next) = self.next_state(before, conditions, context) else {
+                return match before {
+                    State::Idle | State::Executing { .. } => Pause::AtRest,
+                    State::Triggered(due) if due > context.at.now => Pause::AtRest,
+                    State::Triggered(_) if self.blocked.contains_key(&runbook) => Pause::AtRest,
+                    _ => Pause::Other,
+                };
+            };
             self.change_state(before, next, conditions, context);
 
             if next == before || !context.at.orders.is_empty() {
-                return;
+                return Pause::Other;
             }
         }
     }
@@ -73,6 +91,7 @@ impl People {
     fn change_state(&mut self, before: State, next: State, conditions: Conditions, context: &mut RunbookContext) {
         let runbook = context.runbook;
         self.runbook_states[runbook].state = next;
+        self.advanced.push(runbook);
 
         let was_active = is_active(before, conditions);
         if was_active && next == State::Idle {
@@ -92,11 +111,14 @@ impl People {
         self.wake_waiting();
     }
 
-    fn conditions(&mut self, state: State, may_take_operator: bool, context: &RunbookContext) -> Conditions {
+    fn is_triggered(&self, context: &RunbookContext) -> bool {
         let is_failback_due = self.failbacks.is_due(context.runbook);
-        let is_triggered = !state.has_begun()
-            && context.trigger_holds(&self.runbook_states[context.runbook], is_failback_due)
-            && !self.awaits_failback(context);
+        context.trigger_holds(&self.runbook_states[context.runbook], is_failback_due) && !self.awaits_failback(context)
+    }
+
+    fn conditions(&mut self, state: State, is_triggered: bool, source: Source, context: &RunbookContext) -> Conditions {
+        let is_failback_due = self.failbacks.is_due(context.runbook);
+        let may_take_operator = source == Source::Queue || !Self::has_queue(context.spec().by, context.system);
         let has_free = Staff::new(&mut self.busy, context.system).has_free(context.spec().by);
         let interrupts = if may_take_operator && !has_free { self.repair_to_interrupt(context) } else { None };
         let has_operator = state.occupies_operator() || (may_take_operator && has_free) || interrupts.is_some();
@@ -118,6 +140,7 @@ impl People {
     fn next_state(&mut self, state: State, conditions: Conditions, context: &mut RunbookContext) -> Option<State> {
         let steps = &context.spec().steps;
         self.runbook_states[context.runbook].is_held = false;
+        self.blocked.remove(&context.runbook);
         match state {
             State::Idle if conditions.is_triggered => Some(self.alert_operator(context)),
             State::Idle => None,
@@ -197,10 +220,14 @@ impl People {
             return None;
         }
 
-        // A failover or a restore can lack any service, so it joins the `waiting` runbooks, which any change wakes.
-        if context.awaits_dependency() || context.is_restore_premature() {
+        if context.is_blocked() {
+            let service = match context.spec().when {
+                When::Leaderless(group, _) => context.system.failover_group(group).service,
+                When::Bad(service) => service,
+                _ => unreachable!("only a failover or a restore waits for a dependency"),
+            };
             self.runbook_states[runbook].is_held = true;
-            self.waiting.push(runbook);
+            self.blocked.insert(runbook, (service, context.stages.serve.revision(service)));
             return None;
         }
 
@@ -234,6 +261,7 @@ impl People {
         let progress = &mut self.runbook_states[runbook];
         progress.state = State::Idle;
         progress.armed = false;
+        self.advanced.push(runbook);
     }
 
     /// Records a new execution, and begins its first step.
@@ -320,9 +348,9 @@ impl People {
         context.log_assignment(before, next);
     }
 
-    /// Makes all runbooks due that wait for an operator, a duplicate or a dependency.
+    /// Makes all runbooks due that wait for an operator or a duplicate.
     pub(super) fn wake_waiting(&mut self) {
-        self.due.extend(self.waiting.drain(..).map(Reverse));
+        self.due.extend(self.waiting.drain(..));
     }
 
     /// Whether another service has triggered the same runbook for the same place, and it is running.

@@ -7,11 +7,12 @@ use super::Serve;
 use super::connectivity::Sites;
 use crate::failover::PartitionView;
 use crate::health::Health;
-use crate::system::graph::{BranchSpec, FlowId, PoolId, PoolKind, RouteSpec, ViewId};
+use crate::system::graph::{BranchSpec, FlowId, IdSet, PoolId, PoolKind, RouteSpec, ViewId};
 use crate::system::{Group, Instance, Level, NodeSet, Placement, Service, Site, System, When, Who};
 use hadr_scenario::model::Writers;
+use smallvec::SmallVec;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The placements through which the path of a user may lead.
 ///
@@ -213,14 +214,14 @@ pub(super) fn is_cut_off_from_users(view: ViewId, system: &System, health: &Heal
 fn is_called(view: ViewId, carries: &dyn Fn(&BranchSpec, &RouteSpec) -> bool, system: &System) -> bool {
     let graph = &system.graph;
     let mut own_flows = graph.views[view].flows.iter();
-    let mut open: Vec<FlowId> = Vec::new();
-    let mut seen = BTreeSet::new();
+    let mut open: SmallVec<[FlowId; 8]> = SmallVec::new();
+    let mut seen: IdSet<FlowId> = IdSet::default();
     while let Some(flow) = open.pop().or_else(|| own_flows.next()) {
         for route in graph.flows[flow].inflow.all() {
             let route = &graph.routes[route];
             let Some(branch) = graph.edges[route.edge].source else { return true };
             let branch = &graph.branches[branch];
-            if !seen.contains(&branch.flow) && carries(branch, route) {
+            if !seen.contains(branch.flow) && carries(branch, route) {
                 seen.insert(branch.flow);
                 open.push(branch.flow);
             }

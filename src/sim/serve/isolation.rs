@@ -5,7 +5,8 @@ use super::callers::{Callers, UserPaths};
 use super::connectivity::Sites;
 use crate::failover::PartitionView;
 use crate::health::Health;
-use crate::system::{Group, NodeSet, Site, System};
+use crate::system::graph::{IdSet, PoolId, UserGroupId};
+use crate::system::{Group, NodeId, NodeSet, Service, Site, System};
 
 impl Serve {
     /// If no user reaches a primary of a partition: the members that some user reaches, and that its operator could
@@ -25,9 +26,35 @@ impl Serve {
         }
         let partition = self.partition(group);
         let sites = Sites::new(group, system, health);
-        let standbys = self.running_standbys(partition, sites) & partition.spec.members;
-        let unready = standbys.filter(|node| !self.works(sites.who(node), system, health));
+        let lacking =
+            (partition.stores() & partition.spec.members).filter(|node| !self.works(sites.who(node), system, health));
+        if lacking.is_empty() {
+            return false;
+        }
+        let unready = self.running_standbys(partition, sites) & lacking;
         !self.reached_instead(unready, group, system, health).is_empty() && !self.is_isolated(group, system, health)
+    }
+
+    /// The services that users may reach by other callers since this instant: all those of any user group that calls a
+    /// changed service.
+    pub(crate) fn services_on_changed_paths(&self, system: &System) -> IdSet<Service> {
+        let graph = &system.graph;
+        if !self.newly_repointed.is_empty() {
+            return (0..system.services.len() as Service).collect();
+        }
+        let mut services: IdSet<Service> = self.changed().iter().copied().collect();
+        let mut groups: IdSet<UserGroupId> = IdSet::default();
+        for service in services.iter() {
+            for flow in graph.pools[PoolId(service)].flows.iter() {
+                groups.insert(graph.flows[flow].group);
+            }
+        }
+        for group in groups.iter() {
+            for &flow in &graph.groups[group].flows {
+                services.insert(graph.flows[flow].pool.0);
+            }
+        }
+        services
     }
 
     /// Whether the network is split, and a partition has an operator and a primary that is going to stay.
@@ -71,20 +98,42 @@ impl Serve {
     /// that neither undoes the other.
     #[inline]
     pub(crate) fn failback_sites<'a>(&self, group: Group, system: &'a System, health: &'a Health) -> Sites<'a> {
-        let sites = Sites::of(self.clusters.of(group).spec(), system, health);
         if !health.has_network_split() {
-            return sites;
+            return Sites::of(self.clusters.of(group).spec(), system, health);
         }
+        self.failback_sites_in_split(group, &UserPaths::new(self, system, health), system, health)
+    }
+
+    /// Takes the partitions whose failback is held no longer out of `held`.
+    pub(crate) fn take_released(&self, held: &mut Vec<Group>, system: &System, health: &Health) -> Vec<Group> {
+        if !health.has_network_split() {
+            return std::mem::take(held);
+        }
+        let paths = UserPaths::new(self, system, health);
+        let is_released = |group: &mut Group| {
+            !self.partition(*group).is_failback_held(&self.failback_sites_in_split(*group, &paths, system, health))
+        };
+        held.extract_if(.., is_released).collect()
+    }
+
+    fn failback_sites_in_split<'a>(
+        &self,
+        group: Group,
+        paths: &UserPaths,
+        system: &'a System,
+        health: &'a Health,
+    ) -> Sites<'a> {
+        let sites = Sites::of(self.clusters.of(group).spec(), system, health);
         let partition = self.partition(group);
         let home = partition.layout.home();
         let Some(primary) = partition.primary().filter(|&primary| primary != home && partition.has_operator()) else {
             return sites;
         };
-        let paths = UserPaths::new(self, system, health);
         let service = partition.spec.rules.service;
-        sites.with_unreached(NodeSet::only(home).with(primary).filter(|node| {
-            !paths.has_user(service, Callers::Possible, |from| health.can_reach(from, sites.site(node)))
-        }))
+        let is_reached =
+            |node: NodeId| paths.has_user(service, Callers::Possible, |from| health.can_reach(from, sites.site(node)));
+        let strands_users = !is_reached(home) && is_reached(primary);
+        if strands_users { sites.with_unreached(NodeSet::only(home)) } else { sites }
     }
 
     /// The members and copies that an operator could promote if they had their dependencies.

@@ -3,8 +3,10 @@
 use super::Serve;
 use crate::engine::on_grid;
 use crate::health::Health;
+use crate::system::graph::IdSet;
 use crate::system::{Group, Level, NeedSpec, Placement, Service, Site, System, Who};
-use std::collections::{BTreeMap, BTreeSet};
+use smallvec::SmallVec;
+use std::collections::BTreeMap;
 
 /// The state of the services at one time.
 #[derive(Clone, Copy)]
@@ -23,15 +25,18 @@ impl<'a> Outages<'a> {
 
     /// The services with a fault of their own among `service`, its members and the dependencies that stop it. Empty if
     /// it works for clients at `from`.
-    pub fn root_causes(self, service: Service, from: Site) -> BTreeSet<Service> {
-        let mut causes = BTreeSet::new();
-        let mut seen = BTreeSet::new();
-        let mut open = vec![(service, from)];
+    pub fn root_causes(self, service: Service, from: Site) -> IdSet<Service> {
+        let mut causes: IdSet<Service> = IdSet::default();
+        // Sorted.
+        let mut seen: SmallVec<[(Service, Site); 16]> = SmallVec::new();
+        let mut open: SmallVec<[(Service, Site); 16]> = SmallVec::new();
+        open.push((service, from));
         while let Some((service, from)) = open.pop() {
-            if self.works(service, from) || seen.contains(&(service, from)) {
+            let Err(position) = seen.binary_search(&(service, from)) else { continue };
+            seen.insert(position, (service, from));
+            if self.works(service, from) {
                 continue;
             }
-            seen.insert((service, from));
             if self.has_own_fault(service, from) {
                 causes.insert(service);
             }
@@ -47,7 +52,7 @@ impl<'a> Outages<'a> {
     }
 
     /// Whether a service would work for clients at `from` if the services in `repaired` did.
-    pub fn would_work(self, service: Service, from: Site, repaired: &BTreeSet<Service>) -> bool {
+    pub fn would_work(self, service: Service, from: Site, repaired: &IdSet<Service>) -> bool {
         Hypothesis { outages: self, repaired, known: BTreeMap::new() }.works(service, from)
     }
 
@@ -86,7 +91,7 @@ impl<'a> Outages<'a> {
 /// Evaluates services by the rules of `Serve::level`, as if some had no fault.
 struct Hypothesis<'a> {
     outages: Outages<'a>,
-    repaired: &'a BTreeSet<Service>,
+    repaired: &'a IdSet<Service>,
     known: BTreeMap<(Service, Site), bool>,
 }
 
@@ -106,7 +111,7 @@ impl Hypothesis<'_> {
         let Outages { serve, system, health, .. } = self.outages;
         let spec = system.service(service);
         if self.outages.has_own_fault(service, from) {
-            return self.repaired.contains(&service);
+            return self.repaired.contains(service);
         }
         if !spec.partitions.is_empty() {
             return spec.partitions.clone().any(|group| self.partition_works(group, from));

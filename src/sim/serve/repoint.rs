@@ -98,7 +98,7 @@ impl Serve {
         if has_changed {
             // Traffic must be rerouted even if no service level changes. Every dependency that has moved can point at
             // `from`, so it is among those that are notified of `from`.
-            self.changed.push(from);
+            self.mark_changed(from);
             self.newly_repointed.push(from);
             for &placement in &system.service(from).callers {
                 self.touch(system.placement(placement).service, system);

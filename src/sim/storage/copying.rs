@@ -182,6 +182,9 @@ impl Storage {
     /// only at the end, so that none that is completed in this call is a source for another.
     pub(super) fn reseed_pool(&mut self, store: Store, at: &mut Moment) {
         let data = self.data_mut(store);
+        if data.empty.is_empty() && data.rebuilds.is_empty() {
+            return;
+        }
         // Only the rebuilds that can go on are put back. The others lose their progress.
         let mut earlier_rebuilds = std::mem::take(&mut data.rebuilds);
         let mut complete = Vec::new();

@@ -26,8 +26,10 @@ use super::failover::{Clusters, PartitionView};
 use super::health::Health;
 use super::order::{Event, Moment};
 use super::system::data::{DataSpec, Holds};
+use super::system::service_map::ServiceMap;
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, Who};
 use crate::journal::{Label, ServiceWait};
+use crate::refill::clone_in_place;
 pub(crate) use backups::BackupGap;
 use backups::BackupLog;
 pub use choice::{OlderRestore, RestoreChoices};
@@ -70,10 +72,10 @@ pub(super) struct World<'a> {
     pub services: &'a dyn Services,
 }
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct Storage {
     /// By service whose data can be corrupted or destroyed.
-    data: BTreeMap<Service, Data>,
+    data: ServiceMap<Data>,
     /// Whether any data has been destroyed in this trial, or made useless by a restore.
     has_destruction: bool,
     /// Whether any data has been corrupted in this trial.
@@ -83,6 +85,8 @@ pub(super) struct Storage {
     /// What the clusters have to apply after the current call.
     pub changes: Vec<(Group, Change)>,
 }
+
+clone_in_place!(Storage { data, has_destruction, has_corruption, ordered_rounds, changes });
 
 /// How far the recovery of corrupt or destroyed data has come.
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -244,8 +248,12 @@ impl Data {
     }
 
     /// When the damage that calls for a restore began.
+    #[inline]
     fn damaged_since(&self) -> Option<f64> {
         let corrupt = self.known_corruption().map(|corruption| corruption.since);
+        if self.stranded.is_empty() {
+            return corrupt;
+        }
         corrupt.into_iter().chain(self.stranded.values().copied()).reduce(f64::min)
     }
 
@@ -317,7 +325,7 @@ impl Data {
 
 impl Storage {
     pub fn new(system: &System) -> Self {
-        let mut data = BTreeMap::new();
+        let mut data = ServiceMap::default();
         for (service, spec) in (0..).zip(&system.services) {
             let Some(stored) = &spec.data else { continue };
             let backups = BackupLog::new(stored.sources.len());
@@ -401,6 +409,18 @@ impl Storage {
         }
     }
 
+    /// Whether only a failover of its storage could give `advance` anything to do for a service.
+    #[inline]
+    pub fn is_at_rest(&self, service: Service) -> bool {
+        self.data.get(&service).is_none_or(|data| {
+            data.corruption.is_none()
+                && matches!(data.restore, Restore::Idle | Restore::Possible)
+                && data.empty.is_empty()
+                && data.rebuilds.is_empty()
+                && data.empty_and_up == 0
+        })
+    }
+
     /// Applies what is due, before the service is evaluated. Returns whether anything changed.
     pub fn advance(&mut self, service: Service, at: &mut Moment, world: World) -> bool {
         let Some(store) = world.store(service) else { return false };
@@ -431,10 +451,14 @@ impl Storage {
         self.corrupt_connected(store);
         let data = self.data_mut(store);
         data.has_replicas = stranded.iter().all(|shard| shard.is_some_and(|group| store.has_replica(group)));
-        data.missed.retain(|&(group, server)| store.partition(group).empty().contains(store.node_of(server)));
-        data.stranded.retain(|shard, _| stranded.binary_search(shard).is_ok());
-        for shard in stranded {
-            data.stranded.entry(shard).or_insert(at.now);
+        if !data.missed.is_empty() {
+            data.missed.retain(|&(group, server)| store.partition(group).empty().contains(store.node_of(server)));
+        }
+        if !data.stranded.keys().eq(&stranded) {
+            data.stranded.retain(|shard, _| stranded.binary_search(shard).is_ok());
+            for shard in stranded {
+                data.stranded.entry(shard).or_insert(at.now);
+            }
         }
         let lacks_storage = !store.has_storage(world.system.anywhere());
         let lacked_storage = std::mem::replace(&mut data.lacks_storage, lacks_storage);
@@ -457,13 +481,13 @@ impl Storage {
                 continue;
             }
             let site = system.place(source.place).site;
-            let has_source = store.shards().all(|shard| self.can_back_up(store, shard, site));
-            let data = self.data_mut(store);
-            let works = is_serving && has_source && data.stranded.is_empty() && health.is_place_up(source.place);
-            let schedule = &mut data.backups.schedules[number];
-            schedule.missed.set(!works, now);
+            let may_work = is_serving && self.data[&service].stranded.is_empty() && health.is_place_up(source.place);
+            let lacks_source =
+                (may_work || is_initial) && !store.shards().all(|shard| self.can_back_up(store, shard, site));
+            let schedule = &mut self.data_mut(store).backups.schedules[number];
+            schedule.missed.set(!may_work || lacks_source, now);
             // Without a route, no backup was made before the trial either.
-            if is_initial && !has_source {
+            if is_initial && lacks_source {
                 schedule.destroyed_at = now;
             }
         }

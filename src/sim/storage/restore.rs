@@ -156,6 +156,11 @@ impl Storage {
         )
     }
 
+    /// Whether a restore has been ordered, and has not ended.
+    pub fn is_restoring(&self, service: Service) -> bool {
+        self.data.get(&service).is_some_and(|data| matches!(data.restore, Restore::Ordered | Restore::Running(_)))
+    }
+
     /// Whether a restore ends or a corruption begins now. The clusters must then record their writes before `advance`.
     pub fn needs_writes(&self, service: Service, now: f64) -> bool {
         self.data.get(&service).is_some_and(|data| {
@@ -166,9 +171,13 @@ impl Storage {
 
     /// Cancels a restore that a failover has made needless, or finds out whether one could start.
     pub(super) fn review_restore(&mut self, store: Store, at: &Moment) {
-        let restore = std::mem::take(&mut self.data_mut(store).restore);
+        let data = self.data_mut(store);
+        if data.damaged_since().is_none() {
+            data.restore = Restore::Idle;
+            return;
+        }
+        let restore = std::mem::take(&mut data.restore);
         self.data_mut(store).restore = match restore {
-            _ if self.data[&store.service].damaged_since().is_none() => Restore::Idle,
             Restore::Ordered => Restore::Ordered,
             Restore::Idle | Restore::Possible => self.readiness(store, at),
             Restore::Running(mut run) => {
@@ -180,11 +189,14 @@ impl Storage {
     }
 
     fn readiness(&self, store: Store, at: &Moment) -> Restore {
-        let is_possible = !self.plans(store, at).is_empty() || !self.launches(store, at).is_empty();
+        let is_possible = self.has_plans(store, at) || !self.launches(store, at).is_empty();
         if is_possible { Restore::Possible } else { Restore::Idle }
     }
 
     pub(super) fn continue_restore(&mut self, store: Store, at: &mut Moment) {
+        if matches!(self.data[&store.service].restore, Restore::Idle | Restore::Possible) {
+            return;
+        }
         self.data_mut(store).restore = match std::mem::take(&mut self.data_mut(store).restore) {
             Restore::Ordered => self.begin_restore(store, at),
             Restore::Running(run) => self.follow_run(store, run, at),
@@ -371,15 +383,39 @@ impl Storage {
         }
     }
 
+    /// Whether there are any `plans`, without choosing among servers or weighing copies.
+    fn has_plans(&self, store: Store, at: &Moment) -> bool {
+        let has_plan = |&shard: &Shard| {
+            // In the outage of a site, this saves the lists below.
+            if shard.is_none() && !store.members().any(|server| store.health.up(server)) {
+                return false;
+            }
+            let mut servers = self.servers(store, shard);
+            servers.retain(|&server| store.health.up(server));
+            let has_server =
+                |copy: &Candidate| servers.iter().any(|&server| self.can_restore(store, copy.origin, server));
+            !servers.is_empty() && self.acceptable(store, shard, at).iter().any(has_server)
+        };
+        let shards = self.damaged(store);
+        if self.data[&store.service].is_known_corrupt() {
+            shards.iter().all(has_plan)
+        } else {
+            shards.iter().any(has_plan)
+        }
+    }
+
     pub(super) fn damaged(&self, store: Store) -> Vec<Shard> {
         if self.data[&store.service].is_known_corrupt() { store.shards().collect() } else { self.stranded(store) }
     }
 
     fn plan(&self, store: Store, shard: Shard, at: &Moment) -> Option<Plan> {
         let mut servers = self.servers(store, shard);
-        servers.shared_sort_by_key(|&server| store.missing_dependency(server, at.now).is_some());
-        if !servers.iter().any(|&server| store.health.up(server)) {
+        servers.retain(|&server| store.health.up(server));
+        if servers.is_empty() {
             return None;
+        }
+        if servers.len() > 1 {
+            servers.shared_sort_by_key(|&server| store.missing_dependency(server, at.now).is_some());
         }
         let server_for =
             |copy: &Candidate| servers.iter().copied().find(|&server| self.can_restore(store, copy.origin, server));

@@ -7,13 +7,15 @@ use super::{Service, System};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-/// Each part is unset during the trials that determine it, which then run as if it were empty.
+/// A part that trials determine is unset during them, and they run as if it were empty.
 #[derive(Default)]
 pub(crate) struct Usual {
     /// By service whose writes come from users, and may cross a link with a bandwidth.
     pub writes: OnceLock<BTreeMap<Service, Writers>>,
     /// By service whose backups periodic maintenance can abort.
     pub backups: OnceLock<BTreeMap<Service, UsualBackups>>,
+    /// By service: `System::dependencies`, without and with optional ones. It needs no trial, but a complete system.
+    pub dependencies: OnceLock<Vec<[Vec<Service>; 2]>>,
 }
 
 impl System {

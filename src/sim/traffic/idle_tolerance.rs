@@ -7,7 +7,7 @@ use super::context::{Context, NEGLIGIBLE, Stages};
 use crate::engine::on_grid;
 use crate::journal::Label;
 use crate::order::{Event, Moment};
-use crate::system::graph::PoolId;
+use crate::system::graph::{IdSet, PoolId};
 use crate::system::{Placement, Service, System};
 use hadr_core::ordering::SharedSort;
 use hadr_scenario::model::Overload;
@@ -88,10 +88,10 @@ impl Traffic {
         }
         let is_start = self.idle_tolerances.reviewed_at.replace(at.now).is_none();
         let reviews_all = is_start || stages.health.reach_changed();
-        let changed = if reviews_all { Vec::new() } else { self.changed_services(system, stages) };
+        let changed = if reviews_all { IdSet::default() } else { self.changed_services(system, stages) };
         for &(placement, number) in Arc::clone(&self.idle_tolerances.needs).iter() {
             let spec = system.placement(placement);
-            if !reviews_all && changed.binary_search(&spec.service).is_err() {
+            if !reviews_all && !changed.contains(spec.service) {
                 continue;
             }
             let need = &spec.needs[number];

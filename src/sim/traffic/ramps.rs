@@ -8,6 +8,7 @@ use crate::order::{Event, Moment};
 use crate::ramps::{Mover, Ramp};
 use crate::system::System;
 use crate::system::graph::{FlowId, Graph, PoolId, UserGroupId};
+use std::mem::discriminant;
 
 /// Where the product of a group's ramps is a curve, each has at least this many straight segments.
 const SEGMENTS: f64 = 5.0;
@@ -27,8 +28,9 @@ impl Traffic {
         let now = at.now;
         at.now = now - TICK;
         at.ramps.queued.clear();
-        let cohorts = self.take_due_steps(at, &system.graph);
+        let cohorts = most_due_steps(&at.ramps.active, at.now, &system.graph);
         if cohorts > 0.0 {
+            self.take_due_steps(at);
             self.catch_up = Some(CatchUp { elapsed: now - last, cohorts });
             self.propagate(at, &Context::new(system, stages));
         }
@@ -68,21 +70,16 @@ impl Traffic {
         }
     }
 
-    /// Marks the ramps with a step that is due, and returns the most steps of any. Each is removed from the active
-    /// ramps, and added again when its next step is known.
-    pub(super) fn take_due_steps(&mut self, at: &mut Moment, graph: &Graph) -> f64 {
+    /// Marks the ramps with a step that is due. Each is removed from the active ramps, and added again when its next
+    /// step is known.
+    pub(super) fn take_due_steps(&mut self, at: &mut Moment) {
         let now = at.now;
-        let mut most_steps = 0;
         for ramp in at.ramps.active.extract_if(.., |ramp| ramp.next_step <= now) {
             match ramp.mover {
                 Mover::Entries => self.stale_entries.insert(ramp.group),
                 Mover::Retries(flow) => self.routing.pending.insert(flow),
             }
-            let schedule = ramp.schedule(graph);
-            let steps = 1 + schedule.steps_by(ramp.start, now) - schedule.steps_by(ramp.start, ramp.next_step);
-            most_steps = most_steps.max(steps);
         }
-        most_steps as f64
     }
 
     /// Ends an instant: schedules the next step, or the last one up to which everything changes linearly.
@@ -123,11 +120,11 @@ impl Traffic {
             self.groups[ramp.group].ramps += 1;
         }
         let mut end = next_event;
-        for ramp in ramps {
+        for ramp in distinct(ramps) {
             end = end.min(self.linear_until(ramp, at, system, stages));
         }
         let mut last = next_step;
-        for ramp in ramps {
+        for ramp in distinct(ramps) {
             let schedule = ramp.schedule(&system.graph);
             let steps_taken = schedule.steps_by(ramp.start, end);
             last = last.max(ramp.start + schedule.steps[steps_taken - 1].delay);
@@ -168,6 +165,23 @@ impl Traffic {
         }
         share
     }
+}
+
+/// The most steps of any ramp that are due by now.
+fn most_due_steps(ramps: &[Ramp], now: f64, graph: &Graph) -> f64 {
+    let mut most_steps = 0;
+    for ramp in distinct(ramps).filter(|ramp| ramp.next_step <= now) {
+        let schedule = ramp.schedule(graph);
+        let steps = 1 + schedule.steps_by(ramp.start, now) - schedule.steps_by(ramp.start, ramp.next_step);
+        most_steps = most_steps.max(steps);
+    }
+    most_steps as f64
+}
+
+/// One of each run of ramps with the same user group and steps. Each instance that a failure takes from a flow adds one.
+fn distinct(ramps: &[Ramp]) -> impl Iterator<Item = &Ramp> {
+    let key = |ramp: &Ramp| (ramp.group, discriminant(&ramp.mover), ramp.start, ramp.next_step);
+    ramps.chunk_by(move |a, b| key(a) == key(b)).map(|run| &run[0])
 }
 
 /// Resets what the ramps have noted in this instant. Returns whether steps can be skipped from here on.

@@ -6,9 +6,10 @@
 use super::Traffic;
 use super::context::{Context, NEGLIGIBLE, Stages};
 use super::impact::{Idle, Served};
-use crate::system::graph::{FlowId, PoolId, UserGroupId};
+use crate::system::graph::{FlowId, IdSet, PoolId, UserGroupId};
 use crate::system::{Level, Placement, Service, Site, System};
-use std::collections::{BTreeMap, BTreeSet};
+use smallvec::SmallVec;
+use std::collections::BTreeMap;
 
 impl Traffic {
     /// The shares of the requests meant for a service that get any service, and full service.
@@ -23,16 +24,36 @@ impl Traffic {
         for id in cx.graph.pools[PoolId(service)].flows.iter() {
             let load = self.requests(id, &cx);
             if load > 0.0 {
-                let is_sent = self.pools.flows[id].demand > NEGLIGIBLE;
-                let impact = self.impact_in(cx.graph.flows[id].group, cx);
                 total += load;
-                mean.add_to_mean(if is_sent { impact.served_at(id) } else { Served::NONE }, load, total);
+                mean.add_to_mean(self.served_in(id, cx), load, total);
             }
         }
         if total > 0.0 {
             return mean;
         }
         self.idle(cx, |idle| idle.served(service, system.anywhere()))
+    }
+
+    /// The shares of the requests of a flow that are served.
+    fn served_in(&self, id: FlowId, cx: Context) -> Served {
+        let is_sent = self.pools.flows[id].demand > NEGLIGIBLE;
+        if is_sent { self.impact_in(cx.graph.flows[id].group, cx).served_at(id) } else { Served::NONE }
+    }
+
+    /// `served_by`, for a service that has served all requests in full so far and is not among the `affected_services`.
+    /// Only new requests can fail then, so a service with many callers need not look at all of them.
+    #[doc(hidden)]
+    pub fn served_by_unaffected(&self, service: Service, system: &System, stages: &Stages) -> Served {
+        let cx = Context::new(system, stages);
+        let flows = cx.graph.pools[PoolId(service)].flows;
+        let may_be_new = |id: FlowId| self.groups[cx.graph.flows[id].group].changed || self.is_down(id, &cx);
+        let has_requests = |id: FlowId| self.requests(id, &cx) > 0.0;
+        let fails = |id: FlowId| may_be_new(id) && has_requests(id) && self.served_in(id, cx) != Served::ALL;
+        if flows.iter().any(fails) || !flows.iter().any(has_requests) {
+            return self.served_by(service, system, stages);
+        }
+        debug_assert!(self.served_by(service, system, stages).full > 1.0 - 1e-9, "only new requests can fail");
+        Served::ALL
     }
 
     /// Asks how requests would fare that nobody sends.
@@ -63,17 +84,30 @@ impl Traffic {
     }
 
     /// The services whose `served_by` may have changed in this instant, unless a link or a place has changed.
-    pub fn changed_services(&self, system: &System, stages: &Stages) -> Vec<Service> {
-        let graph = &system.graph;
+    pub fn changed_services(&self, system: &System, stages: &Stages) -> IdSet<Service> {
+        let mut all = self.affected_services(system, stages);
+        all.add_all(&self.reloaded_services(system));
+        all
+    }
+
+    /// Those of the `changed_services` in which the same requests may fare differently.
+    #[doc(hidden)]
+    pub fn affected_services(&self, system: &System, stages: &Stages) -> IdSet<Service> {
         let reloaded = self.changed_pools.iter().map(|pool| pool.0);
-        let may_refuse = reloaded.clone().filter(|&service| system.service(service).capacity.is_finite());
-        let mut all = with_dependents(may_refuse.chain(self.idle_tolerances.services(system)), system, stages);
-        all.extend(reloaded);
-        for &group in &self.changed_groups {
-            all.extend(graph.groups[UserGroupId(group)].flows.iter().map(|&flow| graph.flows[flow].pool.0));
+        let may_refuse = reloaded.filter(|&service| system.service(service).capacity.is_finite());
+        with_dependents(may_refuse.chain(self.idle_tolerances.services(system)), system, stages)
+    }
+
+    /// The services whose requests may have changed in this instant.
+    #[doc(hidden)]
+    pub fn reloaded_services(&self, system: &System) -> IdSet<Service> {
+        let mut all = IdSet::default();
+        for pool in &self.changed_pools {
+            all.insert(pool.0);
         }
-        all.sort_unstable();
-        all.dedup();
+        for &group in &self.changed_groups {
+            all.add_all(&system.graph.groups[UserGroupId(group)].services);
+        }
         all
     }
 
@@ -133,18 +167,29 @@ fn share_of_running(placement: Placement, cx: &Context) -> f64 {
 
 /// These services, those that have changed before traffic, and all that depend on any. A failure of some requests changes
 /// no level, so `serve` does not pass it on.
-fn with_dependents(services: impl Iterator<Item = Service>, system: &System, stages: &Stages) -> Vec<Service> {
+pub(crate) fn with_dependents(
+    services: impl Iterator<Item = Service>,
+    system: &System,
+    stages: &Stages,
+) -> IdSet<Service> {
     let Stages { health, serve, .. } = stages;
-    let mut open = [serve.changed(), health.gray_changed()].concat();
-    open.extend(services);
-    open.extend(health.changed().iter().map(|&instance| system.service_of(instance)));
-    let mut found = BTreeSet::new();
-    while let Some(service) = open.pop() {
+    let changed = serve.changed().iter().chain(health.gray_changed()).copied();
+    let resized = health.changed().iter().map(|&instance| system.service_of(instance));
+    let mut found: IdSet<Service> = IdSet::default();
+    let mut open: SmallVec<[Service; 32]> = SmallVec::new();
+    for service in changed.chain(services).chain(resized) {
         if found.insert(service) {
-            let spec = system.service(service);
-            open.extend(spec.callers.iter().map(|&placement| system.placement(placement).service));
-            open.extend(&spec.owners);
+            open.push(service);
         }
     }
-    found.into_iter().collect()
+    while let Some(service) = open.pop() {
+        let spec = system.service(service);
+        let callers = spec.callers.iter().map(|&placement| system.placement(placement).service);
+        for dependent in callers.chain(spec.owners.iter().copied()) {
+            if found.insert(dependent) {
+                open.push(dependent);
+            }
+        }
+    }
+    found
 }

@@ -35,8 +35,9 @@ impl Trial<'_> {
                     self.health.finish_repair(damage, renews, at, system);
                 }
             }
+            Event::HostTimer(_) => self.watch.hosts.wake(),
             // These only cause a pass, in which their stage compares its own due times with the clock.
-            Event::MaintenanceTimer | Event::HostTimer(_) | Event::DemandStep | Event::Autoscale => {}
+            Event::MaintenanceTimer | Event::DemandStep | Event::Autoscale => {}
             Event::Noticed => {}
             Event::Restocked(spares) => self.people.repairs.restock(spares),
             Event::Started(instance) => self.health.started(instance, at, system),
@@ -111,7 +112,8 @@ impl Trial<'_> {
             self.report_needless_starts();
         }
         let has_maintenance = self.at.orders.iter().any(|order| matches!(order, Order::Maintenance(..)));
-        for order in std::mem::take(&mut self.at.orders) {
+        let mut orders = std::mem::replace(&mut self.at.orders, std::mem::take(&mut self.spare_orders));
+        for &order in &orders {
             let logged = self.at.mark();
             self.events.note_order(order, self.system);
             if has_maintenance && matches!(order, Order::Drain(_)) {
@@ -124,6 +126,8 @@ impl Trial<'_> {
                 self.at.attribute(logged, group, self.system);
             }
         }
+        orders.clear();
+        self.spare_orders = orders;
     }
 
     #[inline]
@@ -135,6 +139,7 @@ impl Trial<'_> {
             Order::Destroy(component, timing) => {
                 self.serve.destroy(component, timing, at, system, health);
                 health.note_destruction(component, at, system);
+                self.watch.hosts.wake();
             }
             Order::Corrupt(mode, found) => {
                 let component = system.failure_mode(mode).component();

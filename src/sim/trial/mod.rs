@@ -12,6 +12,7 @@ mod backlogs;
 mod compat;
 mod crash_loop;
 mod delivery;
+mod phase_changes;
 mod setup;
 mod usual;
 
@@ -20,8 +21,8 @@ use super::engine::Law;
 use super::health::Health;
 use super::journal::Journal;
 use super::lead::Lead;
-use super::limits::EventCount;
-use super::order::{Event, Moment, Provisioning};
+use super::limits::{EventCount, add_simulated_instants};
+use super::order::{Event, Moment, Order, Provisioning};
 use super::people::{People, review_queue};
 use super::serve::Serve;
 use super::storage::DataStage;
@@ -72,6 +73,8 @@ pub struct Trial<'s> {
     pub at: Moment,
     /// The events of the current instant.
     due: Vec<Event>,
+    /// Empty between passes. It takes turns with `Moment::orders`, so that neither is allocated again.
+    spare_orders: Vec<Order>,
     pub health: Health,
     pub serve: Serve,
     pub watch: Watch,
@@ -108,6 +111,7 @@ impl<'s> Trial<'s> {
             system,
             at: Moment::new(),
             due: Vec::new(),
+            spare_orders: Vec::new(),
             health: Health::new(system),
             serve: Serve::new(system),
             watch: Watch::new(system),
@@ -131,6 +135,7 @@ impl<'s> Trial<'s> {
             system,
             at,
             due,
+            spare_orders: _,
             health,
             serve,
             watch,
@@ -257,6 +262,18 @@ impl<'s> Trial<'s> {
     /// Each instant clears the last one's changes, brings sign-ins and ramps up to date, delivers its events, runs
     /// passes until the state is stable, and shows that state to the observer.
     pub fn run_until(
+        &mut self,
+        options: &TrialSetup,
+        until: f64,
+        observer: &mut impl Observer,
+    ) -> Result<(), Vec<Service>> {
+        let before = self.events.total;
+        let result = self.run_instants(options, until, observer);
+        add_simulated_instants(self.events.total - before);
+        result
+    }
+
+    fn run_instants(
         &mut self,
         options: &TrialSetup,
         until: f64,
@@ -631,6 +648,7 @@ impl<'s> Trial<'s> {
         self.serve.close();
         self.watch.end_instant();
         self.traffic.end_instant();
+        self.people.end_instant();
     }
 }
 

@@ -79,25 +79,60 @@ impl Stratum {
     pub fn cost(&self) -> f64 {
         self.work / self.count
     }
+}
 
-    /// The standard deviation times the square root of the cost. The stratum gets work in proportion to this.
-    fn need(&self, per_trial: f64, emphasis: &[f64], totals: &[f64]) -> f64 {
-        let weighted = self.variances(per_trial, totals).map(|(measure, variance)| emphasis[measure] * variance);
-        (weighted.sum::<f64>() * self.cost()).sqrt()
+/// What the allocation needs of a stratum. A large system has many strata and measures, and each budget reads all of them
+/// a dozen times, so this is computed once.
+pub(super) struct Spread {
+    prior: f64,
+    cost: f64,
+    /// Of the measures that are ever unavailable.
+    variances: Vec<Variance>,
+}
+
+/// The variance that one branch per trial would add to a measure, over its squared unavailability.
+struct Variance {
+    measure: usize,
+    unstratified: f64,
+    stratified: f64,
+}
+
+impl Spread {
+    /// In the order of the strata. `totals` is the unavailability by measure.
+    pub fn of_all(strata: &BTreeMap<Source, Stratum>, totals: &[f64]) -> Vec<Self> {
+        strata.values().map(|stratum| Self::new(stratum, totals)).collect()
     }
 
-    /// By measure: the variance that one branch per trial would add, if it varied as each of `per_trial` does. It is
-    /// relative to the squared unavailability in `totals`.
-    fn variances(&self, per_trial: f64, totals: &[f64]) -> impl Iterator<Item = (usize, f64)> {
-        // With under one branch per trial, nothing is stratified, and their number varies too.
-        let unstratified = (1.0 + per_trial * per_trial).recip();
-        self.moments.iter().map(move |(&measure, moments)| {
-            let squared_mean = (moments.sum / self.count).powi(2);
-            let mean_square = moments.squares / self.count;
-            let if_stratified = STRATIFIED * (mean_square - squared_mean).max(0.0) + FLOOR * squared_mean;
-            let variance = unstratified * mean_square + (1.0 - unstratified) * if_stratified;
+    fn new(stratum: &Stratum, totals: &[f64]) -> Self {
+        let mut variances = Vec::new();
+        for (&measure, moments) in &stratum.moments {
             let total = totals[measure];
-            (measure, if total > 0.0 { variance / total / total } else { 0.0 })
+            if total > 0.0 {
+                let squared_mean = (moments.sum / stratum.count).powi(2);
+                let mean_square = moments.squares / stratum.count;
+                let stratified = STRATIFIED * (mean_square - squared_mean).max(0.0) + FLOOR * squared_mean;
+                variances.push(Variance {
+                    measure,
+                    unstratified: mean_square / total / total,
+                    stratified: stratified / total / total,
+                });
+            }
+        }
+        Self { prior: stratum.prior, cost: stratum.cost(), variances }
+    }
+
+    /// The standard deviation times the square root of the cost. The stratum gets work in proportion to this.
+    fn need(&self, per_trial: f64, emphasis: &[f64]) -> f64 {
+        let weighted = self.variances_at(per_trial).map(|(measure, variance)| emphasis[measure] * variance);
+        (weighted.sum::<f64>() * self.cost).sqrt()
+    }
+
+    /// By measure: the relative variance that one branch per trial would add, if it varied as each of `per_trial` does.
+    fn variances_at(&self, per_trial: f64) -> impl Iterator<Item = (usize, f64)> {
+        // With under one branch per trial, nothing is stratified, and their number varies too.
+        let share = (1.0 + per_trial * per_trial).recip();
+        self.variances.iter().map(move |variance| {
+            (variance.measure, share * variance.unstratified + (1.0 - share) * variance.stratified)
         })
     }
 }
@@ -110,19 +145,18 @@ pub(super) struct Allocation {
     pub variances: Vec<f64>,
 }
 
-/// Divides `work`. `totals` is the unavailability, and `natural` the relative variance of a trial itself, by measure.
+/// Divides `work`. `natural` is the relative variance of a trial itself, by measure.
 ///
 /// The best counts depend on the emphasis, and on the counts themselves. So each iteration takes the needs of the strata
 /// at the previous counts, sets new counts from those, and shifts the emphasis by the variances that result.
-pub(super) fn allocate(strata: &BTreeMap<Source, Stratum>, work: f64, totals: &[f64], natural: &[f64]) -> Allocation {
-    assert_eq!(totals.len(), natural.len(), "both are by measure");
+pub(super) fn allocate(strata: &[Spread], work: f64, natural: &[f64]) -> Allocation {
     // By measure: the weight of its variance in the sum that the allocation minimizes.
-    let mut emphasis = vec![1.0; totals.len()];
+    let mut emphasis = vec![1.0; natural.len()];
     let mut counts = vec![1.0; strata.len()];
     let mut variances = Vec::new();
     for _ in 0..ITERATIONS {
-        counts = next_counts(strata, &counts, work, &emphasis, totals);
-        variances = added_variances(strata, &counts, totals);
+        counts = next_counts(strata, &counts, work, &emphasis);
+        variances = added_variances(strata, &counts, natural.len());
         shift_emphasis(&mut emphasis, &variances, natural);
     }
     Allocation { counts, variances }
@@ -130,33 +164,27 @@ pub(super) fn allocate(strata: &BTreeMap<Source, Stratum>, work: f64, totals: &[
 
 /// The branches per trial of each stratum. The `DEFENSIVE` part of `work` is divided by the priors, and the rest by the
 /// needs that the strata have at their `previous` counts.
-fn next_counts(
-    strata: &BTreeMap<Source, Stratum>,
-    previous: &[f64],
-    work: f64,
-    emphasis: &[f64],
-    totals: &[f64],
-) -> Vec<f64> {
+fn next_counts(strata: &[Spread], previous: &[f64], work: f64, emphasis: &[f64]) -> Vec<f64> {
     let mut needs = Vec::new();
-    for (stratum, &count) in strata.values().zip(previous) {
-        needs.push(stratum.need(count, emphasis, totals));
+    for (stratum, &count) in strata.iter().zip(previous) {
+        needs.push(stratum.need(count, emphasis));
     }
     let all_needs = needs.iter().sum::<f64>().max(f64::MIN_POSITIVE);
-    let all_priors = strata.values().map(|stratum| stratum.prior).sum::<f64>().max(f64::MIN_POSITIVE);
+    let all_priors = strata.iter().map(|stratum| stratum.prior).sum::<f64>().max(f64::MIN_POSITIVE);
 
     let mut counts = Vec::with_capacity(strata.len());
-    for (stratum, need) in strata.values().zip(needs) {
+    for (stratum, need) in strata.iter().zip(needs) {
         let share = DEFENSIVE * stratum.prior / all_priors + (1.0 - DEFENSIVE) * need / all_needs;
-        counts.push(work * share / stratum.cost());
+        counts.push(work * share / stratum.cost);
     }
     counts
 }
 
 /// By measure: the relative variance that all strata add to a trial, with so many branches of each.
-fn added_variances(strata: &BTreeMap<Source, Stratum>, counts: &[f64], totals: &[f64]) -> Vec<f64> {
-    let mut variances = vec![0.0; totals.len()];
-    for (stratum, &count) in strata.values().zip(counts) {
-        for (measure, variance) in stratum.variances(count, totals) {
+fn added_variances(strata: &[Spread], counts: &[f64], measures: usize) -> Vec<f64> {
+    let mut variances = vec![0.0; measures];
+    for (stratum, &count) in strata.iter().zip(counts) {
+        for (measure, variance) in stratum.variances_at(count) {
             if variance > 0.0 {
                 variances[measure] += variance / count;
             }

@@ -29,7 +29,8 @@ pub(super) fn copy_work(system: &System) -> f64 {
 
 /// A trial or one of its copies.
 pub(super) struct Path<'a> {
-    pub trial: Trial<'a>,
+    /// Boxed, because a trial is large and a path is moved often.
+    pub trial: Box<Trial<'a>>,
     pub observer: Weighted<'a>,
     pub starts: Schedule<'a>,
 }
@@ -47,20 +48,22 @@ impl Path<'_> {
 
 /// Trials whose memory can be used again.
 #[derive(Default)]
-pub(super) struct Spares<'a>(Mutex<Vec<Trial<'a>>>);
+#[allow(clippy::vec_box, reason = "a trial is large, and keeps its box while it is in use")]
+pub(super) struct Spares<'a>(Mutex<Vec<Box<Trial<'a>>>>);
 
 impl<'a> Spares<'a> {
-    pub fn copy(&self, source: &Trial<'a>) -> Trial<'a> {
-        let Some(mut trial) = self.trials().pop() else { return source.clone() };
+    pub fn copy(&self, source: &Trial<'a>) -> Box<Trial<'a>> {
+        let Some(mut trial) = self.trials().pop() else { return Box::new(source.clone()) };
         trial.copy_from(source);
         trial
     }
 
-    pub fn give_back(&self, trial: Trial<'a>) {
+    pub fn give_back(&self, trial: Box<Trial<'a>>) {
         self.trials().push(trial);
     }
 
-    fn trials(&self) -> MutexGuard<'_, Vec<Trial<'a>>> {
+    #[allow(clippy::vec_box, reason = "as for the type")]
+    fn trials(&self) -> MutexGuard<'_, Vec<Box<Trial<'a>>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -91,8 +94,15 @@ pub struct Branch<'a> {
     pub origin: Origin<'a>,
     /// The work of this copy alone, without the copies that branch off from it.
     pub work: f64,
-    /// Weighted seconds by measure, or the weighted count of a measure of data loss.
+    /// Weighted seconds by measure, or the weighted count of a measure of data loss. Empty with `Detail::Work`.
     pub downtime: &'a [f64],
+}
+
+/// What a `Branch` tells. Its downtime takes two passes over all measures.
+#[derive(Clone, Copy)]
+pub(super) enum Detail {
+    Work,
+    WorkAndDowntime,
 }
 
 /// Why a path has stopped running.
@@ -152,6 +162,7 @@ pub(super) struct Branching<'a, 'b> {
     pub end: f64,
     pub options: TrialSetup<'a>,
     pub spares: &'b Spares<'a>,
+    pub detail: Detail,
     pub on_branch: &'b mut dyn FnMut(Branch),
 }
 
@@ -245,7 +256,11 @@ impl<'a> Branching<'a, '_> {
         let stream = random.random();
         let spares = self.spares;
         let create = || {
-            let mut path = Path { starts: parent.starts.nested(proposal, last, stream), ..spares.fork(parent) };
+            let mut path = Path {
+                trial: spares.copy(&parent.trial),
+                observer: parent.observer.fork(),
+                starts: parent.starts.nested(proposal, last, stream),
+            };
             path.trial.health.force(&failures, &mut path.trial.at);
             path.observer.expect_episode(proposal, failures.clone(), seed);
             path
@@ -256,7 +271,10 @@ impl<'a> Branching<'a, '_> {
     /// Creates a copy, follows it to its end, and adds its downtime to `tallies`.
     fn branch(&mut self, origin: Origin, create: &dyn Fn() -> Path<'a>, tallies: &mut Vec<Tally>) {
         // The copy's own downtime is the tallies afterwards minus the tallies now.
-        let mut downtime: Vec<f64> = tallies.iter().map(|tally| -tally.downtime).collect();
+        let mut downtime: Vec<f64> = match self.detail {
+            Detail::Work => Vec::new(),
+            Detail::WorkAndDowntime => tallies.iter().map(|tally| -tally.downtime).collect(),
+        };
         let mut path = create();
         path.observer.ledger.put_tallies(std::mem::take(tallies));
         let is_complete = self.follow(&mut path, Some(create));

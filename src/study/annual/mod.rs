@@ -60,9 +60,27 @@ pub(super) struct Baseline {
     strategy: Strategy,
     trials: u32,
     screening: Option<Arc<Screening>>,
+    difference: Difference,
+}
+
+/// How the design that uses a `Baseline` differs from the one that it was planned for.
+#[derive(Clone, Copy, PartialEq)]
+enum Difference {
+    RatesAndTimes,
+    /// It has the same failures and timers, and chooses its own number of trials.
+    Failback,
 }
 
 impl Baseline {
+    /// For the same design with a failback.
+    pub fn for_failback(&self) -> Self {
+        Self { difference: Difference::Failback, ..self.clone().without_screening() }
+    }
+
+    pub fn trials(&self) -> u32 {
+        self.trials
+    }
+
     pub fn without_screening(self) -> Self {
         Self { screening: None, ..self }
     }
@@ -74,7 +92,8 @@ impl Baseline {
         let has_same_measures = survey.totals.len() == sampler.measures.planned()
             && survey.losses.unexplored.len() == sampler.measures.losses.all.len();
         // Episodes for delayed harm fit only the delays and the repair times that they were planned for.
-        has_same_classes && has_same_measures && !survey.has_delayed_harm(sampler.classes)
+        let fits_delays = self.difference == Difference::Failback || !survey.has_delayed_harm(sampler.classes);
+        has_same_classes && has_same_measures && fits_delays
     }
 }
 
@@ -112,21 +131,26 @@ pub(super) fn run(
     let strategy = strategy(sampler, settings, baseline)?;
     let rounds = Rounds { sampler, strategy: &strategy, settings };
     let (trials, result) = match baseline {
-        Some(baseline) => rounds.run(Some(baseline.trials), baseline.screening.as_deref()),
-        None => rounds.run(None, None),
+        Some(baseline) if baseline.difference == Difference::RatesAndTimes => {
+            rounds.run(Some(baseline.trials), baseline.screening.as_deref())
+        }
+        _ => rounds.run(None, None),
     };
     let screening = match (&result, matters) {
         (Some(result), Some(matters)) => rounds.screening(result, matters).map(Arc::new),
         _ => None,
     };
-    Some(Annual { result, baseline: Baseline { strategy, trials, screening } })
+    Some(Annual { result, baseline: Baseline { strategy, trials, screening, difference: Difference::RatesAndTimes } })
 }
 
 /// The strategy of the baseline, which must fit the design, or else a new one. None if planning is left to another
 /// process.
 fn strategy(sampler: Sampler, settings: &Year, baseline: Option<&Baseline>) -> Option<Strategy> {
     if let Some(baseline) = baseline {
-        return Some(baseline.strategy.for_other_rates());
+        return Some(match baseline.difference {
+            Difference::RatesAndTimes => baseline.strategy.for_other_rates(),
+            Difference::Failback => baseline.strategy.clone(),
+        });
     }
     if settings.trials == Some(1) {
         return Some(Strategy::unplanned(sampler));

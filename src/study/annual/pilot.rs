@@ -3,7 +3,7 @@
 //! For a planned measure of data loss, the losses and their rate per second stand for downtime and unavailability.
 //! The pilot goes on in ever larger rounds until it has used a share of the work that the estimate is going to take.
 
-use super::allocation::{Allocation, Source, Stratum, allocate};
+use super::allocation::{Allocation, Source, Spread, Stratum, allocate};
 use super::branching::{Origin, copy_work};
 use super::classes::{ClassId, Classes, FailureSet, MAX_COUNT, NEGLIGIBLE};
 use super::during;
@@ -137,6 +137,12 @@ struct Forecast {
     variances: Vec<f64>,
     /// The greatest relative variance of a trial.
     widest: f64,
+}
+
+/// Of `Pilot::strata` and `Pilot::lasting`.
+struct Spreads {
+    ordinary: Vec<Spread>,
+    lasting: Vec<Spread>,
 }
 
 /// One way to divide the work between the trials and their branches.
@@ -394,12 +400,16 @@ impl<'a> Pilot<'a> {
         let lasting_ratios = if self.lasting.is_empty() { &[0.0] } else { lasting_ratios };
         let totals = self.totals();
         let natural = self.per_trial(&self.own_squares, &totals);
+        let spreads = Spreads {
+            ordinary: Spread::of_all(&self.strata, &totals),
+            lasting: Spread::of_all(&self.lasting, &totals),
+        };
         let mut budgets = Vec::new();
-        let work = |_: &Context, (): &mut (), &ratio: &f64| self.budgets(ratio, lasting_ratios, &totals, &natural);
+        let work = |_: &Context, (): &mut (), &ratio: &f64| self.budgets(ratio, lasting_ratios, &spreads, &natural);
         self.sampler.context.share(ratios.iter(), || (), work, |batch| budgets.extend(batch));
         if budgets.is_empty() {
             debug_assert!(self.sampler.context.is_stopped());
-            budgets = self.budgets(ratios[0], lasting_ratios, &totals, &natural);
+            budgets = self.budgets(ratios[0], lasting_ratios, &spreads, &natural);
         }
         let cheapest = budgets
             .into_iter()
@@ -414,13 +424,12 @@ impl<'a> Pilot<'a> {
         }
     }
 
-    /// One budget for each number of lasting episodes. `totals` is the unavailability, and `natural` the relative
-    /// variance of a trial itself, by measure.
-    fn budgets(&self, ratio: f64, lasting_ratios: &[f64], totals: &[f64], natural: &[f64]) -> Vec<Budget> {
-        let allocation = allocate(&self.strata, ratio * self.trial_work, totals, natural);
+    /// One budget for each number of lasting episodes. `natural` is the relative variance of a trial itself, by measure.
+    fn budgets(&self, ratio: f64, lasting_ratios: &[f64], spreads: &Spreads, natural: &[f64]) -> Vec<Budget> {
+        let allocation = allocate(&spreads.ordinary, ratio * self.trial_work, natural);
         let others = sum(&allocation.variances, natural);
         let budget = |&lasting_ratio: &f64| {
-            let lasting = allocate(&self.lasting, lasting_ratio * self.trial_work, totals, &others);
+            let lasting = allocate(&spreads.lasting, lasting_ratio * self.trial_work, &others);
             let widest = self.widest(sum(&others, &lasting.variances));
 
             // A run has a least size, so more branches than that needs are wasted.

@@ -61,6 +61,7 @@ impl Proposal {
     }
 
     /// If it is lasting: the most seconds for which it is followed after its last failure, which can be infinite.
+    #[inline]
     pub fn lasts(&self) -> Option<f64> {
         match self.refinement {
             Some(Refinement::CutOff(seconds)) => Some(seconds as f64),
@@ -87,6 +88,7 @@ impl Proposal {
     }
 
     /// Whether it can force a failure together with a later one at this time.
+    #[inline]
     pub fn can_join(&self, observed: &Observed, time: f64) -> bool {
         match self.refinement {
             // In a queue, only the head has to reach the last failure.
@@ -177,6 +179,7 @@ impl Plan {
     }
 
     /// The proposals that involve a class, grouped by cluster.
+    #[inline]
     pub fn involving(&self, class: ClassId) -> impl Iterator<Item = &[(Proposal, f64)]> {
         self.by_class[class.0].iter().map(|run| &self.rates[run.clone()])
     }

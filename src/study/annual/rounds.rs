@@ -15,6 +15,10 @@ use std::ops::Range;
 
 /// The fewest trials of a system so large that they exceed the work limit.
 const MIN_LARGE_TRIALS: u32 = 8;
+/// So few trials may also end an estimate if they have this work together, and reach this share of the requested
+/// half-width.
+const LARGE_SAMPLE_WORK: f64 = 3.0 * MIN_WORK;
+const AMPLE_PRECISION: f64 = 0.5;
 /// The work after which a design gives up on ±10%. It grows with a tighter precision, down to ±2%.
 const MAX_WORK: f64 = 10_000_000.0;
 /// The factor on an interval of few trials, which can be too narrow, before it may end the estimate.
@@ -63,7 +67,25 @@ impl Rounds<'_> {
                 return (goal, Some(result));
             }
         }
+        let may_end_early = settings.trials.is_none()
+            && initial_trials.is_none()
+            && limit.map_or(goal, |limit| goal.min(limit)) > MIN_LARGE_TRIALS
+            && f64::from(MIN_LARGE_TRIALS) * strategy.trial_work >= LARGE_SAMPLE_WORK;
+        if may_end_early {
+            let Some(summary) = self.run_and_assess(&mut total, MIN_LARGE_TRIALS, goal) else { return (goal, None) };
+            if self.is_ample(&total.estimates, &summary) {
+                return (MIN_LARGE_TRIALS, Some((total.estimates, summary)));
+            }
+        }
         self.run_to_precision(total, goal, limit)
+    }
+
+    /// Whether an estimate is far more precise than requested, and leaves no doubt about any figure or verdict.
+    fn is_ample(self, estimates: &Estimates, summary: &SamplingSummary) -> bool {
+        let half_width = AMPLE_PRECISION * self.settings.precision.0;
+        summary.precision.is_some_and(|precision| precision <= half_width)
+            && summary.caveats.is_empty()
+            && self.are_verdicts_clear(estimates)
     }
 
     /// Adds rounds to `total`, the first of them up to `goal` trials. `limit` is the most trials that the work
@@ -89,7 +111,7 @@ impl Rounds<'_> {
             if is_at_limit {
                 self.request_round(goal, needed);
             }
-            if is_at_limit || needed <= trials || self.ends_regardless_of_precision(&total.estimates) {
+            if is_at_limit || needed <= trials || self.ends_regardless_of_precision(&total.estimates, &summary) {
                 return (trials, Some((total.estimates, summary)));
             }
             // One large value inflates the forecast, so a round adds at most half before it is renewed.
@@ -122,9 +144,13 @@ impl Rounds<'_> {
         }
     }
 
-    /// Whether the scenario states its trials, the study has stopped, or it has the verdicts that it needs.
-    fn ends_regardless_of_precision(self, estimates: &Estimates) -> bool {
-        self.settings.trials.is_some() || self.sampler.context.is_stopped() || self.ends_at_verdicts(estimates)
+    /// Whether the scenario states its trials, the study has stopped, or it has the answers that it needs.
+    fn ends_regardless_of_precision(self, estimates: &Estimates, summary: &SamplingSummary) -> bool {
+        let context = self.sampler.context;
+        self.settings.trials.is_some()
+            || context.is_stopped()
+            || self.ends_at_verdicts(estimates)
+            || context.is_answered.is_some_and(|is_answered| is_answered(estimates, summary, context.system))
     }
 
     /// What other designs are screened against. None if the scenario states its trials, if a small change could turn a

@@ -44,16 +44,16 @@ impl Start<'_> {
         debug_assert!(self.count > 0, "it is one of its proposal's episodes");
         let candidates = (3 * self.count - 2).min(most);
         let origin = DrawnAt { start: self.at, choice: self.component, chance };
-        let mut by_overlap: SmallVec<[(f64, Failures); 4]> = SmallVec::with_capacity(candidates);
-        for _ in 0..candidates {
-            let failures = self.proposal.draw(origin, classes, random);
-            by_overlap.push((overlap(&failures), failures));
+        let mut drawn: SmallVec<[Failures; 8]> = SmallVec::with_capacity(candidates);
+        let mut overlaps: SmallVec<[(f64, usize); 8]> = SmallVec::with_capacity(candidates);
+        for position in 0..candidates {
+            drawn.push(self.proposal.draw(origin, classes, random));
+            overlaps.push((overlap(&drawn[position]), position));
         }
-        by_overlap.sort_by(|(a, _), (b, _)| a.total_cmp(b));
 
         let rank = ((self.quantile * candidates as f64) as usize).min(candidates - 1);
-        let (_, failures) = by_overlap.swap_remove(rank);
-        failures
+        let (_, ranked, _) = overlaps.select_nth_unstable_by(rank, |a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+        std::mem::take(&mut drawn[ranked.1])
     }
 }
 

@@ -4,7 +4,6 @@
 //! the estimate.
 
 use super::classes::{ClassId, Classes, FailureSet, Process};
-use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::HOUR;
 use hadr_sim::Failure;
 use hadr_sim::engine::{Draw, on_grid};
@@ -48,6 +47,7 @@ impl Observed<'_> {
     }
 
     /// The failure's class, and the position of its component in the class.
+    #[inline]
     pub fn component(&self) -> (ClassId, usize) {
         (self.process.class, self.process.component)
     }
@@ -57,6 +57,7 @@ impl Observed<'_> {
     }
 
     /// Until when a later failure can join this one in a shape.
+    #[inline]
     pub fn reaches(&self, shape: Shape) -> f64 {
         self.failure.at + shape.reach(self.process).of(self.length())
     }
@@ -87,6 +88,7 @@ impl Shape {
     /// No shape reaches further.
     pub const WIDEST: Self = Self::Spaced;
 
+    #[inline]
     fn reach(self, process: &Process) -> Reach {
         let (slope, offset) = match self {
             Self::Overlap => (1.0, 1.0),
@@ -178,7 +180,7 @@ impl Likelihood<'_> {
             times.push(observed.reaches(self.shape).min(end));
         }
         times.extend([self.now(), end]);
-        times.shared_sort_by(f64::total_cmp);
+        times.sort_unstable_by(f64::total_cmp);
 
         let mut integral = 0.0;
         for (&from, &to) in times.iter().zip(&times[1..]) {
@@ -251,7 +253,7 @@ impl Likelihood<'_> {
 
 /// Sorts failures by time, and moves them so that the first one is at `start`.
 pub(super) fn start_at(mut failures: Failures, start: f64) -> Failures {
-    failures.shared_sort_by(|a, b| a.at.total_cmp(&b.at));
+    failures.sort_by(|a, b| a.at.total_cmp(&b.at));
     let first = failures[0].at;
     for failure in &mut failures {
         failure.at = on_grid(start + (failure.at - first));
@@ -323,15 +325,19 @@ fn completions_in_class(
         return 1.0;
     }
 
+    let weights = earlier.chunk_by(Observed::same_component).filter_map(|of_component| {
+        let first = &of_component[0];
+        let is_free = first.process.class == class && !taken.iter().any(|observed| observed.same_component(first));
+        is_free.then(|| of_component.iter().map(weight).sum::<f64>())
+    });
+    if missing == 1 {
+        return weights.fold(0.0, |sum, component_weight| sum + component_weight);
+    }
+
     // `sums[k]` is the sum, over all ways to pick k of the components so far, of the product of their weights.
     let mut sums: SmallVec<[f64; 16]> = smallvec![0.0; missing + 1];
     sums[0] = 1.0;
-    for of_component in earlier.chunk_by(Observed::same_component) {
-        let first = &of_component[0];
-        if first.process.class != class || taken.iter().any(|observed| observed.same_component(first)) {
-            continue;
-        }
-        let component_weight: f64 = of_component.iter().map(weight).sum();
+    for component_weight in weights {
         for degree in (0..missing).rev() {
             sums[degree + 1] += component_weight * sums[degree];
         }

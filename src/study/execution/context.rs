@@ -7,8 +7,10 @@ use super::reference::Reference;
 use super::reuse::Memo;
 use super::work;
 use crate::record::Goal;
+use crate::record::annual::Estimates;
 use hadr_core::checkpoint::{Checkpoint, Role, Unit};
 use hadr_core::phrase::all;
+use hadr_results::SamplingSummary;
 use hadr_results::exceeded::RunawayTrial;
 use hadr_sim::Trial;
 use hadr_sim::system::{Service, System};
@@ -18,6 +20,9 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
+/// Whether these annual estimates of a system answer a question already, however imprecise they are.
+pub type IsAnswered<'a> = &'a (dyn Fn(&Estimates, &SamplingSummary, &System) -> bool + Sync);
+
 pub struct Context<'a> {
     pub system: &'a System,
     pub goals: &'a [Goal<'a>],
@@ -25,6 +30,8 @@ pub struct Context<'a> {
     pub memo: Option<&'a Memo>,
     pub reference: Option<&'a Reference>,
     pub extent: Extent,
+    /// Can end the annual estimate after any round.
+    pub is_answered: Option<IsAnswered<'a>>,
     pub seed: u64,
     pub threads: usize,
     pub stop: &'a AtomicBool,

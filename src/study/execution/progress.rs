@@ -1,6 +1,6 @@
 //! What a running study reports about itself. None of it affects the result.
 
-/// The phases of a study, in order.
+/// The phases of a study. Those that it has come in the order `Pairs`, `Starts`, `Failures`, `Planning`, `Annual`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Phase {
@@ -12,6 +12,8 @@ pub enum Phase {
     Annual,
     /// The search for double failures, which comes first if there is one.
     Pairs,
+    /// The search for the worst start of each failure. It counts failures instead of trials.
+    Starts,
 }
 
 /// How far the simulation of one design is, for `Study::on_progress`.

@@ -4,7 +4,7 @@
 //! sorted by those, and taken at equal distances. They are ordinary trials, which `--trial` replays, but they are not
 //! independent, so no verdict rests on them.
 
-use super::blocks::{BLOCK, TrialResult, run_trial};
+use super::blocks::{BLOCK, TrialResult, Use, run_trial};
 use crate::execution::progress::{Phase, Progress};
 use crate::failures::case::Case;
 use crate::record::{Figures, Key, Outcome};
@@ -45,7 +45,8 @@ pub(super) fn run(study: &FailureStudy, wanted: &[(usize, u32)], outcomes: &mut 
             outcomes.iter_mut().map(|outcome| (&outcome.history, &mut outcome.drawn)).unzip();
         let work = |study: &FailureStudy, trial: &mut Trial, batch: Batch| {
             let case = &study.cases[batch.case];
-            let run = |&(_, number): &(usize, u32)| run_trial(case, number, true, study, records[batch.case], trial);
+            let run =
+                |&(_, number): &(usize, u32)| run_trial(case, number, Use::Figures, study, records[batch.case], trial);
             let results: Vec<TrialResult> = batch.trials.iter().map_while(run).collect();
             (batch, results)
         };

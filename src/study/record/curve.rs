@@ -27,18 +27,20 @@ impl Curve {
     /// Draws a line to `time`, and a step there. Both are [users down, users degraded], and unchanged by default.
     pub fn extend(&mut self, time: f64, before: Option<[f64; 2]>, after: Option<[f64; 2]>) {
         let [_, down, degraded] = self.last_point();
-        let before = before.unwrap_or([down, degraded]);
-        for [down, degraded] in [before, after.unwrap_or(before)] {
+        let [down, degraded] = before.unwrap_or([down, degraded]);
+        self.add_point([time, down, degraded]);
+        if let Some([down, degraded]) = after {
             self.add_point([time, down, degraded]);
         }
     }
 
     /// Appends a point. It replaces the last one if that would lie within a flat stretch or a step.
+    #[inline]
     fn add_point(&mut self, point: [f64; 3]) {
-        let has_same_users = |other: &[f64; 3]| other[1..] == point[1..];
+        let has_same_users = |other: &[f64; 3]| other[1] == point[1] && other[2] == point[2];
         let has_same_time = |other: &[f64; 3]| other[0] == point[0];
         match &mut self.0[..] {
-            [.., last] if *last == point => {}
+            [.., last] if has_same_time(last) && has_same_users(last) => {}
             [.., previous, last] if has_same_users(previous) && has_same_users(last) => *last = point,
             [.., previous, last] if has_same_time(previous) && has_same_time(last) => *last = point,
             _ => self.0.push(point),

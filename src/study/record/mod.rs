@@ -19,6 +19,7 @@ pub(crate) mod names;
 pub(crate) mod periods;
 mod recoveries;
 pub(crate) mod replay;
+mod scope;
 mod services;
 mod trial_record;
 
@@ -29,4 +30,5 @@ pub use figures::{Figures, Key, Of, acts, figures, given};
 pub(crate) use goal::{Failed, named_instances, saturation_of};
 pub use goal::{Goal, Hazard};
 pub use inventory::inventory_of;
+pub(crate) use scope::UserScope;
 pub use trial_record::{TrialRecord, UserGroupRecord};

@@ -8,7 +8,8 @@ pub(super) const NEGLIGIBLE_SHARE: f64 = 1e-6;
 
 /// [share that is down, share that is degraded], from the shares with at least degraded and with full service.
 pub(super) fn unserved_shares(some: f64, full: f64) -> [f64; 2] {
-    [1.0 - some, some - full].map(|share| if share > NEGLIGIBLE_SHARE { share } else { 0.0 })
+    let unless_negligible = |share: f64| if share > NEGLIGIBLE_SHARE { share } else { 0.0 };
+    [unless_negligible(1.0 - some), unless_negligible(some - full)]
 }
 
 /// (start, end) of each period, in seconds. They are in order, and do not touch.

@@ -1,6 +1,7 @@
 //! When services recover in a trial, and the repairs that may be the reason.
 
 use hadr_sim::Trial;
+use hadr_sim::system::graph::IdSet;
 use hadr_sim::system::{Component, Service};
 use std::collections::BTreeMap;
 
@@ -31,7 +32,12 @@ impl Recoveries {
             return;
         }
         self.repairs.extend(health.repaired.iter().skip(self.repairs.len()));
+        let mut seen: IdSet<Service> = IdSet::default();
         for &service in serve.changed() {
+            let is_new = seen.insert(service);
+            if !is_new {
+                continue;
+            }
             if system.partitions_of(service).any(|group| !serve.partition(group).promoting().is_empty()) {
                 self.promoting_since.entry(service).or_insert(at.now);
             } else if let Some(since) = self.promoting_since.remove(&service)

@@ -4,20 +4,24 @@ use super::curve::Curve;
 use super::periods::unserved_shares;
 use hadr_sim::Trial;
 use hadr_sim::system::Service;
+use hadr_sim::system::graph::IdSet;
 
 /// Sorted by service. Each curve has the shares of the requests that fail, and that are degraded.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ServiceCurves {
     pub all: Vec<(Service, Curve)>,
+    /// The services of `all`.
+    watched: IdSet<Service>,
+    /// By position in `all`: whether the service has served all requests in full since it was last observed.
+    serves_all: Vec<bool>,
     has_started: bool,
 }
 
 impl ServiceCurves {
     pub fn new(services: &[Service]) -> Self {
-        let mut services = services.to_vec();
-        services.sort_unstable();
-        services.dedup();
-        Self { all: services.into_iter().map(|service| (service, Curve::default())).collect(), has_started: false }
+        let watched: IdSet<Service> = services.iter().copied().collect();
+        let all: Vec<_> = watched.iter().map(|service| (service, Curve::default())).collect();
+        Self { serves_all: vec![false; all.len()], all, watched, has_started: false }
     }
 
     /// None if the service is not watched.
@@ -49,16 +53,25 @@ impl ServiceCurves {
             return;
         }
         let stages = trial.stages();
-        let positions: Vec<usize> = if self.has_started && !trial.health.reach_changed() {
-            let changed = trial.traffic.changed_services(trial.system, &stages);
-            changed.into_iter().filter_map(|service| self.position(service)).collect()
+        let Trial { system, traffic, .. } = trial;
+        let affected = if self.has_started && !trial.health.reach_changed() {
+            traffic.affected_services(system, &stages)
         } else {
-            (0..self.all.len()).collect()
+            self.watched.clone()
         };
+        let mut changed = traffic.reloaded_services(system);
+        changed.add_all(&affected);
+        let changed = changed.intersection(&self.watched);
         self.has_started = true;
-        for position in positions {
-            let (service, curve) = &mut self.all[position];
-            let served = trial.traffic.served_by(*service, trial.system, &stages);
+        for service in changed.iter() {
+            let Some(position) = self.position(service) else { continue };
+            let (_, curve) = &mut self.all[position];
+            let served = if self.serves_all[position] && !affected.contains(service) {
+                traffic.served_by_unaffected(service, system, &stages)
+            } else {
+                traffic.served_by(service, system, &stages)
+            };
+            self.serves_all[position] = served.some == 1.0 && served.full == 1.0;
             draw(curve, unserved_shares(served.some, served.full));
         }
     }

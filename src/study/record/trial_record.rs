@@ -8,6 +8,7 @@ use super::curve::Curve;
 use super::load::{JudgedLoads, Transients};
 use super::periods::{NEGLIGIBLE_SHARE, unserved_shares};
 use super::recoveries::Recoveries;
+use super::scope::UserScope;
 use super::services::ServiceCurves;
 use hadr_results::Bottleneck;
 use hadr_sim::engine::{Chance, on_grid};
@@ -22,6 +23,8 @@ use std::ops::Range;
 
 /// How many actions without effect can become findings. The timeline shows further ones too.
 const NO_EFFECTS: usize = 16;
+/// With fewer user groups down, finding the reasons of all costs less than finding out which may have changed.
+pub(super) const MANY_GROUPS: usize = 12;
 
 /// The state of a user group at one time.
 #[derive(Clone, Copy, Debug)]
@@ -44,7 +47,7 @@ impl Impact {
     }
 
     fn among(self, users: f64) -> [f64; 2] {
-        self.shares.map(|share| share * users)
+        [self.shares[0] * users, self.shares[1] * users]
     }
 }
 
@@ -175,6 +178,8 @@ pub struct TrialRecord {
     /// No RTO or RPO needs loads, and no verdict or search needs wait reasons.
     pub(crate) skips_loads: bool,
     pub(crate) skips_reasons: bool,
+    /// None if all user groups and features are observed.
+    pub(crate) scope: Option<UserScope>,
     /// Whether the random trials of this case are those of the baseline of a sensitivity study.
     pub(crate) is_as_baseline: bool,
     /// The user groups in which any user is down.
@@ -365,6 +370,30 @@ impl TrialRecord {
         self.judged_loads.advance(trial.at.now, trial, [&from, self.transients.loads()], &self.peaks);
     }
 
+    /// The user groups that are down, and may have changed their wait reasons without any change in traffic.
+    fn groups_with_new_reasons(&self, trial: &Trial, phases: &Phases) -> SmallVec<[UserGroup; 8]> {
+        let mut groups = SmallVec::new();
+        if self.skips_reasons || self.down.is_empty() || trial.has_only_rerouted() {
+            return groups;
+        }
+        let concerned = if self.down.len() >= MANY_GROUPS { trial.groups_with_new_phases() } else { None };
+        for &group in self.down.iter().filter(|&&group| !trial.traffic.has_changed(group)) {
+            if concerned.as_ref().is_none_or(|concerned| concerned.contains(group)) {
+                groups.push(group);
+            } else {
+                debug_assert!(
+                    needs_emptied_storage(group, trial) || self.kinds[group as usize].has_reasons(&phases.of(group)),
+                    "an instant changes only the phases of the groups that it concerns"
+                );
+            }
+        }
+        groups
+    }
+
+    fn observes(&self, user_group: UserGroup) -> bool {
+        self.scope.as_ref().is_none_or(|scope| scope.groups.contains(user_group))
+    }
+
     /// Records the state in which an instant has left a user group.
     fn observe_users(&mut self, user_group: UserGroup, phases: &Phases, stages: &Stages, trial: &Trial) {
         let system = trial.system;
@@ -375,9 +404,10 @@ impl TrialRecord {
         }
         // A group that was down is likely to stay so. One traversal then gives both its shares and its wait reasons.
         let shares_and_reasons = if was_down && !self.skips_reasons { phases.with_features(user_group) } else { None };
-        let ((served, features), reasons) = match shares_and_reasons {
-            Some((shares, reasons)) => (shares, Some(reasons)),
-            None => (trial.traffic.features(user_group, system, stages), None),
+        let ((served, features), reasons) = match (shares_and_reasons, &self.scope) {
+            (Some((shares, reasons)), _) => (shares, Some(reasons)),
+            (None, Some(scope)) => (trial.traffic.features_among(&scope.features, user_group, system, stages), None),
+            (None, None) => (trial.traffic.features(user_group, system, stages), None),
         };
         let active = trial.traffic.active_users(user_group, system);
         group.advance(trial.at.now, Some(Impact::new(active, served.some, served.full)));
@@ -463,6 +493,9 @@ impl Observer for TrialRecord {
         let follows_ramp = !self.skips_reasons && trial.at.ramps.has_caught_up;
         let stages = trial.stages();
         for &user_group in trial.traffic.changed() {
+            if !self.observes(user_group) {
+                continue;
+            }
             if self.kinds[user_group as usize].is_down() && needs_emptied_storage(user_group, trial) {
                 continue;
             }
@@ -502,13 +535,12 @@ impl Observer for TrialRecord {
         if self.normal.is_empty() {
             self.normal.clone_from(&self.peaks);
         }
-        // A group that is down may change its wait reason without any change in traffic.
-        let may_wait_for_more = !self.skips_reasons && !trial.has_only_rerouted();
-        let waiting = self.down.iter().filter(|&&group| may_wait_for_more && !trial.traffic.has_changed(group));
-        let groups: SmallVec<[UserGroup; 8]> = waiting.chain(trial.traffic.changed()).copied().collect();
         let phases = Phases::new(trial);
-        for user_group in groups {
-            self.observe_users(user_group, &phases, &stages, trial);
+        let unchanged = self.groups_with_new_reasons(trial, &phases);
+        for &user_group in unchanged.iter().chain(trial.traffic.changed()) {
+            if self.observes(user_group) {
+                self.observe_users(user_group, &phases, &stages, trial);
+            }
         }
         self.observe_overlap(trial);
     }
@@ -582,6 +614,11 @@ impl UserGroupRecord {
     pub(crate) fn is_unaffected(&self) -> bool {
         self.shares().points().iter().all(|point| point[1..] == [0.0; 2])
             && self.features.iter().all(|feature| feature.times.is_empty())
+    }
+
+    /// Whether its users currently wait for these reasons, in any numbers.
+    fn has_reasons(&self, reasons: &[(WaitReason, f64)]) -> bool {
+        self.wait_reasons.iter().map(|(reason, _)| reason).eq(reasons.iter().map(|(reason, _)| reason))
     }
 
     /// Whether any user is currently down.

@@ -12,7 +12,7 @@ use crate::record::baseline::Baseline;
 use crate::record::course::Course;
 use crate::record::load::{JudgedLoads, Recorder};
 use crate::record::replay::Tracer;
-use crate::record::{Goal, Key, TrialRecord};
+use crate::record::{Goal, Key, TrialRecord, UserScope};
 use hadr_core::seconds::WEEK;
 use hadr_core::value::Hours;
 use hadr_scenario::model::Scenario;
@@ -77,7 +77,8 @@ impl FailureStudy<'_> {
         let mut effects = if story { self.event_effects(case) } else { EventEffects::default() };
         let reports_phases = chance != Chance::Expected && matches!(detail, Detail::Figures(Some(_)));
         trial.at.ramps.thresholds = context.goals.iter().filter_map(Goal::tolerated_share).collect();
-        trial.at.ramps.is_enabled = !story && !needs_all_steps(trial, chance, reports_phases);
+        trial.at.ramps.is_enabled =
+            !story && case.deviation.cohorts.is_none() && !needs_all_steps(trial, chance, reports_phases);
         case.prepare(trial);
 
         let run = if self.has_week() && case.deviation.demand_at.is_none() {
@@ -218,6 +219,7 @@ impl FailureStudy<'_> {
         settling: Option<&mut Settling>,
     ) -> Run {
         let mut record = self.new_record(case, &detail);
+        let skips_load_instants = record.skips_loads && matches!(detail, Detail::Verdicts(_));
         let (recorder, tracer, other): (_, _, Option<&mut dyn Observer>) = match detail {
             Detail::Timeline(recorder, tracer) => (Some(recorder), tracer, None),
             Detail::Observed(observer) => (None, None, Some(observer)),
@@ -225,8 +227,8 @@ impl FailureStudy<'_> {
         };
 
         let mut until = case.end(options.script, self.scenario);
-        trial.people.marks_notices = !record.skips_loads;
-        trial.skips_loads = record.skips_loads;
+        trial.people.marks_notices = !skips_load_instants;
+        trial.skips_loads = skips_load_instants;
         let course = (options.chance == Chance::Expected).then(Course::default);
         let mut observers =
             Observers { record: &mut record, recorder, tracer, other, effects, settling, course, is_full: false };
@@ -250,8 +252,17 @@ impl FailureStudy<'_> {
     /// An empty record that keeps only what the `detail` needs.
     fn new_record(&self, case: &Case, detail: &Detail) -> TrialRecord {
         let context = self.context;
-        let watched = Goal::timed_services(context.goals);
+        let judging = self.judging_rtos(case, detail);
+        let watched: Vec<Service> = match &judging {
+            Some(goals) => goals.iter().flat_map(|goal| goal.watches()).copied().collect(),
+            None => Goal::timed_services(context.goals),
+        };
         let mut record = TrialRecord::new(context.system, &watched);
+        // The overlap of a late failure, and the harm in a later week, depend on all users.
+        let needs_all_users = case.is_late || context.goals.iter().any(Goal::selects_times);
+        if matches!(detail, Detail::Verdicts(_)) && !needs_all_users {
+            record.scope = judging.map(|goals| UserScope::of(&goals, context.system));
+        }
         if self.baseline.is_some() {
             record.keep_history();
         }
@@ -260,12 +271,30 @@ impl FailureStudy<'_> {
         record.has_overlap = case.is_late.then_some(true);
         // The first failure of a pair is measured on its own too.
         let needs_loads = |goal: &Goal| goal.limits_load() && (goal.covers_pairs() || goal.may_cover(&case.disruption));
-        record.skips_loads = matches!(detail, Detail::Verdicts(_)) && !context.goals.iter().any(needs_loads);
+        // The loads of a pair count only as utilizations, which need a capacity.
+        let has_capacity = || context.system.services.iter().any(|spec| spec.capacity.is_finite());
+        let may_skip_loads = match detail {
+            Detail::Verdicts(_) => true,
+            Detail::Search(Some(_)) => !has_capacity(),
+            _ => false,
+        };
+        record.skips_loads = may_skip_loads && !context.goals.iter().any(needs_loads);
         record.skips_reasons = matches!(detail, Detail::Verdicts(_) | Detail::Search(_));
         if let Detail::Verdicts(earlier) | Detail::Search(Some(earlier)) | Detail::Figures(Some(earlier)) = *detail {
             record.start_like(earlier);
         }
         record
+    }
+
+    /// The RTOs that can be measured in a random trial of a case. None if the subjects of all are needed: in any other
+    /// trial, and in one that is compared with its control.
+    fn judging_rtos(&self, case: &Case, detail: &Detail) -> Option<Vec<&Goal<'_>>> {
+        if self.baseline.is_some() || !matches!(detail, Detail::Verdicts(_) | Detail::Figures(Some(_))) {
+            return None;
+        }
+        let rtos = self.context.goals.iter().filter(|goal| goal.limits_recovery());
+        // The first failure of a pair is measured on its own too.
+        Some(rtos.filter(|goal| goal.covers_pairs() || goal.may_cover(&case.disruption)).collect())
     }
 
     /// The trial with mean times, in which demand follows its profiles up to the end.
@@ -369,7 +398,7 @@ fn needs_all_steps(trial: &Trial, chance: Chance, reports_phases: bool) -> bool 
 
 /// What a trial is run for. A record is that of an earlier trial of the same case.
 pub(crate) enum Detail<'a> {
-    /// Skips the reasons of waits, and the loads too unless an objective needs them.
+    /// Skips the reasons of waits, and the loads, users, features and services that no objective of the case needs.
     Verdicts(&'a TrialRecord),
     /// Skips the reasons of waits.
     Search(Option<&'a TrialRecord>),

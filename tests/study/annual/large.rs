@@ -100,3 +100,24 @@ fn the_upper_limit_of_a_large_system_is_close_to_its_estimate() {
     }
     assert!(!caveats(&report).contains(&hadr::results::CaveatKind::UntriedCombinations));
 }
+
+/// A trial has 3,000 × 24 failures and 12,000 outages, so eight give about ±1%.
+#[test]
+fn eight_long_trials_end_an_estimate_only_if_they_leave_no_doubt() {
+    let pool = "hadr: 1
+places: {hall: {failures: {}}}
+services:
+  pool: {instances: 3, min_available: 2, health_check: {noticed_after: 0 s}, mtbf: 1000 h, mttr: 100 h}
+users: {all: {rate: 1 requests/s, enter: pool}}
+study: {year: {horizon: 3000 years, sampling: plain}}
+";
+    let down = 1.0_f64 / 11.0;
+    let exact = 3.0 * down.powi(2) - 2.0 * down.powi(3);
+    let report = run(pool, 1, &[]);
+    assert_eq!(report.sampling[0].trials, 8);
+    assert_estimates(totals(&report, Metric::Unavailability)[0], exact);
+
+    let close_objective = format!("{pool}objectives: {{uptime: {{availability: {:.3}%}}}}", 100.0 * (1.0 - exact));
+    assert!(run(&close_objective, 1, &[]).sampling[0].trials >= 12);
+    assert!(run(pool, 1, &["study.year.precision=1.5%"]).sampling[0].trials >= 12);
+}

@@ -314,7 +314,7 @@ fn variants_threads_and_the_stop_rule_do_not_change_the_trials() {
     assert!(report.rows == alone.rows);
     let mut events = events.into_inner().unwrap();
     events.dedup();
-    assert_eq!(events, [Some(Phase::Failures), None, Some(Phase::Planning), Some(Phase::Annual)]);
+    assert_eq!(events, [Some(Phase::Starts), Some(Phase::Failures), None, Some(Phase::Planning), Some(Phase::Annual)]);
 }
 
 /// A feature that needs nothing more than the service has the service's downtime, also while users sign in.

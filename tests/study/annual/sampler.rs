@@ -57,6 +57,7 @@ fn with_system(text: &str, shapes: &[Shape], order: usize, test: impl Fn(Sampler
         memo: None,
         reference: None,
         extent: Default::default(),
+        is_answered: None,
         seed: 1,
         threads: 1,
         stop: &stop,

@@ -152,23 +152,28 @@ impl Decider<'_> {
             let view = self.view();
             let term = view.member(node).term;
             let now = self.now;
-            let heartbeat = next_heartbeat(view.spec, view.member(node).promoted_at, now);
             let newer = view.primaries().filter(|other| view.member(other).term > term && self.hears_of(node, other));
             match view.newest(newer) {
                 // A new primary announces itself at once.
                 Some(successor) if view.member(successor).promoted_at == now && view.reaches(node, successor) => {
                     self.issue(Change::Demote { node, successor });
                 }
-                Some(successor) => self.start_demotion(node, successor, heartbeat),
+                Some(successor) => self.start_demotion(node, successor),
                 None if self.knows_successor(node) => self.issue(Change::Resign(node)),
-                None if view.is_primary(node) => self.review_quorum(node, heartbeat),
-                None => self.review_suspension(node, heartbeat),
+                None if view.is_primary(node) => self.review_quorum(node),
+                None => self.review_suspension(node),
             }
         }
     }
 
+    fn next_heartbeat_of(&self, node: NodeId) -> f64 {
+        let view = self.view();
+        next_heartbeat(view.spec, view.member(node).promoted_at, self.now)
+    }
+
     /// A primary learns of its successor at its next heartbeat.
-    fn start_demotion(&mut self, node: NodeId, successor: NodeId, heartbeat: f64) {
+    fn start_demotion(&mut self, node: NodeId, successor: NodeId) {
+        let heartbeat = self.next_heartbeat_of(node);
         let demotion = match &mut self.cluster.partitions[self.id].members[node].role {
             Role::Primary(timers) => &mut timers.demotion,
             Role::Suspended { demotion, .. } => demotion,
@@ -178,9 +183,10 @@ impl Decider<'_> {
     }
 
     /// Starts or cancels the timers with which a primary reconfigures the quorum, or steps down for lack of one.
-    fn review_quorum(&mut self, primary: NodeId, heartbeat: f64) {
+    fn review_quorum(&mut self, primary: NodeId) {
         let view = self.view();
-        let step_down = if view.has_authority(primary) { None } else { Some(heartbeat + view.spec.rules.step_down) };
+        let must_step_down = !view.has_authority(primary);
+        let step_down = must_step_down.then(|| self.next_heartbeat_of(primary) + view.spec.rules.step_down);
         let recount = self.next_recount(primary);
         self.with_timers(primary, |timers, scheduler| {
             match recount {
@@ -214,12 +220,13 @@ impl Decider<'_> {
     }
 
     /// A suspended primary that has quorum again resumes, unless an election has begun meanwhile.
-    fn review_suspension(&mut self, node: NodeId, heartbeat: f64) {
+    fn review_suspension(&mut self, node: NodeId) {
         let view = self.view();
         if !view.has_quorum(node) {
             return;
         }
         if self.highest_term(view.reach(node)) <= view.member(node).term {
+            let heartbeat = self.next_heartbeat_of(node);
             if let Role::Suspended { resume, .. } = &mut self.cluster.partitions[self.id].members[node].role {
                 resume.start((), heartbeat, ClusterWait::Heartbeat, &mut self.scheduler);
             }

@@ -27,10 +27,10 @@ impl Decider<'_> {
             }
             self.review_placement(primary);
             let view = self.cluster.view(self.id);
-            if !view.may_add_replicas(primary) {
+            let unlisted = view.holders().without(primary) - view.in_sync(primary).0;
+            if unlisted.is_empty() || !view.may_add_replicas(primary) {
                 continue;
             }
-            let unlisted = view.holders().without(primary) - view.in_sync(primary).0;
             for replica in unlisted.filter(|node| view.member(node).replica == Replica::Current(primary)) {
                 self.scheduler.issue(Change::AddReplica { primary, replica });
             }
@@ -105,6 +105,9 @@ impl Decider<'_> {
     /// Starts the timers that drop the `silent` replicas, and cancels those of the others.
     fn schedule_drops(&mut self, primary: NodeId, silent: NodeSet, has_enough: bool, drop_after: f64) {
         let droppable = self.droppable(primary, silent, has_enough);
+        if droppable.is_empty() {
+            return self.with_timers(primary, |timers, _| timers.drops.keep(NodeSet::EMPTY));
+        }
         let plan = |replica| self.plan_drop(primary, replica, has_enough, drop_after);
         let drops: SmallVec<[PlannedDrop; 4]> = droppable.iter().map(plan).collect();
         self.with_timers(primary, |timers, scheduler| {

@@ -75,6 +75,7 @@ impl System {
             debug_assert!(place.spots.is_empty() && !place.keeps, "{} is in use", place.name);
         }
         system.tiers = tiers::Tiers::new(scenario, system);
+        system.purposes = super::purposes::Purposes::new(&system.runbooks);
         system.failback_delay = system.longest_failback_delay();
         system.is_plain = system.allows_fast_path();
         builder.system

@@ -6,6 +6,7 @@
 
 mod backlogs;
 mod build;
+mod id_set;
 mod index;
 mod loads;
 mod overlap;
@@ -17,11 +18,12 @@ mod sites;
 mod surges;
 mod traversal;
 
-use super::{Group, Instance, NeedSpec, Place, Placement, Site};
+use super::{Group, Instance, NeedSpec, Place, Placement, Service, Site};
 use crate::engine::Law;
 pub(crate) use backlogs::BacklogSpec;
 pub(super) use build::build;
 use hadr_scenario::model::{Overload, ReadFrom};
+pub use id_set::IdSet;
 pub use index::*;
 pub(crate) use loads::{Basis, Meter, MissSpec, Multiplier, StatedLoad, Term};
 pub use profile::Profile;
@@ -149,6 +151,8 @@ pub struct UserGroupSpec {
     pub migration: Schedule,
     pub features: Vec<FeatureSpec>,
     pub flows: Vec<FlowId>,
+    /// The services of `flows`.
+    pub services: IdSet<Service>,
     /// The placements of the flows that locate its users, each with its place.
     pub locations: Vec<(BranchId, Place)>,
     /// What its users need only to sign in. These dependencies carry no load, and so have no flows.

@@ -42,6 +42,11 @@ impl Schedule {
         self
     }
 
+    /// The seconds from the first step to the last; 0 unless the steps are uniform.
+    pub fn uniform_span(&self) -> f64 {
+        if self.is_uniform { self.steps[self.steps.len() - 1].delay - self.steps[0].delay } else { 0.0 }
+    }
+
     /// For a schedule that began at `start`: how many steps have been taken by `now`.
     #[inline]
     pub fn steps_by(&self, start: f64, now: f64) -> usize {
@@ -49,10 +54,24 @@ impl Schedule {
     }
 
     /// For a schedule that began at `start`: the share still waiting at `now`, and the time of the next step.
-    pub fn progress(&self, start: f64, now: f64) -> (f64, f64) {
-        let done = self.steps_by(start, now);
+    ///
+    /// The steps of a uniform schedule can be merged into so many `cohorts`, each of which acts at its last step. The
+    /// first step stays, so the first and the last user are on time, and nobody is early.
+    pub fn progress(&self, start: f64, now: f64, cohorts: Option<u8>) -> (f64, f64) {
+        let count = self.steps.len();
+        let mut done = self.steps_by(start, now);
+        let mut next = done;
+        if let Some(cohorts) = cohorts
+            && self.is_uniform
+            && (1..count).contains(&done)
+        {
+            let stride = count.div_ceil(cohorts.into());
+            let merged = done / stride * stride;
+            done = merged.max(1);
+            next = (merged + stride).min(count) - 1;
+        }
         let remaining = done.checked_sub(1).map_or(1.0, |last| self.steps[last].remaining);
-        (remaining, self.steps.get(done).map_or(f64::INFINITY, |next| start + next.delay))
+        (remaining, self.steps.get(next).map_or(f64::INFINITY, |step| start + step.delay))
     }
 }
 
@@ -114,7 +133,25 @@ mod tests {
     fn the_99th_percentile_is_exact() {
         let schedule = Schedule::new(&Law::Exponential(10.0), 12);
         let p99 = 10.0 * 100f64.ln();
-        assert!(schedule.progress(0.0, p99 - 0.001).0 > 0.01);
-        assert!(schedule.progress(0.0, p99 + 0.001).0 < 0.01);
+        assert!(schedule.progress(0.0, p99 - 0.001, None).0 > 0.01);
+        assert!(schedule.progress(0.0, p99 + 0.001, None).0 < 0.01);
+    }
+
+    /// Twelve cohorts act at 0, 1, ..., 11 s.
+    #[test]
+    fn merged_cohorts_keep_the_first_and_the_last_step() {
+        let schedule = Schedule::new(&Law::new(&value::Law::Uniform([Span(0.0), Span(11.0)])), 12);
+        let steps = |cohorts| {
+            let mut steps = Vec::new();
+            let mut now = 0.0_f64;
+            while now.is_finite() {
+                let (remaining, next) = schedule.progress(0.0, now, Some(cohorts));
+                steps.push((now.round(), (12.0 * remaining).round()));
+                now = next;
+            }
+            steps
+        };
+        assert_eq!(steps(3), [(0.0, 11.0), (3.0, 8.0), (7.0, 4.0), (11.0, 0.0)]);
+        assert_eq!(steps(1), [(0.0, 11.0), (11.0, 0.0)]);
     }
 }

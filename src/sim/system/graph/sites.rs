@@ -1,8 +1,7 @@
 //! What depends on each site, so that the failure of one branch's link does not visit all the other branches.
 
-use super::{Graph, PoolId, Table, UserGroupId, ViewId};
+use super::{Graph, IdSet, PoolId, Table, UserGroupId, ViewId};
 use crate::system::{Service, Site, System};
-use hadr_core::ordering::SharedSort;
 
 #[derive(Default)]
 pub struct SiteIndex {
@@ -53,17 +52,18 @@ impl SiteIndex {
         self.at(sites).flat_map(|site| &site.views).copied()
     }
 
-    /// The views with callers or instances at these sites, in ascending order.
-    pub fn affected_views(&self, sites: &[Site], graph: &Graph) -> Vec<ViewId> {
-        let mut views: Vec<ViewId> = self.views_from(sites).collect();
-        let mut services: Vec<Service> = self.at(sites).flat_map(|site| &site.services).copied().collect();
-        services.shared_sort();
-        services.dedup();
-        for service in services {
-            views.extend(graph.pools[PoolId(service)].views.iter());
+    /// The views with callers or instances at these sites.
+    pub fn affected_views(&self, sites: &[Site], graph: &Graph) -> IdSet<ViewId> {
+        let mut views: IdSet<ViewId> = self.views_from(sites).collect();
+        let mut services: IdSet<Service> = IdSet::default();
+        for &service in self.at(sites).flat_map(|site| &site.services) {
+            let is_new = services.insert(service);
+            if is_new {
+                for view in graph.pools[PoolId(service)].views.iter() {
+                    views.insert(view);
+                }
+            }
         }
-        views.shared_sort();
-        views.dedup();
         views
     }
 

@@ -1,16 +1,17 @@
 //! The load that the work of each lane puts on the instances of its consumers.
 
+use super::requested::requested_users;
 use super::sharing::Limit;
 use crate::system::graph::{BacklogId, FlowId, Graph, Id, PoolId};
 use crate::traffic::Traffic;
-use crate::traffic::context::Context;
+use crate::traffic::context::{Context, NEGLIGIBLE};
 use crate::traffic::mix::{ByNode, Mix};
 use crate::traffic::pool::Cell;
 use smallvec::smallvec;
 
 impl Traffic {
     /// The capacity of each class of consumers and each `drain`, and what each lane of the `active` backlogs takes of it
-    /// on its present routes.
+    /// on its present routes. `requested` must have been updated for the same backlogs.
     pub(super) fn limits(&self, active: &[BacklogId], cx: &Context) -> Vec<Limit> {
         let graph = cx.graph;
         let mut limits = Vec::new();
@@ -35,12 +36,16 @@ impl Traffic {
     /// Adds one limit for each class of a consumer.
     fn add_capacity_limits(&self, consumer: PoolId, active: &[BacklogId], limits: &mut Vec<Limit>, cx: &Context) {
         let pool = &cx.graph.pools[consumer];
-        let requested = |id: FlowId, cell: &Cell| {
-            let flow = &self.pools.flows[id];
-            (flow.served + flow.waiting) * cell.share
-        };
+        let requested = |id: FlowId, cell: &Cell| requested_users(id, cell, &self.pools);
         let first = limits.len();
-        let other_loads = self.other_loads(consumer, active.iter().copied(), requested, cx.graph);
+        let other_loads = self.requested.by_class(consumer, cx.graph);
+        debug_assert!(
+            other_loads
+                .iter()
+                .zip(self.other_loads(consumer, active.iter().copied(), requested, cx.graph))
+                .all(|(kept, load)| (kept - load).abs() <= 1e-9 * load.abs() + NEGLIGIBLE),
+            "a change of a consumer's flow invalidates its load"
+        );
         for (class, load) in pool.classes.iter().zip(other_loads) {
             limits.push(Limit { spare: pool.capacity * class.size - load, costs: Vec::new() });
         }

@@ -18,6 +18,7 @@ mod division;
 mod lane;
 mod pull;
 mod queue;
+mod requested;
 mod sharing;
 
 use super::context::{Context, NEGLIGIBLE, Stages};
@@ -34,6 +35,7 @@ use lane::{Lane, RELATIVE_TOLERANCE};
 pub use queue::BacklogFigures;
 pub(crate) use queue::Queue;
 use queue::resolution;
+pub(super) use requested::RequestedLoads;
 use sharing::Claim;
 
 /// A consumer that has not kept up after so many corrections of its pull is behind.
@@ -156,6 +158,7 @@ impl Traffic {
             }
             self.claim(id, round, &mut claims, cx);
         }
+        self.requested.update(&active.ids, &self.pools, &self.views, cx.graph);
         let limits = self.limits(&active.ids, cx);
         let grants: Vec<(f64, Claim)> = sharing::share(&claims, &limits).into_iter().zip(claims).collect();
         let Some(level) = active.resting_level else { return Some(grants) };

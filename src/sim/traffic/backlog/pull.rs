@@ -22,7 +22,7 @@ impl Traffic {
             return false;
         }
         self.demand.set_pull(group, pull);
-        self.stale_entries.insert(group);
+        self.invalidate_entries(group);
         // The pull bounds the demand where paths meet, even if their amounts stay the same.
         for &flow in &graph.groups[group].flows {
             if graph.flows[flow].merges || graph.flows[flow].overlap.is_some() {

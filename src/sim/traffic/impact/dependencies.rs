@@ -89,6 +89,7 @@ impl Impact<'_> {
     }
 
     /// Whether a working pool has no room for some users of a flow.
+    #[inline]
     pub fn refuses(&self, id: FlowId) -> bool {
         let flow = &self.pools.flows[id];
         let graph = self.cx.graph;

@@ -247,7 +247,14 @@ fn has_common_instance(id: PoolId, class: usize, views: &Views, cx: &Context) ->
     if pool.per_instance || pool.views.len() < 2 || pool.instances.is_empty() {
         return true;
     }
-    let using = pool.views.iter().filter(|&view| views.targets[cx.graph.views[view].targets.at(class)].serving > 0);
-    let instances = &cx.system.placement(cx.service(id).placements().start + class as u32).instances;
+    let placement = cx.service(id).placements().start + class as u32;
+    let serving = |view: ViewId| views.targets[cx.graph.views[view].targets.at(class)].serving;
+    let up = cx.health.up_at(placement);
+    // Usually, a view uses all running instances or none, which the counts show.
+    if up > 0 && pool.views.iter().map(serving).all(|count| count == 0 || count == up) {
+        return true;
+    }
+    let using = pool.views.iter().filter(|&view| serving(view) > 0);
+    let instances = &cx.system.placement(placement).instances;
     instances.iter().any(|&instance| using.clone().all(|view| cx.watch.checks.is_open(view.0, instance, cx.system)))
 }

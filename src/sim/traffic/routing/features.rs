@@ -1,7 +1,7 @@
 //! Routes the dependencies of features, from the places where their users are served.
 
 use super::Routing;
-use super::forward::first_healthy;
+use super::forward::{first_healthy, sole_choice};
 use crate::system::graph::{EdgeId, FlowSpec, PoolKind, UserGroupId};
 use crate::system::{Level, Place};
 use crate::traffic::context::Context;
@@ -37,6 +37,10 @@ impl Routing {
             }
             for location in &locations {
                 let edge = need.edges.at(need.position(location.place));
+                if let Some(route) = sole_choice(edge, views, cx) {
+                    self.routes[route].share += location.share / total;
+                    continue;
+                }
                 let routes = self.routes[graph.edges[edge].routes].iter_mut();
                 for (route, share) in routes.zip(first_healthy(edge, views, cx)) {
                     route.share += share * location.share / total;

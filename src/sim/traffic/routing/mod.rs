@@ -9,9 +9,9 @@ mod policy;
 use super::MIN_LEVEL;
 use super::context::NEGLIGIBLE;
 use super::pool::Arrival;
-use super::worklist::Worklist;
 use crate::refill::clone_in_place;
 use crate::system::graph::{BranchId, EntryId, FlowId, Graph, Inflow, MissId, RouteId, Table};
+use crate::worklist::Worklist;
 use entry::Migration;
 use meter::PerUser;
 
@@ -95,6 +95,13 @@ impl Routing {
     /// Marks the demand of a flow, and of the flows that it overlaps, to be summed again.
     #[inline]
     pub fn invalidate_demand(&mut self, flow: FlowId, graph: &Graph) {
+        // The flows of an overlap are in one pool, so they are marked together and updated together.
+        if !self.inboxes[flow].changed {
+            self.mark_demand(flow, graph);
+        }
+    }
+
+    fn mark_demand(&mut self, flow: FlowId, graph: &Graph) {
         let overlapping = graph.flows[flow].overlap.map_or(&[][..], |overlap| &graph.overlaps[overlap].indirect);
         for &flow in overlapping {
             self.inboxes[flow].changed = true;
@@ -126,7 +133,11 @@ impl Routing {
         inbox.changed = false;
         let spec = &graph.flows[flow];
         let seamless = std::mem::take(&mut inbox.seamless);
-        let demand = self.distinct_users(&spec.inflow, total);
+        let demand = match spec.inflow.routes[..] {
+            // As in a sum, adding 0 removes the sign of a negative zero.
+            [only] if spec.inflow.features.is_empty() => 0.0 + self.routes[only].amount,
+            _ => self.distinct_users(&spec.inflow, total),
+        };
         let distinct = self.distinct_share(flow, demand, total, graph);
         let weight =
             if spec.has_load_per_user { self.weigh(flow, demand, distinct, graph) } else { distinct * spec.cost };

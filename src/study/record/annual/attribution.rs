@@ -16,12 +16,20 @@ pub(super) fn aftermath(system: &System) -> f64 {
 }
 
 /// The cause of an ongoing outage.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct Cause {
     pub failed: Components,
     pub cut_set: Components,
     /// A service that has lost all its data. That outlasts every repair, and is a cause of its own.
     pub lost_data: Option<Service>,
+}
+
+// A `SmallVec` clones its items one by one, while `from_slice` copies them at once.
+impl Clone for Cause {
+    fn clone(&self) -> Self {
+        let failed = Components::from_slice(&self.failed);
+        Self { failed, cut_set: Components::from_slice(&self.cut_set), lost_data: self.lost_data }
+    }
 }
 
 impl Cause {

@@ -309,7 +309,7 @@ impl<'c> Ledger<'c> {
         &self.books.tallies
     }
 
-    #[cold]
+    #[inline(never)]
     fn update(&mut self, group: UserGroup, trial: &Trial) {
         let shares = unserved(group, trial);
         let now = trial.at.now;
@@ -684,7 +684,16 @@ impl Books<'_> {
     }
 
     /// Moves what an account has accrued into the tally of its measure, which is at `offset` among those of the group.
+    #[inline]
     fn book(&mut self, group: UserGroup, offset: usize, segment: Segment, account: &mut Account) {
+        if account.downtime == 0.0 && account.elapsed == 0.0 {
+            account.outages = 0.0;
+        } else {
+            self.book_accrued(group, offset, segment, account);
+        }
+    }
+
+    fn book_accrued(&mut self, group: UserGroup, offset: usize, segment: Segment, account: &mut Account) {
         // An agreement counts clock time, also while there is no demand.
         let clock_time = if self.measures.demand(group).is_some() { account.elapsed } else { account.downtime };
         if clock_time > 0.0 {

@@ -57,12 +57,14 @@ impl Counted {
     }
 
     /// Whether its downtime is charged to causes.
+    #[inline]
     pub(super) fn has_causes(&self) -> bool {
         self.is_total() || self.hours.is_some() || self.window.is_some() || self.planned == Some(false)
     }
 
     /// The factor from the seconds of `lasts` to those of a year's downtime. Service hours weigh as much as they last,
     /// however much of the week's demand they have.
+    #[inline]
     pub(super) fn scale(&self, demand: Option<&Profile>) -> f64 {
         match self.hours {
             Some(hours) if demand.is_some() => hours.between(0.0, WEEK) / self.lasts(0.0, WEEK, demand),
@@ -88,7 +90,7 @@ pub struct MeasureId(pub usize);
 pub struct Measures<'c> {
     by_group: &'c [Vec<Counted>],
     /// The first position of each group, and the number of measures.
-    offsets: Vec<usize>,
+    offsets: Arc<[usize]>,
     profiles: Arc<[Option<Profile>]>,
     pub(super) repeats: Arc<Repeats>,
     /// The measures of data loss. Their tallies follow those of the user groups, from `len` on.
@@ -97,11 +99,12 @@ pub struct Measures<'c> {
 
 impl<'c> Measures<'c> {
     pub fn new(by_group: &'c [Vec<Counted>], system: &System) -> Self {
-        let mut offsets = vec![0];
+        let mut offsets: Vec<usize> = vec![0];
         for (group, measures) in by_group.iter().enumerate() {
             offsets.push(offsets[group] + measures.len());
         }
         let profiles = system.graph.groups.iter().map(|group| group.profile.clone()).collect();
+        let offsets = offsets.into();
         Self { by_group, offsets, profiles, repeats: Arc::clone(&system.repeats), losses: LossMeasures::none() }
     }
 
@@ -131,10 +134,12 @@ impl<'c> Measures<'c> {
         self.offsets[self.by_group.len()]
     }
 
+    #[inline]
     pub fn of(&self, group: UserGroup) -> &'c [Counted] {
         &self.by_group[group as usize]
     }
 
+    #[inline]
     pub fn positions(&self, group: UserGroup) -> Range<usize> {
         self.offsets[group as usize]..self.offsets[group as usize + 1]
     }
@@ -161,10 +166,12 @@ impl Window {
     }
 
     /// The number of complete periods that are `months` long.
+    #[inline]
     pub fn periods(self, months: u32) -> u32 {
         self.month_of(self.to) / months
     }
 
+    #[inline]
     pub(super) fn month_of(self, time: f64) -> u32 {
         ((time - self.from) / MONTH + 1e-9) as u32
     }
@@ -175,6 +182,7 @@ impl Window {
     }
 
     /// The first month of the second half; none if there are too few months to compare the halves.
+    #[inline]
     pub(super) fn middle(self) -> Option<u32> {
         Some(self.periods(2)).filter(|months| *months >= 6)
     }

@@ -3,7 +3,7 @@
 use crate::record::baseline::Affected;
 use hadr_sim::journal::{Label, Task};
 use hadr_sim::system::dependencies::TriggerSubject;
-use hadr_sim::system::graph::UserGroupId;
+use hadr_sim::system::graph::{IdSet, UserGroupId};
 use hadr_sim::system::{Command, Component, Group, NeedSpec, Place, Runbook, Service, System, UserGroup};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -33,32 +33,46 @@ impl From<Affected> for Node {
 }
 
 /// A subject, and all that it needs directly or through others.
-pub(crate) struct Dependencies(BTreeMap<Node, u32>);
+pub(crate) struct Dependencies {
+    /// The subject, if it is a user group.
+    users: Option<UserGroup>,
+    services: IdSet<Service>,
+}
 
 impl Dependencies {
     pub fn of(affected: Affected, system: &System) -> Self {
-        Self(distances(&[affected.into()], affected, system))
+        let (users, direct) = match Node::from(affected) {
+            Node::Users(group) => (Some(group), needs_of_users(group, affected, system)),
+            Node::Service(service) => (None, vec![service]),
+        };
+        Self { users, services: with_needs(direct, counts_optional(affected), system) }
     }
 
     /// What the services on which some runbooks act need, without those services themselves.
     pub fn of_targets(runbooks: impl Iterator<Item = Runbook>, system: &System) -> Self {
-        let mut origins: Vec<Node> = runbooks.flat_map(|runbook| targets(runbook, system)).collect();
-        origins.retain(|node| matches!(node, Node::Service(_)));
-        let Some(&Node::Service(service)) = origins.first() else { return Self(BTreeMap::new()) };
-        let mut needed = distances(&origins, Affected::Service { service, full: false }, system);
-        needed.retain(|_, distance| *distance > 0);
-        Self(needed)
+        let mut origins: IdSet<Service> = IdSet::default();
+        for target in runbooks.flat_map(|runbook| targets(runbook, system)) {
+            if let Node::Service(service) = target {
+                origins.insert(service);
+            }
+        }
+        let all = with_needs(origins.iter().collect(), false, system);
+        let services = all.iter().filter(|&service| !origins.contains(service)).collect();
+        Self { users: None, services }
     }
 
     pub fn contain(&self, service: Service) -> bool {
-        self.0.contains_key(&Node::Service(service))
+        self.services.contains(service)
     }
 
     /// Whether any of them may need a component. Any link can be on a route.
     pub fn may_need(&self, component: Component, system: &System) -> bool {
         match component {
             Component::Instance(instance) | Component::Work(instance) => self.contain(system.service_of(instance)),
-            Component::Place(_) => touches(component, &self.0, system),
+            Component::Place(place) => {
+                let services = self.services.iter().map(Node::Service);
+                services.chain(self.users.map(Node::Users)).any(|node| is_in_place(node, place, system))
+            }
             Component::Link(_) => true,
             Component::Release(_) => false,
         }
@@ -66,8 +80,22 @@ impl Dependencies {
 
     /// Whether a step of a runbook acts on any of them.
     pub fn are_changed_by(&self, runbook: Runbook, system: &System) -> bool {
-        targets(runbook, system).iter().any(|target| self.0.contains_key(target))
+        targets(runbook, system).any(|target| match target {
+            Node::Service(service) => self.contain(service),
+            Node::Users(group) => self.users == Some(group),
+        })
     }
+}
+
+/// Some services, and all that they need directly or through others.
+fn with_needs(mut open: Vec<Service>, counts_optional: bool, system: &System) -> IdSet<Service> {
+    let mut all = IdSet::default();
+    while let Some(service) = open.pop() {
+        if all.insert(service) {
+            open.extend_from_slice(system.direct_dependencies(service, counts_optional));
+        }
+    }
+    all
 }
 
 /// Empty for what can concern anything: a place, a link, maintenance, demand and the script.
@@ -111,10 +139,10 @@ fn of_runbook(runbook: Runbook, system: &System) -> Vec<Node> {
 }
 
 /// What the steps of a runbook act on.
-fn targets(runbook: Runbook, system: &System) -> Vec<Node> {
-    let mut nodes = Vec::new();
-    for &command in system.runbook(runbook).steps.iter().flat_map(|step| &step.commands) {
-        nodes.push(match command {
+fn targets(runbook: Runbook, system: &System) -> impl Iterator<Item = Node> {
+    let commands = system.runbook(runbook).steps.iter().flat_map(|step| &step.commands);
+    commands.filter_map(move |&command| {
+        Some(match command {
             Command::FailOver(group)
             | Command::FailBack(group)
             | Command::RemoveWitness(group)
@@ -122,10 +150,9 @@ fn targets(runbook: Runbook, system: &System) -> Vec<Node> {
             Command::Repoint(service, _) | Command::Restore(service) => Node::Service(service),
             Command::Start(instance) => Node::Service(system.service_of(instance)),
             Command::Redirect(group) => Node::Users(group),
-            Command::Maintain(_) | Command::Fail(_) => continue,
-        });
-    }
-    nodes
+            Command::Maintain(_) | Command::Fail(_) => return None,
+        })
+    })
 }
 
 /// All that `origins` depend on, with the number of dependencies on the shortest way. `affected` decides whether features
@@ -138,7 +165,7 @@ pub(super) fn distances(origins: &[Node], affected: Affected, system: &System) -
         entry.insert(distance);
         let needed = match node {
             Node::Users(group) => needs_of_users(group, affected, system),
-            Node::Service(service) => needs_of_service(service, affected, system),
+            Node::Service(service) => system.dependencies(service, counts_optional(affected)),
         };
         open.extend(needed.into_iter().map(|service| (Node::Service(service), distance + 1)));
     }
@@ -158,10 +185,8 @@ fn needs_of_users(group: UserGroup, affected: Affected, system: &System) -> Vec<
     pools.chain(spec.sign_in_needs.iter().flat_map(NeedSpec::all)).collect()
 }
 
-fn needs_of_service(service: Service, affected: Affected, system: &System) -> Vec<Service> {
-    let counts_optional =
-        !matches!(affected, Affected::Users { full: false, .. } | Affected::Service { full: false, .. });
-    system.dependencies(service, counts_optional)
+fn counts_optional(affected: Affected) -> bool {
+    !matches!(affected, Affected::Users { full: false, .. } | Affected::Service { full: false, .. })
 }
 
 /// Whether some of the nodes are in a place, or at both ends of a link.

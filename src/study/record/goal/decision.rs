@@ -37,6 +37,9 @@ impl Interruption {
 
     /// The part from the decision on a failback, if an earlier outage has lasted until then.
     pub(super) fn since_failback(self, record: &TrialRecord, system: &System) -> Option<Self> {
+        if !record.works.iter().any(|work| work.gives_back) {
+            return None;
+        }
         let needed = Dependencies::of(self.affected, system);
         let fails_back = |decision: &Decision| decision.work.is_some_and(|work| record.works[work].gives_back);
         let first = earliest(self.decisions(&needed, record, system).filter(fails_back))?;

@@ -185,6 +185,13 @@ impl Goal<'_> {
         all
     }
 
+    /// Visits each part of the subject, if it is an RTO.
+    pub(crate) fn visit_timed_subjects(&self, system: &System, mut visit: impl FnMut(Affected)) {
+        if let Aim::Rto(rto) = self.objective {
+            self.visit_subjects(rto, system, |affected, _| visit(affected));
+        }
+    }
+
     /// Visits each part of the objective's subject, with what may still be down when the clock stops: see
     /// `TrialRecord::outages`.
     pub(super) fn visit_subjects(&self, rto: &Rto, system: &System, mut visit: impl FnMut(Affected, f64)) {

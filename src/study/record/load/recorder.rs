@@ -4,6 +4,7 @@ use super::guests::Guests;
 use crate::record::history::{Arrival, History};
 use crate::record::instances::awaits_restore;
 use crate::record::periods::NEGLIGIBLE_SHARE;
+use crate::record::trial_record::MANY_GROUPS;
 use hadr_core::ordering::SharedSort;
 use hadr_sim::system::graph::PoolId;
 use hadr_sim::system::{Instance, Service, System, UserGroup, UsersSpec};
@@ -33,7 +34,8 @@ pub(crate) struct Recorder {
     /// Whether the incident has changed demand.
     pub(super) has_surge: bool,
     pub(super) guests: Guests,
-    unserved: BTreeSet<UserGroup>,
+    /// The groups with users who wait, and how many wait for each reason since the latest instant.
+    unserved: BTreeMap<UserGroup, Vec<(WaitReason, f64)>>,
     /// Roughly the memory that the samples take, with what a report makes of them.
     pub bytes: usize,
 }
@@ -152,25 +154,33 @@ impl Recorder {
         all
     }
 
-    fn record_reason(&mut self, trial: &Trial) {
-        let mut waiting: BTreeMap<WaitReason, f64> = BTreeMap::new();
-        self.unserved.extend(trial.traffic.changed());
+    /// Finds the wait reasons of the groups that an instant concerns. The others keep theirs.
+    fn update_unserved(&mut self, trial: &Trial) {
+        let concerned = if self.unserved.len() >= MANY_GROUPS { trial.groups_with_new_phases() } else { None };
+        let mut groups: SmallVec<[UserGroup; 8]> = SmallVec::from_slice(trial.traffic.changed());
+        for &group in self.unserved.keys() {
+            if !trial.traffic.has_changed(group) && concerned.as_ref().is_none_or(|all| all.contains(group)) {
+                groups.push(group);
+            }
+        }
         let phases = Phases::new(trial);
-        let mut served: SmallVec<[UserGroup; 8]> = SmallVec::new();
-        for &group in &self.unserved {
+        for group in groups {
             let mut reasons = phases.of(group);
             reasons.retain(|(_, users)| *users > NEGLIGIBLE_SHARE * trial.system.user_group(group).count);
-            for &(reason, users) in &reasons {
-                *waiting.entry(reason).or_default() += users;
-            }
             if reasons.is_empty() {
-                served.push(group);
+                self.unserved.remove(&group);
+            } else {
+                self.unserved.insert(group, reasons);
             }
         }
-        for group in &served {
-            self.unserved.remove(group);
-        }
+    }
 
+    fn record_reason(&mut self, trial: &Trial) {
+        self.update_unserved(trial);
+        let mut waiting: BTreeMap<WaitReason, f64> = BTreeMap::new();
+        for &(reason, users) in self.unserved.values().flatten() {
+            *waiting.entry(reason).or_default() += users;
+        }
         let reason = waiting.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(reason, _)| reason);
         if self.reasons.last().map(|(_, last)| *last) != Some(reason) {
             self.reasons.push((self.now.max(0.0), reason));

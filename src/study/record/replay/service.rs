@@ -19,6 +19,10 @@ use std::ops::Range;
 const NEGLIGIBLE_SHORTFALL_SHARE: f64 = 1e-9;
 /// A replica that trails by at least so many seconds counts as delayed.
 const MIN_DELAY_SECONDS: f64 = 600.0;
+/// A step has two points with a time and a value, in the tracks of the load and of the utilization.
+const NUMBERS_PER_STEP: usize = 8;
+/// An instance takes one step to leave its pool, and one to return.
+const POINTS_PER_INSTANCE: usize = 4;
 
 #[derive(PartialEq)]
 pub(super) struct ServiceSample {
@@ -122,6 +126,17 @@ impl ServiceSample {
     /// Roughly in numbers.
     pub fn size(&self) -> usize {
         self.class_of.len() / 2 + 8 * self.classes.len() + 4 * self.inbound.len()
+    }
+
+    /// Roughly the numbers that it adds to the tracks of instances, after so many `points` of its history.
+    ///
+    /// Instances share their tracks until an event tells them apart. A round of maintenance does that to one after the
+    /// other, so the tracks grow with the square of its length.
+    pub fn size_in_tracks(&self, points: usize) -> usize {
+        let instances = self.class_of.len();
+        let told_apart = points / POINTS_PER_INSTANCE;
+        // The tracks of each new one also get all earlier steps, which doubles the growth.
+        NUMBERS_PER_STEP * if told_apart < instances { 2 * told_apart } else { instances }
     }
 
     pub fn callers(&self) -> impl Iterator<Item = Service> {

@@ -17,7 +17,7 @@ use hadr_sim::{Observer, Trial};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The recording of a trial ends when its samples hold roughly so many numbers.
+/// The recording of a trial ends when its samples and their tracks hold roughly so many numbers.
 const MAX_NUMBERS: usize = 2_000_000;
 /// The numbers in a sample of users, or of a service without instances and callers.
 const NUMBERS_PER_SAMPLE: usize = 20;
@@ -58,7 +58,7 @@ pub(crate) struct Tracer {
     signing_in_since: Option<f64>,
     /// The length of the event log after the previous instant.
     logged: usize,
-    /// Roughly how many numbers the samples hold.
+    /// Roughly how many numbers the samples and their tracks hold.
     size: usize,
     services: Table<Service, History<ServiceSample>>,
     /// The services whose last sample `is_filling`.
@@ -162,7 +162,7 @@ impl Tracer {
     }
 
     fn add_service(&mut self, id: Service, sample: ServiceSample, arrival: Arrival) {
-        let size = NUMBERS_PER_SAMPLE + sample.size();
+        let size = NUMBERS_PER_SAMPLE + sample.size() + sample.size_in_tracks(self.services[id].len());
         if sample.is_filling {
             self.filling.insert(id);
         } else {

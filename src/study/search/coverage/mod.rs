@@ -11,6 +11,7 @@ mod starts;
 mod sweep;
 mod worst;
 
+use crate::execution::progress::{Phase, Progress};
 use crate::failures::case::Case;
 use crate::record::{Figures, Outcome, TrialRecord};
 use crate::trial::failure_study::FailureStudy;
@@ -86,6 +87,7 @@ struct Source<'a> {
 /// The unlisted instances, and the times of the week that can be worse than the usual one.
 pub(crate) fn variations(study: &FailureStudy, unlisted: &[Unlisted], is_sampled: bool) -> Vec<Variation> {
     let sweep = Sweep::new(study, is_sampled);
+    let sources = (study.cases.len() + unlisted.len()) as u64;
     let listed = study.cases.iter().enumerate().map(|(origin, case)| Source { origin, case, is_listed: true });
     let unlisted = unlisted.iter().map(|single| Source { origin: single.row, case: &single.case, is_listed: false });
 
@@ -98,7 +100,13 @@ pub(crate) fn variations(study: &FailureStudy, unlisted: &[Unlisted], is_sampled
         variations
     };
     let mut variations: Vec<Variation> = Vec::new();
-    study.map_trials(listed.chain(unlisted), work, |found| variations.extend(found));
+    let mut done = 0;
+    let take = |found: Vec<Variation>| {
+        variations.extend(found);
+        done += 1;
+        study.context.report(Progress::new(Phase::Starts, done, sources));
+    };
+    study.map_trials(listed.chain(unlisted), work, take);
 
     for variation in &mut variations {
         variation.avoid_names_of_incidents(study);

@@ -113,9 +113,7 @@ impl<'a, 's> Starts<'a, 's> {
     /// A case that states its phase is searched only at that one.
     fn search(&mut self, deviation: Deviation) -> Vec<Tried> {
         let study = self.study;
-        let system = study.context.system;
-        let is_single_with_mean_times = deviation == Deviation::default() && !self.case.disruption.is_sequence();
-
+        let is_single_with_mean_times = self.is_single_with_mean_times(deviation);
         let has_open_phase = self.case.phase == SchedulePhase::Any;
 
         // Each trial of the search can add phases to search, and can be the riskiest so far.
@@ -134,19 +132,79 @@ impl<'a, 's> Starts<'a, 's> {
         let effort = if self.case.disruption.is_sequence() { Effort::REPEATED } else { Effort::SINGLE };
         let line = Line { study, calendar: self.calendar, measure: &measure, effort };
 
-        let mut tried = Vec::new();
-        let mut next = Some(self.case.phase);
-        while let Some(phase) = next {
-            let case = schedules::at_phase(self.case, phase, system).with_deviation(deviation);
-            for point in self.search_calendar(&case, &line) {
-                // A repeat with mean times can still differ in random trials, which call other people.
-                if is_single_with_mean_times || !point.is_repeat {
-                    tried.push(Tried { start: Start { at: point.at, phase }, values: point.values });
-                }
+        let mut tried;
+        if self.needs_only_oldest_batch(deviation) {
+            let oldest = self.search_phase(SchedulePhase::Oldest, deviation, &line);
+            tried = match self.repeat_worst_at_own_phase(&oldest, deviation, &line) {
+                Some(repeated) => repeated,
+                None => self.search_phase(self.case.phase, deviation, &line),
+            };
+            tried.extend(oldest);
+        } else {
+            tried = Vec::new();
+            let mut next = Some(self.case.phase);
+            while let Some(phase) = next {
+                tried.extend(self.search_phase(phase, deviation, &line));
+                next = phases.borrow_mut().pop_first();
             }
-            next = phases.borrow_mut().pop_first();
         }
         self.riskiest = riskiest.into_inner();
+        tried
+    }
+
+    fn is_single_with_mean_times(&self, deviation: Deviation) -> bool {
+        deviation == Deviation::default() && !self.case.disruption.is_sequence()
+    }
+
+    /// Whether the usual trial loses writes to a batch, and no other schedule has a phase. The age of a batch then
+    /// normally changes only the loss of data, so that one search serves both phases.
+    fn needs_only_oldest_batch(&mut self, deviation: Deviation) -> bool {
+        let system = self.study.context.system;
+        let is_open = self.is_moved && self.case.phase == SchedulePhase::Any && !self.case.disruption.is_sequence();
+        let has_backups = !system.restores.is_empty() || schedules::has_backup_phases(system);
+        if !is_open || !schedules::has_batches(system) || has_backups {
+            return false;
+        }
+        let case = self.case.clone().with_deviation(deviation);
+        let record = self.study.mean_times(self.trial, &case, None);
+        worst_phases(&case, &record, self.trial) == [SchedulePhase::Oldest]
+    }
+
+    /// Repeats the first of the starts with the `oldest` batch, and the worst for each figure, at the case's own phase.
+    /// A worst case then names the batch only if that matters. None if the phase changes more than the loss of data.
+    fn repeat_worst_at_own_phase(&mut self, oldest: &[Tried], deviation: Deviation, line: &Line) -> Option<Vec<Tried>> {
+        let mut positions = BTreeSet::from([0]);
+        for figure in 0..oldest.first()?.values.len() {
+            let worst = highest(0..oldest.len(), |&position| oldest[position].values[figure]);
+            positions.extend(worst.map(|(position, _)| position));
+        }
+
+        let goals = self.study.context.goals;
+        let case = self.case.clone().with_deviation(deviation);
+        let mut repeated = Vec::new();
+        for position in positions {
+            let at = oldest[position].start.at;
+            let Point { values, .. } = line.between(&[at], &|at, _| Some(case.shifted(at)), self.trial).pop()?;
+            for (figure, (&own, &with_oldest)) in values.iter().zip(&oldest[position].values).enumerate() {
+                let loses_less = goals.get(figure).is_some_and(|goal| goal.limits_data_loss()) && own < with_oldest;
+                if !loses_less && !Ceiling::is_reached(with_oldest, own) {
+                    return None;
+                }
+            }
+            repeated.push(Tried { start: Start { at, phase: case.phase }, values });
+        }
+        Some(repeated)
+    }
+
+    fn search_phase(&mut self, phase: SchedulePhase, deviation: Deviation, line: &Line) -> Vec<Tried> {
+        let case = schedules::at_phase(self.case, phase, self.study.context.system).with_deviation(deviation);
+        let mut tried = Vec::new();
+        for point in self.search_calendar(&case, line) {
+            // A repeat with mean times can still differ in random trials, which call other people.
+            if self.is_single_with_mean_times(deviation) || !point.is_repeat {
+                tried.push(Tried { start: Start { at: point.at, phase }, values: point.values });
+            }
+        }
         tried
     }
 

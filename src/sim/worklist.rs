@@ -3,8 +3,7 @@
 use crate::system::graph::Id;
 use std::marker::PhantomData;
 
-#[derive(Clone)]
-pub(super) struct Worklist<I> {
+pub(crate) struct Worklist<I> {
     words: Vec<u64>,
     summary: Vec<u64>,
     /// The lowest member, or `usize::MAX`.
@@ -12,11 +11,29 @@ pub(super) struct Worklist<I> {
     id: PhantomData<I>,
 }
 
+impl<I> Clone for Worklist<I> {
+    fn clone(&self) -> Self {
+        Self { words: self.words.clone(), summary: self.summary.clone(), first: self.first, id: PhantomData }
+    }
+
+    fn clone_from(&mut self, source: &Self) {
+        self.words.clone_from(&source.words);
+        self.summary.clone_from(&source.summary);
+        self.first = source.first;
+    }
+}
+
 impl<I: Id> Worklist<I> {
     pub fn new(len: usize) -> Self {
         let words = vec![0; len.div_ceil(64)];
         let summary = vec![0; len.div_ceil(64 * 64)];
         Self { words, summary, first: usize::MAX, id: PhantomData }
+    }
+
+    pub fn clear(&mut self) {
+        self.words.fill(0);
+        self.summary.fill(0);
+        self.first = usize::MAX;
     }
 
     #[inline]

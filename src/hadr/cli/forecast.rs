@@ -1,0 +1,180 @@
+//! The time left of a whole study, and the share of it that is done.
+//!
+//! Each round of trials revises how many are expected, so the pace of a phase gives only a rough forecast. The time that
+//! is shown counts down, and drifts toward that. This file reads no clock: times are in seconds since the study began.
+
+use hadr::study::Phase;
+
+/// Before this time, there is too little to go by.
+const FIRST_FORECAST: f64 = 1.0;
+/// The time constant with which the time left follows the rough forecast.
+const INERTIA: f64 = 4.0;
+/// The time left drifts toward at most twice itself, plus this.
+const HEADROOM: f64 = 5.0;
+
+pub struct Forecast {
+    /// The place of the current design, from 1, and the number of all.
+    design: usize,
+    designs: usize,
+    design_began: f64,
+    phase: Phase,
+    phase_began: f64,
+    /// See `Progress`.
+    done: u64,
+    expected: u64,
+    /// When `left` and `share` were last brought up to date.
+    updated: f64,
+    left: Option<f64>,
+    share: f64,
+}
+
+impl Forecast {
+    pub fn new() -> Self {
+        Self {
+            design: 1,
+            designs: 1,
+            design_began: 0.0,
+            phase: Phase::Starts,
+            phase_began: 0.0,
+            done: 0,
+            expected: 0,
+            updated: 0.0,
+            left: None,
+            share: 0.0,
+        }
+    }
+
+    pub fn start_design(&mut self, now: f64, design: usize, designs: usize) {
+        let Self { updated, left, share, .. } = *self;
+        *self = Self { design, designs, design_began: now, phase_began: now, updated, left, share, ..Self::new() };
+    }
+
+    pub fn note_progress(&mut self, now: f64, phase: Phase, done: u64, expected: u64) {
+        if phase != self.phase {
+            self.phase = phase;
+            self.phase_began = now;
+        }
+        self.done = done;
+        self.expected = expected;
+    }
+
+    /// Brings the time left and the share up to date.
+    pub fn advance(&mut self, now: f64) {
+        if now < FIRST_FORECAST {
+            return;
+        }
+        let elapsed = (now - self.updated).max(0.0);
+        let rough = self.rough_time_left(now);
+        let left = match self.left {
+            Some(before) => {
+                let counted_down = (before - elapsed).max(0.0);
+                let target = rough.min(2.0 * counted_down + HEADROOM);
+                target + (counted_down - target) * (-elapsed / INERTIA).exp()
+            }
+            None => rough,
+        };
+        // The rest of the bar fills in the time left, so it neither goes back nor ends early.
+        self.share += (1.0 - self.share) * elapsed / (elapsed + left.max(1.0));
+        self.left = Some(left);
+        self.updated = now;
+    }
+
+    pub fn time_left(&self) -> Option<f64> {
+        self.left
+    }
+
+    /// From 0 to 1. It never falls.
+    pub fn share(&self) -> f64 {
+        self.share
+    }
+
+    /// The rest of the phase at its own pace, the later phases in their usual proportion, and the later designs at the
+    /// mean pace of all so far.
+    fn rough_time_left(&self, now: f64) -> f64 {
+        let in_phase = now - self.phase_began;
+        // A phase that counts nothing is taken to be half done.
+        let rest = if self.done == 0 { 1.0 } else { self.expected.saturating_sub(self.done) as f64 / self.done as f64 };
+        let phase_left = in_phase * rest;
+        let design_left = phase_left + later_phases(self.phase) * (now - self.design_began + phase_left);
+        let per_design = (now + design_left) / self.design as f64;
+        design_left + per_design * self.designs.saturating_sub(self.design) as f64
+    }
+}
+
+/// How long the phases after this one usually take, relative to the time of a design up to its end.
+fn later_phases(phase: Phase) -> f64 {
+    match phase {
+        Phase::Starts => 4.0,
+        Phase::Annual => 0.0,
+        _ => 1.0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use Phase::{Annual, Failures, Planning, Starts};
+
+    /// (time, phase, done, expected) for a design of 20 s. Two rounds seem to end their phase, and are then followed by
+    /// far longer ones: by its pace alone, the annual estimate has 0 s left at 9 s, and 99 s at 9.1 s.
+    const EVENTS: [(f64, Phase, u64, u64); 14] = [
+        (0.1, Starts, 1, 20),
+        (1.0, Starts, 20, 20),
+        (1.1, Failures, 10, 500),
+        (2.0, Failures, 500, 500),
+        (2.1, Failures, 550, 2_500),
+        (4.0, Failures, 1_500, 2_500),
+        (6.0, Failures, 2_500, 2_500),
+        (6.1, Planning, 0, 0),
+        (8.0, Annual, 0, 12),
+        (9.0, Annual, 12, 12),
+        (9.1, Annual, 13, 1_183),
+        (11.0, Annual, 36, 150),
+        (15.0, Annual, 84, 144),
+        (19.0, Annual, 132, 144),
+    ];
+
+    /// (time left, share) at each tenth of a second from 1 s on, for so many designs with those events.
+    fn replay(designs: usize) -> Vec<(f64, f64)> {
+        let mut forecast = Forecast::new();
+        let mut shown = Vec::new();
+        for tick in 0..200 * designs {
+            let now = tick as f64 / 10.0;
+            if tick % 200 == 0 {
+                forecast.start_design(now, tick / 200 + 1, designs);
+            }
+            for (time, phase, done, expected) in EVENTS {
+                if (10.0 * time).round() as usize == tick % 200 {
+                    forecast.note_progress(now, phase, done, expected);
+                }
+            }
+            forecast.advance(now);
+            shown.extend(forecast.time_left().map(|left| (left, forecast.share())));
+        }
+        shown
+    }
+
+    /// In 0.1 s it counts down by that, and drifts by at most 1 - exp(-0.1 / 4) < 2.5% of itself and the headroom.
+    #[test]
+    fn the_time_left_does_not_jump_and_the_bar_only_fills() {
+        for designs in [1, 5] {
+            for pair in replay(designs).windows(2) {
+                let [(left, share), (next_left, next_share)] = [pair[0], pair[1]];
+                assert!((next_left - left).abs() <= 0.1 + 0.025 * (left + HEADROOM), "{pair:?}");
+                assert!(share < next_share && next_share < 1.0, "{pair:?}");
+            }
+        }
+    }
+
+    /// Five designs take 100 s.
+    #[test]
+    fn the_time_left_covers_all_designs() {
+        let shown = replay(5);
+        for second in [20, 40, 60, 80] {
+            let (left, _) = shown[10 * (second - 1)];
+            let ratio = left / (100 - second) as f64;
+            assert!((0.5..2.0).contains(&ratio), "{left} s at {second} s");
+        }
+        assert!(shown.last().is_some_and(|&(_, share)| share > 0.9));
+    }
+}

@@ -1,0 +1,54 @@
+//! Finds the runbooks whose orders can end a certain wait, without a search through all runbooks.
+
+use super::{Command, Group, Runbook, RunbookSpec, Service, UserGroup};
+use std::collections::BTreeMap;
+
+/// What users can wait for an operator to do.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Purpose {
+    FailOver(Group),
+    RemoveWitness(Group),
+    /// Points the callers of a service at another one.
+    Replace(Service),
+    Restore(Service),
+    Redirect(UserGroup),
+    /// Starts any instance by hand.
+    Start,
+}
+
+impl Purpose {
+    fn of(command: Command) -> Option<Self> {
+        match command {
+            Command::FailOver(group) => Some(Self::FailOver(group)),
+            Command::RemoveWitness(group) => Some(Self::RemoveWitness(group)),
+            Command::Repoint(old, new) => (new != old).then_some(Self::Replace(old)),
+            Command::Restore(service) => Some(Self::Restore(service)),
+            Command::Redirect(group) => Some(Self::Redirect(group)),
+            Command::Start(_) => Some(Self::Start),
+            Command::FailBack(_) | Command::Reconcile(_) | Command::Maintain(_) | Command::Fail(_) => None,
+        }
+    }
+}
+
+/// The orders of all runbooks, by purpose.
+#[derive(Default)]
+pub(crate) struct Purposes(BTreeMap<Purpose, Vec<(Runbook, usize)>>);
+
+impl Purposes {
+    pub fn new(runbooks: &[RunbookSpec]) -> Self {
+        let mut steps: BTreeMap<Purpose, Vec<(Runbook, usize)>> = BTreeMap::new();
+        for (runbook, spec) in (0..).zip(runbooks) {
+            for (position, step) in spec.steps.iter().enumerate() {
+                for purpose in step.commands.iter().copied().filter_map(Purpose::of) {
+                    steps.entry(purpose).or_default().push((runbook, position));
+                }
+            }
+        }
+        Self(steps)
+    }
+
+    /// The runbook and the position of the step of each order with this purpose.
+    pub fn steps(&self, purpose: Purpose) -> &[(Runbook, usize)] {
+        self.0.get(&purpose).map_or(&[], Vec::as_slice)
+    }
+}

@@ -1,0 +1,73 @@
+//! Whose recovery phase an instant can have changed. After a disaster, most instants concern one of many applications.
+
+use super::Trial;
+use crate::order::Event;
+use crate::system::graph::{IdSet, PoolId};
+use crate::system::{Command, Service, UserGroup};
+use crate::traffic::with_dependents;
+
+impl Trial<'_> {
+    /// The user groups that may wait for something else since this instant, besides those that `Traffic::changed` lists.
+    /// None if any may.
+    #[doc(hidden)]
+    pub fn groups_with_new_phases(&self) -> Option<IdSet<UserGroup>> {
+        let system = self.system;
+        let graph = &system.graph;
+        if self.health.paths_changed() || !self.serve.newly_repointed.is_empty() {
+            return None;
+        }
+        let services = with_dependents(self.subjects()?.into_iter(), system, &self.stages());
+        // Guests wait for their hosts and schedulers without calling them.
+        for (&pool, spec) in &system.hosts {
+            let mut needs = spec.reschedule.iter().flat_map(|scheduler| &scheduler.needs);
+            if services.contains(pool) || needs.any(|&need| services.contains(self.serve.target(need))) {
+                return None;
+            }
+        }
+
+        // What users need only to sign in has no flows.
+        let mut groups: IdSet<UserGroup> = graph.gated.iter().map(|group| group.0).collect();
+        for service in services.iter() {
+            for flow in graph.pools[PoolId(service)].flows.iter() {
+                groups.insert(graph.flows[flow].group.0);
+            }
+        }
+        Some(groups)
+    }
+
+    /// The services whose timers have expired in this instant, or whose partitions or runbooks have advanced. None if an
+    /// event or a runbook can concern any service.
+    fn subjects(&self) -> Option<Vec<Service>> {
+        let system = self.system;
+        let mut services: Vec<Service> =
+            self.serve.updates().iter().map(|&group| system.failover_group(group).service).collect();
+        for &event in &self.due {
+            match event {
+                Event::ServiceTimer(service) | Event::PrimaryDiscovered(service) | Event::AdmissionTimer(service) => {
+                    services.push(service);
+                }
+                Event::DetectionTimer(group) | Event::FailoverTimer(group) => {
+                    services.push(system.failover_group(group).service);
+                }
+                Event::Started(instance) => services.push(system.service_of(instance)),
+                Event::ToleranceExpired(placement) => services.push(system.placement(placement).service),
+                // A runbook counts if it has advanced, and a health check acts through traffic.
+                Event::RunbookTimer(_) | Event::HealthCheck(_) => {}
+                _ => return None,
+            }
+        }
+        for &runbook in self.people.advanced() {
+            for &command in system.runbook(runbook).steps.iter().flat_map(|step| &step.commands) {
+                services.push(match command {
+                    Command::Restore(service) => service,
+                    Command::FailOver(group)
+                    | Command::FailBack(group)
+                    | Command::RemoveWitness(group)
+                    | Command::Reconcile(group) => system.failover_group(group).service,
+                    _ => return None,
+                });
+            }
+        }
+        Some(services)
+    }
+}

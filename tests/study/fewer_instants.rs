@@ -1,0 +1,151 @@
+//! The shortcuts that save trials or instants change no verdict, and no printed value.
+
+use crate::support::{MustReplace, max_misses, model, sample_size};
+use hadr::Study;
+use hadr::results::{Held, Verdict};
+
+fn verdicts(scenario: &str, seed: u64, trials: Option<u32>) -> Vec<Verdict> {
+    Study::new(&model(scenario)).seed(seed).trials(trials).without_annual_estimate().run().unwrap().objectives
+}
+
+/// With mean times, the repair ends every outage after 10 min. On duty, the administrator notices before that in
+/// 1 - exp(-10 / 120) = 8% of the trials, and begins a promotion of 3 h. A small sample of that start often has none.
+#[test]
+fn a_violation_that_needs_a_short_notice_is_found_sampled() {
+    let scenario = "
+        hadr: 1
+        services:
+          db:
+            instances: 2
+            mttr: {uniform: [10 min, 10 min]}
+            failover: {decided_by: dba, promotion: 3 h}
+        people: {dba: {hours: Mon-Fri 08:00-18:00, notice: {exponential: 2 h}, decide: 0 s}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {back: {rto: 1 h}}";
+    let seeds = sample_size(15, 200);
+    let others = (0..seeds).filter(|&seed| verdicts(scenario, seed, None)[0].verdict != Held::Missed);
+    let others: Vec<u64> = others.collect();
+    // A pass needs 135 trials without a violation, 0.92^135 = 1.3e-5, or as unlikely a sample at a later look.
+    assert!(others.len() as u64 <= max_misses(seeds, 1e-4, 1), "not missed with the seeds {others:?}");
+}
+
+/// A decision at 08:15, just before the repair after 5 h, adds a promotion of 3 h whatever the age of the batch. The
+/// oldest batch began 30 min + 1 min before the failure.
+#[test]
+fn one_search_finds_the_worst_start_and_names_the_batch_only_where_it_matters() {
+    let scenario = "
+        hadr: 1
+        services:
+          db:
+            instances: 2
+            mttr: {uniform: [5 h, 5 h]}
+            failover: {decided_by: dba, promotion: 3 h, replication: {batches: {every: 30 min, duration: 1 min}}}
+        people: {dba: {hours: Mon-Fri 08:00-18:00, notice: 5 min, decide: 10 min}}
+        users: {staff: {count: 100, enter: db}}
+        objectives: {back: {rto: 6 h}, data: {rpo: 25 min}}";
+    let verdicts = verdicts(scenario, 1, Some(1));
+    let expected = [("at Mon 03:15:01", 8.0 * 3_600.0 - 1.0), ("db/1 just before a batch", 31.0 * 60.0)];
+    for (verdict, (ending, value)) in verdicts.iter().zip(expected) {
+        assert_eq!(verdict.verdict, Held::Missed);
+        assert!(verdict.when.as_ref().is_some_and(|when| when.ends_with(ending)), "{:?}", verdict.when);
+        assert!((verdict.value - value).abs() < 0.01, "{}", verdict.value);
+    }
+}
+
+/// Users move within 10 min. The RTO waits for the last of them, whom merged cohorts leave on time.
+const MOVE: &str = "
+    hadr: 1
+    places: [east, west]
+    services:
+      web: {in_each: [east, west], mttr: {uniform: [2 h, 2 h]}, health_check: {noticed_after: {uniform: [10 s, 70 s]}}}
+    users: {staff: {count: 6000, enter: web@east, fallback: [web@west], via: {dns: {ttl: 10 min}}}}
+    objectives:
+      back: {rto: {at_most: 1 h, after: instance, until: all users}}";
+
+/// A trial that enters the percentiles has all cohorts. With 135 of those a verdict has no others, and with one it has
+/// the same trials, but may merge their cohorts.
+#[track_caller]
+fn assert_met_as_with_all_cohorts(scenario: &str) {
+    let [exact, merged] = [135, 1].map(|trials| verdicts(scenario, 1, Some(trials)));
+    for (exact, merged) in exact.iter().zip(&merged) {
+        assert_eq!((exact.verdict, merged.verdict), (Held::Met, Held::Met), "{scenario}");
+        assert!((merged.value / exact.value - 1.0).abs() < 1e-9, "{} for {}: {scenario}", merged.value, exact.value);
+    }
+}
+
+#[test]
+fn merged_cohorts_leave_the_last_user_on_time() {
+    assert_met_as_with_all_cohorts(MOVE);
+    // These clients retry, and do not move.
+    assert_met_as_with_all_cohorts(
+        "hadr: 1
+services: {db: {instances: 2, health_check: none, failover: {witness: managed, promotion: {uniform: [1 min, 2 min]}}}}
+users: {staff: {count: 10, enter: db}}
+objectives: {back: {rto: {at_most: 1 h, until: all users}}}",
+    );
+}
+
+/// The last user is back within 12 min. Of 3, 4 and 6 cohorts, only 6 are late by less than the 2 min that remain.
+#[test]
+fn an_rto_with_little_room_keeps_its_value() {
+    let scenario = MOVE.must_replace("at_most: 1 h", "at_most: 14 min");
+    // With an objective on a share of users, trials with mean times have every step, and so merging saves instants.
+    assert_met_as_with_all_cohorts(&format!("{scenario}\n      most: {{rto: {{at_most: 1 h, after: site}}}}"));
+}
+
+/// The middle user would be 100 s late.
+#[test]
+fn an_objective_on_a_share_of_users_keeps_all_cohorts_of_the_failures_that_it_covers() {
+    assert_met_as_with_all_cohorts(&MOVE.must_replace("all users", "50% of users"));
+    assert_met_as_with_all_cohorts(&format!(
+        "{MOVE}\n      half: {{rto: {{at_most: 1 h, after: site, until: 50% of users}}}}"
+    ));
+}
+
+/// The last 2,000 users would sign in for 100 s, instead of the last 100 for 5 s.
+#[test]
+fn a_sign_in_queue_that_merged_cohorts_would_lengthen_keeps_all() {
+    let with_queue = MOVE.must_replace("mttr:", "sign_in_rate_each: 20 users/s, mttr:");
+    assert_met_as_with_all_cohorts(&with_queue);
+    // That would turn this pass into a miss.
+    assert_met_as_with_all_cohorts(&with_queue.must_replace("at_most: 1 h", "at_most: 12 min"));
+}
+
+#[test]
+fn limits_on_load_keep_their_verdicts() {
+    assert_met_as_with_all_cohorts(&MOVE.must_replace("mttr:", "capacity_each: 6000 users, overload: refuse, mttr:"));
+    let with_capacity = MOVE.must_replace("mttr:", "capacity_each: 10000 users, mttr:");
+    assert_met_as_with_all_cohorts(&format!("{with_capacity}\n      load: {{utilization: 80%}}"));
+}
+
+/// In the second incident, west fails while users are still moving back from it.
+#[test]
+fn incidents_with_one_failure_and_with_two_keep_their_values() {
+    let one = "{at: Mon 10:00, outage: east, for: 2 h}";
+    let two = "[{at: Mon 10:00, outage: east, for: 5 min}, {at: Mon 10:07, outage: west, for: 2 min}]";
+    let scenario = MOVE.must_replace("after: instance", "after: lost");
+    for events in [one, two] {
+        assert_met_as_with_all_cohorts(&format!("{scenario}\n    incidents: {{lost: {events}}}"));
+    }
+}
+
+/// The step takes 5 min for each 1,000 users who have reached west when it begins, and late ones would shorten it.
+#[test]
+fn a_step_that_counts_moving_users_keeps_all_cohorts() {
+    assert_met_as_with_all_cohorts(
+        "
+        hadr: 1
+        places: [east, west]
+        services:
+          web: {in_each: [east, west], needs: db, health_check: {noticed_after: 10 s}}
+          db: {in: [east, west], failover: {decided_by: promote}}
+        users: {staff: {count: 6000, enter: web@east, fallback: [web@west], via: {dns: {ttl: 10 min}}}}
+        people: {dba: {notice: {uniform: [0 s, 230 s]}, decide: 0 s}}
+        runbooks:
+          promote: {when: {lost: db}, by: dba, steps: [{fail_over: db, duration: {base: 10 min, per_1000_users: 5 min}}]}
+        incidents: {lost: {at: Mon 10:00, outage: east, for: 8 h}}
+        objectives:
+          back: {rto: {at_most: 2 h, after: site, until: all users}}
+          most: {rto: {at_most: 2 h, after: instance}}",
+    );
+}
