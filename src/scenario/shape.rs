@@ -11,12 +11,12 @@
 
 use super::model::extension::ScenarioExtension;
 use super::model::{Kind, Scenario};
-use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{either, quote};
 use hadr_core::value::{Afr, same_word};
 use serde_json::{Value, json};
+use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 /// The forms that a value may take at one position of a file.
 #[derive(Debug)]
@@ -30,10 +30,10 @@ pub enum Shape {
     List(Box<Shape>, Option<usize>),
     /// A map from names that the author chooses to values of this shape.
     Names(Box<Shape>),
-    Object(Object),
+    Object(Arc<Object>),
     /// One of the fields, written as its keyword alone or as an object with that single key. The fields `$text`,
     /// `$number`, `$list` and `$names` are selected by the type of the value instead.
-    Choice(Object),
+    Choice(Arc<Object>),
     /// Overrides for the named kind of object: any of its keys, with none required.
     Overrides(String),
     /// A keyword that takes no value.
@@ -102,27 +102,46 @@ pub fn kinds() -> &'static Object {
 }
 
 /// Every kind of object, by `Object::name`.
-pub fn objects() -> &'static BTreeMap<String, Object> {
-    static OBJECTS: LazyLock<BTreeMap<String, Object>> = LazyLock::new(|| {
+pub fn objects() -> &'static BTreeMap<String, Arc<Object>> {
+    static OBJECTS: LazyLock<BTreeMap<String, Arc<Object>>> = LazyLock::new(|| {
         let mut generator = schemars::SchemaGenerator::default();
         generator.subschema_for::<ScenarioExtension>();
         generator.subschema_for::<Kind>();
-        let all = generator.into_root_schema_for::<Scenario>().to_value();
-        let types = all["$defs"].as_object().into_iter().flatten().map(|(name, schema)| (name.as_str(), schema));
-        let types = types.filter(|(name, _)| !name.ends_with(EXTENSION));
-        let types = types.chain([("Scenario", &all)]).map(|(name, schema)| object(name, schema, &all));
-        let mut objects: BTreeMap<String, Object> = types.map(|object| (object.name.clone(), object)).collect_tree();
-        if let Some(file) = objects.get_mut("scenario") {
-            let variants = Shape::Names(Box::new(Shape::Overrides(file.name.clone())));
-            file.fields.push(Field::optional(
-                "what_if",
-                "Variants of this design, each stating only what differs.",
-                variants,
-            ));
+        let root = generator.into_root_schema_for::<Scenario>().to_value();
+        let all = Types { schemas: &root["$defs"], converted: RefCell::default() };
+        let mut objects = BTreeMap::new();
+        for (name, _) in all.schemas.as_object().into_iter().flatten() {
+            if !name.ends_with(EXTENSION) {
+                objects.insert(snake_case(name), all.object(name));
+            }
         }
+        let mut file = object("Scenario", &root, &all);
+        let variants = Shape::Names(Box::new(Shape::Overrides(file.name.clone())));
+        let description = "Variants of this design, each stating only what differs.";
+        file.fields.push(Field::optional("what_if", description, variants));
+        objects.insert(file.name.clone(), Arc::new(file));
         objects
     });
     &OBJECTS
+}
+
+/// The schemas of all types. Many keys share a type, and every start of the program needs the grammar, so each type is
+/// converted only once.
+struct Types<'a> {
+    schemas: &'a Value,
+    /// By type name.
+    converted: RefCell<BTreeMap<String, Arc<Object>>>,
+}
+
+impl Types<'_> {
+    fn object(&self, name: &str) -> Arc<Object> {
+        if let Some(known) = self.converted.borrow().get(name) {
+            return Arc::clone(known);
+        }
+        let new = Arc::new(object(name, &self.schemas[name], self));
+        self.converted.borrow_mut().insert(name.to_owned(), Arc::clone(&new));
+        new
+    }
 }
 
 impl Shape {
@@ -182,16 +201,16 @@ impl Object {
     }
 }
 
-/// Converts one subschema of the type `owner`. `all` is the root schema, which resolves `$ref`.
-fn shape(schema: &Value, all: &Value, owner: &str) -> Shape {
+/// Converts one subschema of the type `owner`. `all` resolves `$ref`.
+fn shape(schema: &Value, all: &Types, owner: &str) -> Shape {
     // An `Option` is an `anyOf` of the value and null.
     let schema = schema["anyOf"].get(0).unwrap_or(schema);
     if let Some(name) = schema["$ref"].as_str().and_then(|path| path.rsplit('/').next()) {
-        let schema = &all["$defs"][name];
+        let schema = &all.schemas[name];
         return match schema {
-            _ if schema.get("properties").is_some() => Shape::Object(object(name, schema, all)),
+            _ if schema.get("properties").is_some() => Shape::Object(all.object(name)),
             _ if schema["type"] == "string" && schema.get("enum").is_none() => text(name, schema),
-            _ => Shape::Choice(object(name, schema, all)),
+            _ => Shape::Choice(all.object(name)),
         };
     }
     match schema["type"].get(0).unwrap_or(&schema["type"]).as_str() {
@@ -222,9 +241,9 @@ fn text(name: &str, schema: &Value) -> Shape {
 }
 
 /// Converts the schema of a struct or an enum. The variants of an enum become the fields of a choice.
-fn object(name: &str, schema: &Value, all: &Value) -> Object {
+fn object(name: &str, schema: &Value, all: &Types) -> Object {
     let mut fields = declared_fields(name, schema, all);
-    if let Some(extension) = all["$defs"].get(format!("{name}{EXTENSION}")) {
+    if let Some(extension) = all.schemas.get(format!("{name}{EXTENSION}")) {
         for field in declared_fields(name, extension, all) {
             if fields.iter().all(|known| known.name != field.name) {
                 fields.push(Field { is_extension: true, ..field });
@@ -250,7 +269,7 @@ fn object(name: &str, schema: &Value, all: &Value) -> Object {
 }
 
 /// The fields of a struct, or the variants of an enum.
-fn declared_fields(name: &str, schema: &Value, all: &Value) -> Vec<Field> {
+fn declared_fields(name: &str, schema: &Value, all: &Types) -> Vec<Field> {
     let mut fields = Vec::new();
     let positive = texts(&schema["x-positive"]);
     let or_never = texts(&schema["x-or-never"]);
@@ -272,17 +291,17 @@ fn declared_fields(name: &str, schema: &Value, all: &Value) -> Vec<Field> {
 }
 
 /// The keys of a type that have no field, because they are expanded before it is read.
-fn shorthands(name: &str, all: &Value) -> Vec<Field> {
+fn shorthands(name: &str, all: &Types) -> Vec<Field> {
     let mut fields = Vec::new();
     if ["Place", "Link", "Service"].contains(&name) {
-        let distribution = || Shape::Choice(object("Law", &all["$defs"]["Law"], all));
+        let distribution = || Shape::Choice(all.object("Law"));
         let mtbf = Field::optional("mtbf", "Instead of `failures`: the mean time between failures.", distribution());
         fields.push(Field { positive: true, ..mtbf });
         fields.push(Field::optional("mttr", "Instead of `failures`: the mean time to repair.", distribution()));
     }
     if ["Place", "Link"].contains(&name) {
         let description = "Instead of `mtbf`: the availability, from which and `mttr` the failure rate follows.";
-        fields.push(Field::optional("sla", description, text("Share", &all["$defs"]["Share"])));
+        fields.push(Field::optional("sla", description, text("Share", &all.schemas["Share"])));
     }
     if ["Place", "Link", "Service", "Rates"].contains(&name) {
         let description = "Instead of `mtbf`: the failures per year of operation, as a percentage.";
@@ -316,7 +335,7 @@ fn guessed() -> Field {
         any_of: Vec::new(),
     };
     let description = "Keys or paths below this one whose values are guesses. They are listed as assumptions.";
-    Field::optional("guessed", description, Shape::Names(Box::new(Shape::Object(guess))))
+    Field::optional("guessed", description, Shape::Names(Box::new(Shape::Object(Arc::new(guess)))))
 }
 
 fn texts(list: &Value) -> Vec<String> {

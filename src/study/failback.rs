@@ -8,6 +8,7 @@ use crate::execution::context::Context;
 use crate::execution::options::Asked;
 use crate::record::Goal;
 use crate::record::annual::{Estimates, add_rows};
+use crate::structure::independence::Influence;
 use crate::{First, Runner, impact};
 use hadr_core::checkpoint::Unit;
 use hadr_core::event::Subject;
@@ -19,7 +20,7 @@ use hadr_results::{Metric, Report, ReportBuilder, Row, SamplingSummary};
 use hadr_scenario::find::{site, spots};
 use hadr_scenario::model::{Failback, Service, Writers};
 use hadr_scenario::{Scenario, without_place};
-use hadr_sim::system::System;
+use hadr_sim::system::{self, Command, Condition, RunbookSpec, System};
 use std::collections::BTreeSet;
 
 /// A failback is reported if it saves a user group this share of its downtime, and so many seconds a year.
@@ -48,7 +49,7 @@ impl Runner<'_> {
             return;
         }
         let services = staying_away(scenario);
-        if services.is_empty() {
+        if services.is_empty() || !can_matter_to_users(&services, scenario, context.system) {
             return;
         }
 
@@ -178,6 +179,59 @@ fn has_unequal_members(service: &Service, scenario: &Scenario) -> bool {
     zones.len() > 1
         && (scenario.users.values().any(|users| users.place.as_deref() == Some(&*zones[0]))
             || scenario.services.values().any(is_in_first_zone))
+}
+
+/// False if nothing depends on any of these services, they compete for no operator or spare, and no runbook can lose
+/// much time to them.
+fn can_matter_to_users(names: &[&str], scenario: &Scenario, system: &System) -> bool {
+    if !scenario.spares.is_empty() || scenario.people.values().any(|person| person.count.is_some()) {
+        return true;
+    }
+    let influence = Influence::new(system);
+    for &name in names {
+        let Some(index) = system.services.iter().position(|spec| spec.name == name) else { return true };
+        let service = index as system::Service;
+        let mut stated = system.runbooks.iter().filter(|runbook| runbook.name.is_some());
+        if !influence.affects_only_itself(service) || stated.any(|runbook| can_hold_up(service, runbook, system)) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether the place of a service's primary can make a notable difference to the time that a runbook takes.
+///
+/// If the runbook fails the service over before it requires it, a failback can spare it only that step. Whoever waits
+/// for the step also waits for all before it, so the step must be a notable part of that time.
+fn can_hold_up(service: system::Service, runbook: &RunbookSpec, system: &System) -> bool {
+    let is_about_service = |condition: &Condition| match *condition {
+        Condition::Serves(subject, _) | Condition::NothingNeeds(subject) => subject == service,
+        Condition::Led(group) => system.failover_group(group).service == service,
+    };
+    let failed_over = |command: &Command| match *command {
+        Command::FailOver(group) => Some(system.failover_group(group)).filter(|group| group.service == service),
+        _ => None,
+    };
+    let person = system.person(runbook.by);
+    let mut elapsed = person.notice.mean() + person.decide.mean();
+    let mut is_failed_over = false;
+    for step in &runbook.steps {
+        if !is_failed_over && step.requires.iter().any(is_about_service) {
+            return true;
+        }
+        if let Some(group) = step.commands.iter().find_map(failed_over) {
+            let seconds = step.takes.mean() + group.promotion.mean();
+            if step.success < 1.0 || group.success < 1.0 || seconds >= NOTABLE_SHARE * (elapsed + seconds) {
+                return true;
+            }
+            is_failed_over = true;
+        } else if step.unless.iter().any(is_about_service) {
+            return true;
+        } else if step.unless.is_empty() {
+            elapsed += step.takes.mean();
+        }
+    }
+    false
 }
 
 /// None unless a failback saves some user group a notable part of its downtime.

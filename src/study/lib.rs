@@ -309,7 +309,12 @@ impl<'a> Runner<'a> {
         let context = Context { memo, ..self.context(scenario, &system, &goals, asked) };
         let task = impact::Task { asked, request: &self.request, count, on_preview: self.on_preview };
         // There is no report of the failures if another process simulates them.
-        let failures = impact::report(&context, scenario, task).inspect(|report| (self.on_failures)(report));
+        let mut failures = impact::report(&context, scenario, task);
+        if let Some(report) = &mut failures {
+            // Whoever shows these verdicts early must know if they cannot be trusted.
+            report.unsettled = context.unsettled.lock().map(|all| all.iter().cloned().collect()).unwrap_or_default();
+            (self.on_failures)(&**report);
+        }
         let mut report = failures.unwrap_or_else(|| impact::empty(scenario, &system));
         let baseline = if self.skips_year || self.ends_after_failures(&report) {
             None

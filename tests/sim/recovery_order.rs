@@ -245,3 +245,57 @@ fn an_automatic_cold_start_waits_for_a_startup_dependency() {
         assert!((db - base - 2.0 * HOUR).abs() < MINUTE, "{db} s, base after {base} s\n{text}");
     }
 }
+
+/// The recovery time of the only objective, in seconds.
+fn only_recovery_time(text: &str) -> f64 {
+    run_mean_times(baseline(text)).objectives[0].value
+}
+
+/// The repoint is done after 10 + 20 + 60 min. The start takes 10 min, and a promotion 5 min.
+#[test]
+fn a_repoint_of_its_startup_dependency_lets_a_cold_member_start() {
+    let text = "hadr: 1
+services:
+  db: {members: [first, second]FAILOVER}
+  first: {}
+  second: {needs: {old: {only: start}}, start: 10 min}
+  old: {}
+  new: {}
+  judge: {}
+users: {staff: {count: 60, enter: db}}
+people: {ops: {notice: 10 min, decide: 20 min}}
+runbooks:
+  move: {when: {lost: old}, by: ops, steps: [{repoint: {from: old, to: new}, duration: 1 h}]}
+incidents: {it: [{crash: first, for: 8 h}, {crash: old, for: 8 h}]}
+objectives: {back: {rto: 1 h, of: db, after: incident}}
+";
+    for (failover, minutes) in [
+        (", failover: {decided_by: ops, promotion: 5 min, standby: cold}", 105.0),
+        (", failover: {witness: judge, promotion: 5 min, standby: cold}", 105.0),
+        ("", 100.0),
+    ] {
+        let seconds = only_recovery_time(&text.must_replace("FAILOVER", failover));
+        assert!((seconds - minutes * MINUTE).abs() < MINUTE, "{seconds} s with `{failover}`");
+    }
+}
+
+/// `base` is back after 2 h, and the promotion takes 5 min. No level above `base` changes when it returns.
+#[test]
+fn a_failover_begins_when_the_storage_of_its_storage_is_back() {
+    let text = "hadr: 1
+services:
+  db:
+    instances: 2
+    stored_on: middle
+    needs: {middle: {tolerate: 1 day}}
+    failover: {decided_by: ops, promotion: 5 min}
+  middle: {stored_on: base, needs: {base: {tolerate: 1 day}}}
+  base: {}
+users: {staff: {count: 60, enter: db}}
+people: {ops: {notice: 10 min, decide: 20 min}}
+incidents: {it: [{crash: db/1, for: 8 h}, {crash: base, for: 2 h}]}
+objectives: {back: {rto: 1 h, of: db, after: incident}}
+";
+    let seconds = only_recovery_time(text);
+    assert!((seconds - 125.0 * MINUTE).abs() < MINUTE, "{seconds} s");
+}

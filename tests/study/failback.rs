@@ -165,6 +165,32 @@ fn there_is_no_second_estimate_if_no_saving_could_be_reported() {
     assert_eq!(estimates(Study::new(&model(&short.must_replace("trials: 12", "trials: 1")))), 1);
 }
 
+/// `db` fails back, and `tool` does not.
+#[test]
+fn there_is_no_second_estimate_for_a_service_that_cannot_matter_to_users() {
+    let tool = "  tool: {in: [east, west], failover: {decided_by: admin, promotion: 1 s}}\npeople:";
+    let unused = with_failback(TWO_SITES).must_replace("20 years", "5 years").must_replace("people:", tool);
+    let runbook =
+        |steps: &str| format!("{unused}runbooks: {{move: {{when: {{lost: db}}, by: admin, steps: [{steps}]}}}}");
+    let after_db = |time: &str| {
+        runbook(&format!(
+            "{{fail_over: db, duration: 1 h}}, {{fail_over: tool, unless: {{up: tool}}, duration: {time}}}"
+        ))
+    };
+    for (text, expected) in [
+        (unused.clone(), 1),
+        (unused.must_replace("mttr: 10 min,", "mttr: 10 min, needs: tool,"), 2),
+        (unused.clone() + "features: {reports: {needs: tool}}", 2),
+        (unused.must_replace("notice: 1 s", "count: 1, notice: 1 s"), 2),
+        (runbook("{fail_over: db, requires: {up: tool}, duration: 1 h}"), 2),
+        // 10 of 70 min are less than a fifth, and 20 of 80 are more.
+        (after_db("10 min"), 1),
+        (after_db("20 min"), 2),
+    ] {
+        assert_eq!(estimates(Study::new(&model(&text))), expected, "{text}");
+    }
+}
+
 /// A failback spares `eastern` nearly all its downtime, and adds to that of `western`, which must not end the estimate.
 #[test]
 fn a_clear_saving_is_found_if_the_estimates_choose_their_trials() {

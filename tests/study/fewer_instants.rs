@@ -111,6 +111,29 @@ fn a_sign_in_queue_that_merged_cohorts_would_lengthen_keeps_all() {
     assert_met_as_with_all_cohorts(&with_queue.must_replace("at_most: 1 h", "at_most: 12 min"));
 }
 
+/// In exp(-2.4) = 9% of the trials, the repair comes during the move. Each minute before it sends 200 users into the
+/// queue of `spare`, for 400 s, which late users would skip. Merging saves instants for `guests`.
+#[test]
+fn a_repair_during_a_move_into_a_sign_in_queue_keeps_all_cohorts() {
+    let scenario = "
+        hadr: 1
+        places: [east, west]
+        services:
+          web: {in: east, needs: db}
+          db: {in: east, mttr: {exponential: 10 min}}
+          spare: {in: west, sign_in_rate_each: 0.5 users/s}
+          mirror: {in: west}
+        users:
+          staff: {count: 6000, enter: web, fallback: [spare], via: {dns: {ttl: 30 min, health_check: {noticed_after: 24 min}}}}
+          guests: {count: 10, enter: web, fallback: [mirror], via: {dns: {ttl: 5 min}}}
+        objectives:
+          back: {rto: {at_most: 4 h, after: db, until: all users}}
+          most: {rto: {at_most: 9 h, after: site}}";
+    assert_met_as_with_all_cohorts(scenario);
+    let tighter = scenario.must_replace("at_most: 4 h", "at_most: 45 min");
+    assert_eq!(verdicts(&tighter, 1, Some(1))[0].verdict, Held::Missed);
+}
+
 #[test]
 fn limits_on_load_keep_their_verdicts() {
     assert_met_as_with_all_cohorts(&MOVE.must_replace("mttr:", "capacity_each: 6000 users, overload: refuse, mttr:"));

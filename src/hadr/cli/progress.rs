@@ -159,11 +159,12 @@ fn status(Progress { phase, done, precision, .. }: Progress) -> String {
     format!("{} {name} trials{}", count(done as f64), precision.unwrap_or_default())
 }
 
-/// The verdicts on failures, below a line that says what they leave open. None if there are no such objectives.
+/// The verdicts on failures, below a line that says what they leave open. None if there are no such objectives, or if
+/// the result will warn against them.
 fn verdicts(report: &Report, title: Option<&str>) -> Option<String> {
     let mut known = report.clone();
     known.objectives.retain(|verdict| !verdict.is_annual());
-    if known.objectives.is_empty() {
+    if known.objectives.is_empty() || !report.unsettled.is_empty() {
         return None;
     }
     let mut heading = title.map_or("Verdicts so far".into(), |title| format!("Verdicts so far for {title}"));

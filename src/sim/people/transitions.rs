@@ -139,8 +139,11 @@ impl People {
     /// Makes one transition. Returns `None` if there is nothing more to do for now.
     fn next_state(&mut self, state: State, conditions: Conditions, context: &mut RunbookContext) -> Option<State> {
         let steps = &context.spec().steps;
-        self.runbook_states[context.runbook].is_held = false;
-        self.blocked.remove(&context.runbook);
+        // Every runbook in `blocked` is held.
+        let was_held = std::mem::take(&mut self.runbook_states[context.runbook].is_held);
+        if was_held {
+            self.blocked.remove(&context.runbook);
+        }
         match state {
             State::Idle if conditions.is_triggered => Some(self.alert_operator(context)),
             State::Idle => None,
@@ -227,7 +230,7 @@ impl People {
                 _ => unreachable!("only a failover or a restore waits for a dependency"),
             };
             self.runbook_states[runbook].is_held = true;
-            self.blocked.insert(runbook, (service, context.stages.serve.revision(service)));
+            self.blocked.insert(runbook, (service, context.stages.serve.revision(service, context.system)));
             return None;
         }
 

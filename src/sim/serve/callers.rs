@@ -8,9 +8,8 @@ use super::connectivity::Sites;
 use crate::failover::PartitionView;
 use crate::health::Health;
 use crate::system::graph::{BranchSpec, FlowId, IdSet, PoolId, PoolKind, RouteSpec, ViewId};
-use crate::system::{Group, Instance, Level, NodeSet, Placement, Service, Site, System, When, Who};
+use crate::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, When, Who};
 use hadr_scenario::model::Writers;
-use smallvec::SmallVec;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
@@ -79,17 +78,19 @@ impl<'a> UserPaths<'a> {
         let partition = serve.partition(group);
         let service = partition.spec.rules.service;
         let views = || system.service(service).views.clone().map(ViewId);
-        let carries = |branch: &BranchSpec, route: &RouteSpec| self.carries(branch, route, Callers::Possible);
-        if !views().any(|view| is_called(view, &carries, system)) {
-            return reached;
-        }
         let sites = Sites::new(group, system, health);
-        reached.filter(|node| {
+        let written = reached.filter(|node| {
             let writes_to_node = |from: Site| serve.writer(partition, from, sites, health) == Some(node);
             let mut specs = views().map(|view| &system.graph.views[view]);
             specs.any(|view| view.flows.is_empty() && writes_to_node(view.from))
                 || self.has_user(service, Callers::Possible, writes_to_node)
-        })
+        });
+        if written == reached {
+            return reached;
+        }
+        let carries = |branch: &BranchSpec, route: &RouteSpec| self.carries(branch, route, Callers::Possible);
+        let is_idle = !views().any(|view| is_called(view, &carries, system));
+        if is_idle { reached } else { written }
     }
 
     /// Whether users who can reach a branch would go on along one of its routes.
@@ -152,8 +153,9 @@ impl<'a> UserPaths<'a> {
         let Some(group) = service.group() else {
             return !takes_others || service.instances.clone().any(may_run_here);
         };
-        let mut nodes = self.serving_nodes(spec.service).iter().map(|node| system.node(group, node));
-        nodes.any(|who| matches!(who, Who::Instance(instance) if may_run_here(instance)))
+        let is_here = |node: NodeId| matches!(system.node(group, node), Who::Instance(own) if may_run_here(own));
+        // The last primary is always among the serving nodes, and finding the others takes a search.
+        is_here(self.serve.partition(group).last_primary()) || self.serving_nodes(spec.service).iter().any(is_here)
     }
 
     /// The nodes of a failover group that get requests, and those that are due to take over.
@@ -212,18 +214,26 @@ pub(super) fn is_cut_off_from_users(view: ViewId, system: &System, health: &Heal
 
 /// Follows the flows of a view back toward their users, over the routes that a caller `carries` them on.
 fn is_called(view: ViewId, carries: &dyn Fn(&BranchSpec, &RouteSpec) -> bool, system: &System) -> bool {
+    let mut seen = IdSet::default();
+    system.graph.views[view].flows.iter().any(|flow| leads_to_users(flow, carries, &mut seen, system))
+}
+
+/// The search of `is_called`. It goes depth first, because the first of many callers usually has users.
+fn leads_to_users(
+    flow: FlowId,
+    carries: &dyn Fn(&BranchSpec, &RouteSpec) -> bool,
+    seen: &mut IdSet<FlowId>,
+    system: &System,
+) -> bool {
     let graph = &system.graph;
-    let mut own_flows = graph.views[view].flows.iter();
-    let mut open: SmallVec<[FlowId; 8]> = SmallVec::new();
-    let mut seen: IdSet<FlowId> = IdSet::default();
-    while let Some(flow) = open.pop().or_else(|| own_flows.next()) {
-        for route in graph.flows[flow].inflow.all() {
-            let route = &graph.routes[route];
-            let Some(branch) = graph.edges[route.edge].source else { return true };
-            let branch = &graph.branches[branch];
-            if !seen.contains(branch.flow) && carries(branch, route) {
-                seen.insert(branch.flow);
-                open.push(branch.flow);
+    for route in graph.flows[flow].inflow.all() {
+        let route = &graph.routes[route];
+        let Some(branch) = graph.edges[route.edge].source else { return true };
+        let branch = &graph.branches[branch];
+        if !seen.contains(branch.flow) && carries(branch, route) {
+            seen.insert(branch.flow);
+            if leads_to_users(branch.flow, carries, seen, system) {
+                return true;
             }
         }
     }

@@ -100,9 +100,7 @@ impl Serve {
             // `from`, so it is among those that are notified of `from`.
             self.mark_changed(from);
             self.newly_repointed.push(from);
-            for &placement in &system.service(from).callers {
-                self.touch(system.placement(placement).service, system);
-            }
+            self.touch_callers(from, system);
         }
         has_changed
     }

@@ -45,20 +45,20 @@ impl Settled {
 impl Serve {
     /// Whether an evaluation of a service would change nothing.
     #[inline]
-    pub(super) fn is_settled(&self, service: Service, system: &System) -> bool {
+    pub(super) fn is_settled(&self, service: Service, system: &System, health: &Health) -> bool {
         if !self.settled.services.contains(service) {
             return false;
         }
         // Each of these makes the evaluation read something that can change without a `touch`.
         let spec = system.service(service);
         let is_coupled = system.has_bandwidths
-            || !self.partly_reached.is_empty()
             || !spec.members.is_empty()
             || spec.partitions.len() > 1
             || self.storage.is_restoring(service);
         let is_outdated = |group| {
             let cluster = self.clusters.of(group);
             cluster.is_outdated(cluster.spec().partition(group))
+                || (!self.partly_reached.is_empty() && self.has_outdated_clients(group, system, health))
         };
         !is_coupled && !spec.partitions.clone().any(is_outdated)
     }

@@ -451,9 +451,7 @@ impl Storage {
         self.corrupt_connected(store);
         let data = self.data_mut(store);
         data.has_replicas = stranded.iter().all(|shard| shard.is_some_and(|group| store.has_replica(group)));
-        if !data.missed.is_empty() {
-            data.missed.retain(|&(group, server)| store.partition(group).empty().contains(store.node_of(server)));
-        }
+        data.missed.retain(|&(group, server)| store.partition(group).empty().contains(store.node_of(server)));
         if !data.stranded.keys().eq(&stranded) {
             data.stranded.retain(|shard, _| stranded.binary_search(shard).is_ok());
             for shard in stranded {

@@ -6,8 +6,9 @@
 use super::Traffic;
 use super::context::{Context, NEGLIGIBLE, Stages};
 use super::impact::{Idle, Served};
-use crate::system::graph::{FlowId, IdSet, PoolId, UserGroupId};
+use crate::system::graph::{FlowId, IdSet, PoolId, PoolKind, UserGroupId};
 use crate::system::{Level, Placement, Service, Site, System};
+use hadr_scenario::model::StandbyServes;
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 
@@ -19,10 +20,14 @@ impl Traffic {
             return Served::NONE;
         }
         let cx = Context::new(system, stages);
+        let works = works_anywhere(service, &cx);
+        if !works && self.fails_all_callers(service, &cx) {
+            return Served::NONE;
+        }
         let mut mean = Served::NONE;
         let mut total = 0.0;
         for id in cx.graph.pools[PoolId(service)].flows.iter() {
-            let load = self.requests(id, &cx);
+            let load = self.requests(id, works, &cx);
             if load > 0.0 {
                 total += load;
                 mean.add_to_mean(self.served_in(id, cx), load, total);
@@ -32,6 +37,15 @@ impl Traffic {
             return mean;
         }
         self.idle(cx, |idle| idle.served(service, system.anywhere()))
+    }
+
+    /// Whether a service is down for the callers at every site, and has no replica that could serve their reads.
+    fn fails_all_callers(&self, service: Service, cx: &Context) -> bool {
+        let pool = &cx.graph.pools[PoolId(service)];
+        let has_readable_standbys = |group| cx.system.failover_group(group).standby_serves == StandbyServes::Reads;
+        let may_serve_reads = matches!(pool.kind, PoolKind::ReadReplicas(..))
+            || cx.system.service(service).group().is_some_and(has_readable_standbys);
+        !may_serve_reads && pool.views.iter().all(|view| self.views.all[view].level == Level::Nothing)
     }
 
     /// The shares of the requests of a flow that are served.
@@ -47,7 +61,8 @@ impl Traffic {
         let cx = Context::new(system, stages);
         let flows = cx.graph.pools[PoolId(service)].flows;
         let may_be_new = |id: FlowId| self.groups[cx.graph.flows[id].group].changed || self.is_down(id, &cx);
-        let has_requests = |id: FlowId| self.requests(id, &cx) > 0.0;
+        let works = works_anywhere(service, &cx);
+        let has_requests = |id: FlowId| self.requests(id, works, &cx) > 0.0;
         let fails = |id: FlowId| may_be_new(id) && has_requests(id) && self.served_in(id, cx) != Served::ALL;
         if flows.iter().any(fails) || !flows.iter().any(has_requests) {
             return self.served_by(service, system, stages);
@@ -79,7 +94,8 @@ impl Traffic {
     /// The sites from which the requests for a service come. May contain duplicates.
     pub(crate) fn calling_sites(&self, service: Service, system: &System, stages: &Stages) -> Vec<Site> {
         let cx = Context::new(system, stages);
-        let loaded = cx.graph.pools[PoolId(service)].flows.iter().filter(|&id| self.requests(id, &cx) > 0.0);
+        let works = works_anywhere(service, &cx);
+        let loaded = cx.graph.pools[PoolId(service)].flows.iter().filter(|&id| self.requests(id, works, &cx) > 0.0);
         loaded.map(|id| cx.graph.views[cx.graph.flows[id].view].from).collect()
     }
 
@@ -112,15 +128,16 @@ impl Traffic {
     }
 
     /// The load that a flow has for its pool at the peak of its user group. Callers whose own place is down have none,
-    /// nor do users who wait for a sign-in dependency.
-    fn requests(&self, id: FlowId, cx: &Context) -> f64 {
+    /// nor do users who wait for a sign-in dependency. `pool_works` is `works_anywhere` of that pool.
+    #[inline]
+    fn requests(&self, id: FlowId, pool_works: bool, cx: &Context) -> f64 {
         let spec = &cx.graph.flows[id];
         let flow = &self.pools.flows[id];
         let from = cx.graph.views[spec.view].from;
         if self.demand.place_is_down(spec.group) || !cx.health.can_reach(from, from) {
             return 0.0;
         }
-        let is_cut_off = self.is_down(id, cx) && cx.level(spec.pool.0, cx.system.anywhere()) > Level::Nothing;
+        let is_cut_off = pool_works && self.is_down(id, cx);
         let (users, load_per_user) = if is_cut_off {
             (self.meant_for(id, &mut BTreeMap::new(), cx), flow.weight.max(spec.cost))
         } else {
@@ -156,6 +173,11 @@ impl Traffic {
     fn is_down(&self, id: FlowId, cx: &Context) -> bool {
         self.views.all[cx.graph.flows[id].view].level == Level::Nothing
     }
+}
+
+/// Whether a service works for a caller that reaches every site.
+fn works_anywhere(service: Service, cx: &Context) -> bool {
+    cx.level(service, cx.system.anywhere()) > Level::Nothing
 }
 
 /// The share of the running instances of its service that a placement has.

@@ -104,7 +104,7 @@ impl Trial<'_> {
         let system = self.system;
         let mut crashed = std::mem::take(&mut self.crash_loops.stopped);
         // A spare that does not start is stopped too.
-        crashed.retain(|&instance| self.traffic.crashes().any(|(service, _)| service == system.service_of(instance)));
+        crashed.retain(|&instance| self.traffic.has_crashed(system.service_of(instance)));
         for &instance in &crashed {
             *self.crash_loops.crashes.entry(instance).or_default() += 1;
         }

@@ -56,6 +56,8 @@ const MIN_SPLITS: f64 = 0.05;
 const PLAIN_COST: f64 = 500.0;
 /// Plain Monte Carlo is chosen only if this much work leaves nothing of weight unseen.
 pub(super) const PLAIN_WORK: f64 = 100_000.0;
+/// From this work of a plain trial, the fewest trials take several times the least work of a run.
+const LARGE_TRIAL_WORK: f64 = 3.0 * MIN_WORK / MIN_TRIALS as f64;
 
 pub struct Choice {
     pub plan: Plan,
@@ -114,6 +116,8 @@ struct Pilot<'a> {
     lasting: BTreeMap<Source, Stratum>,
     /// The work of a plain trial.
     trial_work: f64,
+    /// The lists of measures whose mean is reported for equal sites. Empty in a small system, whose branches cost little.
+    equal_sites: Vec<Vec<MeasureId>>,
     /// By action: the splits in a trial if all of its attempts are split.
     attempts: BTreeMap<Source, f64>,
     /// All rounds so far: their trials, their simulated seconds and their work.
@@ -180,6 +184,7 @@ impl<'a> Pilot<'a> {
             strata: BTreeMap::new(),
             lasting: BTreeMap::new(),
             trial_work,
+            equal_sites: if trial_work >= LARGE_TRIAL_WORK { measures_of_equal_sites(sampler) } else { Vec::new() },
             attempts: BTreeMap::new(),
             trials: 0,
             simulated: 0.0,
@@ -445,10 +450,12 @@ impl<'a> Pilot<'a> {
     /// The greatest of the variances by measure, where equal measures have their mean.
     fn widest(&self, mut variances: Vec<f64>) -> f64 {
         for equal in &self.survey.equal {
-            let mean = equal.iter().map(|measure| variances[measure.0]).sum::<f64>() / equal.len() as f64;
-            for measure in equal {
-                variances[measure.0] = mean;
-            }
+            set_to_mean(&mut variances, equal, 1.0);
+        }
+        // The mean of n sites has 1/n of their variance if they are independent, and all of it if they fail together.
+        // The pilot is too short to tell, and takes the geometric mean. If that is too low, the run adds trials.
+        for sites in &self.equal_sites {
+            set_to_mean(&mut variances, sites, (sites.len() as f64).sqrt().recip());
         }
         variances.into_iter().fold(0.0, f64::max)
     }
@@ -601,6 +608,27 @@ impl<'a> Pilot<'a> {
         let overlooks_little = self.downtime.iter().all(|downtime| unseen <= 0.02 * downtime / self.simulated);
         is_cheaper && overlooks_little
     }
+}
+
+/// Gives these measures the mean of their variances, times a factor.
+fn set_to_mean(variances: &mut [f64], measures: &[MeasureId], factor: f64) {
+    let mean = measures.iter().map(|measure| variances[measure.0]).sum::<f64>() / measures.len() as f64;
+    for measure in measures {
+        variances[measure.0] = factor * mean;
+    }
+}
+
+/// Each measure of downtime that stands for equal sites, with those of the other sites.
+fn measures_of_equal_sites(sampler: Sampler) -> Vec<Vec<MeasureId>> {
+    let mut lists = Vec::new();
+    for position in 0..sampler.measures.len() {
+        let mut measures = sampler.measures.followers(MeasureId(position));
+        if !measures.is_empty() {
+            measures.push(MeasureId(position));
+            lists.push(measures);
+        }
+    }
+    lists
 }
 
 /// The guessed share that each set has in the time for which repeated users are down in all their sites.

@@ -123,12 +123,35 @@ pub struct Candidate {
     pub guesses: BTreeMap<MeasureId, f64>,
 }
 
+/// A Bloom filter of classes, with one bit for each: it can take an absent class for present, but not the reverse.
+#[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
+pub struct ClassFilter([u64; 4]);
+
+impl ClassFilter {
+    pub fn insert(&mut self, ClassId(class): ClassId) {
+        let word = class / 64 % self.0.len();
+        self.0[word] |= 1 << (class % 64);
+    }
+
+    fn may_intersect(&self, other: &Self) -> bool {
+        self.0.iter().zip(&other.0).any(|(own, other)| own & other != 0)
+    }
+}
+
+/// Consecutive proposals that share a cluster, as listed under one of their classes.
+#[derive(Clone, serde::Serialize, serde::Deserialize)]
+struct Run {
+    positions: Range<usize>,
+    /// The classes of the other failures in their set. None for a single failure.
+    companions: Option<ClassFilter>,
+}
+
 #[derive(Clone, Default, serde::Serialize, serde::Deserialize)]
 pub struct Plan {
     /// Episodes per simulated second, sorted by proposal.
     rates: Vec<(Proposal, f64)>,
     /// By class: the runs of `rates` that share a cluster and involve the class.
-    by_class: Vec<Vec<Range<usize>>>,
+    by_class: Vec<Vec<Run>>,
     /// The share of an action's attempts at which the trial is split; 1 if it is not listed. None: no splits.
     split_shares: Option<BTreeMap<Action, f64>>,
 }
@@ -140,8 +163,15 @@ impl Plan {
         let mut first = 0;
         // The sort order keeps the proposals of one cluster together. Each such run is listed under all its classes.
         for run in rates.chunk_by(|a, b| a.0.shares_cluster(&b.0)) {
-            for (class, _) in run[0].0.set.iter() {
-                by_class[class.0].push(first..first + run.len());
+            let set = &run[0].0.set;
+            for (class, _) in set.iter() {
+                let mut companions: Option<ClassFilter> = None;
+                for (other, count) in set.iter() {
+                    if other != class || count > 1 {
+                        companions.get_or_insert_default().insert(other);
+                    }
+                }
+                by_class[class.0].push(Run { positions: first..first + run.len(), companions });
             }
             first += run.len();
         }
@@ -178,10 +208,12 @@ impl Plan {
         self.rates.iter().any(|(proposal, _)| proposal.lasts().is_some())
     }
 
-    /// The proposals that involve a class, grouped by cluster.
+    /// The proposals that involve a class, grouped by cluster. It leaves out sets whose other failures are all in classes
+    /// that are not `recent`, which are most sets of a large system.
     #[inline]
-    pub fn involving(&self, class: ClassId) -> impl Iterator<Item = &[(Proposal, f64)]> {
-        self.by_class[class.0].iter().map(|run| &self.rates[run.clone()])
+    pub fn involving(&self, class: ClassId, recent: ClassFilter) -> impl Iterator<Item = &[(Proposal, f64)]> {
+        let may_occur = move |run: &&Run| run.companions.as_ref().is_none_or(|others| others.may_intersect(&recent));
+        self.by_class[class.0].iter().filter(may_occur).map(|run| &self.rates[run.positions.clone()])
     }
 
     /// Episodes per simulated second.
@@ -196,5 +228,23 @@ impl Plan {
         let of_set = self.rates[first..].iter().take_while(|(proposal, _)| proposal.set == *set);
         let at_any_time = of_set.filter(|(proposal, _)| proposal.round_window().is_none());
         at_any_time.map(|(_, rate)| rate).sum()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_filter_never_misses_a_class() {
+        let of = |class| {
+            let mut filter = ClassFilter::default();
+            filter.insert(ClassId(class));
+            filter
+        };
+        for class in 0..1000 {
+            assert!(of(class).may_intersect(&of(class)));
+            assert!(!of(class).may_intersect(&of(class + 1)));
+        }
     }
 }

@@ -17,7 +17,7 @@
 use super::arrangement::Arrangement;
 use super::attempts::{Split, Splitter};
 use super::classes::Classes;
-use super::plan::{Plan, Proposal};
+use super::plan::{ClassFilter, Plan, Proposal};
 use super::shape::{Failures, Observed, Shape};
 use crate::record::annual::Ledger;
 use hadr_core::seconds::HOUR;
@@ -410,8 +410,12 @@ impl<'a> Weighted<'a> {
         // `recent` must hold only the earlier failures until all clusters are open, so `remember` comes last.
         let completed = self.episode_completed_by(failure);
 
+        let mut recent_classes = ClassFilter::default();
+        for observed in &self.recent {
+            recent_classes.insert(observed.process.class);
+        }
         let mut earlier = Companions::new();
-        for proposals in self.plan.involving(process.class) {
+        for proposals in self.plan.involving(process.class, recent_classes) {
             let (first, _) = &proposals[0];
             self.find_companions(&last, proposals, &mut earlier);
             let failures = earlier.len() + 1;

@@ -175,6 +175,8 @@ pub struct TrialRecord {
     pub(crate) attempt_risk: f64,
     /// Whether the trial has needed someone with duty hours, a window, or a backup with `at`.
     pub(crate) has_called: bool,
+    /// Whether a pool has recovered while merged cohorts were leaving it.
+    pub(crate) has_recovery_in_move: bool,
     /// No RTO or RPO needs loads, and no verdict or search needs wait reasons.
     pub(crate) skips_loads: bool,
     pub(crate) skips_reasons: bool,
@@ -319,6 +321,7 @@ impl TrialRecord {
         self.events = trial.events.total;
         self.crash_loops = trial.crash_loops.services(system);
         self.attempt_risk = trial.at.attempts.risk();
+        self.has_recovery_in_move = trial.at.ramps.has_recovery_in_move;
         self.has_called = !trial.at.calls.is_empty()
             || trial.serve.gaps_around_damage(system).iter().any(|gap| gap.at.is_some())
             || trial.serve.rounds_before_damage(system).iter().any(|round| round.has_window());

@@ -95,6 +95,13 @@ impl Influence {
         self.closure(components.into_iter().map(|component| element(component, system)).collect_tree())
     }
 
+    /// Whether a service affects no user group, no other service, no shared bandwidth and no trigger of a stated runbook.
+    /// It may still occupy operators, and the steps of a runbook may test it.
+    pub fn affects_only_itself(&self, service: Service) -> bool {
+        let itself = Element::Service(service);
+        self.0.get(&itself).into_iter().flatten().all(|&affected| affected == itself || affected == Element::Staff)
+    }
+
     /// A runbook can test anything, so it can interact with any other failure. But it changes only what it orders.
     pub fn reach(&self, component: Component, system: &System) -> Reach {
         let footprint = self.footprint([component], system);

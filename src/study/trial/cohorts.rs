@@ -50,9 +50,11 @@ pub(crate) fn for_verdicts(case: &Case, study: &FailureStudy, trial: &mut Trial)
     is_better.then(|| case.clone().with_deviation(Deviation { cohorts, ..case.deviation }))
 }
 
-/// Whether a trial of a case from `for_verdicts` must be repeated with all cohorts.
+/// Whether a trial of a case from `for_verdicts` must be repeated with all cohorts. If a pool recovers while its users
+/// are leaving, the late ones are better off, since they need no sign-in.
 pub(crate) fn needs_repetition(merged: &Case, record: &TrialRecord, study: &FailureStudy) -> bool {
-    merged.deviation.cohorts.is_some_and(|cohorts| is_near_limit(merged, record, cohorts, study))
+    let Some(cohorts) = merged.deviation.cohorts else { return false };
+    record.has_recovery_in_move || is_near_limit(merged, record, cohorts, study)
 }
 
 /// Whether a trial violates an RTO, or meets one by less than a user can be late with so many `cohorts`.

@@ -2,7 +2,9 @@
 
 use super::solved::{run, totals};
 use super::{assert_estimates, caveats};
+use crate::support::model;
 use hadr::results::{Metric, Row};
+use hadr::{Study, view};
 
 /// Pools that need two of their three servers, each with its own users and this mean time to repair in hours.
 fn pools(repairs: &[f64]) -> String {
@@ -120,4 +122,26 @@ study: {year: {horizon: 3000 years, sampling: plain}}
     let close_objective = format!("{pool}objectives: {{uptime: {{availability: {:.3}%}}}}", 100.0 * (1.0 - exact));
     assert!(run(&close_objective, 1, &[]).sampling[0].trials >= 12);
     assert!(run(pool, 1, &["study.year.precision=1.5%"]).sampling[0].trials >= 12);
+}
+
+/// A trial has 12 × 1,750 failures and as many repairs, so the pilot plans for the mean over the sites. Without
+/// episodes, it would have only four outages.
+#[test]
+fn the_plan_for_many_equal_sites_reaches_its_precision_with_any_number_of_threads() {
+    let sites = model(
+        "hadr: 1
+assume: {health_check: {noticed_after: 0 s}}
+places: {branch: {count: 4, failures: {}}}
+services:
+  pool: {in: branch, instances: 3, min_available: 2, mtbf: 1000 h, mttr: 6 min}
+users: {shop: {in: branch, rate: 1 requests/s, enter: pool}}
+study: {year: {horizon: 200 years, sampling: importance}}",
+    );
+    let [report, other] = [1, 3].map(|threads| Study::new(&sites).seed(1).trials(1).threads(threads).run().unwrap());
+    assert!(view::json(&report) == view::json(&other));
+
+    let down = 0.1_f64 / 1_000.1;
+    assert_estimates(totals(&report, Metric::Unavailability)[0], 3.0 * down.powi(2) - 2.0 * down.powi(3));
+    assert!(report.sampling[0].precision.is_some_and(|precision| precision <= 0.1));
+    assert!(caveats(&report).is_empty());
 }

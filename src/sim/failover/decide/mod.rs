@@ -110,10 +110,7 @@ impl<'a> Decider<'a> {
 
     fn expire_timers(&mut self) {
         let now = self.now;
-        let recent_failovers = &mut self.partition().recent_failovers;
-        if !recent_failovers.is_empty() {
-            recent_failovers.retain(|&until| until > now);
-        }
+        self.partition().recent_failovers.retain(|&until| until > now);
         let view = self.view();
         let is_due = |node| {
             let member = view.member(node);

@@ -60,7 +60,7 @@ impl Period {
     }
 }
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct Lane {
     /// Its share of the demand of the user group, and what that consists of.
     pub share: f64,
@@ -83,6 +83,16 @@ pub(super) struct Lane {
     /// The integrals of the two rates.
     pub offered: f64,
     pub capacity: f64,
+}
+
+/// Every episode copies all lanes, nearly all of which are empty.
+impl Clone for Lane {
+    #[inline]
+    fn clone(&self) -> Self {
+        let batches = if self.batches.is_empty() { VecDeque::new() } else { self.batches.clone() };
+        let periods = if self.periods.is_empty() { VecDeque::new() } else { self.periods.clone() };
+        Self { mix: self.mix.clone(), batches, periods, ..*self }
+    }
 }
 
 impl Lane {

@@ -2,25 +2,28 @@
 
 use crate::refill::clone_in_place;
 use crate::system::graph::{BacklogId, FlowId, Graph, Id, PoolId};
-use crate::traffic::mix::ByNode;
 use crate::traffic::pool::{Cell, Pools};
 use crate::traffic::view::Views;
 use crate::worklist::Worklist;
 
-/// The load of every flow that is not `stale` is up to date. Sums are always taken anew, so they cannot drift.
+/// The load of every flow that is not `stale` is up to date. Sums are taken anew after a change, so they cannot
+/// drift.
 pub(in crate::traffic) struct RequestedLoads {
     /// The load on an instance: by consumer in the order of `Graph::consumers`, then by class, then by flow.
     loads: Vec<Vec<f64>>,
+    /// The sums of `loads` over the flows: by consumer, then by class. A changed load empties those of its consumer.
+    sums: Vec<Vec<f64>>,
     stale: Worklist<FlowId>,
 }
 
-clone_in_place!(RequestedLoads { loads, stale });
+clone_in_place!(RequestedLoads { loads, sums, stale });
 
 impl RequestedLoads {
     pub(in crate::traffic) fn new(graph: &Graph) -> Self {
         let pools = graph.consumers.iter().map(|&consumer| &graph.pools[consumer]);
         Self {
             loads: pools.map(|pool| vec![0.0; pool.classes.len() * pool.flows.len()]).collect(),
+            sums: vec![Vec::new(); graph.consumers.len()],
             stale: Worklist::new(if graph.consumers.is_empty() { 0 } else { graph.flows.len() }),
         }
     }
@@ -37,6 +40,12 @@ impl RequestedLoads {
     pub(super) fn update(&mut self, active: &[BacklogId], pools: &Pools, views: &Views, graph: &Graph) {
         while let Some(id) = self.stale.pop() {
             let spec = &graph.flows[id];
+            let is_left_out = graph.groups[spec.group].backlog.is_some_and(|backlog| {
+                active.binary_search(&backlog).is_ok() && graph.backlogs[backlog].consumers.contains(&id)
+            });
+            if is_left_out {
+                continue;
+            }
             self.set(id, graph, |class| {
                 let users = requested_users(id, &pools.cells[spec.cells.at(class)], pools);
                 let serving = views.targets[spec.targets.at(class)].serving.max(1);
@@ -47,22 +56,39 @@ impl RequestedLoads {
             self.set(id, graph, |_| 0.0);
             self.stale.insert(id);
         }
+        self.add_up(graph);
+    }
+
+    /// Renews the sums that a change has emptied. Only consumers with a capacity need any.
+    fn add_up(&mut self, graph: &Graph) {
+        for (position, &consumer) in graph.consumers.iter().enumerate() {
+            let pool = &graph.pools[consumer];
+            let sums = &mut self.sums[position];
+            if sums.is_empty() && pool.capacity.is_finite() {
+                let by_class = self.loads[position].chunks(pool.flows.len());
+                sums.extend(by_class.map(|loads| loads.iter().fold(0.0, |sum, load| sum + load)));
+            }
+        }
     }
 
     fn set(&mut self, flow: FlowId, graph: &Graph, load_of_class: impl Fn(usize) -> f64) {
         let consumer = graph.flows[flow].pool;
         let pool = &graph.pools[consumer];
-        let loads = &mut self.loads[position_of(consumer, graph)];
+        let number = position_of(consumer, graph);
         let position = flow.index() - pool.flows.range().start;
         for class in 0..pool.classes.len() {
-            loads[class * pool.flows.len() + position] = load_of_class(class);
+            let load = load_of_class(class);
+            let kept = &mut self.loads[number][class * pool.flows.len() + position];
+            if *kept != load {
+                *kept = load;
+                self.sums[number].clear();
+            }
         }
     }
 
-    /// The load on an instance of each class of a consumer, as of the last `update`.
-    pub(super) fn by_class(&self, consumer: PoolId, graph: &Graph) -> ByNode {
-        let by_class = self.loads[position_of(consumer, graph)].chunks(graph.pools[consumer].flows.len());
-        by_class.map(|loads| loads.iter().fold(0.0, |sum, load| sum + load)).collect()
+    /// The load on an instance of each class of a consumer with a capacity, as of the last `update`.
+    pub(super) fn by_class(&self, consumer: PoolId, graph: &Graph) -> &[f64] {
+        &self.sums[position_of(consumer, graph)]
     }
 }
 

@@ -6,6 +6,7 @@ use crate::system::graph::{FlowId, Graph, PoolId, PoolSpec, ViewId, ViewSpec};
 use crate::system::{Instance, UserGroup};
 use crate::traffic::context::Context;
 use crate::traffic::view::Views;
+use smallvec::SmallVec;
 use std::ops::Range;
 
 /// Loads that differ by less than this fraction are equal.
@@ -91,8 +92,8 @@ impl Pools {
     ) -> Vec<(Instance, Option<f64>)> {
         let pool = &cx.graph.pools[id];
         let mut loads: Vec<_> = instances.map(|instance| (instance, None)).collect();
-        let classes: Vec<usize> = loads.iter().map(|&(instance, _)| cx.class_of(id, instance)).collect();
-        let mut by_class = Vec::with_capacity(pool.classes.len());
+        let classes: SmallVec<[usize; 32]> = loads.iter().map(|&(instance, _)| cx.class_of(id, instance)).collect();
+        let mut by_class: SmallVec<[Option<f64>; 4]> = SmallVec::with_capacity(pool.classes.len());
         for (view, spec) in pool.views.iter().zip(&cx.graph.views[pool.views]) {
             by_class.clear();
             by_class.extend(self.loads_by_class(spec, views, cx.graph));
@@ -182,9 +183,10 @@ impl Pools {
         if (0..pool.classes.len()).all(|class| self.class_load(pool, class, views, cx.graph) <= limit(class)) {
             return Vec::new();
         }
-        let mut overloaded = Vec::new();
+        let limits: SmallVec<[f64; 4]> = (0..pool.classes.len()).map(limit).collect();
+        let mut overloaded = Vec::with_capacity(pool.instances.len());
         for (instance, load) in self.instance_loads(id, views, cx) {
-            if load.is_some_and(|load| load > limit(cx.class_of(id, instance))) {
+            if load.is_some_and(|load| load > limits[cx.class_of(id, instance)]) {
                 overloaded.push(instance);
             }
         }

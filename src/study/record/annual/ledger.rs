@@ -14,7 +14,7 @@ use super::data_loss::{DataLosses, LossMeasures, Tracker};
 use super::measure::{Counted, MeasureId, Measures, PERIODS, Window};
 use super::planned::{Change, Planned, PlannedMoves};
 use super::tally::{ContractPeriod, Period, Rise, Tally};
-use super::together::{RANKS, Together};
+use super::together::{RANKS, Shares, Together};
 use hadr_core::seconds::YEAR;
 use hadr_sim::system::graph::UserGroupId;
 use hadr_sim::system::{Component, System, UserGroup};
@@ -207,8 +207,7 @@ impl<'c> Ledger<'c> {
         let Books { measures, weight, tallies, .. } = &mut self.books;
         let first = measures.len() + measures.losses.all.len();
         for (position, together) in self.together.iter_mut().enumerate() {
-            let last = together
-                .smallest(|group| service_account(group, &self.outages).map_or(0.0, |account| account.share_after));
+            let last = smallest_shares(together, &self.outages, |account| account.share_after);
             // While the weight is 0, `take_tallies` may have removed the tallies.
             let rank_tallies = tallies.get_mut(first + RANKS * position..).unwrap_or_default();
             together.accrue(now, last, *weight, measures, rank_tallies);
@@ -217,8 +216,7 @@ impl<'c> Ledger<'c> {
 
     fn update_together(&mut self) {
         for together in &mut self.together {
-            let shares =
-                together.smallest(|group| service_account(group, &self.outages).map_or(0.0, |account| account.share));
+            let shares = smallest_shares(together, &self.outages, |account| account.share);
             together.set_shares(shares);
         }
     }
@@ -587,6 +585,15 @@ impl Observer for Overtime<'_, '_> {
         // A deadline in the past stops the trial as soon as no such restore is left.
         if self.ledger.tracker.last_notice(self.end).is_some() { f64::INFINITY } else { f64::NEG_INFINITY }
     }
+}
+
+/// The smallest shares of users without any service among the sites of a repeated place.
+fn smallest_shares(together: &Together, outages: &[Outage], share_of: impl Fn(&Account) -> f64) -> Shares {
+    let has_served_site_for_each_rank = outages.len() + RANKS <= together.users.groups.len();
+    if has_served_site_for_each_rank {
+        return [0.0; RANKS];
+    }
+    together.smallest(|group| service_account(group, outages).map_or(0.0, &share_of))
 }
 
 /// The account of a group's users without any service, during its outage.

@@ -180,16 +180,14 @@ impl<'a, 's> Starts<'a, 's> {
         }
 
         let goals = self.study.context.goals;
+        let is_data_loss = |figure: usize| goals.get(figure).is_some_and(|goal| goal.limits_data_loss());
         let case = self.case.clone().with_deviation(deviation);
         let mut repeated = Vec::new();
         for position in positions {
             let at = oldest[position].start.at;
             let Point { values, .. } = line.between(&[at], &|at, _| Some(case.shifted(at)), self.trial).pop()?;
-            for (figure, (&own, &with_oldest)) in values.iter().zip(&oldest[position].values).enumerate() {
-                let loses_less = goals.get(figure).is_some_and(|goal| goal.limits_data_loss()) && own < with_oldest;
-                if !loses_less && !Ceiling::is_reached(with_oldest, own) {
-                    return None;
-                }
+            if !oldest_only_loses_more(&values, &oldest[position].values, &is_data_loss) {
+                return None;
             }
             repeated.push(Tried { start: Start { at, phase: case.phase }, values });
         }
@@ -269,6 +267,14 @@ impl<'a, 's> Starts<'a, 's> {
     }
 }
 
+/// Whether the figures of one start are the same with the `oldest` batch as at its `own` phase, apart from a greater loss
+/// of data.
+fn oldest_only_loses_more(own: &[Option<f64>], oldest: &[Option<f64>], is_data_loss: &dyn Fn(usize) -> bool) -> bool {
+    own.iter().zip(oldest).enumerate().all(|(figure, (&own, &with_oldest))| {
+        (is_data_loss(figure) && own < with_oldest) || Ceiling::is_reached(with_oldest, own)
+    })
+}
+
 /// See `Tried::values`.
 fn figures(case: &Case, record: &TrialRecord, has_loads: bool, study: &FailureStudy) -> Vec<Option<f64>> {
     let objectives = 0..study.context.goals.len();
@@ -313,4 +319,25 @@ fn worst_phases(case: &Case, record: &TrialRecord, trial: &Trial) -> Vec<Schedul
         phases.push(SchedulePhase::Oldest);
     }
     phases
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The figures are a recovery time and a loss of data.
+    #[test]
+    fn both_phases_are_searched_unless_the_oldest_batch_only_loses_more() {
+        let oldest = [Some(3_600.0), Some(1_800.0)];
+        for (own, expected) in [
+            (oldest, true),
+            ([Some(3_600.0), Some(900.0)], true),
+            ([Some(3_600.0), Some(2_700.0)], false),
+            ([Some(7_200.0), Some(900.0)], false),
+            ([Some(600.0), Some(900.0)], false),
+            ([None, Some(900.0)], false),
+        ] {
+            assert_eq!(oldest_only_loses_more(&own, &oldest, &|figure| figure == 1), expected, "{own:?}");
+        }
+    }
 }
