@@ -23,7 +23,7 @@ impl SchedulePhase {
     }
 }
 
-/// For a trial without random numbers. Only `cohorts` applies to a random one too.
+/// For a trial without random numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Deviation {
     /// The quantile that replaces the mean of every duration.

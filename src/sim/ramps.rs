@@ -46,8 +46,6 @@ pub struct Ramps {
     pub has_stepped: bool,
     /// Whether the last instant had a step, whose cohort found no queue.
     pub follows_step: bool,
-    /// Whether a pool has recovered in this trial while its users were leaving it. Only valid with merged cohorts.
-    pub has_recovery_in_move: bool,
     /// For the skipped steps: users in a sign-in queue, such that a line from 0 to them has the area of its waits.
     pub queued: Vec<(UserGroupId, f64)>,
 }

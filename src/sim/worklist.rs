@@ -39,8 +39,11 @@ impl<I: Id> Worklist<I> {
     #[inline]
     pub fn insert(&mut self, id: I) {
         let index = id.index();
-        self.words[index / 64] |= 1 << (index % 64);
-        self.summary[index / 64 / 64] |= 1 << (index / 64 % 64);
+        let word = &mut self.words[index / 64];
+        if *word == 0 {
+            self.summary[index / 64 / 64] |= 1 << (index / 64 % 64);
+        }
+        *word |= 1 << (index % 64);
         self.first = self.first.min(index);
     }
 
@@ -49,13 +52,13 @@ impl<I: Id> Worklist<I> {
         (self.first != usize::MAX).then(|| I::new(self.first))
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn pop(&mut self) -> Option<I> {
         self.pop_below(usize::MAX)
     }
 
     /// Removes the lowest member, if its index is below `end`.
-    #[inline]
+    #[inline(always)]
     pub fn pop_below(&mut self, end: usize) -> Option<I> {
         let index = self.first;
         if index >= end {
@@ -69,6 +72,7 @@ impl<I: Id> Worklist<I> {
     }
 
     /// Marks a word as empty and returns the next member.
+    #[inline(never)]
     fn leave(&mut self, word: usize) -> usize {
         self.summary[word / 64] &= !(1 << (word % 64));
         let Some(block) = (word / 64..self.summary.len()).find(|&block| self.summary[block] != 0) else {

@@ -29,6 +29,8 @@ const NOTABLE_SECONDS: f64 = MINUTE;
 /// The second estimate is no more precise than a default one, which has at least so many trials.
 const PRECISION: f64 = 0.1;
 const FEWEST_TRIALS: u32 = 12;
+/// With fewer trials, the interval of one of many user groups is often narrow by chance, and its noise passes for a saving.
+const MIN_COMPARED_TRIALS: u32 = 8;
 /// The relative half-width at which the figures of a clear saving are good enough for advice.
 const ROUGH_PRECISION: f64 = 0.25;
 
@@ -49,7 +51,10 @@ impl Runner<'_> {
             return;
         }
         let services = staying_away(scenario);
-        if services.is_empty() || !can_matter_to_users(&services, scenario, context.system) {
+        if annual.trials() < MIN_COMPARED_TRIALS
+            || services.is_empty()
+            || !can_matter_to_users(&services, scenario, context.system)
+        {
             return;
         }
 

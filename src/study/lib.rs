@@ -313,7 +313,7 @@ impl<'a> Runner<'a> {
         if let Some(report) = &mut failures {
             // Whoever shows these verdicts early must know if they cannot be trusted.
             report.unsettled = context.unsettled.lock().map(|all| all.iter().cloned().collect()).unwrap_or_default();
-            (self.on_failures)(&**report);
+            (self.on_failures)(report);
         }
         let mut report = failures.unwrap_or_else(|| impact::empty(scenario, &system));
         let baseline = if self.skips_year || self.ends_after_failures(&report) {

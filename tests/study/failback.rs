@@ -156,13 +156,14 @@ fn estimates(study: Study) -> u32 {
     count.load(Relaxed)
 }
 
-/// One trial gives no interval, so no saving could be beyond sampling error.
+/// The intervals of a few trials cannot tell a saving from noise.
 #[test]
 fn there_is_no_second_estimate_if_no_saving_could_be_reported() {
     let short = TWO_SITES.must_replace("20 years", "5 years");
     assert_eq!(estimates(Study::new(&model(&short))), 2);
     assert_eq!(estimates(Study::new(&model(&short)).without_failback_estimate()), 1);
-    assert_eq!(estimates(Study::new(&model(&short.must_replace("trials: 12", "trials: 1")))), 1);
+    assert_eq!(estimates(Study::new(&model(&short.must_replace("trials: 12", "trials: 7")))), 1);
+    assert_eq!(estimates(Study::new(&model(&short.must_replace("trials: 12", "trials: 8")))), 2);
 }
 
 /// `db` fails back, and `tool` does not.

@@ -1,6 +1,6 @@
 //! The shortcuts that save trials or instants change no verdict, and no printed value.
 
-use crate::support::{MustReplace, max_misses, model, sample_size};
+use crate::support::{Cases, MustReplace, Random, max_misses, model, sample_size};
 use hadr::Study;
 use hadr::results::{Held, Verdict};
 
@@ -52,7 +52,7 @@ fn one_search_finds_the_worst_start_and_names_the_batch_only_where_it_matters() 
     }
 }
 
-/// Users move within 10 min. The RTO waits for the last of them, whom merged cohorts leave on time.
+/// Users move within 10 min. The RTO waits for the last of them.
 const MOVE: &str = "
     hadr: 1
     places: [east, west]
@@ -62,8 +62,8 @@ const MOVE: &str = "
     objectives:
       back: {rto: {at_most: 1 h, after: instance, until: all users}}";
 
-/// A trial that enters the percentiles has all cohorts. With 135 of those a verdict has no others, and with one it has
-/// the same trials, but may merge their cohorts.
+/// With 135 trials that enter the percentiles, a verdict has no others. With one it has the same trials, but they serve
+/// only the verdict and may take shortcuts. The tests below hold designs in which fewer cohorts would be a wrong one.
 #[track_caller]
 fn assert_met_as_with_all_cohorts(scenario: &str) {
     let [exact, merged] = [135, 1].map(|trials| verdicts(scenario, 1, Some(trials)));
@@ -74,7 +74,7 @@ fn assert_met_as_with_all_cohorts(scenario: &str) {
 }
 
 #[test]
-fn merged_cohorts_leave_the_last_user_on_time() {
+fn the_last_user_is_on_time() {
     assert_met_as_with_all_cohorts(MOVE);
     // These clients retry, and do not move.
     assert_met_as_with_all_cohorts(
@@ -85,11 +85,11 @@ objectives: {back: {rto: {at_most: 1 h, until: all users}}}",
     );
 }
 
-/// The last user is back within 12 min. Of 3, 4 and 6 cohorts, only 6 are late by less than the 2 min that remain.
+/// The last user is back within 12 min.
 #[test]
 fn an_rto_with_little_room_keeps_its_value() {
     let scenario = MOVE.must_replace("at_most: 1 h", "at_most: 14 min");
-    // With an objective on a share of users, trials with mean times have every step, and so merging saves instants.
+    // With an objective on a share of users, trials with mean times have every step.
     assert_met_as_with_all_cohorts(&format!("{scenario}\n      most: {{rto: {{at_most: 1 h, after: site}}}}"));
 }
 
@@ -112,7 +112,7 @@ fn a_sign_in_queue_that_merged_cohorts_would_lengthen_keeps_all() {
 }
 
 /// In exp(-2.4) = 9% of the trials, the repair comes during the move. Each minute before it sends 200 users into the
-/// queue of `spare`, for 400 s, which late users would skip. Merging saves instants for `guests`.
+/// queue of `spare`, for 400 s, which late users would skip.
 #[test]
 fn a_repair_during_a_move_into_a_sign_in_queue_keeps_all_cohorts() {
     let scenario = "
@@ -171,4 +171,76 @@ fn a_step_that_counts_moving_users_keeps_all_cohorts() {
           back: {rto: {at_most: 2 h, after: site, until: all users}}
           most: {rto: {at_most: 2 h, after: instance}}",
     );
+}
+
+/// East returns while users are moving. In 3 cohorts, they would queue for 2,000 s after the failure, instead of 1,620 s.
+#[test]
+fn a_repair_during_a_move_keeps_the_reported_value() {
+    assert_met_as_with_all_cohorts(
+        "
+        hadr: 1
+        places: [east, west]
+        services:
+          web: {in_each: [east, west], needs: {db: {tolerate: 3 min}}, sign_in_rate_each: 5 users/s}
+          db: {in: [east, west], failover: {decided_by: dba, promotion: 1 min}}
+        people: {dba: {notice: {exponential: 3 min}, decide: 1 min}}
+        users: {staff: {count: 6000, enter: web@east, fallback: [web@west], via: {dns: {ttl: 30 min}}}}
+        incidents:
+          other: {at: Mon 10:00, outage: west, for: 1 min}
+          lost: {at: Mon 10:00, outage: east, for: 20 min}
+        objectives:
+          back: {rto: {at_most: 50 min, after: lost, until: all users, level: full}}
+          most: {rto: {at_most: 900 h, after: other}}",
+    );
+}
+
+/// Users move to the other site while its database fails over, and east may return at any stage of that.
+fn design_with_a_move(seed: u64) -> String {
+    let mut random = Random::new(seed);
+    let rate = random.pick(&["", ", sign_in_rate_each: 5 users/s", ", sign_in_rate_each: 20 users/s"]);
+    let needs = random.pick(&["db", "{db: {tolerate: 3 min}}", "{db: {tolerate: 3 min, then: limited}}"]);
+    let mttr = random.pick(&["{uniform: [2 h, 3 h]}", "{exponential: 10 min}", "{uniform: [5 min, 40 min]}"]);
+    let decision = random.pick(&["witness: managed", "decided_by: dba"]);
+    let promotion = random.pick(&["{uniform: [10 s, 8 min]}", "{exponential: 5 min}", "1 min"]);
+    let failback = random.pick(&["never", "immediate"]);
+    let hours = random.pick(&["", "", ", hours: Mon-Fri 08:00-18:00"]);
+    let ttl = random.pick(&["2 min", "10 min", "30 min"]);
+    let outage = random.pick(&["8 min", "20 min", "2 h"]);
+    let limit = random.pick(&["25 min", "50 min", "9 h"]);
+    let after = random.pick(&["lost", "lost", "db", "web"]);
+    let until = random.pick(&["all users", "all users", "service"]);
+    let option = random.pick(&["", ", level: full", ", since: decision", ", of: calls"]);
+    format!(
+        "
+        hadr: 1
+        places: [east, west]
+        services:
+          web: {{in_each: [east, west], needs: {needs}, mttr: {mttr}{rate}}}
+          db: {{in: [east, west], mttr: {mttr}, failover: {{{decision}, promotion: {promotion}, failback: {failback}}}}}
+        people: {{dba: {{notice: {{exponential: 3 min}}, decide: 1 min{hours}}}}}
+        users: {{staff: {{count: 6000, enter: web@east, fallback: [web@west], via: {{dns: {{ttl: {ttl}}}}}}}}}
+        features: {{calls: {{needs: db}}}}
+        incidents:
+          other: {{at: Mon 10:00, outage: west, for: 1 min}}
+          lost: {{at: Mon 10:00, outage: east, for: {outage}}}
+        objectives:
+          back: {{rto: {{at_most: {limit}, after: {after}, until: {until}{option}}}}}
+          most: {{rto: {{at_most: 900 h, after: other}}}}"
+    )
+}
+
+/// Ramps keep a recovery time within 0.1%. A miss can end its sample early, so only the value of a pass is compared.
+#[test]
+fn trials_for_verdicts_agree_with_those_for_percentiles_sampled() {
+    Cases::new(sample_size(2, 20)).check(|seed| {
+        let scenario = design_with_a_move(seed);
+        let [exact, short] = [135, 1].map(|trials| verdicts(&scenario, 1, Some(trials)));
+        for (exact, short) in exact.iter().zip(&short) {
+            let has_same_value = (short.value - exact.value).abs() <= 1e-3 * exact.value;
+            if short.verdict != exact.verdict || (exact.verdict == Held::Met && !has_same_value) {
+                return Err(format!("{short:?} instead of {exact:?}: {scenario}"));
+            }
+        }
+        Ok(())
+    });
 }

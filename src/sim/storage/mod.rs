@@ -354,6 +354,11 @@ impl Storage {
         self.data.get(&service).is_some_and(|data| data.damaged_since().is_some())
     }
 
+    #[inline]
+    pub fn stores_data(&self) -> bool {
+        !self.data.is_empty()
+    }
+
     pub fn has_started_empty(&self, service: Service) -> bool {
         self.data.get(&service).is_some_and(|data| data.has_started_empty)
     }

@@ -64,6 +64,11 @@ impl<T> ServiceMap<T> {
         Some(&mut self.values[position])
     }
 
+    #[inline]
+    pub fn is_empty(&self) -> bool {
+        self.keys.is_empty()
+    }
+
     pub fn contains_key(&self, service: &Service) -> bool {
         self.position(*service).is_some()
     }

@@ -8,7 +8,7 @@ use super::context::Stages;
 use crate::engine::on_grid;
 use crate::journal::Label;
 use crate::order::{Event, Moment};
-use crate::system::graph::{BranchId, EdgeId, FlowId, Table, UserGroupId};
+use crate::system::graph::{EdgeId, FlowId, Ids, RouteId, Table, UserGroupId};
 use crate::system::{NeedSpec, Placement, System};
 use smallvec::SmallVec;
 use std::sync::Arc;
@@ -17,12 +17,23 @@ use std::sync::Arc;
 pub(super) struct Tolerances {
     /// Whether any dependency has `tolerate` or `then`.
     is_used: bool,
-    /// The branches with such a dependency. Dependencies come before their callers, because what they tolerate does not
-    /// reach those.
-    branches: Arc<Table<UserGroupId, Vec<(FlowId, BranchId)>>>,
+    /// All such dependencies. Those of a service come before those of its callers, because what it tolerates does not
+    /// reach them.
+    needs: Arc<Table<UserGroupId, Vec<SoftNeed>>>,
     /// False in the first instant. What fails then has always failed, and is no longer tolerated.
     has_started: bool,
     timers: Vec<Timer>,
+}
+
+/// A dependency with `tolerate` or `then`, at one placement of the pool of a flow.
+#[derive(Clone, Copy)]
+struct SoftNeed {
+    flow: FlowId,
+    placement: Placement,
+    /// Its position among the needs of the placement.
+    number: usize,
+    edge: EdgeId,
+    routes: Ids<RouteId>,
 }
 
 /// It runs for as long as a dependency is down or fails requests.
@@ -39,25 +50,32 @@ pub(super) fn is_soft(need: &NeedSpec) -> bool {
     need.tolerate > 0.0 || need.limits
 }
 
+/// Adds the soft dependencies of a flow to `found`.
+fn add_soft_needs(flow: FlowId, found: &mut Vec<SoftNeed>, system: &System) {
+    let graph = &system.graph;
+    for branch in &graph.branches[graph.flows[flow].branches] {
+        let Some(placement) = branch.placement else { continue };
+        for (number, (need, edge)) in system.placement(placement).needs.iter().zip(branch.edges.iter()).enumerate() {
+            if is_soft(need) {
+                found.push(SoftNeed { flow, placement, number, edge, routes: graph.edges[edge].routes });
+            }
+        }
+    }
+}
+
 impl Tolerances {
     pub fn new(system: &System) -> Self {
         let is_used = system.placements().iter().flat_map(|placement| &placement.needs).any(is_soft);
         let graph = &system.graph;
-        let has_soft_need = |&branch: &BranchId| {
-            graph.branches[branch]
-                .placement
-                .is_some_and(|placement| system.placement(placement).needs.iter().any(is_soft))
-        };
-        let mut branches: Table<UserGroupId, Vec<_>> = Table::with_len(graph.groups.len());
+        let mut needs: Table<UserGroupId, Vec<SoftNeed>> = Table::with_len(graph.groups.len());
         if is_used {
             for group in graph.groups.ids() {
                 for &flow in graph.groups[group].flows.iter().rev() {
-                    branches[group]
-                        .extend(graph.flows[flow].branches.iter().filter(has_soft_need).map(|branch| (flow, branch)));
+                    add_soft_needs(flow, &mut needs[group], system);
                 }
             }
         }
-        Self { is_used, branches: Arc::new(branches), has_started: false, timers: Vec::new() }
+        Self { is_used, needs: Arc::new(needs), has_started: false, timers: Vec::new() }
     }
 
     pub fn reset(&mut self) {
@@ -122,56 +140,68 @@ impl Traffic {
 
     #[inline(never)]
     fn review_group(&mut self, group: UserGroupId, at: &mut Moment, system: &System, stages: &Stages) {
-        let mut failing = SmallVec::new();
-        if self.impairments.count(group) > 0 {
-            for index in 0..self.tolerances.branches[group].len() {
-                let (flow, branch) = self.tolerances.branches[group][index];
-                if self.impairments.affect_dependencies_of(flow) {
-                    self.review_branch(branch, &mut failing, at, system, stages);
-                }
+        let mut failing: SmallVec<[EdgeId; 4]> = SmallVec::new();
+        let mut next = 0;
+        while self.impairments.count(group) > 0
+            && let Some(index) = self.next_to_review(group, next, system, stages)
+        {
+            let need = self.tolerances.needs[group][index];
+            if self.review_need(group, need, at, system, stages) {
+                failing.push(need.edge);
             }
+            next = index + 1;
         }
-        self.tolerances.timers.retain(|timer| timer.group != group || failing.contains(&timer.edge));
+        if !self.tolerances.timers.is_empty() {
+            self.tolerances.timers.retain(|timer| timer.group != group || failing.contains(&timer.edge));
+        }
     }
 
-    /// Starts a timer for each soft dependency of a branch that has begun to fail, and adds the edges of all that fail
-    /// to `failing`. The timer of one that works again is dropped at once, before the callers are reviewed.
-    fn review_branch(
+    /// The position of the first soft dependency of a group, from `first` on, that may fail or has a timer. Only flows
+    /// with an affected dependency count.
+    #[inline]
+    fn next_to_review(&self, group: UserGroupId, first: usize, system: &System, stages: &Stages) -> Option<usize> {
+        let is_affected =
+            |routes: Ids<RouteId>| system.graph.routes[routes].iter().any(|route| self.impairments.affect(route.to));
+        let needs_review = |need: &SoftNeed| {
+            self.impairments.affect_dependencies_of(need.flow)
+                && (is_affected(need.routes)
+                    || stages.serve.lacks(need.placement, need.number).is_some()
+                    || self.tolerances.has_expired(need.edge).is_some())
+        };
+        self.tolerances.needs[group][first..].iter().position(needs_review).map(|offset| first + offset)
+    }
+
+    /// Returns whether a soft dependency fails, and starts its timer if it has just begun to. The timer of one that
+    /// works again is dropped at once, before the callers are reviewed.
+    #[inline(never)]
+    fn review_need(
         &mut self,
-        branch: BranchId,
-        failing: &mut SmallVec<[EdgeId; 4]>,
+        group: UserGroupId,
+        need: SoftNeed,
         at: &mut Moment,
         system: &System,
         stages: &Stages,
-    ) {
-        let graph = &system.graph;
-        let spec = &graph.branches[branch];
-        let Some(placement) = spec.placement else { return };
-        let group = graph.flows[spec.flow].group;
-        for (number, (need, edge)) in system.placement(placement).needs.iter().zip(spec.edges.iter()).enumerate() {
-            if !is_soft(need) {
-                continue;
-            }
-            let down_since = stages.serve.lacks(placement, number);
-            if down_since.is_none() && !self.impact(group.0, system, stages).keeps_failing(graph.edges[edge].routes) {
-                self.tolerances.timers.retain(|timer| timer.edge != edge);
-                continue;
-            }
-
-            failing.push(edge);
-            let has_timer = self.tolerances.timers.iter().any(|timer| timer.edge == edge);
-            if has_timer {
-                continue;
-            }
-            let due = on_grid(down_since.unwrap_or(at.now) + need.tolerate);
-            // The dependency is up, so `serve` has scheduled no event for it.
-            let only_fails_requests = down_since.is_none();
-            let has_always_failed = only_fails_requests && !self.tolerances.has_started;
-            let has_expired = has_always_failed || need.tolerate == 0.0 || due <= at.now;
-            if only_fails_requests && !has_expired {
-                at.set_timer(due, Event::ToleranceExpired(placement), Label::Tolerance(placement, number as u32));
-            }
-            self.tolerances.timers.push(Timer { group, edge, due, has_expired });
+    ) -> bool {
+        let SoftNeed { placement, number, edge, routes, .. } = need;
+        let down_since = stages.serve.lacks(placement, number);
+        if down_since.is_none() && !self.impact(group.0, system, stages).keeps_failing(routes) {
+            self.tolerances.timers.retain(|timer| timer.edge != edge);
+            return false;
         }
+        if self.tolerances.timers.iter().any(|timer| timer.edge == edge) {
+            return true;
+        }
+
+        let tolerate = system.placement(placement).needs[number].tolerate;
+        let due = on_grid(down_since.unwrap_or(at.now) + tolerate);
+        // The dependency is up, so `serve` has scheduled no event for it.
+        let only_fails_requests = down_since.is_none();
+        let has_always_failed = only_fails_requests && !self.tolerances.has_started;
+        let has_expired = has_always_failed || tolerate == 0.0 || due <= at.now;
+        if only_fails_requests && !has_expired {
+            at.set_timer(due, Event::ToleranceExpired(placement), Label::Tolerance(placement, number as u32));
+        }
+        self.tolerances.timers.push(Timer { group, edge, due, has_expired });
+        true
     }
 }

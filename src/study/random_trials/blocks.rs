@@ -9,14 +9,12 @@ use crate::findings::transients::Limits;
 use crate::record::binomial::Stratum;
 use crate::record::load::Transient;
 use crate::record::{Figures, Key, Outcome, TrialRecord, acts, changed_figures};
-use crate::trial::cohorts;
 use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::checkpoint::{Unit, digest, digest_of};
 use hadr_scenario::serialize::events_digest;
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Trials that a thread runs at a time.
@@ -27,25 +25,10 @@ const SAVED_BLOCK: u32 = 1_000;
 /// Trials of each incident that are kept for other designs. The limit bounds memory.
 const REUSED_TRIALS: u32 = 1000;
 
-/// By the index of a case: that case with merged cohorts, if its verdicts may use it.
-pub(super) type MergedCases = BTreeMap<usize, Case>;
-
-pub(super) fn merged_cases(study: &FailureStudy, outcomes: &[Outcome]) -> MergedCases {
-    let tested = (0..outcomes.len()).filter(|&index| !outcomes[index].drawn.tests.is_empty());
-    let work = |study: &FailureStudy, trial: &mut Trial, index: usize| {
-        Some((index, cohorts::for_verdicts(&study.cases[index], study, trial)?))
-    };
-    let mut merged = MergedCases::new();
-    study.map_trials(tested, work, |found| merged.extend(found));
-    merged
-}
-
 /// Some trials of one case, which one thread runs.
 struct Block<'a> {
     /// An index into the study's cases.
     case: usize,
-    /// See `MergedCases`.
-    merged: Option<&'a Case>,
     trials: Trials<'a>,
     /// How many trials of the case enter its quantiles.
     reported: u32,
@@ -74,7 +57,6 @@ pub(super) fn run_round(
     study: &FailureStudy,
     rounds: &[Round],
     reported: &[u32],
-    merged: &MergedCases,
     outcomes: &mut [Outcome],
     has_progress: bool,
 ) -> bool {
@@ -91,10 +73,7 @@ pub(super) fn run_round(
     // The workers read the records while the results are added to the samples.
     let (records, mut samples): (Vec<&TrialRecord>, Vec<&mut Figures>) =
         outcomes.iter_mut().map(|outcome| (&outcome.history, &mut outcome.drawn)).unzip();
-    let blocks = rounds
-        .iter()
-        .enumerate()
-        .flat_map(|(case, round)| blocks(case, merged.get(&case), round, reported[case], context));
+    let blocks = rounds.iter().enumerate().flat_map(|(case, round)| blocks(case, round, reported[case], context));
     let work = |study: &FailureStudy, trial: &mut Trial, block| {
         let block: Block = block;
         let results = block.run_or_read(study, records[block.case], trial);
@@ -117,7 +96,6 @@ pub(super) fn run_round(
 /// Divides the round of a case. A shard runs only the blocks that it can save.
 fn blocks<'a>(
     case: usize,
-    merged: Option<&'a Case>,
     round: &'a Round,
     reported: u32,
     context: &Context,
@@ -130,11 +108,10 @@ fn blocks<'a>(
     let end = numbers.end;
     let consecutive = numbers.step_by(size as usize).map(move |first| {
         let trials = Trials::Consecutive(first..end.min(first.saturating_add(size)));
-        Block { case, merged, trials, reported, is_saved }
+        Block { case, trials, reported, is_saved }
     });
     let picked = picked.chunks(BLOCK as usize).map(move |numbers| Block {
         case,
-        merged,
         trials: Trials::Picked(numbers),
         reported: 0,
         is_saved: false,
@@ -205,7 +182,7 @@ impl Block<'_> {
             return Some(TrialResult::clone(&known));
         }
 
-        let purpose = if is_reported { Use::Figures } else { Use::Verdicts { merged: self.merged } };
+        let purpose = if is_reported { Use::Figures } else { Use::Verdicts };
         let result = run_trial(case, number, purpose, study, mean_times, trial)?;
         if let Some(reference) = reference
             && reference.is_recording
@@ -240,11 +217,11 @@ impl Block<'_> {
 
 /// What a random trial is needed for.
 #[derive(Clone, Copy)]
-pub(super) enum Use<'a> {
+pub(super) enum Use {
     /// The quantiles of all figures, and the verdicts.
     Figures,
-    /// Only the verdicts. The case with `merged` cohorts is tried first.
-    Verdicts { merged: Option<&'a Case> },
+    /// Only the verdicts.
+    Verdicts,
 }
 
 /// One trial, numbered from 0. None if the study has stopped: an interrupted trial has not seen its recovery.
@@ -258,16 +235,11 @@ pub(super) fn run_trial(
 ) -> Option<TrialResult> {
     let context = study.context;
     let chance = Chance::trial(context.seed, number + 1);
-    let record = match purpose {
-        Use::Figures => study.simulate(trial, case, chance, Detail::Figures(Some(mean_times))),
-        Use::Verdicts { merged } => {
-            let mut simulate = |case: &Case| study.simulate(trial, case, chance, Detail::Verdicts(mean_times));
-            match merged.map(|merged| (merged, simulate(merged))) {
-                Some((merged, record)) if !cohorts::needs_repetition(merged, &record, study) => record,
-                _ => simulate(case),
-            }
-        }
+    let detail = match purpose {
+        Use::Figures => Detail::Figures(Some(mean_times)),
+        Use::Verdicts => Detail::Verdicts(mean_times),
     };
+    let record = study.simulate(trial, case, chance, detail);
     if context.is_stopped() {
         return None;
     }

@@ -14,7 +14,7 @@ use crate::record::{Key, Outcome};
 use crate::structure::independence::{Influence, Reach};
 use crate::trial::failure_study::FailureStudy;
 pub(super) use blocks::LONG;
-use blocks::{MergedCases, merged_cases, run_round};
+use blocks::run_round;
 use counts::Interest;
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_sim::system::Component;
@@ -145,9 +145,8 @@ fn decide(
     let mut refined_by_objective = vec![0; context.goals.len()];
     let mut other_times = OtherTimes::hold_back(study, outcomes, reported, &mut rounds);
     let mut deferred = if context.extent == Extent::Whole { BTreeSet::new() } else { milder_pairs(study, outcomes) };
-    let merged = merged_cases(study, outcomes);
     loop {
-        let is_whole = run_round(study, &rounds, reported, &merged, outcomes, true);
+        let is_whole = run_round(study, &rounds, reported, outcomes, true);
         if !is_whole || context.is_stopped() {
             return None;
         }
@@ -250,7 +249,7 @@ pub(super) fn add_quantiles(study: &FailureStudy, outcomes: &mut [Outcome], aske
 fn run_reported(study: &FailureStudy, reported: &[u32], outcomes: &mut [Outcome]) {
     let rounds: Vec<Round> =
         reported.iter().map(|&trials| Round::first(study.context.seed, trials, [].iter())).collect();
-    run_round(study, &rounds, reported, &MergedCases::new(), outcomes, false);
+    run_round(study, &rounds, reported, outcomes, false);
 }
 
 /// Gives an outcome a test for each objective that covers it, and that its trial with mean times has left open. A single

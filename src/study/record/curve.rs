@@ -25,12 +25,15 @@ impl Curve {
     }
 
     /// Draws a line to `time`, and a step there. Both are [users down, users degraded], and unchanged by default.
+    #[inline]
     pub fn extend(&mut self, time: f64, before: Option<[f64; 2]>, after: Option<[f64; 2]>) {
         let [_, down, degraded] = self.last_point();
         let [down, degraded] = before.unwrap_or([down, degraded]);
         self.add_point([time, down, degraded]);
-        if let Some([down, degraded]) = after {
-            self.add_point([time, down, degraded]);
+        if let Some([next_down, next_degraded]) = after
+            && (next_down != down || next_degraded != degraded)
+        {
+            self.add_point([time, next_down, next_degraded]);
         }
     }
 
@@ -50,7 +53,10 @@ impl Curve {
     /// The (time, value) at both ends of each segment of positive length. The value is `combine(down, degraded)`.
     pub fn segments(&self, combine: impl Fn(f64, f64) -> f64) -> impl Iterator<Item = [(f64, f64); 2]> {
         let segments = self.0.windows(2).filter(|ends| ends[0][0] < ends[1][0]);
-        segments.map(move |ends| [ends[0], ends[1]].map(|[time, down, degraded]| (time, combine(down, degraded))))
+        segments.map(move |ends| {
+            let ([start, first_down, first_degraded], [end, last_down, last_degraded]) = (ends[0], ends[1]);
+            [(start, combine(first_down, first_degraded)), (end, combine(last_down, last_degraded))]
+        })
     }
 
     /// The segments of the users who are down. With `full`, degraded users count too.

@@ -30,5 +30,4 @@ pub use figures::{Figures, Key, Of, acts, figures, given};
 pub(crate) use goal::{Failed, named_instances, saturation_of};
 pub use goal::{Goal, Hazard};
 pub use inventory::inventory_of;
-pub(crate) use scope::UserScope;
 pub use trial_record::{TrialRecord, UserGroupRecord};

@@ -175,8 +175,6 @@ pub struct TrialRecord {
     pub(crate) attempt_risk: f64,
     /// Whether the trial has needed someone with duty hours, a window, or a backup with `at`.
     pub(crate) has_called: bool,
-    /// Whether a pool has recovered while merged cohorts were leaving it.
-    pub(crate) has_recovery_in_move: bool,
     /// No RTO or RPO needs loads, and no verdict or search needs wait reasons.
     pub(crate) skips_loads: bool,
     pub(crate) skips_reasons: bool,
@@ -321,7 +319,6 @@ impl TrialRecord {
         self.events = trial.events.total;
         self.crash_loops = trial.crash_loops.services(system);
         self.attempt_risk = trial.at.attempts.risk();
-        self.has_recovery_in_move = trial.at.ramps.has_recovery_in_move;
         self.has_called = !trial.at.calls.is_empty()
             || trial.serve.gaps_around_damage(system).iter().any(|gap| gap.at.is_some())
             || trial.serve.rounds_before_damage(system).iter().any(|round| round.has_window());
@@ -421,8 +418,11 @@ impl TrialRecord {
         group.degraded_now = degraded;
 
         let is_down = group.is_down();
-        group.wait_reasons =
-            if is_down && !self.skips_reasons { reasons.unwrap_or_else(|| phases.of(user_group)) } else { Vec::new() };
+        if is_down && !self.skips_reasons {
+            group.wait_reasons = reasons.unwrap_or_else(|| phases.of(user_group));
+        } else if !group.wait_reasons.is_empty() {
+            group.wait_reasons = Vec::new();
+        }
         match (was_down, is_down) {
             (false, true) => self.down.push(user_group),
             (true, false) => self.down.retain(|&other| other != user_group),
@@ -440,7 +440,12 @@ impl TrialRecord {
 }
 
 /// A storage that has started empty works again for the services on it, but its own users stay down.
+#[inline]
 fn needs_emptied_storage(user_group: UserGroup, trial: &Trial) -> bool {
+    trial.serve.stores_data() && has_emptied_entry(user_group, trial)
+}
+
+fn has_emptied_entry(user_group: UserGroup, trial: &Trial) -> bool {
     let graph = &trial.system.graph;
     let entries = &graph.entries[graph.groups[UserGroupId(user_group)].entries];
     entries.iter().any(|entry| {
@@ -558,8 +563,10 @@ impl UserGroupRecord {
         let reasons_before = self.reasons_before.take();
         if time - since > 0.0 {
             self.degraded = self.degraded.max(self.degraded_now).max(last_degraded);
-            let scale = wait_scale(down, last_down, reasons_before.is_some());
-            self.accrue_waits(since..time, reasons_before.as_deref().unwrap_or_default(), scale);
+            if !self.wait_reasons.is_empty() || reasons_before.is_some() {
+                let scale = wait_scale(down, last_down, reasons_before.is_some());
+                self.accrue_waits(since..time, reasons_before.as_deref().unwrap_or_default(), scale);
+            }
             for feature in &mut self.features {
                 feature.accrue(since, time);
             }

@@ -5,10 +5,11 @@ use super::signature::Signature;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::record::TrialRecord;
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::failure_study::{Detail, FailureStudy, Loads};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::DAY;
 use hadr_sim::Trial;
+use hadr_sim::engine::Chance;
 use std::collections::BTreeMap;
 
 /// The figures to maximize in a trial that has just ended; none for one that does not apply to it.
@@ -26,10 +27,12 @@ pub(super) struct Point {
 
 /// A search along one time axis: the start of a case, or the delay of its second failure.
 pub(super) struct Line<'a> {
-    pub study: &'a FailureStudy<'a>,
-    pub calendar: &'a Calendar,
+    study: &'a FailureStudy<'a>,
+    calendar: &'a Calendar,
     pub measure: Measure<'a>,
-    pub effort: Effort,
+    effort: Effort,
+    /// Set if `measure` reads no outages but those that objectives time, and only these loads.
+    only_objectives: Option<Loads>,
 }
 
 /// One simulated time.
@@ -68,7 +71,16 @@ fn second_of_day(time: f64) -> u32 {
     (time % DAY) as u32
 }
 
-impl Line<'_> {
+impl<'a> Line<'a> {
+    pub fn new(study: &'a FailureStudy<'a>, calendar: &'a Calendar, measure: Measure<'a>, effort: Effort) -> Self {
+        Self { study, calendar, measure, effort, only_objectives: None }
+    }
+
+    /// The same search with faster trials, for a measure that needs no more than `Detail::Objectives` records.
+    pub fn for_objectives(self, loads: Loads) -> Self {
+        Self { only_objectives: Some(loads), ..self }
+    }
+
     /// Searches the starts of a case whose failures all move by the same amount.
     ///
     /// The points are in order of preference, because callers report the first of equally bad ones. The seeds of the
@@ -127,7 +139,8 @@ impl Line<'_> {
             return None;
         }
         let case = case_at(at, trial)?;
-        let record = self.study.mean_times(trial, &case, None);
+        let detail = self.only_objectives.map_or(Detail::Search(None), Detail::Objectives);
+        let record = self.study.simulate(trial, &case, Chance::Expected, detail);
         let values = (self.measure)(&case, &record, trial);
         let mut signature = Signature::new(&case, &record, trial, self.study);
         let mut goals = self.study.context.goals.iter().filter(|goal| goal.may_cover(&case.disruption));

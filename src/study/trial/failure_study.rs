@@ -12,7 +12,7 @@ use crate::record::baseline::Baseline;
 use crate::record::course::Course;
 use crate::record::load::{JudgedLoads, Recorder};
 use crate::record::replay::Tracer;
-use crate::record::{Goal, Key, TrialRecord, UserScope};
+use crate::record::{Goal, Key, TrialRecord};
 use hadr_core::seconds::WEEK;
 use hadr_core::value::Hours;
 use hadr_scenario::model::Scenario;
@@ -77,8 +77,7 @@ impl FailureStudy<'_> {
         let mut effects = if story { self.event_effects(case) } else { EventEffects::default() };
         let reports_phases = chance != Chance::Expected && matches!(detail, Detail::Figures(Some(_)));
         trial.at.ramps.thresholds = context.goals.iter().filter_map(Goal::tolerated_share).collect();
-        trial.at.ramps.is_enabled =
-            !story && case.deviation.cohorts.is_none() && !needs_all_steps(trial, chance, reports_phases);
+        trial.at.ramps.is_enabled = !story && !needs_all_steps(trial, chance, reports_phases);
         case.prepare(trial);
 
         let run = if self.has_week() && case.deviation.demand_at.is_none() {
@@ -223,7 +222,7 @@ impl FailureStudy<'_> {
         let (recorder, tracer, other): (_, _, Option<&mut dyn Observer>) = match detail {
             Detail::Timeline(recorder, tracer) => (Some(recorder), tracer, None),
             Detail::Observed(observer) => (None, None, Some(observer)),
-            Detail::Verdicts(_) | Detail::Search(_) | Detail::Figures(_) => (None, None, None),
+            Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_) | Detail::Figures(_) => (None, None, None),
         };
 
         let mut until = case.end(options.script, self.scenario);
@@ -260,11 +259,19 @@ impl FailureStudy<'_> {
         let mut record = TrialRecord::new(context.system, &watched);
         // The overlap of a late failure, and the harm in a later week, depend on all users.
         let needs_all_users = case.is_late || context.goals.iter().any(Goal::selects_times);
-        if matches!(detail, Detail::Verdicts(_)) && !needs_all_users {
-            record.scope = judging.map(|goals| UserScope::of(&goals, context.system));
+        let timing = match detail {
+            Detail::Verdicts(_) => judging,
+            // The signature of a trial has the clocks of all RTOs, whether or not they cover its case.
+            Detail::Objectives(_) if self.baseline.is_none() => Some(context.goals.iter().collect()),
+            _ => None,
+        };
+        if !needs_all_users {
+            record.scope = timing.map(|goals| Goal::timed_users(&goals, context.system));
         }
         if self.baseline.is_some() {
             record.keep_history();
+        } else if matches!(detail, Detail::Objectives(_)) {
+            record.transients.skip_pools_without_capacity();
         }
         record.start = Some(if case.has_maintenance() { case.last_failure() } else { case.at });
         record.last_failure = (case.disruption.sequence.len() > 1).then(|| case.last_failure());
@@ -274,12 +281,12 @@ impl FailureStudy<'_> {
         // The loads of a pair count only as utilizations, which need a capacity.
         let has_capacity = || context.system.services.iter().any(|spec| spec.capacity.is_finite());
         let may_skip_loads = match detail {
-            Detail::Verdicts(_) => true,
-            Detail::Search(Some(_)) => !has_capacity(),
+            Detail::Verdicts(_) | Detail::Objectives(Loads::OfObjectives) => true,
+            Detail::Search(Some(_)) | Detail::Objectives(Loads::OfPoolsWithCapacity) => !has_capacity(),
             _ => false,
         };
         record.skips_loads = may_skip_loads && !context.goals.iter().any(needs_loads);
-        record.skips_reasons = matches!(detail, Detail::Verdicts(_) | Detail::Search(_));
+        record.skips_reasons = matches!(detail, Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_));
         if let Detail::Verdicts(earlier) | Detail::Search(Some(earlier)) | Detail::Figures(Some(earlier)) = *detail {
             record.start_like(earlier);
         }
@@ -400,6 +407,8 @@ fn needs_all_steps(trial: &Trial, chance: Chance, reports_phases: bool) -> bool 
 pub(crate) enum Detail<'a> {
     /// Skips the reasons of waits, and the loads, users, features and services that no objective of the case needs.
     Verdicts(&'a TrialRecord),
+    /// Takes the same instants as `Search`, but skips the users and features that no RTO times, and further loads.
+    Objectives(Loads),
     /// Skips the reasons of waits.
     Search(Option<&'a TrialRecord>),
     /// Records all figures, but no timeline.
@@ -410,10 +419,19 @@ pub(crate) enum Detail<'a> {
     Observed(&'a mut dyn Observer),
 }
 
+/// The loads that `Detail::Objectives` must record.
+#[derive(Clone, Copy)]
+pub(crate) enum Loads {
+    /// Those that an objective of the case limits.
+    OfObjectives,
+    OfPoolsWithCapacity,
+}
+
 impl<'a> Detail<'a> {
     fn without_timeline(&self) -> Self {
         match *self {
             Self::Verdicts(earlier) => Self::Verdicts(earlier),
+            Self::Objectives(loads) => Self::Objectives(loads),
             Self::Figures(earlier) => Self::Figures(earlier),
             Self::Search(earlier) => Self::Search(earlier),
             Self::Timeline(..) | Self::Observed(_) => Self::Search(None),

@@ -1,7 +1,6 @@
 //! Runs one case, and observes what the searches and the verdicts need of it.
 
 pub(super) mod checks;
-pub(super) mod cohorts;
 pub(super) mod control;
 pub(super) mod failure_study;
 pub(super) mod maintenance;

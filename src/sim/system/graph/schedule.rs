@@ -42,11 +42,6 @@ impl Schedule {
         self
     }
 
-    /// The seconds from the first step to the last; 0 unless the steps are uniform.
-    pub fn uniform_span(&self) -> f64 {
-        if self.is_uniform { self.steps[self.steps.len() - 1].delay - self.steps[0].delay } else { 0.0 }
-    }
-
     /// For a schedule that began at `start`: how many steps have been taken by `now`.
     #[inline]
     pub fn steps_by(&self, start: f64, now: f64) -> usize {

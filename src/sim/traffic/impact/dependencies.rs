@@ -89,11 +89,15 @@ impl Impact<'_> {
     }
 
     /// Whether a working pool has no room for some users of a flow.
-    #[inline]
+    #[inline(always)]
     pub fn refuses(&self, id: FlowId) -> bool {
         let flow = &self.pools.flows[id];
+        flow.waiting > 0.0 && flow.sign_in_rate == 0.0 && self.pool_works(id)
+    }
+
+    #[inline(never)]
+    fn pool_works(&self, id: FlowId) -> bool {
         let graph = self.cx.graph;
-        let works = || self.view_of(id).serving > 0 && !self.views.lacks_dependency(graph.flows[id].view, graph);
-        flow.waiting > 0.0 && flow.sign_in_rate == 0.0 && works()
+        self.view_of(id).serving > 0 && !self.views.lacks_dependency(graph.flows[id].view, graph)
     }
 }

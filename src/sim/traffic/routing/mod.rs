@@ -10,7 +10,7 @@ use super::MIN_LEVEL;
 use super::context::NEGLIGIBLE;
 use super::pool::Arrival;
 use crate::refill::clone_in_place;
-use crate::system::graph::{BranchId, EntryId, FlowId, Graph, Inflow, MissId, RouteId, Table};
+use crate::system::graph::{BranchId, EntryId, FlowId, FlowSpec, Graph, Inflow, MissId, RouteId, Table};
 use crate::worklist::Worklist;
 use entry::Migration;
 use meter::PerUser;
@@ -125,20 +125,19 @@ impl Routing {
 
     /// What reaches a flow, if that may have changed. `total` is the demand of its whole user group.
     #[inline]
-    pub fn take_arrival(&mut self, flow: FlowId, total: f64, graph: &Graph) -> Option<Arrival> {
+    pub fn take_arrival(&mut self, flow: FlowId, spec: &FlowSpec, total: f64, graph: &Graph) -> Option<Arrival> {
         let inbox = &mut self.inboxes[flow];
         if !inbox.changed {
             return None;
         }
         inbox.changed = false;
-        let spec = &graph.flows[flow];
         let seamless = std::mem::take(&mut inbox.seamless);
         let demand = match spec.inflow.routes[..] {
             // As in a sum, adding 0 removes the sign of a negative zero.
             [only] if spec.inflow.features.is_empty() => 0.0 + self.routes[only].amount,
             _ => self.distinct_users(&spec.inflow, total),
         };
-        let distinct = self.distinct_share(flow, demand, total, graph);
+        let distinct = self.distinct_share(flow, spec, demand, total, graph);
         let weight =
             if spec.has_load_per_user { self.weigh(flow, demand, distinct, graph) } else { distinct * spec.cost };
         Some(Arrival { demand, distinct, weight, seamless })
@@ -147,16 +146,22 @@ impl Routing {
     /// The share of the `demand` of a flow that no other flow of its pool counts. The direct flow counts all its users,
     /// and the indirect ones divide the rest.
     #[inline]
-    fn distinct_share(&self, flow: FlowId, demand: f64, total: f64, graph: &Graph) -> f64 {
-        let Some(overlap) = graph.flows[flow].overlap else { return 1.0 };
+    fn distinct_share(&self, flow: FlowId, spec: &FlowSpec, demand: f64, total: f64, graph: &Graph) -> f64 {
+        let Some(overlap) = spec.overlap else { return 1.0 };
         let overlap = &graph.overlaps[overlap];
         if overlap.direct == Some(flow) || demand <= NEGLIGIBLE {
             return 1.0;
         }
-        let demand_of = |flow: FlowId| self.distinct_users(&graph.flows[flow].inflow, total);
+        let demand_of = |other: FlowId| {
+            if other == flow { demand } else { self.distinct_users(&graph.flows[other].inflow, total) }
+        };
         let uncounted = self.distinct_users(&overlap.inflow, total) - overlap.direct.map_or(0.0, demand_of);
-        let indirect: f64 = overlap.indirect.iter().copied().map(demand_of).sum();
-        if uncounted > NEGLIGIBLE { (uncounted / indirect).min(1.0) } else { 0.0 }
+        if uncounted > NEGLIGIBLE {
+            let indirect: f64 = overlap.indirect.iter().copied().map(demand_of).sum();
+            (uncounted / indirect).min(1.0)
+        } else {
+            0.0
+        }
     }
 
     /// The users who arrive on some routes, each counted once however many of the routes they take.
@@ -185,7 +190,7 @@ impl Routing {
     }
 
     /// Sets the amount on a route. The fraction `seamless` of an increase need not sign in.
-    #[inline]
+    #[inline(always)]
     fn send(&mut self, route: RouteId, amount: f64, seamless: f64, graph: &Graph) {
         let increase = amount - self.routes[route].amount;
         self.routes[route].amount = amount;

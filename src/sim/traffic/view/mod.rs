@@ -218,7 +218,7 @@ impl Views {
 }
 
 /// Whether the callers of a view still send requests to an instance that cannot answer.
-#[inline]
+#[inline(always)]
 pub(super) fn is_undetected(id: ViewId, instance: Instance, cx: &Context) -> bool {
     !cx.health.serves(instance, cx.graph.views[id].from, cx.system) && cx.watch.checks.sends(id.0, instance, cx.system)
 }

@@ -3,11 +3,12 @@
 use super::{Aim, Goal, Subject};
 use crate::record::baseline::{Affected, Baseline};
 use crate::record::critical_path::Interruption;
+use crate::record::scope::UserScope;
 use crate::record::{Key, Outcome, TrialRecord};
 use hadr_results::note::Note;
 use hadr_results::{Held, RtoMark, RtoMarkFields, Verdict};
 use hadr_scenario::model::{Rto, ServedAt, Since};
-use hadr_sim::system::System;
+use hadr_sim::system::{System, UserGroup};
 
 /// In seconds: an interruption that starts this close to a second failure is caused by it.
 const COINCIDENT_SECONDS: f64 = 1.0;
@@ -185,11 +186,23 @@ impl Goal<'_> {
         all
     }
 
-    /// Visits each part of the subject, if it is an RTO.
-    pub(crate) fn visit_timed_subjects(&self, system: &System, mut visit: impl FnMut(Affected)) {
-        if let Aim::Rto(rto) = self.objective {
-            self.visit_subjects(rto, system, |affected, _| visit(affected));
+    /// The user groups and features that the RTOs among some goals time.
+    pub(crate) fn timed_users(goals: &[&Self], system: &System) -> UserScope {
+        let mut scope = UserScope::default();
+        for goal in goals {
+            let Aim::Rto(rto) = goal.objective else { continue };
+            goal.visit_subjects(rto, system, |affected, _| match affected {
+                Affected::Users { group, .. } => {
+                    scope.groups.insert(group as UserGroup);
+                }
+                Affected::Feature { group, position } => {
+                    scope.groups.insert(group as UserGroup);
+                    scope.features.insert(system.user_groups()[group].features[position]);
+                }
+                Affected::Service { .. } => {}
+            });
         }
+        scope
     }
 
     /// Visits each part of the objective's subject, with what may still be down when the clock stops: see

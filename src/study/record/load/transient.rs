@@ -7,6 +7,7 @@
 
 use hadr_results::overload::FULL;
 use hadr_sim::system::Service;
+use hadr_sim::traffic::PoolFilter;
 use hadr_sim::{Admitted, Trial};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -42,6 +43,8 @@ pub(crate) struct Transients {
     /// By service: the load above which a pool would refuse users or crash, so that it cannot be transient. Empty if the
     /// trial simulates refusals and crashes itself.
     limits: Vec<f64>,
+    /// The loads and peaks of other pools are not valid.
+    followed: PoolFilter,
 }
 
 /// What an instant means for the final loads: those that the pools will have once all servers are admitted.
@@ -92,6 +95,11 @@ impl Transients {
         self.limits = limits;
     }
 
+    /// For a trial whose loads count only as utilizations. The peak of a pool does not depend on those of others.
+    pub fn skip_pools_without_capacity(&mut self) {
+        self.followed = PoolFilter::WithCapacity;
+    }
+
     fn exceeds_limit(&self, pool: Service, load: f64) -> bool {
         self.limits.get(pool as usize).is_some_and(|limit| load > limit * FULL)
     }
@@ -103,7 +111,7 @@ impl Transients {
 
     /// Raises `peaks` to the sustained loads that sign-ins and ramps have reached just before this instant.
     pub fn follow_ramps(&mut self, trial: &Trial, peaks: &mut [f64]) {
-        let loads: SmallVec<[_; 8]> = trial.traffic.loads(trial.system, &trial.stages()).collect();
+        let loads: SmallVec<[_; 8]> = trial.traffic.loads_of(self.followed, trial.system, &trial.stages()).collect();
         let admitted = LazyCell::new(|| Admitted::just_before(trial));
         for &(pool, load) in &loads {
             let peak = &mut peaks[pool as usize];
@@ -132,7 +140,7 @@ impl Transients {
         let admitted = LazyCell::new(|| Admitted::new(trial));
         let mut open_next = Vec::new();
         let loads_of_open = self.open.iter().map(|&pool| (pool, trial.traffic.load(pool, trial.system, &stages)));
-        for (pool, load) in loads_of_open.chain(trial.traffic.loads(trial.system, &stages)) {
+        for (pool, load) in loads_of_open.chain(trial.traffic.loads_of(self.followed, trial.system, &stages)) {
             let peak = &mut peaks[pool as usize];
             let previous_load = std::mem::replace(&mut self.loads[pool as usize], load);
             // A pool that is open and has changed occurs twice, but must be listed once.

@@ -8,12 +8,11 @@ use super::starts::{Start, StartValue, Starts, worst_start};
 use crate::record::binomial::{BinomialTest, Stratum};
 use crate::search::failed_attempts::{self, Combination, MEDIAN_TAIL, NEGLIGIBLE_PART};
 use crate::search::refine::exceeds;
-use crate::trial::cohorts;
 use crate::trial::failure_study::Detail;
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::MINUTE;
+use hadr_sim::Deviation;
 use hadr_sim::engine::Chance;
-use hadr_sim::{AttemptSet, Deviation};
 
 /// The tail at which the start for the reported value is chosen, in units of the allowed share of violations. It is
 /// above 1, so that the trials on both sides of the reported quantile last until the same change of the calendar.
@@ -67,11 +66,11 @@ impl Deviations<'_, '_, '_> {
     fn choose(&mut self, attempts: Combination) -> Option<Start> {
         let reported_tail = (REPORTED_TAIL * attempts.allowed).min(MEDIAN_TAIL);
         let smallest_tail = (NEGLIGIBLE_PART * attempts.allowed).min(MEDIAN_TAIL);
-        let reported = self.search(self.at_tail(reported_tail, attempts.failed));
+        let reported = self.search(Deviation::at_tail(reported_tail, attempts.failed));
         let worst = worst_start(&reported)?.start;
         self.add(worst);
 
-        let longest = self.search(self.at_tail(smallest_tail, attempts.failed));
+        let longest = self.search(Deviation::at_tail(smallest_tail, attempts.failed));
         self.add_if_clearly_worse(&longest);
 
         // A limit that holds at all starts with the smallest tail is violated too rarely to be missed.
@@ -126,9 +125,9 @@ impl Deviations<'_, '_, '_> {
     /// Of the starts that the search finds with median durations, those that violate the limit with the longest. A
     /// violation may need one duration to be long and another to be typical.
     fn violating_among_typical(&mut self, smallest_tail: f64, attempts: Combination) -> Vec<Start> {
-        let longest = self.at_tail(smallest_tail, attempts.failed);
+        let longest = Deviation::at_tail(smallest_tail, attempts.failed);
         let mut violating = Vec::new();
-        for StartValue { start, .. } in self.search(self.at_tail(MEDIAN_TAIL, attempts.failed)) {
+        for StartValue { start, .. } in self.search(Deviation::at_tail(MEDIAN_TAIL, attempts.failed)) {
             if self.starts.value_at(start, longest, self.objective).is_some_and(|value| value > self.limit) {
                 violating.push(start);
             }
@@ -142,7 +141,7 @@ impl Deviations<'_, '_, '_> {
         let mut all = Vec::new();
         let mut tail = smallest_tail;
         while tail < 1.0 {
-            let mut violating = self.search(self.at_tail(tail, attempts.failed));
+            let mut violating = self.search(Deviation::at_tail(tail, attempts.failed));
             let lowest = violating.iter().map(|tried| tried.value).fold(f64::INFINITY, f64::min);
             violating.retain(|tried| tried.value > self.limit);
             // The search goes on at least to the tail of the reported value, even without a violation.
@@ -175,11 +174,6 @@ impl Deviations<'_, '_, '_> {
         for start in starts {
             self.add(start);
         }
-    }
-
-    fn at_tail(&self, tail: f64, failed: Option<AttemptSet>) -> Deviation {
-        let cohorts = cohorts::for_search(self.starts.case, self.starts.study);
-        Deviation { cohorts, ..Deviation::at_tail(tail, failed) }
     }
 
     /// The starts that the objective covers, the chosen ones first.

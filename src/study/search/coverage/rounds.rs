@@ -24,7 +24,7 @@ pub(super) fn cases(study: &FailureStudy) -> Vec<Case> {
     for (number, _) in (0..).zip(&system.maintenance).filter(|(_, spec)| spec.every.is_finite()) {
         let Some(round) = maintenance::round(number, &peaks, system) else { continue };
         let measure = |_: &Case, record: &TrialRecord, _: &Trial| harms(record, &normal, study).map(Some).to_vec();
-        let line = Line { study, calendar: &calendar, measure: &measure, effort: Effort::REPEATED };
+        let line = Line::new(study, &calendar, &measure, Effort::REPEATED);
         let points = line.whole_case_starts(&round, &mut Trial::new(system));
         if let Some(at) = worst_start(&points) {
             cases.push(maintenance::round_at(number, at, system));

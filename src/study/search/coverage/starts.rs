@@ -7,7 +7,8 @@ use crate::record::TrialRecord;
 use crate::search::ceiling::Ceiling;
 use crate::search::line::{Line, Point, highest};
 use crate::search::refine::Effort;
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::failure_study::{Detail, FailureStudy, Loads};
+use hadr_sim::engine::Chance;
 use hadr_sim::system::System;
 use hadr_sim::{Deviation, SchedulePhase, Trial};
 use std::cell::RefCell;
@@ -106,7 +107,13 @@ impl<'a, 's> Starts<'a, 's> {
     /// The value of an objective at one start; none if it does not cover that.
     pub fn value_at(&mut self, start: Start, deviation: Deviation, objective: usize) -> Option<f64> {
         let case = self.case_at(start).with_deviation(deviation);
-        self.study.objective_value(objective, &case, &self.study.mean_times(self.trial, &case, None))
+        let record = self.record_objectives(&case);
+        self.study.objective_value(objective, &case, &record)
+    }
+
+    /// The trial with mean times, for the values of objectives and the loss of data.
+    fn record_objectives(&mut self, case: &Case) -> TrialRecord {
+        self.study.simulate(self.trial, case, Chance::Expected, Detail::Objectives(Loads::OfObjectives))
     }
 
     /// Searches the calendar at the case's own phase, and then once at each phase that those trials show to matter.
@@ -130,7 +137,8 @@ impl<'a, 's> Starts<'a, 's> {
             figures(case, record, is_single_with_mean_times, study)
         };
         let effort = if self.case.disruption.is_sequence() { Effort::REPEATED } else { Effort::SINGLE };
-        let line = Line { study, calendar: self.calendar, measure: &measure, effort };
+        let loads = if is_single_with_mean_times { Loads::OfPoolsWithCapacity } else { Loads::OfObjectives };
+        let line = Line::new(study, self.calendar, &measure, effort).for_objectives(loads);
 
         let mut tried;
         if self.needs_only_oldest_batch(deviation) {
@@ -166,7 +174,7 @@ impl<'a, 's> Starts<'a, 's> {
             return false;
         }
         let case = self.case.clone().with_deviation(deviation);
-        let record = self.study.mean_times(self.trial, &case, None);
+        let record = self.record_objectives(&case);
         worst_phases(&case, &record, self.trial) == [SchedulePhase::Oldest]
     }
 

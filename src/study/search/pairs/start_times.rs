@@ -29,7 +29,7 @@ pub(super) fn with_longest_recovery(
         return Vec::new();
     }
     let recovery = |case: &Case, record: &TrialRecord, _: &Trial| vec![Some(recovery_seconds(case, record))];
-    let points = Line { study, calendar, measure: &recovery, effort: Effort::REPEATED }.whole_case_starts(case, trial);
+    let points = Line::new(study, calendar, &recovery, Effort::REPEATED).whole_case_starts(case, trial);
 
     let mut times = Vec::new();
     for at in one_for_each_shift(points.iter().map(|point| point.at), calendar) {

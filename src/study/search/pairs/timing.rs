@@ -239,7 +239,7 @@ impl TimingSearch<'_> {
         let measure = |first: &Case, record: &TrialRecord, _: &Trial| {
             vec![Some(self.delay_before_recovery(first, record).unwrap_or(0.0))]
         };
-        let line = Line { study: self.study, calendar: self.calendar, measure: &measure, effort: Effort::DELAY };
+        let line = Line::new(self.study, self.calendar, &measure, Effort::DELAY);
         let points = line.whole_case_starts(first, trial);
         if points.iter().all(|point| point.values == points[0].values) {
             return None;
@@ -295,7 +295,7 @@ impl TimingSearch<'_> {
             }
             vec![Some(value)]
         };
-        let line = Line { study: self.study, calendar: self.calendar, measure: &measure, effort: Effort::REPEATED };
+        let line = Line::new(self.study, self.calendar, &measure, Effort::REPEATED);
         let points = line.starts(&self.candidates.extend(first, self.second, usual_delay), &pair_at, trial);
         let (point, value) = highest(points, |point| point.values[0])?;
         let first = first.shifted(point.at);
@@ -347,7 +347,7 @@ impl TimingSearch<'_> {
         }
 
         let measure = |case: &Case, record: &TrialRecord, _: &Trial| vec![self.measure(case, record)];
-        let line = Line { study, calendar: self.calendar, measure: &measure, effort: Effort::DELAY };
+        let line = Line::new(study, self.calendar, &measure, Effort::DELAY);
         let pair_at = |delay: f64, _: &mut Trial| Some(self.candidates.extend(first, self.second, delay));
         let mut points = Vec::new();
         for delays in self.delays_by_window(&windows, first, delays) {
