@@ -36,6 +36,7 @@ mod refill;
 mod serve;
 mod storage;
 pub mod system;
+mod tracked;
 pub mod traffic;
 mod trial;
 mod watch;

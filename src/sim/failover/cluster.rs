@@ -11,6 +11,7 @@ use crate::order::Moment;
 use crate::refill::clone_in_place;
 use crate::system::graph::{Id, Table};
 use crate::system::{Group, NodeSet, Service, System};
+use crate::tracked::Tracked;
 use hadr_core::seconds::DAY;
 use std::sync::Arc;
 
@@ -309,7 +310,7 @@ impl Cluster {
 
 /// The clusters of a system.
 pub(crate) struct Clusters {
-    all: Vec<Cluster>,
+    all: Vec<Tracked<Cluster>>,
     /// By `Group`: see `position_of`.
     index: Arc<[u32]>,
 }
@@ -319,7 +320,7 @@ clone_in_place!(Clusters { all, index });
 impl Clusters {
     pub fn new(system: &System) -> Self {
         let specs = (0..system.services.len() as Service).filter_map(|service| ClusterSpec::new(service, system));
-        let all: Vec<Cluster> = specs.map(Cluster::new).collect();
+        let all: Vec<Tracked<Cluster>> = specs.map(Cluster::new).map(Tracked::new).collect();
         let mut index = Vec::new();
         for (number, cluster) in (0..).zip(&all) {
             index.extend(std::iter::repeat_n(number, cluster.partitions.len()));
@@ -328,11 +329,11 @@ impl Clusters {
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &Cluster> {
-        self.all.iter()
+        self.all.iter().map(|cluster| &**cluster)
     }
 
     pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Cluster> {
-        self.all.iter_mut()
+        self.all.iter_mut().map(|cluster| &mut **cluster)
     }
 
     #[inline]
@@ -344,7 +345,7 @@ impl Clusters {
     #[inline]
     pub fn of_mut(&mut self, group: Group) -> (&mut Cluster, PartitionId) {
         let position = self.position_of(group);
-        let cluster = &mut self.all[position];
+        let cluster = &mut *self.all[position];
         let id = cluster.spec.partition(group);
         (cluster, id)
     }

@@ -84,18 +84,25 @@ impl WriteLog {
         let has_grown_long = self.acknowledged.len() > count.max(KEPT_SEGMENTS);
         if has_grown_long {
             let nodes = self.nodes - self.ignored;
-            let lengths = nodes.iter().map(|node| common_prefix(&self.logs[node], &self.logs[primary]));
+            let lengths = nodes.iter().map(|node| self.common_segments(node, primary));
             let len = lengths.min().unwrap_or(0);
             self.shared = SharedPrefix { nodes, len };
         }
     }
 
+    /// How many segments are equal at the start of two logs.
+    #[inline]
+    fn common_segments(&self, a: NodeId, b: NodeId) -> usize {
+        let known = self.shared.of(a, b);
+        let common = known + common_prefix(&self.logs[a][known..], &self.logs[b][known..]);
+        debug_assert_eq!(common, common_prefix(&self.logs[a], &self.logs[b]));
+        common
+    }
+
     /// Replicates the log of a primary up to the time `until`. The replica keeps later writes that it already shares
     /// with the primary, and discards those that the primary lacks.
     pub fn follow(&mut self, replica: NodeId, primary: NodeId, until: f64) {
-        let known = self.shared.of(replica, primary);
-        let common = known + common_prefix(&self.logs[replica][known..], &self.logs[primary][known..]);
-        debug_assert_eq!(common, common_prefix(&self.logs[replica], &self.logs[primary]));
+        let common = self.common_segments(replica, primary);
         self.shared.end_at(common, replica);
         // Usually the logs differ only in the end of their last segment, which can then be updated in place.
         if let ([held], [source]) = (&self.logs[replica][common..], &self.logs[primary][common..])

@@ -3,6 +3,7 @@
 use crate::deviation::SchedulePhase;
 use crate::engine::Chance;
 use crate::order::Moment;
+use crate::refill::clone_in_place;
 use crate::system::data::{Holds, MARGIN_SECONDS, SourceSpec, Timing, abortable};
 use std::ops::Range;
 
@@ -14,8 +15,18 @@ struct Period {
 }
 
 /// Disjoint periods in order of time. The last one may still be open.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct Periods(Vec<Period>);
+
+impl Clone for Periods {
+    fn clone(&self) -> Self {
+        Self(self.0.clone())
+    }
+
+    fn clone_from(&mut self, source: &Self) {
+        self.0.clone_from(&source.0);
+    }
+}
 
 impl Periods {
     /// Opens or closes a period.
@@ -69,7 +80,6 @@ impl Periods {
     }
 }
 
-#[derive(Clone)]
 pub(super) struct Schedule {
     /// When no backup could be made.
     pub missed: Periods,
@@ -80,6 +90,8 @@ pub(super) struct Schedule {
     /// A backup that began in one of these periods has failed to restore.
     unreadable: Periods,
 }
+
+clone_in_place!(Schedule { missed, aborted, destroyed_at, unreadable });
 
 /// A period in which the backups of one schedule failed. Times are in seconds.
 pub struct BackupGap {
@@ -130,7 +142,7 @@ pub(super) struct EnteredRounds {
     pub aborted: Vec<(usize, u32)>,
 }
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct BackupLog {
     /// When there are no writes to lose: none were accepted, or a restore has discarded them already.
     pub idle: Periods,
@@ -142,6 +154,8 @@ pub(super) struct BackupLog {
     pub has_begun: bool,
     pub rounds: EnteredRounds,
 }
+
+clone_in_place!(BackupLog { idle, corrupt, schedules, timing, has_begun, rounds });
 
 /// The damage that a backup must predate.
 #[derive(Clone, Copy)]

@@ -30,6 +30,7 @@ use super::system::service_map::ServiceMap;
 use super::system::{Group, Instance, Level, NodeId, NodeSet, Placement, Service, Site, System, Who};
 use crate::journal::{Label, ServiceWait};
 use crate::refill::clone_in_place;
+use crate::tracked::Tracked;
 pub(crate) use backups::BackupGap;
 use backups::BackupLog;
 pub use choice::{OlderRestore, RestoreChoices};
@@ -75,7 +76,7 @@ pub(super) struct World<'a> {
 #[derive(Default)]
 pub(super) struct Storage {
     /// By service whose data can be corrupted or destroyed.
-    data: ServiceMap<Data>,
+    data: ServiceMap<Tracked<Data>>,
     /// Whether any data has been destroyed in this trial, or made useless by a restore.
     has_destruction: bool,
     /// Whether any data has been corrupted in this trial.
@@ -101,7 +102,7 @@ pub enum DataStage {
     Replaced { since: f64, by: usize, point: f64, done: f64 },
 }
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 struct Data {
     corruption: Option<Corruption>,
     /// Without failover: the instances whose copy was destroyed and has not been rebuilt.
@@ -137,6 +138,29 @@ struct Data {
     tradeoffs: Vec<Tradeoff>,
     history: DataHistory,
 }
+
+clone_in_place!(Data {
+    corruption,
+    empty,
+    rebuilds,
+    empty_and_up,
+    missed,
+    offline_pieces,
+    stranded,
+    has_replicas,
+    was_destroyed,
+    site,
+    volume,
+    lacks_storage,
+    has_started_empty,
+    restore,
+    success_so_far,
+    backups,
+    failovers,
+    lost,
+    tradeoffs,
+    history,
+});
 
 /// A service that has an entry in `Storage::data`, and its surroundings.
 #[derive(Clone, Copy)]
@@ -330,7 +354,7 @@ impl Storage {
             let Some(stored) = &spec.data else { continue };
             let backups = BackupLog::new(stored.sources.len());
             let site = spec.placements().next().map_or(0, |placement| system.placement(placement).site);
-            data.insert(service, Data { backups, site, ..Data::default() });
+            data.insert(service, Tracked::new(Data { backups, site, ..Data::default() }));
         }
         Self { data, ..Self::default() }
     }
@@ -346,7 +370,7 @@ impl Storage {
     }
 
     pub fn stage(&self, service: Service) -> DataStage {
-        self.data.get(&service).map_or(DataStage::Good, Data::stage)
+        self.data.get(&service).map_or(DataStage::Good, |data| data.stage())
     }
 
     /// Whether a service has a partition that lacks both a primary and some of its data, or a known corruption.
@@ -477,7 +501,7 @@ impl Storage {
         let has_writes = store.shards().any(|shard| shard.is_none_or(|group| store.partition(group).is_in_use()));
         let is_serving = services.best_level(service) > Level::Nothing;
         // A storage can also be down without a failed component, because it is corrupt.
-        let Data { backups, lacks_storage, .. } = &self.data[&service];
+        let Data { backups, lacks_storage, .. } = &*self.data[&service];
         let is_initial = !backups.has_begun && !health.has_failure() && !lacks_storage;
         for (number, source) in store.spec.sources.iter().enumerate() {
             if !matches!(source.holds, Holds::Backups { .. }) {

@@ -46,7 +46,6 @@ type Companions<'a> = SmallVec<[Observed<'a>; 8]>;
 /// - For ordinary failures, it is infinite until the last repair starts the cooldown.
 /// - For lasting ones, it is their cutoff, until a review finds the change undone. Reviews begin after the cooldown.
 /// - For a failed attempt, it is fixed when the cluster opens.
-#[derive(Clone)]
 struct Cluster {
     exposure: f64,
     /// The time of its first failure.
@@ -56,6 +55,13 @@ struct Cluster {
     is_forced: bool,
     is_attempt: bool,
     lasting: Option<Lasting>,
+}
+
+/// Every episode copies all clusters, and `SmallVec::clone` goes element by element.
+impl Clone for Cluster {
+    fn clone(&self) -> Self {
+        Self { unrepaired: SmallVec::from_slice(&self.unrepaired), ..*self }
+    }
 }
 
 /// What only a lasting cluster has. No repair closes it.
@@ -137,6 +143,10 @@ pub(super) struct Weighted<'a> {
     /// Failures that a later one can still join, sorted by component.
     recent: Vec<Observed<'a>>,
     clusters: Vec<Cluster>,
+    /// Every source that is `unrepaired` in some cluster, once. While all have failed, no cluster has a repair to note.
+    unrepaired: SmallVec<[Source; 8]>,
+    /// No cluster's `cooled_at` is earlier, so none closes before this time.
+    first_cooled_at: f64,
     episode: Option<(&'a Proposal, Failures)>,
     splitter: Splitter,
     /// How many failed attempts are forced in this copy of the trial, or in those that it was made from.
@@ -159,6 +169,8 @@ impl<'a> Weighted<'a> {
             plan,
             recent: Vec::new(),
             clusters: Vec::new(),
+            unrepaired: SmallVec::new(),
+            first_cooled_at: f64::INFINITY,
             episode: None,
             splitter: Splitter { seed, ..Splitter::default() },
             forced_attempts: 0,
@@ -183,6 +195,7 @@ impl<'a> Weighted<'a> {
             ledger: self.ledger.fork(),
             recent,
             clusters,
+            unrepaired: SmallVec::from_slice(&self.unrepaired),
             episode,
             splitter: self.splitter.clone(),
             initial: self.initial.clone(),
@@ -296,13 +309,45 @@ impl<'a> Weighted<'a> {
     }
 
     /// Closes the clusters that end by `now`, each at its own time.
+    #[inline]
     fn advance(&mut self, now: f64) {
+        debug_assert!(!self.clusters.iter().any(|cluster| cluster.cooled_at < self.first_cooled_at));
+        if self.first_cooled_at <= now {
+            self.close_clusters(now);
+        }
+        self.now = now;
+    }
+
+    fn close_clusters(&mut self, now: f64) {
         while let Some((index, end)) = self.first_to_close(now) {
             self.clusters.remove(index);
             self.now = self.now.max(end);
             self.reweigh();
         }
-        self.now = now;
+        self.first_cooled_at = self.clusters.iter().map(|cluster| cluster.cooled_at).fold(f64::INFINITY, f64::min);
+    }
+
+    fn add_cluster(&mut self, cluster: Cluster) {
+        for source in &cluster.unrepaired {
+            if !self.unrepaired.contains(source) {
+                self.unrepaired.push(*source);
+            }
+        }
+        self.first_cooled_at = self.first_cooled_at.min(cluster.cooled_at);
+        self.clusters.push(cluster);
+    }
+
+    /// Tells the clusters of the failures that have been repaired.
+    fn note_repairs(&mut self, trial: &Trial) {
+        let is_failed = |source: Source| trial.health.has_failed(source, trial.system);
+        if self.unrepaired.iter().all(|&source| is_failed(source)) {
+            return;
+        }
+        self.unrepaired.retain(|source| is_failed(*source));
+        for cluster in &mut self.clusters {
+            cluster.note_repairs(trial);
+            self.first_cooled_at = self.first_cooled_at.min(cluster.cooled_at);
+        }
     }
 
     /// The index and the end of the cluster that closes first, if any closes by `now`.
@@ -350,9 +395,7 @@ impl<'a> Weighted<'a> {
         if self.splitter.seen < trial.at.attempts.count() {
             self.follow_attempts(trial);
         }
-        for cluster in &mut self.clusters {
-            cluster.note_repairs(trial);
-        }
+        self.note_repairs(trial);
         // Only a change of health triggers a review. Other instants can come from superseded events, whose times depend
         // on what was forced, and would bias the weights.
         if self.initial.is_some() && !trial.health.changed().is_empty() {
@@ -367,6 +410,7 @@ impl<'a> Weighted<'a> {
                 lasting.review_at = self.now + REVIEW_INTERVAL;
                 if self.initial.as_ref().is_some_and(|initial| initial.holds_in(trial)) {
                     cluster.cooled_at = cluster.cooled_at.min(self.now);
+                    self.first_cooled_at = self.first_cooled_at.min(cluster.cooled_at);
                 }
             }
         }
@@ -384,7 +428,7 @@ impl<'a> Weighted<'a> {
                 let repairs = (3.0 * self.classes.longest_duration()).min(MAX_WAIT);
                 let is_forced = self.splitter.pending.contains(&attempt.id);
                 self.splitter.pending.retain(|id| *id != attempt.id);
-                self.clusters.push(Cluster {
+                self.add_cluster(Cluster {
                     exposure,
                     began: (self.now - LOOKBACK).max(TICK),
                     unrepaired: SmallVec::new(),
@@ -415,7 +459,8 @@ impl<'a> Weighted<'a> {
             recent_classes.insert(observed.process.class);
         }
         let mut earlier = Companions::new();
-        for proposals in self.plan.involving(process.class, recent_classes) {
+        let plan = self.plan;
+        for proposals in plan.involving(process.class, recent_classes) {
             let (first, _) = &proposals[0];
             self.find_companions(&last, proposals, &mut earlier);
             let failures = earlier.len() + 1;
@@ -429,7 +474,7 @@ impl<'a> Weighted<'a> {
                 let completes_episode = completed.is_some_and(|proposal| proposal.shares_cluster(first));
                 let cluster = Cluster::of_failures(exposure, &last, &earlier, self.now, trial);
                 let cluster = self.fitted(cluster, first, completes_episode, &earlier);
-                self.clusters.push(cluster);
+                self.add_cluster(cluster);
             }
         }
 

@@ -57,5 +57,6 @@ fn a_dependency_cycle_gives_an_answer_or_an_error_sampled() {
         }
         Err(problems) => assert!(problems.render(false).contains(" -> "), "system {seed}: {}", problems.render(false)),
     });
-    assert!(answered.into_inner() > 0, "every cycle was refused");
+    // The replay of a single case may be that of a refused cycle.
+    assert!(answered.into_inner() > 0 || super::is_single_case(), "every cycle was refused");
 }

@@ -62,6 +62,9 @@ impl<I: Id> IdSet<I> {
     /// Makes room for at least so many words.
     #[inline]
     fn grow(&mut self, len: usize) {
+        if len > self.words.capacity() {
+            self.words.reserve(len - self.words.len());
+        }
         while self.words.len() < len {
             self.words.push(0);
         }

@@ -30,6 +30,25 @@ impl Clone for Flow {
         let down = if self.down.is_empty() { SmallVec::new() } else { SmallVec::from_slice(&self.down) };
         Self { down, lockout: self.lockout.clone(), ..*self }
     }
+
+    #[inline]
+    fn clone_from(&mut self, source: &Self) {
+        let Self { demand, served, waiting, down, distinct, weight, sign_in_rate, seamless, lockout } = source;
+        self.demand = *demand;
+        self.served = *served;
+        self.waiting = *waiting;
+        self.distinct = *distinct;
+        self.weight = *weight;
+        self.sign_in_rate = *sign_in_rate;
+        self.seamless = *seamless;
+        if !(self.down.is_empty() && down.is_empty()) {
+            self.down.clear();
+            self.down.extend_from_slice(down);
+        }
+        if self.lockout.is_some() || lockout.is_some() {
+            self.lockout.clone_from(lockout);
+        }
+    }
 }
 
 /// Users who are down for the same reason.

@@ -93,10 +93,13 @@ impl Pools {
         let pool = &cx.graph.pools[id];
         let mut loads: Vec<_> = instances.map(|instance| (instance, None)).collect();
         let classes: SmallVec<[usize; 32]> = loads.iter().map(|&(instance, _)| cx.class_of(id, instance)).collect();
-        let mut by_class: SmallVec<[Option<f64>; 4]> = SmallVec::with_capacity(pool.classes.len());
+        let mut by_class: SmallVec<[Option<f64>; 4]> = SmallVec::from_elem(None, pool.classes.len());
+        let by_class = by_class.as_mut_slice();
         for (view, spec) in pool.views.iter().zip(&cx.graph.views[pool.views]) {
-            by_class.clear();
-            by_class.extend(self.loads_by_class(spec, views, cx.graph));
+            debug_assert_eq!(spec.targets.len(), by_class.len());
+            for (class_load, load) in by_class.iter_mut().zip(self.loads_by_class(spec, views, cx.graph)) {
+                *class_load = load;
+            }
             for ((instance, load), &class) in loads.iter_mut().zip(&classes) {
                 if !spec.instances.contains(instance) {
                     continue;

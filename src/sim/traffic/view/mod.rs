@@ -12,7 +12,7 @@ use crate::system::{Group, Instance, Level, NodeId, NodeSet};
 use crate::watch::InstanceNews;
 use monitor::Monitor;
 
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct View {
     pub level: Level,
     /// Instances that serve these callers; 0 while the pool is below `min_available`.
@@ -24,6 +24,8 @@ pub(super) struct View {
     pub blocked: Vec<(Obstacle, Shares)>,
     pub monitor: Monitor,
 }
+
+clone_in_place!(View { level, serving, primary, readers, blocked, monitor });
 
 /// Shares of all writes and of all reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

@@ -86,14 +86,16 @@ struct Segment {
     end: f64,
 }
 
-/// The periods that a measure is in.
-#[derive(Clone, Default)]
+/// The periods that the measures are in, by measure. Every episode copies them, so a list that few scenarios need
+/// stays empty until its first use.
+#[derive(Clone)]
 struct Periods {
     /// One of each of `PERIODS`.
-    calendar: [Period; PERIODS.len()],
-    /// `calendar`, not weighted by demand.
-    elapsed: [Period; PERIODS.len()],
-    contract: ContractPeriod,
+    calendar: Vec<[Period; PERIODS.len()]>,
+    /// `calendar`, not weighted by demand. Empty until a group with a demand profile has downtime.
+    elapsed: Vec<[Period; PERIODS.len()]>,
+    /// Empty until an objective with a `window` has downtime.
+    contracts: Vec<ContractPeriod>,
 }
 
 /// Where downtime is booked.
@@ -103,8 +105,7 @@ struct Books<'c> {
     window: Window,
     weight: f64,
     is_copy: bool,
-    /// By measure.
-    periods: Vec<Periods>,
+    periods: Periods,
     tallies: Vec<Tally>,
 }
 
@@ -123,7 +124,8 @@ pub(crate) struct Ledger<'c> {
 
 impl<'c> Ledger<'c> {
     pub fn new(measures: Measures<'c>, window: Window) -> Self {
-        let periods = vec![Default::default(); measures.len()];
+        let calendar = vec![Default::default(); measures.len()];
+        let periods = Periods { calendar, elapsed: Vec::new(), contracts: Vec::new() };
         let tallies = vec![Tally::default(); measures.len() + measures.losses.all.len()];
         let tracker = Tracker::new(measures.losses);
         let books = Books { measures, window, weight: 1.0, is_copy: false, periods, tallies };
@@ -285,17 +287,18 @@ impl<'c> Ledger<'c> {
     pub fn truncate(&mut self, to: f64) {
         let Books { measures, window, periods, tallies, .. } = &mut self.books;
         window.to = to;
-        for (((group, measure), periods), tally) in measures.iter().zip(periods).zip(tallies) {
+        periods.elapsed.resize(measures.len(), Default::default());
+        for (position, ((group, measure), tally)) in measures.iter().zip(tallies).enumerate() {
             // The weight -1 cancels every threshold that the period has crossed.
             let undo = |period_index, period| Rise { period_index, period, before: 0.0, weight: -1.0 };
             for (period_index, (months, _)) in PERIODS.into_iter().enumerate() {
-                let period = &mut periods.elapsed[period_index];
+                let period = &mut periods.elapsed[position][period_index];
                 if let Some(elapsed) = &mut tally.elapsed
                     && period.number >= window.periods(months)
                 {
                     elapsed.cross(undo(period_index, std::mem::take(period)), measure, None, *window);
                 }
-                let period = &mut periods.calendar[period_index];
+                let period = &mut periods.calendar[position][period_index];
                 if period.number >= window.periods(months) {
                     tally.cross(undo(period_index, std::mem::take(period)), measure, measures.demand(group), *window);
                 }
@@ -736,7 +739,8 @@ impl Books<'_> {
         let measure = &self.measures.of(group)[offset];
         let (Some(length), Some(allowed)) = (measure.window, measure.allowed) else { return };
         let position = self.measures.positions(group).start + offset;
-        let contract = &mut self.periods[position].contract;
+        self.periods.contracts.resize(self.measures.len(), ContractPeriod::default());
+        let contract = &mut self.periods.contracts[position];
         let number = self.window.periods_before(segment.start, length);
         let before = contract.current.add(number, downtime);
         let from = self.window.from + f64::from(number) * length;
@@ -775,7 +779,7 @@ impl Books<'_> {
         let position = self.measures.positions(group).start + offset;
         let tally = &mut self.tallies[position];
         let weight = self.weight;
-        for (period_index, period) in self.periods[position].calendar.iter_mut().enumerate() {
+        for (period_index, period) in self.periods.calendar[position].iter_mut().enumerate() {
             let (months, _) = PERIODS[period_index];
             let before = period.add(month / months, downtime);
             // A period that ends after the trial does not count.
@@ -796,7 +800,8 @@ impl Books<'_> {
         let measure = &self.measures.of(group)[offset];
         let position = self.measures.positions(group).start + offset;
         let weight = self.weight;
-        for (period_index, period) in self.periods[position].elapsed.iter_mut().enumerate() {
+        self.periods.elapsed.resize(self.measures.len(), Default::default());
+        for (period_index, period) in self.periods.elapsed[position].iter_mut().enumerate() {
             let (months, _) = PERIODS[period_index];
             let before = period.add(month / months, downtime);
             if weight > 0.0 && period.number < self.window.periods(months) {
