@@ -1,8 +1,10 @@
 //! What it costs that services stay away after a failover.
 
 use super::amount::time;
+use super::repeated::with_others;
 use hadr_core::phrase::some_of;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The services and the user groups that a sentence names.
 const NAMED_SERVICES: usize = 3;
@@ -36,16 +38,19 @@ impl FailbackEffect {
 
 impl MissingFailback {
     /// `db never fails back, which costs staff 36 min of downtime a year (with a failback: staff 49 min → 13 min)`.
-    pub fn text(&self) -> String {
+    /// `equal_users` has, by user group, the number of equal ones that it stands for.
+    pub fn text(&self, equal_users: &BTreeMap<String, u32>) -> String {
         let services = some_of(&self.services, NAMED_SERVICES);
         let verb = if self.services.len() == 1 { "fails" } else { "fail" };
         let Some(first) = self.groups.first() else { return format!("{services} never {verb} back") };
+        let count = |group: &FailbackEffect| equal_users.get(&group.users).copied().unwrap_or(1);
         let change = |group: &FailbackEffect| {
-            format!("{} {} → {}", group.users, time(group.downtime), time(group.with_failback))
+            let users = with_others(&group.users, count(group));
+            format!("{users} {} → {}", time(group.downtime), time(group.with_failback))
         };
         format!(
             "{services} never {verb} back, which costs {} {} of downtime a year (with a failback: {})",
-            first.users,
+            with_others(&first.users, count(first)),
             time(first.saved()),
             some_of(self.groups.iter().map(change), NAMED_GROUPS)
         )

@@ -31,6 +31,9 @@ pub struct Standing {
     pub endless_outage: Option<EndlessOutage>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_failback: Option<MissingFailback>,
+    /// By user group of `missing_failback`: how many equal ones it stands for, itself included, if there are several.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub equal_users: BTreeMap<String, u32>,
 }
 
 impl Standing {

@@ -422,7 +422,7 @@ impl Weakness {
                 percent(*share),
                 time(*downtime)
             ),
-            MissingFailback(missing) => missing.text(),
+            MissingFailback(missing) => missing.text(&report.repeated().users),
             Unreached { others } => {
                 let (named, unnamed) = others.split_at(others.len().min(NAMED - 1));
                 let named: String = named.iter().map(|name| format!(", {name}")).collect();

@@ -33,7 +33,7 @@ impl Design {
         let has_profile = !is_assumed
             && ["failover", "health_check", "reschedule"].contains(&first_key)
             && self.states(&format!("{section}.{name}.{first_key}"));
-        let line = if is_default && !has_profile { None } else { self.line(path) };
+        let line = if is_default && !has_profile { None } else { self.deciding_line(path) };
         let has_one_mode = key.starts_with("failures.") && self.has_short_form(section, name);
         let written = if has_one_mode { key.rsplit('.').next().unwrap_or(key) } else { key };
 
@@ -59,6 +59,30 @@ impl Design {
     #[doc(hidden)]
     pub fn is_like_another(&self, service: &str) -> bool {
         self.origins.parents.contains_key(&format!("services.{service}"))
+    }
+
+    /// Like `line`, but a variant that repeats the key of an object only to reach something below it does not state it.
+    fn deciding_line(&self, path: &str) -> Option<usize> {
+        let own = self.line(path)?;
+        if self.name.is_empty() || !self.states(path) {
+            return Some(own);
+        }
+        let below = self.lines_below(path);
+        let mut inherited = Vec::new();
+        let mut changes_value = false;
+        for &(key, line) in below.iter().filter(|(key, _)| !key.contains('.')) {
+            // Only a merge puts a key before its object.
+            if line < own {
+                inherited.push(line);
+            } else {
+                let prefix = format!("{key}.");
+                changes_value |= !below.iter().any(|(other, _)| other.starts_with(&prefix));
+            }
+        }
+        let Some(first) = inherited.into_iter().min() else { return Some(own) };
+        // This key makes a failover manual, whatever else the variant changes.
+        let decider = below.iter().find(|(key, _)| *key == "decided_by");
+        Some(decider.map_or(if changes_value { own } else { first }, |&(_, line)| line))
     }
 
     /// (section, entry, key within that entry). The name of an entry may contain dots.

@@ -73,6 +73,12 @@ impl Runner<'_> {
         let subject = Subject::users(&missing.groups[0].users);
         let path = format!("services.{}.failover", missing.services[0]);
         report.add_finding(WeaknessKind::MissingFailback(missing.clone()).of(subject, path), None);
+        for group in &missing.groups {
+            let count = report.repeated().user_groups(&group.users);
+            if count > 1 {
+                report.standing_mut().equal_users.insert(group.users.clone(), count);
+            }
+        }
         report.standing_mut().missing_failback = Some(missing);
     }
 

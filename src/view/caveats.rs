@@ -27,6 +27,9 @@ pub(super) fn clauses(report: &Report, objective: &Verdict) -> Vec<String> {
         texts.push(format!("there is at least one miss in {}", how_many(years)));
     }
     texts.extend(notes(report, objective));
+    if scope::passes_only_in_hours(objective) {
+        texts.push("it does not cover failures outside its hours".into());
+    }
     texts.extend(scope::uncovered_loss(report, objective).map(|judged| format!("it is {judged}")));
     texts.extend(violations(report, objective).map(|[missed, _]| format!("it is {missed}")));
     texts.extend(findings::decisive_assumptions(report, objective));

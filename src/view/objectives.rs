@@ -2,7 +2,7 @@
 
 use super::alike::and_like_it;
 use super::table::{Cell, Ink, Table};
-use super::{how_often, outages, reason_lines, terms};
+use super::{how_often, outages, reason_lines, scope, terms};
 use hadr_core::ordering::CollectTree;
 use hadr_core::phrase::{one_line, plural, shell_option};
 use hadr_core::seconds::YEAR;
@@ -210,7 +210,11 @@ pub(super) fn violations(report: &Report, objective: &Verdict) -> Option<[String
 /// The note to show with an objective's result, if any.
 pub(super) fn note(report: &Report, objective: &Verdict) -> Option<String> {
     let Some(contract) = report.contract(objective) else {
-        return report.explanation(objective).or_else(|| standard_note(objective));
+        let mut notes = Vec::from_iter(report.explanation(objective).or_else(|| standard_note(objective)));
+        if scope::passes_only_in_hours(objective) {
+            notes.push("failures outside its hours are not covered".into());
+        }
+        return (!notes.is_empty()).then(|| notes.join("; "));
     };
     let mut notes = Vec::new();
     notes.extend(contract.years_with_miss.iter().map(|years| format!("at least one miss in {}", how_many(years))));

@@ -63,7 +63,8 @@ fn missing_failback(report: &Report, verdict: &Verdict) -> Option<String> {
     let missing = report.standing().missing_failback.as_ref()?;
     let Arithmetic::Annual(causes) = &report.reason(&verdict.name)?.arithmetic else { return None };
     let gains = missing.groups.iter().any(|group| group.users == causes.subject && group.saved() > 0.0);
-    (gains && !verdict.is_frequency()).then(|| format!("Behind these causes, {}.", missing.text()))
+    let equal_users = &report.repeated().users;
+    (gains && !verdict.is_frequency()).then(|| format!("Behind these causes, {}.", missing.text(equal_users)))
 }
 
 /// The section of a document. The objectives that are met are folded.

@@ -103,7 +103,8 @@ fn failback_warning<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard
     let mut lacking =
         designs.filter_map(|(title, design)| Some((title, design, design.standing.missing_failback.as_ref()?)));
     let (title, design, missing) = lacking.next()?;
-    let mut text = format!("A failback may change this result. In {}, {}.", terms::design(title), missing.text());
+    let effect = missing.text(&design.standing.equal_users);
+    let mut text = format!("A failback may change this result. In {}, {effect}.", terms::design(title));
     let cost = design.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
     if let Some((cost, saving)) = cost.zip(missing.saving.filter(|saving| *saving >= 1.0)) {
         text += &format!(" It would save about {} a year.", cost.rough_text(saving));

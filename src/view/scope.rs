@@ -92,6 +92,12 @@ pub(super) fn uncovered_loss(report: &Report, verdict: &Verdict) -> Option<Strin
     Some(format!("judged only after {}: {} loses {amount}", only_after(verdict)?, label::failure(report, &worst.when)))
 }
 
+/// Whether a PASS covers only the failures that start in its `hours`. Those of a utilization select load instead.
+pub(super) fn passes_only_in_hours(verdict: &Verdict) -> bool {
+    let has_hours = verdict.figure.as_ref().is_some_and(|figure| figure.measure.counted_share() < 1.0);
+    has_hours && verdict.verdict == Held::Met && !verdict.is_annual() && verdict.metric != Metric::Utilization
+}
+
 fn after(verdict: &Verdict) -> Option<Kind> {
     let mut conditions = verdict.figure.as_ref()?.measure.conditions.iter();
     conditions.find_map(|condition| if let Condition::After(kind) = condition { Some(*kind) } else { None })

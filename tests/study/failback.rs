@@ -200,3 +200,14 @@ fn a_clear_saving_is_found_if_the_estimates_choose_their_trials() {
         assert!(finding(&Study::new(&model).seed(seed).trials(0).run().unwrap()).is_some(), "seed {seed}");
     }
 }
+
+#[test]
+fn a_missing_failback_counts_the_equal_user_groups() {
+    let text = TWO_SITES
+        .must_replace("places: {", "places: {branch: {count: 5, failures: {}}, ")
+        .must_replace("links: {", "links: {line: {between: [east, branch], failures: {}}, ")
+        .must_replace("count: 100, in: east", "count: 100, in: branch");
+    let report = run(&text);
+    assert_says(&view::answer(&report, false), &["which costs eastern@branch-1 (and 4 like it)"]);
+    assert_eq!(report.standing().equal_users["eastern@branch-1"], 5);
+}

@@ -295,3 +295,28 @@ fn a_change_in_degraded_service_is_due_to_what_has_changed() {
     let report = hadr::Study::new(&crate::support::model(text)).trials(1).run().expect("a report");
     assert_says(&report.comparison.expect("a comparison").designs[1].says, &["full service), due to cache"]);
 }
+
+#[test]
+fn a_pass_with_hours_says_that_other_times_are_not_covered() {
+    let report = mean_times(ON_WEEKDAYS, &[]);
+    assert_says(&view::answer(&report, false), &["does not cover failures outside its hours"]);
+    let always = ON_WEEKDAYS.must_replace("at_most: 1 h, hours: Mon-Fri 09:00-12:00", "at_most: 1 day");
+    assert!(!view::answer(&mean_times(&always, &[]), false).contains("outside its hours"));
+}
+
+#[test]
+fn a_variant_is_cited_only_for_what_it_changes() {
+    let text = "hadr: 1
+services: {db: {instances: 2, failover: {decided_by: dba, replication: {asynchronous: {lag: 1 s}}}}}
+users: {staff: {count: 10, enter: db}}
+people: {dba: {notice: 5 min}, boss: {notice: 1 h}}
+what_if:
+  slow: {services: {db: {failover: {replication: {asynchronous: {lag: 9 s}}}}}}
+  boss: {services: {db: {failover: {decided_by: boss}}}}
+";
+    let model = model(text);
+    for (variant, line) in [("slow", 2), ("boss", 7)] {
+        let design = model.designs().iter().find(|design| design.name == variant).unwrap();
+        assert_eq!(design.locate("services.db.failover").line, Some(line), "{variant}");
+    }
+}

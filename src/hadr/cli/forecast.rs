@@ -9,6 +9,8 @@ use hadr::study::Phase;
 const FIRST_FORECAST: f64 = 1.0;
 /// The time constant with which the time left follows the rough forecast.
 const INERTIA: f64 = 4.0;
+/// While the time left falls, that constant is at most this share of the time so far, so a short study catches up.
+const EARLY_INERTIA: f64 = 0.25;
 /// The time left drifts toward at most twice itself, plus this.
 const HEADROOM: f64 = 5.0;
 
@@ -16,6 +18,8 @@ pub struct Forecast {
     /// The place of the current design, from 1, and the number of all.
     design: usize,
     designs: usize,
+    /// How many designs are simulated side by side; at least 1.
+    lanes: usize,
     design_began: f64,
     phase: Phase,
     phase_began: f64,
@@ -29,10 +33,11 @@ pub struct Forecast {
 }
 
 impl Forecast {
-    pub fn new() -> Self {
+    pub fn new(lanes: usize) -> Self {
         Self {
             design: 1,
             designs: 1,
+            lanes: lanes.max(1),
             design_began: 0.0,
             phase: Phase::Starts,
             phase_began: 0.0,
@@ -45,12 +50,14 @@ impl Forecast {
     }
 
     pub fn start_design(&mut self, now: f64, design: usize, designs: usize) {
-        let Self { updated, left, share, .. } = *self;
-        *self = Self { design, designs, design_began: now, phase_began: now, updated, left, share, ..Self::new() };
+        let Self { lanes, updated, left, share, .. } = *self;
+        let fresh = Self::new(lanes);
+        *self = Self { design, designs, design_began: now, phase_began: now, updated, left, share, ..fresh };
     }
 
     pub fn note_progress(&mut self, now: f64, phase: Phase, done: u64, expected: u64) {
-        if phase != self.phase {
+        // A count that starts again has a pace of its own.
+        if phase != self.phase || done < self.done {
             self.phase = phase;
             self.phase_began = now;
         }
@@ -69,7 +76,8 @@ impl Forecast {
             Some(before) => {
                 let counted_down = (before - elapsed).max(0.0);
                 let target = rough.min(2.0 * counted_down + HEADROOM);
-                target + (counted_down - target) * (-elapsed / INERTIA).exp()
+                let inertia = if target < counted_down { INERTIA.min(EARLY_INERTIA * now) } else { INERTIA };
+                target + (counted_down - target) * (-elapsed / inertia).exp()
             }
             None => rough,
         };
@@ -89,15 +97,16 @@ impl Forecast {
     }
 
     /// The rest of the phase at its own pace, the later phases in their usual proportion, and the later designs at the
-    /// mean pace of all so far.
+    /// mean pace of all so far. Designs that run side by side end at about the same time.
     fn rough_time_left(&self, now: f64) -> f64 {
         let in_phase = now - self.phase_began;
         // A phase that counts nothing is taken to be half done.
         let rest = if self.done == 0 { 1.0 } else { self.expected.saturating_sub(self.done) as f64 / self.done as f64 };
         let phase_left = in_phase * rest;
         let design_left = phase_left + later_phases(self.phase) * (now - self.design_began + phase_left);
-        let per_design = (now + design_left) / self.design as f64;
-        design_left + per_design * self.designs.saturating_sub(self.design) as f64
+        let begun = self.design.next_multiple_of(self.lanes).min(self.designs).max(1);
+        let per_design = (now + design_left) / begun as f64;
+        design_left + per_design * self.designs.saturating_sub(begun) as f64
     }
 }
 
@@ -136,7 +145,7 @@ mod tests {
 
     /// (time left, share) at each tenth of a second from 1 s on, for so many designs with those events.
     fn replay(designs: usize) -> Vec<(f64, f64)> {
-        let mut forecast = Forecast::new();
+        let mut forecast = Forecast::new(1);
         let mut shown = Vec::new();
         for tick in 0..200 * designs {
             let now = tick as f64 / 10.0;
@@ -154,16 +163,41 @@ mod tests {
         shown
     }
 
-    /// In 0.1 s it counts down by that, and drifts by at most 1 - exp(-0.1 / 4) < 2.5% of itself and the headroom.
+    /// In 0.1 s it counts down by that, and rises by at most 1 - exp(-0.1 / 4) < 2.5% of itself and the headroom. From
+    /// 16 s on, it falls no faster.
     #[test]
     fn the_time_left_does_not_jump_and_the_bar_only_fills() {
         for designs in [1, 5] {
-            for pair in replay(designs).windows(2) {
+            for (tick, pair) in (10..).zip(replay(designs).windows(2)) {
                 let [(left, share), (next_left, next_share)] = [pair[0], pair[1]];
-                assert!((next_left - left).abs() <= 0.1 + 0.025 * (left + HEADROOM), "{pair:?}");
+                let change = if tick < 160 { next_left - left } else { (next_left - left).abs() };
+                assert!(change <= 0.1 + 0.025 * (left + HEADROOM), "{pair:?}");
                 assert!(share < next_share && next_share < 1.0, "{pair:?}");
             }
         }
+    }
+
+    /// Half of the annual trials took 2 s, so the first design takes 4 s, as does each further set of designs.
+    #[test]
+    fn designs_that_run_side_by_side_share_their_time() {
+        for (lanes, expected) in [(1, 14.0), (2, 6.0), (8, 2.0)] {
+            let mut forecast = Forecast::new(lanes);
+            forecast.start_design(0.0, 1, 4);
+            forecast.note_progress(0.0, Annual, 0, 10);
+            forecast.note_progress(2.0, Annual, 5, 10);
+            forecast.advance(2.0);
+            assert_eq!(forecast.time_left(), Some(expected));
+        }
+    }
+
+    /// The second count is half done after 1 s. The later phases are taken to last as long as these 6 s.
+    #[test]
+    fn a_count_that_starts_again_has_its_own_pace() {
+        let mut forecast = Forecast::new(1);
+        forecast.note_progress(0.0, Failures, 4_000, 4_000);
+        forecast.note_progress(4.0, Failures, 50, 100);
+        forecast.advance(5.0);
+        assert_eq!(forecast.time_left(), Some(7.0));
     }
 
     /// Five designs take 100 s.

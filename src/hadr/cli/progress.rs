@@ -34,19 +34,23 @@ struct State {
     /// What is being simulated, as the beginning of the status.
     subject: String,
     progress: Option<Progress>,
+    /// Which count of the phase `progress` belongs to, from 1. A phase may count several sets of trials in turn.
+    pass: u32,
     /// None once the rest of the work cannot be foreseen.
     forecast: Option<Forecast>,
     has_shown_failures: bool,
 }
 
 impl Bar {
-    pub fn new() -> Self {
+    /// `lanes` is the number of designs that are simulated side by side.
+    pub fn new(lanes: usize) -> Self {
         let state = Arc::new(Mutex::new(State {
             began: Instant::now(),
             title: None,
             subject: String::new(),
             progress: None,
-            forecast: Some(Forecast::new()),
+            pass: 1,
+            forecast: Some(Forecast::new(lanes)),
             has_shown_failures: false,
         }));
         // The line is made for each frame, so the time left also counts down in a phase that reports nothing.
@@ -115,6 +119,10 @@ impl Bar {
 
     pub fn update(&self, progress: Progress) {
         let mut state = lock(&self.state);
+        state.pass = match state.progress {
+            Some(before) if before.phase == progress.phase => state.pass + u32::from(progress.done < before.done),
+            _ => 1,
+        };
         state.progress = Some(progress);
         let now = state.now();
         if let Some(forecast) = &mut state.forecast {
@@ -143,11 +151,11 @@ impl State {
             line = format!("{}{} ", "█".repeat(filled), "░".repeat(WIDTH - filled));
             line.extend(forecast.time_left().map(|left| format!("{} left, ", time(left.ceil().max(1.0)))));
         }
-        line + &self.subject + &self.progress.map_or("starting".into(), status)
+        line + &self.subject + &self.progress.map_or("starting".into(), |progress| status(progress, self.pass))
     }
 }
 
-fn status(Progress { phase, done, precision, .. }: Progress) -> String {
+fn status(Progress { phase, done, precision, .. }: Progress, pass: u32) -> String {
     let name = match phase {
         Phase::Failures => "failure",
         Phase::Annual => "annual",
@@ -156,7 +164,8 @@ fn status(Progress { phase, done, precision, .. }: Progress) -> String {
         _ => return "finding rare failures".into(),
     };
     let precision = precision.map(|precision| format!(", ±{}", percent(precision)));
-    format!("{} {name} trials{}", count(done as f64), precision.unwrap_or_default())
+    let pass = if pass > 1 { format!(" in pass {pass}") } else { String::new() };
+    format!("{} {name} trials{pass}{}", count(done as f64), precision.unwrap_or_default())
 }
 
 /// The verdicts on failures, below a line that says what they leave open. None if there are no such objectives, or if

@@ -17,7 +17,7 @@ pub fn supervise<T>(study: Study, work: impl FnOnce(&Study) -> T) -> T {
 
 /// `print` gets each explanation in progress, while the bar is hidden.
 pub fn supervise_with<T>(study: Study, print: &(dyn Fn(&Explanation) + Sync), work: impl FnOnce(&Study) -> T) -> T {
-    let bar = Bar::new();
+    let bar = Bar::new(study.designs_at_once());
     let on_event = |event: Event| match event {
         Event::Design { title, number, of } => bar.start_design(title, number, of),
         Event::Progress(progress) => bar.update(progress),

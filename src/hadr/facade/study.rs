@@ -151,6 +151,12 @@ impl<'a> Study<'a> {
         Self { on_event: Box::new(both), ..self }
     }
 
+    /// The most designs that it simulates side by side.
+    #[doc(hidden)]
+    pub fn designs_at_once(&self) -> usize {
+        if self.work_dir.is_some() { 1 } else { hadr_study::thread_count(self.threads) }
+    }
+
     /// Adds a callback for each finished block of trials.
     pub fn on_progress(self, callback: impl Fn(Progress) + Sync + 'a) -> Self {
         self.on_event(move |event| {
