@@ -145,7 +145,7 @@ impl<'a> Books<'a> {
 
     /// No copy has a use for the writes that follow a corruption.
     fn write(&mut self, state: &'a Instant, until: f64) {
-        if !state.services[self.index].is_written(self.partition) {
+        if !state.services[self.index].is_written(self.partition) || self.has_only_idle_callers(state) {
             return;
         }
         self.written.add(state.at, until);
@@ -157,6 +157,33 @@ impl<'a> Books<'a> {
                 disk.add(state.at, until);
             }
         }
+    }
+
+    /// Whether a cut separates the writers from the primaries of all callers. Their standbys have nothing to write.
+    fn has_only_idle_callers(&self, state: &'a Instant) -> bool {
+        let name = self.service.name;
+        if state.links.iter().all(|&is_up| is_up) || self.design.users.iter().any(|users| users.enter == name) {
+            return false;
+        }
+        let servers = self.replicas(state).iter().zip(self.servers(state));
+        let writers: Vec<_> = servers.filter(|(replica, _)| replica.is_writer).map(|(_, server)| server.site).collect();
+        let mut has_callers = false;
+        for (service, caller) in self.design.services.iter().zip(&state.services) {
+            if service.needs != Some(name) {
+                continue;
+            }
+            if service.failover.is_none() || caller.partitions.is_empty() {
+                return false;
+            }
+            has_callers = true;
+            for (replica, server) in caller.partitions.iter().flat_map(|replicas| replicas.iter().zip(&caller.servers))
+            {
+                if replica.is_primary && writers.iter().any(|&site| state.connects(server.site, site)) {
+                    return false;
+                }
+            }
+        }
+        has_callers
     }
 
     /// Gives each server what those that it reaches in a state can have sent by now.
