@@ -69,7 +69,8 @@ fn assert_met_as_with_all_cohorts(scenario: &str) {
     let [exact, merged] = [135, 1].map(|trials| verdicts(scenario, 1, Some(trials)));
     for (exact, merged) in exact.iter().zip(&merged) {
         assert_eq!((exact.verdict, merged.verdict), (Held::Met, Held::Met), "{scenario}");
-        assert!((merged.value / exact.value - 1.0).abs() < 1e-9, "{} for {}: {scenario}", merged.value, exact.value);
+        let error = (merged.value - exact.value).abs();
+        assert!(error <= 1e-9 * exact.value, "{} for {}: {scenario}", merged.value, exact.value);
     }
 }
 
