@@ -63,26 +63,26 @@ impl Design {
 
     /// Like `line`, but a variant that repeats the key of an object only to reach something below it does not state it.
     fn deciding_line(&self, path: &str) -> Option<usize> {
-        let own = self.line(path)?;
-        if self.name.is_empty() || !self.states(path) {
-            return Some(own);
+        let key_line = self.line(path)?;
+        let variant_lines = &self.origins.variant_lines;
+        if !self.states(path) || !variant_lines.contains(&key_line) {
+            return Some(key_line);
         }
         let below = self.lines_below(path);
         let mut inherited = Vec::new();
         let mut changes_value = false;
         for &(key, line) in below.iter().filter(|(key, _)| !key.contains('.')) {
-            // Only a merge puts a key before its object.
-            if line < own {
-                inherited.push(line);
-            } else {
+            if variant_lines.contains(&line) {
                 let prefix = format!("{key}.");
                 changes_value |= !below.iter().any(|(other, _)| other.starts_with(&prefix));
+            } else {
+                inherited.push(line);
             }
         }
-        let Some(first) = inherited.into_iter().min() else { return Some(own) };
+        let Some(first) = inherited.into_iter().min() else { return Some(key_line) };
         // This key makes a failover manual, whatever else the variant changes.
         let decider = below.iter().find(|(key, _)| *key == "decided_by");
-        Some(decider.map_or(if changes_value { own } else { first }, |&(_, line)| line))
+        Some(decider.map_or(if changes_value { key_line } else { first }, |&(_, line)| line))
     }
 
     /// (section, entry, key within that entry). The name of an entry may contain dots.

@@ -306,17 +306,32 @@ fn a_pass_with_hours_says_that_other_times_are_not_covered() {
 
 #[test]
 fn a_variant_is_cited_only_for_what_it_changes() {
-    let text = "hadr: 1
-services: {db: {instances: 2, failover: {decided_by: dba, replication: {asynchronous: {lag: 1 s}}}}}
+    let baseline = "services:
+  db:
+    instances: 2
+    failover:
+      decided_by: dba
+      replication: {asynchronous: {lag: 1 s}}
 users: {staff: {count: 10, enter: db}}
 people: {dba: {notice: 5 min}, boss: {notice: 1 h}}
-what_if:
-  slow: {services: {db: {failover: {replication: {asynchronous: {lag: 9 s}}}}}}
-  boss: {services: {db: {failover: {decided_by: boss}}}}
 ";
-    let model = model(text);
-    for (variant, line) in [("slow", 2), ("boss", 7)] {
-        let design = model.designs().iter().find(|design| design.name == variant).unwrap();
-        assert_eq!(design.locate("services.db.failover").line, Some(line), "{variant}");
+    let variants = "what_if:
+  slow: {services: {db: {failover: {replication: {asynchronous: {lag: 9 s}}}}}}
+  quick: {services: {db: {failover: {promotion: 1 s}}}}
+  boss:
+    services:
+      db:
+        failover:
+          decided_by: boss
+";
+    for text in [format!("hadr: 1\n{baseline}{variants}"), format!("hadr: 1\n{variants}{baseline}")] {
+        let model = model(&text);
+        for (variant, cited) in
+            [("slow", "decided_by: dba"), ("quick", "decided_by: dba"), ("boss", "decided_by: boss")]
+        {
+            let design = model.designs().iter().find(|design| design.name == variant).unwrap();
+            let line = design.locate("services.db.failover").line.unwrap();
+            assert_eq!(text.lines().nth(line - 1).unwrap().trim(), cited, "{variant}:\n{text}");
+        }
     }
 }
