@@ -9,8 +9,6 @@ use hadr::study::Phase;
 const FIRST_FORECAST: f64 = 1.0;
 /// The time constant with which the time left follows the rough forecast.
 const INERTIA: f64 = 4.0;
-/// While the time left falls, that constant is at most this share of the time so far, so a short study catches up.
-const EARLY_INERTIA: f64 = 0.25;
 /// The time left drifts toward at most twice itself, plus this.
 const HEADROOM: f64 = 5.0;
 
@@ -76,8 +74,7 @@ impl Forecast {
             Some(before) => {
                 let counted_down = (before - elapsed).max(0.0);
                 let target = rough.min(2.0 * counted_down + HEADROOM);
-                let inertia = if target < counted_down { INERTIA.min(EARLY_INERTIA * now) } else { INERTIA };
-                target + (counted_down - target) * (-elapsed / inertia).exp()
+                target + (counted_down - target) * (-elapsed / INERTIA).exp()
             }
             None => rough,
         };
@@ -104,7 +101,8 @@ impl Forecast {
         let rest = if self.done == 0 { 1.0 } else { self.expected.saturating_sub(self.done) as f64 / self.done as f64 };
         let phase_left = in_phase * rest;
         let design_left = phase_left + later_phases(self.phase) * (now - self.design_began + phase_left);
-        let begun = self.design.next_multiple_of(self.lanes).min(self.designs).max(1);
+        // The current design is the first that has not ended, so the other lanes have begun later ones.
+        let begun = (self.design + self.lanes - 1).min(self.designs).max(1);
         let per_design = (now + design_left) / begun as f64;
         design_left + per_design * self.designs.saturating_sub(begun) as f64
     }
@@ -163,15 +161,13 @@ mod tests {
         shown
     }
 
-    /// In 0.1 s it counts down by that, and rises by at most 1 - exp(-0.1 / 4) < 2.5% of itself and the headroom. From
-    /// 16 s on, it falls no faster.
+    /// In 0.1 s it counts down by that, and drifts by at most 1 - exp(-0.1 / 4) < 2.5% of itself and the headroom.
     #[test]
     fn the_time_left_does_not_jump_and_the_bar_only_fills() {
         for designs in [1, 5] {
-            for (tick, pair) in (10..).zip(replay(designs).windows(2)) {
+            for pair in replay(designs).windows(2) {
                 let [(left, share), (next_left, next_share)] = [pair[0], pair[1]];
-                let change = if tick < 160 { next_left - left } else { (next_left - left).abs() };
-                assert!(change <= 0.1 + 0.025 * (left + HEADROOM), "{pair:?}");
+                assert!((next_left - left).abs() <= 0.1 + 0.025 * (left + HEADROOM), "{pair:?}");
                 assert!(share < next_share && next_share < 1.0, "{pair:?}");
             }
         }
@@ -188,6 +184,17 @@ mod tests {
             forecast.advance(2.0);
             assert_eq!(forecast.time_left(), Some(expected));
         }
+    }
+
+    /// Two lanes have begun the last two of five designs, so only the rest of the fourth is left.
+    #[test]
+    fn a_lane_that_is_free_has_begun_the_next_design() {
+        let mut forecast = Forecast::new(2);
+        forecast.start_design(30.0, 4, 5);
+        forecast.note_progress(30.0, Annual, 0, 10);
+        forecast.note_progress(32.0, Annual, 5, 10);
+        forecast.advance(32.0);
+        assert_eq!(forecast.time_left(), Some(2.0));
     }
 
     /// The second count is half done after 1 s. The later phases are taken to last as long as these 6 s.
