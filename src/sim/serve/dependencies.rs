@@ -1,0 +1,73 @@
+//! What the dependencies of a placement allow: its level, and the start of its instances.
+
+use super::Serve;
+use crate::engine::on_grid;
+use crate::health::Health;
+use crate::journal::Label;
+use crate::order::{Event, Moment};
+use crate::system::{Instance, Level, Placement, Service, System};
+
+impl Serve {
+    /// Updates the level that its dependencies and data allow each placement of a service. Returns whether any changed.
+    #[inline]
+    pub(super) fn update_placements(
+        &mut self,
+        service: Service,
+        at: &mut Moment,
+        system: &System,
+        health: &Health,
+    ) -> bool {
+        let spec = system.service(service);
+        let mut has_changed = false;
+        for placement in spec.placements() {
+            if system.placement(placement).needs.is_empty() && spec.data.is_none() {
+                continue;
+            }
+            let mut allowed = self.dependency_level(placement, at, system, health);
+            if spec.data.is_some() && self.storage.lacks_data(placement, system, health) {
+                allowed = Level::Nothing;
+            }
+            has_changed |= self.allowed[placement] != allowed;
+            self.allowed[placement] = allowed;
+        }
+        has_changed
+    }
+
+    /// The level that the dependencies of a placement allow. An unavailable dependency has no effect until its
+    /// `tolerate` time has passed.
+    fn dependency_level(&mut self, placement: Placement, at: &mut Moment, system: &System, health: &Health) -> Level {
+        let spec = system.placement(placement);
+        let mut allowed = Level::Full;
+        for (index, need) in spec.needs.iter().enumerate() {
+            let levels = self.options(need).map(|option| self.level_for_caller(option, placement, system, health));
+            let best = levels.max().unwrap_or(Level::Full);
+            let since = &mut self.unavailable_since[placement][index];
+            if best > Level::Nothing {
+                *since = f64::INFINITY;
+                allowed = allowed.min(best);
+                continue;
+            }
+            if *since == f64::INFINITY {
+                *since = at.now;
+                if need.tolerate > 0.0 {
+                    at.set_timer_in(
+                        need.tolerate,
+                        Event::ToleranceExpired(placement),
+                        Label::Tolerance(placement, index as u32),
+                    );
+                }
+            }
+            if at.now >= on_grid(*since + need.tolerate) {
+                allowed = allowed.min(if need.limits { Level::Limited } else { Level::Nothing });
+            }
+        }
+        allowed
+    }
+
+    /// Whether the startup dependencies of an instance are available.
+    pub(super) fn may_start(&self, instance: Instance, system: &System, health: &Health) -> bool {
+        let spec = system.placement(health.placement_of(instance, system));
+        let works = |option| self.level(option, spec.site, system, health) > Level::Nothing;
+        spec.to_start.iter().all(|need| self.options(need).any(works))
+    }
+}

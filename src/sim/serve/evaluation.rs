@@ -1,0 +1,234 @@
+//! Evaluates the services that a change concerns, dependencies first, until no level changes.
+
+use super::Serve;
+use crate::health::Health;
+use crate::order::{Moment, Order};
+use crate::system::graph::IdSet;
+use crate::system::{Command, Placement, Service, System};
+
+/// A dependency cycle that has not settled after this many changes per service never will.
+const MAX_CHANGES_PER_SERVICE: usize = 64;
+
+impl Serve {
+    /// Runs the stage: re-evaluates the services that health changes affect, dependencies first. Then orders the start
+    /// of waiting instances whose startup dependencies are met.
+    #[inline]
+    pub(crate) fn update(&mut self, at: &mut Moment, system: &System, health: &Health) {
+        for &instance in health.decisive() {
+            self.queue_with_clusters(system.service_of(instance), system);
+        }
+        if health.reach_changed() {
+            self.queue_after_network_change(system, health);
+        }
+        if health.paths_changed() {
+            self.network_updates = self.network_updates.wrapping_add(1);
+        }
+        let has_changes = self.touched.first().is_some();
+        if has_changes {
+            self.evaluate_all(at, system, health);
+            // Callers are evaluated after their dependencies, so their roles are known only now.
+            if !self.partly_reached.is_empty() {
+                self.follow_roles_of_callers(system, health);
+                self.evaluate_all(at, system, health);
+            }
+        }
+        if system.has_bandwidths && (has_changes || health.paths_changed() || self.write_steps.valid_until <= at.now) {
+            self.share_links(at, system, health);
+        }
+        if !system.is_plain {
+            let starts = health.waiting().filter(|&instance| self.may_start(instance, system, health));
+            at.orders.extend(starts.map(|instance| Order::Command(Command::Start(instance))));
+        }
+        self.steer_boots(at, system, health);
+    }
+
+    /// Queues a service for evaluation, along with the failover groups in which it takes part.
+    #[inline]
+    fn queue_with_clusters(&mut self, service: Service, system: &System) {
+        self.queue(service, system);
+        // A single instance may be a voter, so these groups can change even if the level of the service does not.
+        let groups = &system.service(service).groups;
+        for &group in groups {
+            self.queue(system.failover_group(group).service, system);
+        }
+    }
+
+    #[cold]
+    fn queue_after_network_change(&mut self, system: &System, health: &Health) {
+        for service in system.graph.by_site.affected_services(health.changed_sites()) {
+            self.queue_with_clusters(service, system);
+        }
+    }
+
+    #[cold]
+    pub(super) fn touch_all(&mut self, system: &System) {
+        for service in 0..system.services.len() as Service {
+            self.touch(service, system);
+        }
+    }
+
+    /// Evaluates the queued services until no level changes. Each change queues the services that depend on it.
+    #[cold]
+    fn evaluate_all(&mut self, at: &mut Moment, system: &System, health: &Health) {
+        self.apply_deferred(at, system, health);
+        self.settled.follow(health);
+
+        // `evaluate` sees only the level for a client that reaches every site. During a network split, the level for
+        // one site can change without it, so even a service that seems unchanged must notify its dependents.
+        let varies_by_site = health.has_network_split() || health.reach_changed();
+        // If sites are only down, those that are up agree on most levels.
+        let may_agree = !health.may_separate_running_sites() && !health.reach_changed();
+        // Votes and startup dependencies can form cycles, so a service does that only once after each real change.
+        let mut notified_since_change: IdSet<Service> = IdSet::default();
+        let mut change_count = 0;
+
+        while let Some(service) = self.take_touched(system) {
+            self.evaluations[service] = self.evaluations[service].wrapping_add(1);
+            let is_settled = self.is_settled(service, system, health);
+            let mut has_changed = false;
+            if is_settled {
+                debug_assert!(
+                    self.level[service] == self.level_from(service, system.anywhere(), system, health),
+                    "the level of a settled service has changed"
+                );
+            } else {
+                // This comes first, because the evaluation may touch the service itself.
+                self.settled.insert(service);
+                has_changed = self.evaluate(service, at, system, health);
+            }
+            if has_changed {
+                self.settled.remove(service);
+                notified_since_change.clear();
+                change_count += 1;
+                if change_count > MAX_CHANGES_PER_SERVICE * system.services.len() {
+                    self.oscillates = true;
+                }
+            }
+            if self.oscillates {
+                // The levels will never settle. Nobody is notified any more, so that the queue runs empty.
+                continue;
+            }
+            if has_changed {
+                self.notify(service, system);
+            } else if varies_by_site && !notified_since_change.contains(service) {
+                notified_since_change.insert(service);
+                if may_agree && self.passes_on_only_its_level(service, system) {
+                    self.record_change(service, system);
+                } else if is_settled {
+                    self.notify_again(service, system);
+                } else {
+                    self.notify(service, system);
+                }
+            }
+        }
+    }
+
+    /// Whether others see nothing of a service but its cached level, as long as all running sites reach each other.
+    fn passes_on_only_its_level(&self, service: Service, system: &System) -> bool {
+        let spec = system.service(service);
+        let is_standalone = spec.members.is_empty()
+            && spec.owners.is_empty()
+            && spec.groups.iter().all(|&group| system.failover_group(group).service == service);
+        let is_limited = self.has_limited_standbys && self.has_degraded_standby(service, system);
+        is_standalone && !is_limited && !spec.instances.is_empty() && !system.has_bandwidths
+    }
+
+    fn apply_deferred(&mut self, at: &mut Moment, system: &System, health: &Health) {
+        for (group, change) in std::mem::take(&mut self.deferred) {
+            self.apply(group, change, at, system, health);
+        }
+    }
+
+    /// Takes the next service from the queue, dependencies first. One that was queued several times is taken once.
+    #[inline]
+    fn take_touched(&mut self, system: &System) -> Option<Service> {
+        let depth = self.touched.pop()?;
+        Some(system.order[depth as usize])
+    }
+
+    /// Re-evaluates one service: its data, dependencies, spares, failover groups and level, in that order because each
+    /// builds on those before it. Returns whether anything changed.
+    #[inline(never)]
+    fn evaluate(&mut self, service: Service, at: &mut Moment, system: &System, health: &Health) -> bool {
+        let spec = system.service(service);
+        let mut has_changed = false;
+        if spec.data.is_some() {
+            has_changed |= self.advance_data(service, at, system, health);
+        }
+
+        has_changed |= self.update_placements(service, at, system, health);
+        if !spec.members.is_empty() {
+            has_changed |= self.update_spares(service, at, system, health);
+        }
+        if !spec.partitions.is_empty() {
+            // A corruption reaches the members that were connected until this instant, and those that are from now on.
+            let may_spread = self.storage.has_corruption() && !spec.members.is_empty();
+            if may_spread {
+                self.corrupt_members(service, at, system, health);
+            }
+            has_changed |= self.update_cluster(service, has_changed, at, system, health);
+            if may_spread {
+                self.corrupt_members(service, at, system, health);
+            }
+        }
+        let level = self.level_from(service, system.anywhere(), system, health);
+        has_changed |= self.level[service] != level;
+        self.level[service] = level;
+        if spec.data.is_some() {
+            has_changed |= self.review_data(service, at, system, health);
+        }
+        has_changed
+    }
+
+    /// Tells the later stages that a service may have changed.
+    #[inline]
+    fn record_change(&mut self, service: Service, system: &System) {
+        self.mark_changed(service);
+        let partitions = &system.service(service).partitions;
+        if partitions.len() == 1 {
+            self.updates.push(partitions.start);
+        }
+    }
+
+    /// Queues everything that depends on a service.
+    pub(super) fn notify(&mut self, service: Service, system: &System) {
+        let spec = system.service(service);
+        if (self.storage.has_destruction() || self.storage.has_corruption()) && !spec.members.is_empty() {
+            for member in self.storage.damaged_members(service, system) {
+                self.touch(member, system);
+            }
+        }
+        if system.has_bandwidths && (self.storage.has_destruction() || self.storage.has_corruption()) {
+            for other in self.storage.restores_behind(service, system) {
+                self.touch(other, system);
+            }
+        }
+        self.record_change(service, system);
+        self.touch_callers(service, system);
+        for &owner in &spec.owners {
+            self.touch(owner, system);
+        }
+        for &group in &spec.groups {
+            let other = system.failover_group(group).service;
+            if other != service {
+                self.touch(other, system);
+            }
+        }
+    }
+
+    /// Queues the services whose dependencies can point at this one.
+    #[inline]
+    pub(super) fn touch_callers(&mut self, service: Service, system: &System) {
+        let service_of = |placement: &Placement| system.placement(*placement).service;
+        for of_caller in system.service(service).callers.chunk_by(|a, b| service_of(a) == service_of(b)) {
+            let caller = service_of(&of_caller[0]);
+            self.touch(caller, system);
+            // A startup dependency does not change the level of a cold member, but whether its owner can start it.
+            if !system.placement(of_caller[0]).to_start.is_empty() {
+                for &owner in &system.service(caller).owners {
+                    self.touch(owner, system);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+//! The level that a service can provide to a site, from its instances, its members or its partitions.
+
+use super::Serve;
+use crate::health::Health;
+use crate::system::{Group, Level, Placement, Service, Site, System, Who};
+use hadr_scenario::model::StandbyServes;
+
+impl Serve {
+    /// The level that a service can provide to a client at the site `from`.
+    #[inline]
+    pub fn level(&self, service: Service, from: Site, system: &System, health: &Health) -> Level {
+        // The cached level does not hold if sites differ: in a network split, or while a standby serves in degraded
+        // mode.
+        if health.has_network_split() || (self.has_limited_standbys && self.has_degraded_standby(service, system)) {
+            self.level_from(service, from, system, health)
+        } else {
+            self.level[service]
+        }
+    }
+
+    #[inline(always)]
+    pub(super) fn has_degraded_standby(&self, service: Service, system: &System) -> bool {
+        !system.service(service).partitions.is_empty() && self.has_degraded_partition(service, system)
+    }
+
+    fn has_degraded_partition(&self, service: Service, system: &System) -> bool {
+        let may_be_limited = |&group: &Group| system.failover_group(group).standby_serves == StandbyServes::Limited;
+        let limited = |group: Group| !self.partition(group).degraded().is_empty();
+        system.partitions_of(service).take_while(may_be_limited).any(limited)
+    }
+
+    /// `level` for the dependency of a placement that is being evaluated.
+    ///
+    /// If only sites are down, those that are up all see the cached level. That is current for a service which comes
+    /// earlier in the order of evaluation, and is queued for each change of its instances.
+    #[inline]
+    pub(super) fn level_for_caller(
+        &self,
+        service: Service,
+        caller: Placement,
+        system: &System,
+        health: &Health,
+    ) -> Level {
+        let placement = system.placement(caller);
+        let from = placement.site;
+        if health.has_network_split() && !health.may_separate_running_sites() && health.can_reach(from, from) {
+            let spec = system.service(service);
+            let is_current = spec.each_counts && spec.depth < system.service(placement.service).depth;
+            let is_limited = self.has_limited_standbys && self.has_degraded_standby(service, system);
+            if is_current && spec.members.is_empty() && !is_limited {
+                debug_assert!(self.level[service] == self.level_from(service, from, system, health), "a stale level");
+                return self.level[service];
+            }
+        }
+        self.level(service, from, system, health)
+    }
+
+    #[inline(never)]
+    pub(super) fn level_from(&self, service: Service, from: Site, system: &System, health: &Health) -> Level {
+        let spec = system.service(service);
+        // A site that is down reaches no instance.
+        if !health.can_reach(from, from) && spec.members.is_empty() && !spec.instances.is_empty() {
+            return Level::Nothing;
+        }
+        if !spec.partitions.is_empty() || !spec.members.is_empty() {
+            return self.level_of_members(service, from, system, health);
+        }
+        let mut up = 0;
+        let mut best = Level::Nothing;
+        for placement in spec.placements() {
+            let up_here = health.up_at(placement);
+            let allowed = self.fine(placement);
+            if up_here > 0 && allowed > Level::Nothing && health.can_reach(from, system.placement(placement).site) {
+                up += up_here;
+                best = best.max(allowed);
+            }
+        }
+        if up >= spec.min_available { best } else { Level::Nothing }
+    }
+
+    #[inline(never)]
+    fn level_of_members(&self, service: Service, from: Site, system: &System, health: &Health) -> Level {
+        let spec = system.service(service);
+        if !spec.partitions.is_empty() {
+            // A partitioned service has the level of its best partition.
+            let mut best = Level::Nothing;
+            for group in spec.partitions.clone() {
+                best = best.max(self.level_of_partition(group, from, system, health));
+                if best == Level::Full {
+                    break;
+                }
+            }
+            return best;
+        }
+        let levels = self.serving(service, system).map(|member| self.level(member, from, system, health));
+        let mut working = 0;
+        let mut best = Level::Nothing;
+        for level in levels.filter(|&level| level > Level::Nothing) {
+            working += 1;
+            best = best.max(level);
+        }
+        if working >= spec.min_available { best } else { Level::Nothing }
+    }
+
+    fn level_of_partition(&self, group: Group, from: Site, system: &System, health: &Health) -> Level {
+        let Some((node, level)) = self.server(group, from, system, health) else {
+            return Level::Nothing;
+        };
+        match system.node(group, node) {
+            Who::Instance(instance) => level.min(self.fine(health.placement_of(instance, system))),
+            Who::Service(member) => level.min(self.level(member, from, system, health)),
+            Who::Managed => level,
+        }
+    }
+}
