@@ -1,0 +1,52 @@
+//! Follows the steps in the demand of user groups, which come from profiles and from scripted surges.
+
+use crate::order::Moment;
+use crate::system::System;
+use crate::system::graph::{DemandStep, Graph, UserGroupId};
+use crate::traffic::{Traffic, Window};
+use hadr_core::event::{EventKind, Subject};
+
+impl Traffic {
+    /// Takes effect at the next start.
+    pub(crate) fn set_window(&mut self, window: Window) {
+        self.demand.window = window;
+    }
+
+    /// For traffic that has just started, with a window that opens at the same time.
+    pub(crate) fn resize_window(&mut self, window: Window, now: f64, graph: &Graph) {
+        self.set_window(window);
+        let changes = self.demand.sample(now, graph);
+        assert!(changes.is_empty(), "demand begins at the same levels");
+    }
+
+    #[cold]
+    pub(super) fn follow_profiles(&mut self, now: f64, graph: &Graph) {
+        for (group, factor) in self.demand.sample(now, graph) {
+            self.scale(group, factor, graph);
+        }
+    }
+
+    /// Handles the beginning or the end of a scripted change of demand.
+    pub(crate) fn step_demand(&mut self, step: DemandStep, at: &mut Moment, system: &System) {
+        let graph = &system.graph;
+        match step {
+            DemandStep::Begin(surge) => self.demand.surges.push(surge),
+            DemandStep::End(surge) => self.demand.surges.retain(|&other| other != surge),
+        }
+        for &group in &graph.surges[step.surge()].groups {
+            let (factor, before) = self.demand.follow_surges(group, graph);
+            self.scale(group, factor / before, graph);
+            at.log_event(|| EventKind::DemandChanged { factor }.of(Subject::users(&system.user_group(group.0).name)));
+        }
+        self.has_work = true;
+    }
+
+    /// Follows a step in the demand of a group. The additional users need not sign in.
+    fn scale(&mut self, group: UserGroupId, factor: f64, graph: &Graph) {
+        self.invalidate_entries(group);
+        for &flow in &graph.groups[group].flows {
+            self.pools.scale(flow, factor, graph);
+            self.routing.scale(flow, factor, graph);
+        }
+    }
+}

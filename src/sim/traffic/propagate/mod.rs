@@ -1,0 +1,228 @@
+//! Takes the changes of an instant through views, routes and pools, and touches only what depends on them.
+//!
+//! A pass has three parts. `collect_news` and `collect_changes` mark what is stale. `propagate` updates views, entries,
+//! pools and features in this order, each of which may mark later ones. Then come feedback and crashes from overload.
+//! A view that only gains or loses an instance skips all that: see `Steady`.
+
+mod demand_steps;
+mod pools;
+mod stale;
+mod steady;
+mod views;
+
+use super::context::{Context, Stages};
+use super::headroom::absorbs_peak;
+use super::{GroupStatus, Traffic};
+use crate::admissions::Stragglers;
+use crate::order::Moment;
+use crate::system::graph::{PoolId, UserGroupId};
+use crate::system::{Service, System, UserGroup};
+use crate::watch::InstanceNews;
+pub(super) use steady::Steady;
+
+/// The load of features can move users by spill-over, which moves the features. This ends such a loop.
+const MAX_FEATURE_ROUNDS: u32 = 64;
+
+impl Traffic {
+    /// Places all users at their healthy entries, without sign-in delay.
+    pub fn start(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+        self.end_instant();
+        self.news.clear();
+        self.groups.fill(GroupStatus::default());
+        self.impairments.reset();
+        self.tolerances.reset();
+        self.idle_tolerances.reset();
+        self.demand.reset(at.now, &system.graph);
+        self.views.reset();
+        self.routing.reset(&system.graph);
+        self.pools.reset();
+        self.invalidate_all(&system.graph);
+        self.starting = true;
+        if !system.graph.gated.is_empty() {
+            self.update_lockouts(&Context::new(system, stages));
+        }
+        self.propagate(at, &Context::new(system, stages));
+        if system.graph.has_feedback() {
+            self.start_backlogs(at.now, &Context::new(system, stages));
+            self.settle_feedback(at, &Context::new(system, stages));
+        }
+        self.starting = false;
+    }
+
+    /// Ends an instant.
+    #[inline]
+    pub fn end_instant(&mut self) {
+        self.changed_pools.clear();
+        if !self.changed_groups.is_empty() {
+            for group in self.changed_groups.drain(..) {
+                self.groups[UserGroupId(group)].changed = false;
+            }
+        }
+        if !self.crashes.is_empty() {
+            self.crashes.clear();
+        }
+    }
+
+    /// Receives the results of health checks.
+    #[inline]
+    pub fn listen(&mut self, news: &mut Vec<InstanceNews>) {
+        std::mem::swap(&mut self.news, news);
+    }
+
+    /// Handles a retry or sign-in event of a service.
+    pub fn wake(&mut self, service: Service, system: &System) {
+        let flows = system.graph.pools[PoolId(service)].flows;
+        for (id, flow) in flows.iter().zip(&self.pools.flows[flows]) {
+            if !flow.is_fully_served() {
+                self.routing.pending.insert(id);
+            }
+        }
+        self.has_work = true;
+    }
+
+    /// Handles a step in the move of a user group to other entries.
+    pub fn moves(&mut self, user_group: UserGroup, _: &mut Moment, _: &System, _: &Stages) {
+        self.stale_entries.insert(UserGroupId(user_group));
+        self.has_work = true;
+    }
+
+    /// Counts the users who have signed in since the last instant.
+    pub fn advance(&mut self, now: f64, system: &System) {
+        while let Some(flow) = self.pools.signing_in.pop() {
+            self.pools.finish_sign_in(flow, now, &system.graph);
+            self.routing.pending.insert(flow);
+            self.group_changed(system.graph.flows[flow].group);
+            self.pool_changed(system.graph.flows[flow].pool);
+        }
+        self.has_work = true;
+    }
+
+    /// Takes the users whom `advance` has counted to the pools downstream.
+    pub(crate) fn forward_signed_in(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+        self.propagate(at, &Context::new(system, stages));
+    }
+
+    /// Applies the changes of the upstream stages.
+    #[inline]
+    pub fn settle(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+        if let [news] = self.news[..]
+            && self.can_absorb(news, stages)
+        {
+            self.absorb(news, stages);
+            self.news.clear();
+        }
+        // A bitwise or takes no branches, and this runs in every instant.
+        let changes = self.news.len()
+            | stages.serve.changed().len()
+            | stages.watch.checks.finds.len()
+            | stages.watch.entries.changed.len();
+        if changes != 0 || self.has_work || stages.health.reach_changed() || !system.is_plain {
+            self.settle_changes(at, system, stages);
+        }
+    }
+
+    /// `settle`, after these checks of whole pools have passed.
+    pub(crate) fn admit(&mut self, stragglers: &Stragglers, at: &mut Moment, system: &System, stages: &Stages) {
+        for view in system.graph.views.ids() {
+            let is_admitted = self.views.all[view].monitor.admit(stragglers, at.now);
+            if is_admitted {
+                self.stale_views.insert(view);
+            }
+        }
+        self.settle_changes(at, system, stages);
+    }
+
+    #[inline(never)]
+    fn settle_changes(&mut self, at: &mut Moment, system: &System, stages: &Stages) {
+        let cx = &Context::new(system, stages);
+        if !self.news.is_empty() {
+            self.collect_news(stages);
+        }
+        self.collect_changes(cx);
+        if !at.ramps.active.is_empty() {
+            self.take_due_steps(at);
+        }
+        if self.demand.valid_until <= at.now {
+            self.follow_profiles(at.now, cx.graph);
+        }
+        self.propagate(at, cx);
+        if cx.graph.has_feedback() {
+            self.settle_feedback(at, cx);
+        }
+        if !cx.graph.gated.is_empty() {
+            self.record_disconnections(system, stages);
+        }
+        while let Some(pool) = self.at_risk.pop() {
+            self.crash_overloaded(pool, at, cx);
+        }
+        // While profiles apply, every instant has to sample them.
+        let follows_profiles = self.demand.valid_until < f64::INFINITY;
+        self.has_work = follows_profiles;
+        if follows_profiles {
+            let mut pools = cx.graph.load_dependent.iter();
+            let may_queue = !self.backlogs_absorb_peak(cx.graph);
+            self.demand.schedule_step(at, |demand| {
+                may_queue || !pools.all(|&pool| absorbs_peak(pool, demand, &self.pools, &self.views, cx))
+            });
+        }
+    }
+
+    /// Views depend on no demand, so they come first. Demand then moves from callers to their dependencies.
+    pub(super) fn propagate(&mut self, at: &mut Moment, cx: &Context) {
+        while let Some(view) = self.stale_views.pop() {
+            self.update_view(view, at, cx);
+        }
+        self.news.clear();
+        while let Some(group) = self.stale_entries.pop() {
+            self.update_entries(group, at, cx);
+        }
+        for round in 0.. {
+            while let Some(flow) = self.routing.pending.first() {
+                self.update_pool(cx.graph.flows[flow].pool, at, cx);
+            }
+            if self.stale_features.first().is_none() || round == MAX_FEATURE_ROUNDS {
+                return;
+            }
+            while let Some(group) = self.stale_features.pop() {
+                if std::mem::take(&mut self.groups[group].reroutes_features) {
+                    self.routing.route_features(group, self.demand.amount(group), &self.views, cx);
+                }
+                self.groups[group].home = self.routing.home(group, cx.graph);
+                self.group_changed(group);
+            }
+        }
+    }
+
+    /// Sends the demand of a user group to those of its entries that can have changed.
+    fn update_entries(&mut self, group: UserGroupId, at: &mut Moment, cx: &Context) {
+        let reroutes = std::mem::take(&mut self.groups[group].reroutes_entries);
+        for (number, entry) in cx.graph.groups[group].entries.iter().enumerate() {
+            let has_moved = self.routing.migrate(group, number, at, cx);
+            if !has_moved && !reroutes {
+                continue;
+            }
+            let is_entry_point = number == 0;
+            let amount = if is_entry_point { self.demand.pulled(group) } else { self.demand.amount(group) };
+            self.routing.enter(entry, amount, &self.pools, &self.views, cx);
+            // Features follow where users are served, which the users' own dependencies do not affect.
+            self.groups[group].reroutes_features |= is_entry_point;
+        }
+        self.groups[group].reroutes_features |= reroutes;
+        self.stale_features.insert(group);
+    }
+
+    #[inline]
+    pub(super) fn group_changed(&mut self, group: UserGroupId) {
+        if !self.groups[group].changed {
+            self.groups[group].changed = true;
+            self.changed_groups.push(group.0);
+        }
+    }
+
+    #[inline]
+    fn pool_changed(&mut self, pool: PoolId) {
+        if self.changed_pools.last() != Some(&pool) {
+            self.changed_pools.push(pool);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! The fast path, for a view that only gains or loses an instance.
+
+use crate::system::graph::{FlowId, Graph, Ids, PoolId, TargetId, ViewId};
+use crate::traffic::Traffic;
+use crate::traffic::context::Stages;
+use crate::watch::InstanceNews;
+
+/// What the fast path needs of a view. While an elastic view serves all its users, a repair or an instantly detected
+/// failure changes only its instance count.
+#[derive(Clone, Copy, Default)]
+pub(in crate::traffic) struct Steady {
+    /// The fast path applies while at least this many instances serve; `u32::MAX` if it does not apply.
+    pub min_serving: u32,
+    pool: PoolId,
+    target: TargetId,
+    /// The flows of the view if its pool consumes a backlog; otherwise none.
+    consumer_flows: Ids<FlowId>,
+}
+
+impl Traffic {
+    /// Whether the fast path applies to the only change in a view.
+    #[inline(always)]
+    pub(super) fn can_absorb(&self, news: InstanceNews, stages: &Stages) -> bool {
+        let checks = &stages.watch.checks;
+        let min_serving = self.steady[ViewId(news.view)].min_serving;
+        !news.traps && checks.open(news.view) >= min_serving && checks.any_healthy(news.view)
+    }
+
+    /// The fast path: updates only the instance count of a view.
+    #[inline(always)]
+    pub(super) fn absorb(&mut self, news: InstanceNews, stages: &Stages) {
+        let view = ViewId(news.view);
+        let steady = self.steady[view];
+        let serving = stages.watch.checks.open(news.view);
+        self.views.all[view].serving = serving;
+        self.views.targets[steady.target].serving = serving;
+        self.requested.invalidate(steady.consumer_flows.iter());
+        self.pool_changed(steady.pool);
+    }
+
+    #[inline]
+    pub(super) fn update_steady(&mut self, id: ViewId, graph: &Graph) {
+        let spec = &graph.views[id];
+        let view = &self.views.all[id];
+        let is_steady = spec.is_elastic
+            && view.serving > 0
+            && (!spec.is_monitored || view.monitor.health == 1.0)
+            && self.pools.flows[spec.flows].iter().all(|flow| flow.is_fully_served());
+        let min_serving = if is_steady { graph.pools[spec.pool].min_available } else { u32::MAX };
+        let consumer_flows = if graph.is_consumer(spec.pool) { spec.flows } else { Ids::default() };
+        self.steady[id] = Steady { min_serving, pool: spec.pool, target: spec.targets.at(0), consumer_flows };
+    }
+}

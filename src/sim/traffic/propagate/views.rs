@@ -1,0 +1,85 @@
+//! Updates a stale view, and marks the flows and user groups that it affects.
+
+use crate::order::Moment;
+use crate::system::Level;
+use crate::system::graph::{Graph, ViewId};
+use crate::traffic::Traffic;
+use crate::traffic::context::Context;
+use crate::watch::InstanceNews;
+
+impl Traffic {
+    pub(super) fn update_view(&mut self, id: ViewId, at: &mut Moment, cx: &Context) {
+        let spec = &cx.graph.views[id];
+        let news = news_of(id, &self.news);
+        let old_level = self.views.all[id].level;
+        let old_primary = self.views.all[id].primary;
+
+        // A steady view changes only through news of its instances or through its level.
+        let was_steady = self.steady[id].min_serving < u32::MAX && old_level == Level::Full;
+        if was_steady && news.is_empty() && cx.level(spec.pool.0, spec.from) == Level::Full {
+            self.causes_changed(id, cx.graph);
+            return;
+        }
+
+        let has_changed = self.views.refresh(id, news, cx);
+        let has_new_level = old_level != self.views.all[id].level;
+        if spec.is_monitored {
+            let has_new_health = self.views.monitor(id, at, cx);
+            if has_new_health || has_new_level {
+                self.invalidate_choices(id, cx.graph);
+            }
+        }
+        let has_new_primary = old_primary != self.views.all[id].primary;
+        let reroutes = has_new_level || has_new_primary || cx.graph.pools[spec.pool].instances.is_empty();
+        // `Views::disconnects` holds only the last refresh, so the flows must follow before another view is updated.
+        if has_changed || self.starting {
+            self.retarget_flows(id, reroutes, at.now, cx);
+        } else {
+            self.wake_unserved_flows(id, cx.graph);
+        }
+        self.causes_changed(id, cx.graph);
+        self.update_steady(id, cx.graph);
+    }
+
+    /// Applies a changed view to its flows. If it `reroutes` them, they also choose among their own routes again.
+    #[inline]
+    fn retarget_flows(&mut self, view: ViewId, reroutes: bool, now: f64, cx: &Context) {
+        for flow in cx.graph.views[view].flows.iter() {
+            self.pools.retarget(flow, &self.views, now, cx);
+            if reroutes || cx.graph.flows[flow].spreads_features {
+                self.routing.invalidate_routes(flow);
+            } else {
+                self.routing.retarget(flow);
+            }
+        }
+    }
+
+    /// Users who are down can be released while their view stays the same, as when a failure is detected.
+    #[inline]
+    fn wake_unserved_flows(&mut self, view: ViewId, graph: &Graph) {
+        for flow in graph.views[view].flows.iter() {
+            if !self.pools.flows[flow].is_fully_served() {
+                self.routing.pending.insert(flow);
+            }
+        }
+    }
+
+    /// The cause of an outage, or its effect on a tolerant caller, can change while the flows do not.
+    fn causes_changed(&mut self, view: ViewId, graph: &Graph) {
+        let flows = graph.views[view].flows;
+        let is_down = self.views.all[view].level < Level::Full;
+        for (id, flow) in flows.iter().zip(&graph.flows[flows]) {
+            if self.impairments.affect(id) && (is_down || self.pools.flows[id].demand > 0.0) {
+                self.group_changed(flow.group);
+            }
+        }
+    }
+}
+
+/// The part of `news`, which is sorted by view, that concerns one view.
+#[inline]
+fn news_of(view: ViewId, news: &[InstanceNews]) -> &[InstanceNews] {
+    let first = news.partition_point(|news| news.view < view.0);
+    let count = news[first..].partition_point(|news| news.view == view.0);
+    &news[first..first + count]
+}
