@@ -1,0 +1,111 @@
+//! The served shares of a user group, of its features and at a pool. A traversal finds those that are not obvious.
+
+use super::Traversal;
+use crate::system::graph::{FlowId, Ids, RouteId};
+use crate::traffic::impact::served::{Served, Shares};
+use crate::traffic::impact::{Impact, Viewpoint};
+use hadr_core::wait_reason::WaitReason;
+use smallvec::SmallVec;
+
+impl Impact<'_> {
+    #[inline]
+    pub fn served(&self) -> Served {
+        self.uniform_share().map_or_else(|| Traversal::<false>::new(self).entries(0.0), Served::share)
+    }
+
+    /// The served share of the users who take these routes.
+    pub fn served_along(&self, routes: Ids<RouteId>) -> Served {
+        Traversal::<false>::new(self).routes(routes, 0.0)
+    }
+
+    /// The share of the requests of a flow that its pool serves.
+    pub fn served_at(&self, flow: FlowId) -> Served {
+        let is_refused = |&other: &FlowId| self.refuses(other);
+        let meets_refusals =
+            self.impairments.count(self.group) > 0 && self.cx.graph.groups[self.group].flows.iter().any(is_refused);
+        Traversal::<false>::new(&Impact { viewpoint: Viewpoint::Service { meets_refusals }, ..*self }).flow(flow, 0.0)
+    }
+
+    /// The served share, where it is known without a traversal and applies to all features.
+    #[inline(always)]
+    fn uniform_share(&self) -> Option<f64> {
+        match self.impairments.count(self.group) {
+            _ if self.place_is_down => Some(0.0),
+            0 => Some(1.0),
+            _ => self.sole_bottleneck().map(|flow| self.success_share(flow)),
+        }
+    }
+
+    /// How many of `users` are not served, by reason.
+    pub fn reasons(&self, users: f64) -> Vec<(WaitReason, f64)> {
+        let mut traversal = Traversal::<true>::new(self);
+        traversal.entries(users);
+        traversal.take_reasons()
+    }
+
+    /// `features` and `reasons` from one traversal; none if `features` needs no traversal.
+    pub fn features_and_reasons(&self, users: f64) -> Option<(Shares, Vec<(WaitReason, f64)>)> {
+        if self.uniform_share().is_some() {
+            return None;
+        }
+        let mut traversal = Traversal::<true>::new(self);
+        let served = traversal.entries(users);
+        let reasons = traversal.take_reasons();
+        let rest = Traversal::<false> { visited: traversal.visited, ..Traversal::new(self) };
+        Some((self.with_features(served, rest, |_| true), reasons))
+    }
+
+    /// The served share, and the share that has each feature.
+    #[inline]
+    pub fn features(&self) -> Shares {
+        self.features_where(|_| true)
+    }
+
+    /// `features`, of which only those at the wanted positions are valid.
+    #[inline]
+    pub fn features_where(&self, is_wanted: impl Fn(usize) -> bool) -> Shares {
+        match self.uniform_share() {
+            Some(share) => self.uniform_features(share),
+            None => self.traverse_features(is_wanted),
+        }
+    }
+
+    /// The same share has full service and every feature.
+    #[inline]
+    fn uniform_features(&self, share: f64) -> Shares {
+        let count = self.cx.graph.groups[self.group].features.len();
+        (
+            Served::share(share),
+            if count <= 4 { SmallVec::from_buf_and_len([share; 4], count) } else { vec![share; count].into() },
+        )
+    }
+
+    #[inline(never)]
+    fn traverse_features(&self, is_wanted: impl Fn(usize) -> bool) -> Shares {
+        let mut traversal = Traversal::<false>::new(self);
+        let served = traversal.entries(0.0);
+        self.with_features(served, traversal, is_wanted)
+    }
+
+    /// Continues a traversal of the entries along the needs of each feature.
+    #[inline]
+    fn with_features(
+        &self,
+        served: Served,
+        mut traversal: Traversal<false>,
+        is_wanted: impl Fn(usize) -> bool,
+    ) -> Shares {
+        // Users without any service have no feature either.
+        if served == Served::NONE {
+            return self.uniform_features(0.0);
+        }
+        let visited = traversal.visited.mark();
+        let mut shares = SmallVec::new();
+        for (position, feature) in self.cx.graph.groups[self.group].features.iter().enumerate() {
+            let all = if is_wanted(position) { served.and(traversal.feature(&feature.needs)) } else { served };
+            traversal.visited.rewind(visited);
+            shares.push(if feature.works_limited { all.some } else { all.full });
+        }
+        (served, shares)
+    }
+}

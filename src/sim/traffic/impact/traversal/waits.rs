@@ -1,0 +1,124 @@
+//! Records what the users wait for whom a traversal finds without service.
+
+use super::Traversal;
+use crate::system::graph::{EdgeId, FlowId, Ids, RouteId};
+use crate::system::{Level, SentBy};
+use crate::traffic::context::NEGLIGIBLE;
+use crate::traffic::impact::{Impact, reason};
+use crate::traffic::view::Obstacle;
+use hadr_core::wait_reason::WaitReason;
+
+impl<const EXPLAIN: bool> Traversal<'_, EXPLAIN> {
+    pub(super) fn take_reasons(&mut self) -> Vec<(WaitReason, f64)> {
+        let impact = self.impact;
+        let resolve = |why: Option<WaitReason>| why.unwrap_or_else(|| reason::of_lockout(impact.group, &impact.cx));
+        std::mem::take(&mut self.reasons).into_iter().map(|(why, users)| (resolve(why), users)).collect()
+    }
+
+    /// Records why a full backlog rejects so many users: its consumer is down, or else too slow.
+    #[cold]
+    pub(super) fn explain_rejections(&mut self, routes: Ids<RouteId>, users: f64) {
+        if EXPLAIN && users > 0.0 {
+            let graph = self.impact.cx.graph;
+            let backlog = graph.routes[routes].first().and_then(|route| graph.flows[route.to].backlog);
+            let impact = Impact { mix: backlog.and_then(|id| self.impact.rejected[id].as_ref()), ..*self.impact };
+            let mut rejected = Traversal::<true>::new(&impact);
+            let served = rejected.mean(impact.destinations(routes), |this, share, flow| this.flow(flow, users * share));
+            self.reasons.append(&mut rejected.reasons);
+            self.record(users * served.some, || WaitReason::NoRoom);
+        }
+    }
+
+    /// Adds up the users with equal reasons among those recorded from `first` on. Returns a copy of the sums.
+    pub(super) fn merge_reasons(&mut self, first: usize) -> Vec<(Option<WaitReason>, f64)> {
+        let mut reasons = Vec::<(Option<WaitReason>, f64)>::new();
+        for (why, waiting) in self.reasons.drain(first..) {
+            match reasons.iter_mut().find(|(known, _)| *known == why) {
+                Some((_, sum)) => *sum += waiting,
+                None => reasons.push((why, waiting)),
+            }
+        }
+        self.reasons.extend(&reasons);
+        reasons
+    }
+
+    /// Records why a working pool fails `unserved` users. Each user of the flow stands for `scale` of them.
+    pub(super) fn explain(&mut self, id: FlowId, scale: f64, unserved: f64) {
+        let impact = self.impact;
+        let cx = &self.impact.cx;
+        let flow = &impact.pools.flows[id];
+        let view = cx.graph.flows[id].view;
+        if impact.view_of(id).serving == 0 {
+            return self.record(unserved, || reason::of_unused_view(view, cx));
+        }
+        let mut rest = unserved - scale * flow.waiting;
+        self.record(scale * flow.waiting, || {
+            if flow.sign_in_rate > 0.0 { WaitReason::SigningIn } else { WaitReason::NoRoom }
+        });
+        for cohort in &flow.down {
+            if let Some(Obstacle::NoPrimary(group)) = cohort.obstacle() {
+                rest -= scale * cohort.amount;
+                self.record(scale * cohort.amount, || reason::of_partition(group, view, cx));
+            } else if cohort.is_locked_out() {
+                rest -= scale * cohort.amount;
+                self.reasons.push((None, scale * cohort.amount));
+            }
+        }
+        if rest > NEGLIGIBLE {
+            self.record(rest, || impact.failure_reason(id));
+        }
+    }
+
+    #[inline]
+    pub(super) fn record(&mut self, users: f64, why: impl FnOnce() -> WaitReason) {
+        if EXPLAIN && users > 0.0 {
+            self.reasons.push((Some(why()), users));
+        }
+    }
+
+    /// Users recorded from `first` on do not wait for a repair, but to be routed elsewhere.
+    pub(super) fn await_rerouting(&mut self, first: usize, reason: WaitReason) {
+        let waiting = self.reasons[first..]
+            .iter_mut()
+            .filter(|(why, _)| matches!(why, Some(WaitReason::Repair | WaitReason::PlannedWork)));
+        for (why, _) in waiting {
+            *why = Some(reason);
+        }
+    }
+}
+
+impl Impact<'_> {
+    /// What the users whom an entry sends to `flow` wait for, if they will move to another of its options.
+    /// `number` is the position of the entry among those of the user group.
+    pub(super) fn rerouting_reason(&self, number: usize, edge: EdgeId, flow: FlowId) -> Option<WaitReason> {
+        let graph = self.cx.graph;
+        let level = self.view_of(flow).level;
+        let others = || self.cx.current_routes(edge).map(|route| graph.routes[route].to).filter(|&other| other != flow);
+        if others().any(|other| self.view_of(other).level > Level::Nothing) {
+            let phase = self.phase_of_move(number, edge, flow);
+            // Nothing sends users away from a pool that passes its checks, such as one with a gray failure.
+            if level < Level::Full || phase == WaitReason::Switching {
+                return Some(phase);
+            }
+        }
+        if level > Level::Nothing {
+            return None;
+        }
+        // All options are down, and users will take the first that recovers.
+        reason::of_alternatives(others().map(|other| graph.flows[other].view), &self.cx)
+    }
+
+    /// How far the move of users away from one option of an entry has come.
+    fn phase_of_move(&self, number: usize, edge: EdgeId, flow: FlowId) -> WaitReason {
+        let cx = &self.cx;
+        let mut targets = cx.watch.entries.shares(self.group.0, number).iter().zip(cx.current_routes(edge));
+        let is_still_target = targets.any(|(&share, route)| cx.graph.routes[route].to == flow && share > 0.0);
+        if !is_still_target {
+            return WaitReason::Switching;
+        }
+        match cx.system.user_group(self.group.0).sent_by {
+            SentBy::Person(_) => reason::of_redirect(self.group, cx),
+            SentBy::Check(_) | SentBy::Client => WaitReason::Undetected,
+        }
+    }
+}
