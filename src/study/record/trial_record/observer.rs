@@ -1,0 +1,186 @@
+//! Brings the record of a trial up to date at each instant.
+//!
+//! `before` stores the state that sign-ins and ramps have reached just before an instant. `after` draws the curves in
+//! a line to that state, accrues the totals of that period, and steps to the new state.
+
+use super::users::Impact;
+use super::{MANY_GROUPS, TrialRecord};
+use hadr_sim::engine::on_grid;
+use hadr_sim::system::UserGroup;
+use hadr_sim::system::graph::UserGroupId;
+use hadr_sim::traffic::Stages;
+use hadr_sim::{Observer, Phases, Trial, WaitReason};
+use smallvec::SmallVec;
+
+impl Observer for TrialRecord {
+    fn before(&mut self, trial: &Trial) {
+        if !self.skips_loads {
+            self.follow_loads(trial);
+        }
+        self.watched.before(trial);
+        let follows_ramp = !self.skips_reasons && trial.at.ramps.has_caught_up;
+        let stages = trial.stages();
+        for &user_group in trial.traffic.changed() {
+            if !self.observes(user_group) {
+                continue;
+            }
+            if self.kinds[user_group as usize].is_down() && needs_emptied_storage(user_group, trial) {
+                continue;
+            }
+            let served = trial.traffic.served(user_group, trial.system, &stages);
+            let count = trial.traffic.active_users(user_group, trial.system);
+            let group = &mut self.kinds[user_group as usize];
+            let impact = Impact::new(count, served.some, served.full);
+            // Sign-ins can fill a pool that then refuses other users, who have had no reason to wait so far.
+            let has_gone_down = !self.skips_reasons && !group.is_down() && impact.shares[0] > 0.0;
+            group.before = Some(impact);
+            if let Some(history) = &mut group.history {
+                let (_, features) = trial.traffic.features(user_group, trial.system, &stages);
+                for (curve, share) in history.features.iter_mut().zip(features) {
+                    curve.extend(trial.at.now, Some(Impact::new(count, served.some, share).shares), None);
+                }
+            }
+            group.reasons_before = if follows_ramp {
+                Some(reasons_after_ramp(user_group, trial))
+            } else if has_gone_down {
+                Some(Phases::new(trial).of(user_group))
+            } else {
+                None
+            };
+        }
+    }
+
+    fn after(&mut self, trial: &Trial) {
+        self.watched.after(trial);
+        self.recoveries.observe(trial);
+        let stages = trial.stages();
+        let knows_loads = std::mem::take(&mut self.skips_start);
+        if !knows_loads && !self.skips_loads {
+            self.judged_loads.advance(trial.at.now, trial, [self.transients.loads(); 2], &self.peaks);
+            self.transients.observe(trial, &mut self.peaks);
+        }
+        // The first instant precedes the failure, so the peaks after it are the normal loads.
+        if self.normal.is_empty() {
+            self.normal.clone_from(&self.peaks);
+        }
+        let phases = Phases::new(trial);
+        let unchanged = self.groups_with_new_reasons(trial, &phases);
+        for &user_group in unchanged.iter().chain(trial.traffic.changed()) {
+            if self.observes(user_group) {
+                self.observe_users(user_group, &phases, &stages, trial);
+            }
+        }
+        self.observe_overlap(trial);
+    }
+}
+
+impl TrialRecord {
+    /// Follows the loads that sign-ins and ramps have changed since the last instant.
+    fn follow_loads(&mut self, trial: &Trial) {
+        if !self.judged_loads.has_hours() {
+            self.transients.follow_ramps(trial, &mut self.peaks);
+            return;
+        }
+        let from = self.transients.loads().to_vec();
+        self.transients.follow_ramps(trial, &mut self.peaks);
+        self.judged_loads.advance(trial.at.now, trial, [&from, self.transients.loads()], &self.peaks);
+    }
+
+    /// The user groups that are down, and may have changed their wait reasons without any change in traffic.
+    fn groups_with_new_reasons(&self, trial: &Trial, phases: &Phases) -> SmallVec<[UserGroup; 8]> {
+        let mut groups = SmallVec::new();
+        if self.skips_reasons || self.down.is_empty() || trial.has_only_rerouted() {
+            return groups;
+        }
+        let concerned = if self.down.len() >= MANY_GROUPS { trial.groups_with_new_phases() } else { None };
+        for &group in self.down.iter().filter(|&&group| !trial.traffic.has_changed(group)) {
+            if concerned.as_ref().is_none_or(|concerned| concerned.contains(group)) {
+                groups.push(group);
+            } else {
+                debug_assert!(
+                    needs_emptied_storage(group, trial) || self.kinds[group as usize].has_reasons(&phases.of(group)),
+                    "an instant changes only the phases of the groups that it concerns"
+                );
+            }
+        }
+        groups
+    }
+
+    fn observes(&self, user_group: UserGroup) -> bool {
+        self.scope.as_ref().is_none_or(|scope| scope.groups.contains(user_group))
+    }
+
+    /// Records the state in which an instant has left a user group.
+    fn observe_users(&mut self, user_group: UserGroup, phases: &Phases, stages: &Stages, trial: &Trial) {
+        let system = trial.system;
+        let group = &mut self.kinds[user_group as usize];
+        let was_down = group.is_down();
+        if was_down && needs_emptied_storage(user_group, trial) {
+            return;
+        }
+        // A group that was down is likely to stay so. One traversal then gives both its shares and its wait reasons.
+        let shares_and_reasons = if was_down && !self.skips_reasons { phases.with_features(user_group) } else { None };
+        let ((served, features), reasons) = match (shares_and_reasons, &self.scope) {
+            (Some((shares, reasons)), _) => (shares, Some(reasons)),
+            (None, Some(scope)) => (trial.traffic.features_among(&scope.features, user_group, system, stages), None),
+            (None, None) => (trial.traffic.features(user_group, system, stages), None),
+        };
+        let active = trial.traffic.active_users(user_group, system);
+        group.advance(trial.at.now, Some(Impact::new(active, served.some, served.full)));
+        group.set_features(trial.at.now, active, served.some, &features);
+        // A user who lacks any feature counts as degraded.
+        let with_everything = features.iter().copied().fold(served.full, f64::min);
+        let [_, degraded] = Impact::new(active, served.some, with_everything).users();
+        group.degraded_now = degraded;
+
+        let is_down = group.is_down();
+        if is_down && !self.skips_reasons {
+            group.wait_reasons = reasons.unwrap_or_else(|| phases.of(user_group));
+        } else if !group.wait_reasons.is_empty() {
+            group.wait_reasons = Vec::new();
+        }
+        match (was_down, is_down) {
+            (false, true) => self.down.push(user_group),
+            (true, false) => self.down.retain(|&other| other != user_group),
+            _ => {}
+        }
+    }
+
+    /// The caller asks for the overlap by giving it a value. The last instant before the last failure decides it.
+    fn observe_overlap(&mut self, trial: &Trial) {
+        let observes_overlap = self.has_overlap.is_some();
+        if observes_overlap && self.last_failure.is_some_and(|time| trial.at.now < on_grid(time)) {
+            self.has_overlap = Some(!self.down.is_empty() || !trial.is_fully_in_service());
+        }
+    }
+}
+
+/// A storage that has started empty works again for the services on it, but its own users stay down.
+#[inline]
+fn needs_emptied_storage(user_group: UserGroup, trial: &Trial) -> bool {
+    trial.serve.stores_data() && has_emptied_entry(user_group, trial)
+}
+
+fn has_emptied_entry(user_group: UserGroup, trial: &Trial) -> bool {
+    let graph = &trial.system.graph;
+    let entries = &graph.entries[graph.groups[UserGroupId(user_group)].entries];
+    entries.iter().any(|entry| {
+        let mut emptied = graph.destinations(entry.edge).map(|pool| trial.serve.has_started_empty(pool.0));
+        emptied.next() == Some(true) && emptied.all(|is_emptied| is_emptied)
+    })
+}
+
+/// The wait reasons at the end of a ramp. The line to there includes the sign-in queues of the skipped cohorts.
+fn reasons_after_ramp(user_group: UserGroup, trial: &Trial) -> Vec<(WaitReason, f64)> {
+    let mut reasons = Phases::new(trial).of(user_group);
+    let all: f64 = reasons.iter().map(|(_, users)| users).sum();
+    let queues = trial.at.ramps.queued.iter().filter(|(group, _)| group.0 == user_group);
+    let queued = queues.map(|(_, users)| users).sum::<f64>().min(all);
+    if queued > 0.0 {
+        for (_, users) in &mut reasons {
+            *users *= 1.0 - queued / all;
+        }
+        reasons.push((WaitReason::SigningIn, queued));
+    }
+    reasons
+}
