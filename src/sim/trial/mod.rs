@@ -12,30 +12,31 @@ mod backlogs;
 mod compat;
 mod crash_loop;
 mod delivery;
+mod instant;
 mod phase_changes;
 mod setup;
+mod start;
 mod usual;
 
 use super::autoscale::Autoscaling;
 use super::engine::Law;
 use super::health::Health;
-use super::journal::Journal;
 use super::lead::Lead;
 use super::limits::{EventCount, add_simulated_instants};
-use super::order::{Event, Moment, Order, Provisioning};
+use super::order::{Event, Moment, Order};
 use super::people::{People, review_queue};
 use super::serve::Serve;
 use super::storage::DataStage;
 use super::system::writes::Shift;
 use super::system::{Component, Instance, Service, System};
-use super::traffic::{Lacks, Stages, Traffic, Window};
+use super::traffic::{Lacks, Stages, Traffic};
 use super::watch::Watch;
-use backlogs::{Past, UsualWeek};
+use backlogs::UsualWeek;
 pub use compat::{ScriptAction, TrialOptions};
 use crash_loop::CrashLoops;
 pub use setup::Injection;
 pub use setup::TrialSetup;
-use std::hash::{DefaultHasher, Hash, Hasher};
+use start::Settled;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 pub use usual::NormalOperation;
@@ -98,13 +99,6 @@ pub struct Trial<'s> {
     usual_week: Option<Arc<UsualWeek>>,
 }
 
-/// The routed traffic at the start of a trial.
-struct Settled {
-    /// The opening of the demand window, and the start time; none if demand is constant.
-    demand: Option<(Window, f64)>,
-    traffic: Traffic,
-}
-
 impl<'s> Trial<'s> {
     pub fn new(system: &'s System) -> Self {
         Self {
@@ -165,62 +159,6 @@ impl<'s> Trial<'s> {
         self.autoscaling.clone_from(autoscaling);
         self.events.clone_from(events);
         self.crash_loops.clone_from(crash_loops);
-    }
-
-    /// Whether all events of this instant are results of health checks, and no ramp is under way.
-    pub fn has_only_checked(&self) -> bool {
-        self.due.iter().all(|event| matches!(event, Event::HealthCheck(_))) && self.at.ramps.active.is_empty()
-    }
-
-    /// Whether all events of this instant are steps of demand, or of the autoscaling that follows it.
-    pub fn has_only_followed_demand(&self) -> bool {
-        self.due.iter().all(|event| matches!(event, Event::DemandStep | Event::Autoscale))
-    }
-
-    /// Whether this instant has changed an instance, a service or a load.
-    pub fn has_changed_state(&self) -> bool {
-        self.traffic.has_changed_loads() || !self.serve.changed().is_empty() || !self.health.changed().is_empty()
-    }
-
-    /// A hash of the events of this instant, the instances that they have changed, and the sources of running restores.
-    /// None for a step of a demand profile, and for a timer of routing that has changed nothing.
-    pub fn instant_kind(&self) -> Option<u64> {
-        if self.is_routine_rerouting() {
-            return None;
-        }
-        let mut hasher = DefaultHasher::new();
-        for event in self.due.iter().filter(|event| **event != Event::DemandStep) {
-            event.hash(&mut hasher);
-        }
-        self.health.changed().hash(&mut hasher);
-        for &service in self.system.restores.keys() {
-            if let DataStage::Replaced { by: source, .. } = self.serve.data_stage(service) {
-                source.hash(&mut hasher);
-            }
-        }
-        Some(hasher.finish())
-    }
-
-    /// Whether this instant is only a step of a demand profile, or a timer of routing that has changed nothing.
-    fn is_routine_rerouting(&self) -> bool {
-        if !self.has_only_rerouted() {
-            return false;
-        }
-        let mut profiles = self.system.graph.groups.iter().filter_map(|group| group.profile.as_ref());
-        let is_profile_step = self.due.iter().all(|event| *event == Event::DemandStep)
-            && profiles.any(|profile| profile.step_at(self.at.now).is_some());
-        if is_profile_step {
-            return true;
-        }
-        !self.has_changed_state() && self.traffic.changed().is_empty()
-    }
-
-    /// Whether this instant has changed nothing but where requests go.
-    pub fn has_only_rerouted(&self) -> bool {
-        let reroutes = |event: &Event| {
-            matches!(event, Event::HealthCheck(_) | Event::Migration(_) | Event::AdmissionTimer(_) | Event::DemandStep)
-        };
-        self.due.iter().all(reroutes) && self.health.changed().is_empty() && self.serve.changed().is_empty()
     }
 
     /// Whether nothing has failed, is being maintained, is starting or awaits its health check.
@@ -412,120 +350,6 @@ impl<'s> Trial<'s> {
             || self.serve.data_stage(service) != DataStage::Good
             // A restore can need a backup or a server that its cluster does not count as a node.
             || (self.serve.is_damaged(service) && self.health.has_failure())
-    }
-
-    /// Puts all stages into their initial state, and schedules the script. Returns whether that state is stable.
-    fn reset(&mut self, options: &TrialSetup) -> bool {
-        // The stages read it from the system.
-        NormalOperation::of(self.system);
-        let window = match self.at.deviation.demand_at {
-            Some(time) => Window::Between(time, time),
-            None => options.demand_window(self.at.follows_demand_until, self.system),
-        };
-        let past = self.past(window, options);
-        self.reset_to(options, window, past.as_ref())
-    }
-
-    /// Clears the calendar, the timeline and the counters, and sets the clock to `now`.
-    fn reset_clock(&mut self, options: &TrialSetup, now: f64) {
-        let at = &mut self.at;
-        at.calendar.clear();
-        at.orders.clear();
-        at.events.clear();
-        at.journal = Journal::default();
-        at.calls.clear();
-        at.admissions.clear();
-        at.checks_until = f64::NEG_INFINITY;
-        at.attempts.reset(options.chance, !options.failures, at.deviation.failed);
-        at.ramps.reset();
-        self.events = EventCount::default();
-        self.crash_loops = CrashLoops::default();
-        at.now = now;
-        at.chance = options.chance;
-        at.has_random_failures = options.failures;
-        at.script_start = options.script.first().map_or(0.0, |&(time, _)| time);
-        at.story = options.story.then(Vec::new);
-    }
-
-    /// `reset` with a given demand window, and with the queues and pool sizes of `past`, if any.
-    fn reset_to(&mut self, options: &TrialSetup, window: Window, past: Option<&Past>) -> bool {
-        self.reset_clock(options, past.map_or(options.start, |past| past.first_instant(options.start)));
-        let at = &mut self.at;
-        let system = self.system;
-        self.health.start(at, system, options.failures);
-        self.serve.reset(system, &self.health, at);
-        self.watch.start(system, &self.health, &self.serve);
-        self.lead.reset();
-        self.autoscaling.start(system);
-        if let Some(past) = past.filter(|past| !past.scaling.is_empty()) {
-            // Inheriting changes which instances are provisioned, so the health checks must start again after it.
-            self.autoscaling.inherit(&past.scaling, at, system, &mut self.health);
-            self.watch.start(system, &self.health, &self.serve);
-        }
-        self.start_traffic(window, past);
-        let at = &mut self.at;
-        self.people.start(options.failures, at, system);
-        for (index, &(time, _)) in options.script.iter().enumerate() {
-            let (start, label) = options.wait_before(index);
-            at.set_timer_since(start, Event::Script(index as u32), &[(time, label)]);
-        }
-        self.stabilize()
-    }
-
-    /// Routes all users. That takes longer than most failures do, so a value that runs many trials keeps the result.
-    ///
-    /// Its first trial only routes. The second routes and, if the start is repeatable, saves the traffic in `settled`.
-    /// Later trials copy that, if they start with the same demand.
-    fn start_traffic(&mut self, window: Window, past: Option<&Past>) {
-        let now = self.at.now;
-        let system = self.system;
-        // Until a window opens, its end makes no difference. Trials that differ only in that end share a start.
-        let opening = match window {
-            Window::Between(start, _) if now <= start => Window::Between(start, start),
-            _ => window,
-        };
-        let demand = if system.graph.profiled.is_empty() { None } else { Some((opening, now)) };
-        if let Some(settled) = self.settled.as_deref().filter(|settled| settled.demand == demand) {
-            self.traffic.clone_from(&settled.traffic);
-            return self.traffic.resize_window(window, now, &system.graph);
-        }
-        self.traffic.set_window(window);
-        self.route_and_scale(past);
-
-        // A value that runs only one trial is spared the copy.
-        if self.has_started && self.is_start_repeatable() {
-            self.settled = Some(Arc::new(Settled { demand, traffic: self.traffic.clone() }));
-        }
-        self.has_started = true;
-    }
-
-    /// A start is not repeatable if it changes other stages, depends on random numbers, or schedules events.
-    fn is_start_repeatable(&self) -> bool {
-        let graph = &self.system.graph;
-        graph.autoscalers.is_empty()
-            && graph.backlogs.is_empty()
-            && !self.health.has_network_split()
-            && !self.traffic.flows()
-    }
-
-    /// Routes all users, and grows autoscaled pools to the size that their demand calls for, one tier after the other.
-    fn route_and_scale(&mut self, past: Option<&Past>) {
-        let at = &mut self.at;
-        let system = self.system;
-        loop {
-            self.traffic.start(at, system, &stages!(self));
-            if let Some(past) = past {
-                self.traffic.inherit_backlogs(&past.queues, at, system, &stages!(self));
-            }
-            let shortfall = self.autoscaling.shortfall(system, &stages!(self), &self.traffic);
-            if shortfall.is_empty() {
-                return;
-            }
-            for slot in shortfall {
-                self.health.preset(slot, Provisioning::Provisioned, system);
-            }
-            self.watch.start(system, &self.health, &self.serve);
-        }
     }
 
     /// Runs passes until one issues no order. In a pass, each stage's `settle` reacts to the changes in earlier stages;
