@@ -1,0 +1,75 @@
+//! Looks up the failure modes of a component, and what they do.
+
+use super::failures::CorruptionSpec;
+use super::{Component, FailureMode, Instance, ModeSpec, System};
+use crate::engine::Law;
+use std::ops::Range;
+
+impl System {
+    /// The failure modes of an instance.
+    pub fn failure_modes_of(&self, instance: Instance) -> Range<FailureMode> {
+        let spec = self.service(self.service_of(instance));
+        // Every instance and copy of a service has the same number of modes.
+        let all_modes = spec.failure_modes();
+        let mode_count = (all_modes.end - all_modes.start) / (spec.copies.end - spec.instances.start);
+        let first = all_modes.start + (instance - spec.instances.start) * mode_count;
+        first..first + mode_count
+    }
+
+    /// The failure modes of any component.
+    pub fn modes_of(&self, component: Component) -> Range<FailureMode> {
+        if let Component::Instance(instance) = component {
+            return self.failure_modes_of(instance);
+        }
+        let first = self.failure_modes().iter().take_while(|mode| mode.component() != component).count();
+        let count = self.failure_modes()[first..].iter().take_while(|mode| mode.component() == component).count();
+        first as FailureMode..(first + count) as FailureMode
+    }
+
+    pub fn mode_of(&self, failure_mode: FailureMode) -> &ModeSpec {
+        self.mode(self.failure_mode(failure_mode).mode)
+    }
+
+    /// The time to repair a failure mode, even if a restart or a replacement may end the failure sooner.
+    pub fn repair_time(&self, failure_mode: FailureMode) -> &Law {
+        let mode = self.failure_mode(failure_mode).mode;
+        self.placement_rules.stated_repairs.get(&mode).unwrap_or(&self.mode(mode).repair)
+    }
+
+    /// The mode in which a component fails if none is named: the first that is not gray, preferably one that keeps the
+    /// data.
+    pub fn usual_mode(&self, component: Component) -> Option<FailureMode> {
+        let outages = self.modes_of(component).filter(|&mode| self.mode_of(mode).gray.is_none());
+        outages.min_by_key(|&mode| self.mode_of(mode).destroys)
+    }
+
+    /// The mode in which an instance fails if none is named.
+    #[doc(alias = "default_failure_mode")]
+    pub fn usual_loss(&self, instance: Instance) -> Option<FailureMode> {
+        self.usual_mode(Component::Instance(instance))
+    }
+
+    /// The default failure mode of a component, if its repair goes through a crew.
+    pub fn waits_for_repair(&self, component: Component) -> Option<FailureMode> {
+        self.usual_mode(component).filter(|&mode| self.mode_of(mode).crew.is_some())
+    }
+
+    /// Whether a random failure of a component destroys or corrupts data.
+    pub fn can_harm_data(&self, component: Component) -> bool {
+        self.corruption(component).is_some() || self.modes_of(component).any(|mode| self.mode_of(mode).destroys)
+    }
+
+    /// None unless the component is one of the `corruptions` of a service.
+    pub fn corruption(&self, component: Component) -> Option<&CorruptionSpec> {
+        let Component::Release(release) = component else { return None };
+        // The corruptions are the last of the releases.
+        let first_corruption = self.releases.len() - self.corruptions.len();
+        let index = (release as usize).checked_sub(first_corruption)?;
+        self.corruptions.get(index)
+    }
+
+    /// Whether a component is a service-wide outage or a corruption.
+    pub fn is_outage(&self, component: Component) -> bool {
+        matches!(component, Component::Release(release) if release as usize >= self.bad_releases)
+    }
+}

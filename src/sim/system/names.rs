@@ -1,0 +1,63 @@
+//! Finds instances by their names, and names components.
+
+use super::{Component, Instance, ServiceSpec, System, Who};
+use hadr_core::ordering::SharedSort;
+
+impl System {
+    /// The instances that a name refers to: `web` is all of them except its copies, `web/2` the second, and
+    /// `web/rome` a copy.
+    pub fn named(&self, name: &str) -> Vec<Instance> {
+        let Some((service_name, label)) = name.split_once('/') else {
+            return self.services_named(name).flat_map(|spec| spec.instances.clone()).collect();
+        };
+        let mut copies: Vec<Instance> =
+            self.services_named(service_name).flat_map(|spec| spec.copies.clone()).collect();
+        copies.retain(|copy| self.copies[copy].labels.iter().any(|stated| stated == label));
+        if !copies.is_empty() {
+            return copies;
+        }
+        // Instances are numbered from 1.
+        let Ok(number @ 1..) = label.parse::<usize>() else { return Vec::new() };
+        let mut instances = self.services_named(service_name).flat_map(|spec| spec.instances.clone());
+        instances.nth(number - 1).into_iter().collect()
+    }
+
+    /// The services that have this name, with or without their place, in the order of the file.
+    fn services_named(&self, name: &str) -> impl Iterator<Item = &ServiceSpec> {
+        let mut services = Vec::new();
+        for (service, spec) in (0..).zip(&self.services) {
+            if spec.name == name || spec.base == name {
+                services.push(service);
+            }
+        }
+        services.shared_sort_by_key(|&service| self.rank(service));
+        services.into_iter().map(|service| self.service(service))
+    }
+
+    /// The display name of a component, such as `web/2`. A copy is named after its place, such as `sql/lisbon`, or
+    /// by its own name if it shares that place with another.
+    pub fn name_of(&self, component: Component) -> String {
+        match component {
+            Component::Instance(instance) => {
+                let service = self.service(self.service_of(instance));
+                if service.copies.contains(&instance) {
+                    return format!("{}/{}", service.name, self.copies[&instance].labels[0]);
+                }
+                if service.is_managed {
+                    return service.name.clone();
+                }
+                format!("{}/{}", service.name, instance - service.instances.start + 1)
+            }
+            Component::Work(instance) => format!("planned work on {}", self.name_of(Component::Instance(instance))),
+            Component::Place(place) => self.place(place).name.clone(),
+            Component::Link(link) => self.link(link).name.clone(),
+            Component::Release(release) if self.is_outage(component) => self.release(release).name.clone(),
+            Component::Release(release) => format!("release {}", self.release(release).name),
+        }
+    }
+
+    /// The name of a member, copy or voter in timelines.
+    pub(crate) fn node_name(&self, who: Who) -> String {
+        self.node_subject(who).name
+    }
+}
