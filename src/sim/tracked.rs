@@ -34,11 +34,11 @@ impl<T: Clone> Clone for Tracked<T> {
     }
 
     fn clone_from(&mut self, source: &Self) {
-        let version = source.version();
-        let is_equal = self.version.get().is_some_and(|own| Arc::ptr_eq(own, version));
+        let source_version = source.version();
+        let is_equal = self.version.get().is_some_and(|current_version| Arc::ptr_eq(current_version, source_version));
         if !is_equal {
             self.value.clone_from(&source.value);
-            self.version = OnceLock::from(Arc::clone(version));
+            self.version = OnceLock::from(Arc::clone(source_version));
         }
     }
 }

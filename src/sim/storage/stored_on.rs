@@ -191,7 +191,7 @@ impl Storage {
             let volume = self.volume_at(store, point, at.now);
             let mut tradeoff = self.weigh_volume(store, damage, volume, rollback.source, at);
             is_volume_best = tradeoff.chosen == Origin::Volume;
-            // A restore of its own makes its choice anew.
+            // A restore of its own makes the choice again.
             tradeoff.newer.take_if(|_| !is_volume_best);
             self.note_tradeoff(store, tradeoff, at);
         }

@@ -68,7 +68,7 @@ impl FailureStudy<'_> {
     }
 
     /// Runs one trial of a case, and records as much as `detail` asks for. `trial` is reused between cases, so its
-    /// settings are made anew here. A trial that exceeds a limit or does not settle is reported to the context.
+    /// settings are reset here. A trial that exceeds a limit or does not settle is reported to the context.
     pub fn simulate(&self, trial: &mut Trial, case: &Case, chance: Chance, detail: Detail) -> TrialRecord {
         let context = self.context;
         let script = case.script_in(chance);

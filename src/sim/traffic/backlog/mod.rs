@@ -146,7 +146,7 @@ impl Traffic {
         needs_round
     }
 
-    /// Measures the lanes of the `active` backlogs anew, and returns the rate granted to each, with its claim. None if
+    /// Measures the lanes of the `active` backlogs again, and returns the rate granted to each, with its claim. None if
     /// a consumer is overloaded or a lane gets less than its fair share while other backlogs are at rest. The caller
     /// must then try again with all backlogs active.
     fn grants(&mut self, active: &ActiveBacklogs, now: f64, round: u32, cx: &Context) -> Option<Vec<(f64, Claim)>> {

@@ -6,7 +6,7 @@ use crate::traffic::pool::{Cell, Pools};
 use crate::traffic::view::Views;
 use crate::worklist::Worklist;
 
-/// The load of every flow that is not `stale` is up to date. Sums are taken anew after a change, so they cannot
+/// The load of every flow that is not `stale` is up to date. Sums are recomputed after a change, so they cannot
 /// drift.
 pub(in crate::traffic) struct RequestedLoads {
     /// The load on an instance: by consumer in the order of `Graph::consumers`, then by class, then by flow.
