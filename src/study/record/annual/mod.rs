@@ -2,7 +2,9 @@
 //!
 //! Downtime is booked with a weight. This module does not know where the weight comes from: see `study::annual`.
 
+mod account;
 mod attribution;
+mod books;
 mod cut_set;
 mod data_loss;
 mod equal_sites;

@@ -1,0 +1,198 @@
+//! The state of one measure during an outage, and the rules by which its cause changes.
+
+use super::attribution::{Cause, Damage, RecentCauses, aftermath, drains, is_planned};
+use super::cut_set::Components;
+use super::measure::Counted;
+use super::planned::{Change, Planned, PlannedMoves};
+use hadr_sim::Trial;
+use hadr_sim::system::graph::UserGroupId;
+use hadr_sim::system::{Component, System, UserGroup};
+
+/// An unserved share below this is rounding error and counts as zero.
+pub(super) const NEGLIGIBLE_SHARE: f64 = 1e-9;
+
+/// One measure during an outage.
+#[derive(Clone, Default)]
+pub(super) struct Account {
+    /// The share of users affected at the last change, and just before the next one. They differ during sign-in.
+    pub share: f64,
+    pub share_after: f64,
+    /// The last share that held for a positive time. Any rise above it interrupts more users.
+    pub share_held: f64,
+    /// Accrued under the current weight, cause and month, and not yet booked.
+    pub downtime: f64,
+    pub outages: f64,
+    /// `downtime` and `outages`, not weighted by demand. They stay 0 for a group without a demand profile.
+    pub elapsed: f64,
+    pub elapsed_outages: f64,
+    /// The downtime booked in this outage, with and without weights.
+    pub weighted: f64,
+    pub unweighted: f64,
+    pub cause: Cause,
+    /// Whether the cause is the only failure on the users' path. Then recovery alone cannot change it.
+    pub is_sole_cause: bool,
+    pub planned: Planned,
+    /// The share that was unserved before any component failed, as in a pool that is too small.
+    baseline: f64,
+    /// Since when the outage has continued without a failed component.
+    repaired_at: Option<f64>,
+}
+
+/// What the users of an account are down for, after a change.
+enum Blame {
+    /// The same cause as before.
+    Unchanged,
+    /// Nothing: no more of them are down than without any failure.
+    Baseline,
+    /// Something other than a component that is down now.
+    Aftermath,
+    /// The components that are down now.
+    Failures,
+}
+
+impl Account {
+    /// While nothing fails or is repaired, a sole cause stays the cause unless more users are affected. With a baseline,
+    /// even a lower share can end it.
+    pub fn keeps_sole_cause(&self, share: f64) -> bool {
+        self.is_sole_cause && self.baseline == 0.0 && share <= self.share
+    }
+
+    /// Whether this account's `column` is down for the same causes as the users who have no service at all.
+    pub fn has_causes_of_outage(&self, column: usize, shares: &[f64]) -> bool {
+        let share = shares[column];
+        let has_same_share = share == shares[Counted::ANY_SERVICE];
+        // Once everybody is down the shares are equal anyway, which hides the causes that a column has had before.
+        let cannot_hide_own_causes = share < 1.0 || self.share == 0.0;
+        column == Counted::ANY_SERVICE || (has_same_share && cannot_hide_own_causes)
+    }
+
+    /// Updates the planned part of the outage, whose share is about to become `share`. Afterwards, `down` includes
+    /// maintenance only if that has caused some of the outage.
+    pub fn update_planned(
+        &mut self,
+        group: UserGroup,
+        share: f64,
+        down: &mut Components,
+        lacks_data: bool,
+        moves: &mut PlannedMoves,
+        trial: &Trial,
+    ) {
+        let is_new = self.share == 0.0;
+        let has_risen = is_new || share > self.share_after + NEGLIGIBLE_SHARE;
+        if down.is_empty() && has_risen && !lacks_data {
+            down.extend(drains(trial));
+        }
+        // An outage that was under way is never wholly planned, however few users it has left.
+        let before = if is_new { 0.0 } else { self.share_after.max(f64::MIN_POSITIVE) };
+        let change = Change { group, down, lacks_data, is_new, before, has_risen };
+        self.planned.update(&change, moves, trial);
+        if !down.is_empty() {
+            moves.note(&change, self.planned.is_involved() && is_planned(down), trial);
+        }
+        if !self.planned.is_involved() {
+            down.retain(|cause| !matches!(cause, Component::Work(_)));
+        }
+    }
+
+    /// The cause from now on, if it changes. `share` is about to replace the account's own.
+    pub fn next_cause(
+        &mut self,
+        group: UserGroup,
+        share: f64,
+        down: &[Component],
+        damage: Option<Damage>,
+        recent: &mut RecentCauses,
+        trial: &Trial,
+    ) -> Option<Cause> {
+        let system = trial.system;
+        let now = trial.at.now;
+        if let Some(Damage { service, is_total: true, .. }) = damage {
+            return Some(Cause::data_loss(service));
+        }
+
+        let is_outdated = self.is_cause_outdated(down);
+        // The time since the repair starts anew whenever the share changes.
+        if self.repaired_at.is_none() || share != self.share {
+            self.repaired_at = down.is_empty().then_some(now);
+        }
+        if !is_outdated && self.ignores_failures(share, damage, trial) {
+            return None;
+        }
+        // This comes after `ignores_failures`, so that a failure which is ignored leaves that time running.
+        if !down.is_empty() {
+            self.repaired_at = None;
+        }
+
+        match self.blame(share, down, damage, is_outdated, trial) {
+            Blame::Unchanged => None,
+            Blame::Baseline => Some(Cause::default()),
+            Blame::Aftermath => {
+                let cause = self.cause_while_nothing_is_down(group, damage, recent, trial);
+                let is_unexplained = cause.failed.is_empty() && !self.planned.is_involved();
+                if is_unexplained {
+                    self.baseline = share;
+                }
+                Some(cause)
+            }
+            Blame::Failures => {
+                // The cause is remembered only to explain a later failback.
+                if can_fail_back(group, system) {
+                    recent.remember(group, down, now);
+                }
+                Some(Cause::new(down, system))
+            }
+        }
+    }
+
+    /// An outage that no repair ends keeps its cause, whatever else fails meanwhile.
+    fn ignores_failures(&self, share: f64, damage: Option<Damage>, trial: &Trial) -> bool {
+        let awaits_restore = damage.is_some() && share <= self.share;
+        let has_outlasted_repair = || self.repaired_at.is_some_and(|at| trial.at.now > at + aftermath(trial.system));
+        awaits_restore || has_outlasted_repair()
+    }
+
+    fn blame(&self, share: f64, down: &[Component], damage: Option<Damage>, is_outdated: bool, trial: &Trial) -> Blame {
+        if down.is_empty() && damage.is_none() && share <= self.baseline + NEGLIGIBLE_SHARE {
+            Blame::Baseline
+        } else if !is_outdated && self.cause.persists(down, share.total_cmp(&self.share), trial) {
+            Blame::Unchanged
+        } else if down.is_empty() {
+            Blame::Aftermath
+        } else {
+            Blame::Failures
+        }
+    }
+
+    /// Whether the cause must be found anew, however the share of affected users has changed.
+    fn is_cause_outdated(&self, down: &[Component]) -> bool {
+        let is_new = self.share == 0.0;
+        let has_become_planned = self.planned.is_involved() && is_planned(down) && !is_planned(&self.cause.failed);
+        let has_become_unplanned = !self.planned.is_involved() && is_planned(&self.cause.failed);
+        is_new || has_become_planned || has_become_unplanned || self.cause.lost_data.is_some()
+    }
+
+    /// Users can be down with no failed component on their path: for a restore, for lack of capacity, or in a failback.
+    fn cause_while_nothing_is_down(
+        &self,
+        group: UserGroup,
+        damage: Option<Damage>,
+        recent: &RecentCauses,
+        trial: &Trial,
+    ) -> Cause {
+        let system = trial.system;
+        if let Some(damage) = damage {
+            return Cause::new(&damage.stand_in(system), system);
+        }
+        let has_no_cause_yet = self.share == 0.0 || self.cause.failed.is_empty();
+        // An outage that a rise of demand has caused is not the failback from a recent failure.
+        if has_no_cause_yet && !self.planned.is_involved() && trial.has_only_followed_demand() {
+            return Cause::default();
+        }
+        Cause::new(recent.latest(group, self.planned.is_involved()), system)
+    }
+}
+
+/// A failback needs a failover group or a choice of entries.
+fn can_fail_back(group: UserGroup, system: &System) -> bool {
+    !system.groups.is_empty() || system.graph.entry_routes(UserGroupId(group)).any(|routes| routes.len() > 1)
+}
