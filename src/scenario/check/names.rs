@@ -2,6 +2,7 @@
 
 use super::Checker;
 use super::places;
+use crate::equal_sites::RepeatedSites;
 use crate::find::{Unclear, each, find, place_of, resolving_place, site};
 use crate::model::{Link, Map, Need, Scenario, Users};
 use hadr_core::phrase::{all, quote};
@@ -77,7 +78,7 @@ fn is_implied(checker: &Checker<'_>, link: &str) -> bool {
         && known(one)
         && known(other)
         && !(named(one) && named(other))
-        && !checker.repeated.are_apart(one, other)
+        && !checker.repeated.get_or_init(|| RepeatedSites::of(scenario)).are_apart(one, other)
 }
 
 /// The declared link between the two sites of a name such as `porto to lisbon`.
