@@ -63,22 +63,23 @@ const MOVE: &str = "
       back: {rto: {at_most: 1 h, after: instance, until: all users}}";
 
 /// With 135 trials that enter the percentiles, a verdict has no others. With one it has the same trials, but they serve
-/// only the verdict and may take shortcuts. The tests below hold designs in which fewer cohorts would be a wrong one.
+/// only the verdict and may take shortcuts. Merging cohorts must not be one of them: only the annual probes do that.
+/// The tests below guard against it, with designs in which it would change a value or a verdict.
 #[track_caller]
-fn assert_met_as_with_all_cohorts(scenario: &str) {
-    let [exact, merged] = [135, 1].map(|trials| verdicts(scenario, 1, Some(trials)));
-    for (exact, merged) in exact.iter().zip(&merged) {
-        assert_eq!((exact.verdict, merged.verdict), (Held::Met, Held::Met), "{scenario}");
-        let error = (merged.value - exact.value).abs();
-        assert!(error <= 1e-9 * exact.value, "{} for {}: {scenario}", merged.value, exact.value);
+fn assert_met_as_with_full_trials(scenario: &str) {
+    let [exact, short] = [135, 1].map(|trials| verdicts(scenario, 1, Some(trials)));
+    for (exact, short) in exact.iter().zip(&short) {
+        assert_eq!((exact.verdict, short.verdict), (Held::Met, Held::Met), "{scenario}");
+        let error = (short.value - exact.value).abs();
+        assert!(error <= 1e-9 * exact.value, "{} for {}: {scenario}", short.value, exact.value);
     }
 }
 
 #[test]
 fn the_last_user_is_on_time() {
-    assert_met_as_with_all_cohorts(MOVE);
+    assert_met_as_with_full_trials(MOVE);
     // These clients retry, and do not move.
-    assert_met_as_with_all_cohorts(
+    assert_met_as_with_full_trials(
         "hadr: 1
 services: {db: {instances: 2, health_check: none, failover: {witness: managed, promotion: {uniform: [1 min, 2 min]}}}}
 users: {staff: {count: 10, enter: db}}
@@ -91,31 +92,31 @@ objectives: {back: {rto: {at_most: 1 h, until: all users}}}",
 fn an_rto_with_little_room_keeps_its_value() {
     let scenario = MOVE.must_replace("at_most: 1 h", "at_most: 14 min");
     // With an objective on a share of users, trials with mean times have every step.
-    assert_met_as_with_all_cohorts(&format!("{scenario}\n      most: {{rto: {{at_most: 1 h, after: site}}}}"));
+    assert_met_as_with_full_trials(&format!("{scenario}\n      most: {{rto: {{at_most: 1 h, after: site}}}}"));
 }
 
-/// The middle user would be 100 s late.
+/// With three merged cohorts, the middle user would be 100 s late.
 #[test]
-fn an_objective_on_a_share_of_users_keeps_all_cohorts_of_the_failures_that_it_covers() {
-    assert_met_as_with_all_cohorts(&MOVE.must_replace("all users", "50% of users"));
-    assert_met_as_with_all_cohorts(&format!(
+fn an_objective_on_a_share_of_users_keeps_its_value() {
+    assert_met_as_with_full_trials(&MOVE.must_replace("all users", "50% of users"));
+    assert_met_as_with_full_trials(&format!(
         "{MOVE}\n      half: {{rto: {{at_most: 1 h, after: site, until: 50% of users}}}}"
     ));
 }
 
-/// The last 2,000 users would sign in for 100 s, instead of the last 100 for 5 s.
+/// With three merged cohorts, the last 2,000 users would sign in for 100 s, instead of the last 100 for 5 s.
 #[test]
-fn a_sign_in_queue_that_merged_cohorts_would_lengthen_keeps_all() {
+fn a_sign_in_queue_keeps_its_length() {
     let with_queue = MOVE.must_replace("mttr:", "sign_in_rate_each: 20 users/s, mttr:");
-    assert_met_as_with_all_cohorts(&with_queue);
-    // That would turn this pass into a miss.
-    assert_met_as_with_all_cohorts(&with_queue.must_replace("at_most: 1 h", "at_most: 12 min"));
+    assert_met_as_with_full_trials(&with_queue);
+    // Merging would turn this pass into a miss.
+    assert_met_as_with_full_trials(&with_queue.must_replace("at_most: 1 h", "at_most: 12 min"));
 }
 
 /// In exp(-2.4) = 9% of the trials, the repair comes during the move. Each minute before it sends 200 users into the
-/// queue of `spare`, for 400 s, which late users would skip.
+/// queue of `spare`, for 400 s, which users who moved late in a merged cohort would skip.
 #[test]
-fn a_repair_during_a_move_into_a_sign_in_queue_keeps_all_cohorts() {
+fn a_repair_during_a_move_into_a_sign_in_queue_keeps_its_verdict() {
     let scenario = "
         hadr: 1
         places: [east, west]
@@ -130,16 +131,16 @@ fn a_repair_during_a_move_into_a_sign_in_queue_keeps_all_cohorts() {
         objectives:
           back: {rto: {at_most: 4 h, after: db, until: all users}}
           most: {rto: {at_most: 9 h, after: site}}";
-    assert_met_as_with_all_cohorts(scenario);
+    assert_met_as_with_full_trials(scenario);
     let tighter = scenario.must_replace("at_most: 4 h", "at_most: 45 min");
     assert_eq!(verdicts(&tighter, 1, Some(1))[0].verdict, Held::Missed);
 }
 
 #[test]
 fn limits_on_load_keep_their_verdicts() {
-    assert_met_as_with_all_cohorts(&MOVE.must_replace("mttr:", "capacity_each: 6000 users, overload: refuse, mttr:"));
+    assert_met_as_with_full_trials(&MOVE.must_replace("mttr:", "capacity_each: 6000 users, overload: refuse, mttr:"));
     let with_capacity = MOVE.must_replace("mttr:", "capacity_each: 10000 users, mttr:");
-    assert_met_as_with_all_cohorts(&format!("{with_capacity}\n      load: {{utilization: 80%}}"));
+    assert_met_as_with_full_trials(&format!("{with_capacity}\n      load: {{utilization: 80%}}"));
 }
 
 /// In the second incident, west fails while users are still moving back from it.
@@ -149,14 +150,15 @@ fn incidents_with_one_failure_and_with_two_keep_their_values() {
     let two = "[{at: Mon 10:00, outage: east, for: 5 min}, {at: Mon 10:07, outage: west, for: 2 min}]";
     let scenario = MOVE.must_replace("after: instance", "after: lost");
     for events in [one, two] {
-        assert_met_as_with_all_cohorts(&format!("{scenario}\n    incidents: {{lost: {events}}}"));
+        assert_met_as_with_full_trials(&format!("{scenario}\n    incidents: {{lost: {events}}}"));
     }
 }
 
-/// The step takes 5 min for each 1,000 users who have reached west when it begins, and late ones would shorten it.
+/// The step takes 5 min for each 1,000 users who have reached west when it begins. Merged cohorts would
+/// arrive later, and shorten it.
 #[test]
-fn a_step_that_counts_moving_users_keeps_all_cohorts() {
-    assert_met_as_with_all_cohorts(
+fn a_step_that_counts_moving_users_keeps_its_duration() {
+    assert_met_as_with_full_trials(
         "
         hadr: 1
         places: [east, west]
@@ -174,10 +176,11 @@ fn a_step_that_counts_moving_users_keeps_all_cohorts() {
     );
 }
 
-/// East returns while users are moving. In 3 cohorts, they would queue for 2,000 s after the failure, instead of 1,620 s.
+/// East returns while users are moving. In three merged cohorts, they would queue for 2,000 s after the failure,
+/// instead of 1,620 s.
 #[test]
 fn a_repair_during_a_move_keeps_the_reported_value() {
-    assert_met_as_with_all_cohorts(
+    assert_met_as_with_full_trials(
         "
         hadr: 1
         places: [east, west]
