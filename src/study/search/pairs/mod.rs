@@ -3,6 +3,7 @@
 mod block;
 mod candidate;
 mod chains;
+mod distant;
 mod effects;
 mod extent;
 mod first;
