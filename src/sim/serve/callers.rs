@@ -46,7 +46,7 @@ impl<'a> UserPaths<'a> {
         let carries = |branch: &BranchSpec, route: &RouteSpec| {
             is_reached(branch, system, self.health) && self.carries(branch, route, callers)
         };
-        for view in system.service(service).views.clone().map(ViewId) {
+        for view in views_of(service, system) {
             if reaches(graph.views[view].from) && is_called(view, &carries, system) {
                 return true;
             }
@@ -77,7 +77,7 @@ impl<'a> UserPaths<'a> {
         let Self { serve, system, health, .. } = *self;
         let partition = serve.partition(group);
         let service = partition.spec.rules.service;
-        let views = || system.service(service).views.clone().map(ViewId);
+        let views = || views_of(service, system);
         let sites = Sites::new(group, system, health);
         let written = reached.filter(|node| {
             let writes_to_node = |from: Site| serve.writer(partition, from, sites, health) == Some(node);
@@ -210,6 +210,12 @@ pub(super) fn is_cut_off_from_users(view: ViewId, system: &System, health: &Heal
     health.has_network_split()
         && !system.graph.views[view].flows.is_empty()
         && !is_called(view, &|branch, _| is_reached(branch, system, health), system)
+}
+
+/// The view of the users without a location comes first. They call the service directly, which spares a search of all
+/// its other callers.
+fn views_of(service: Service, system: &System) -> impl Iterator<Item = ViewId> {
+    system.service(service).views.clone().rev().map(ViewId)
 }
 
 /// Follows the flows of a view back toward their users, over the routes that a caller `carries` them on.
