@@ -151,7 +151,7 @@ impl People {
             State::Triggered(due) if conditions.is_triggered => self.try_to_begin(due, conditions, context),
             State::Triggered(due) => {
                 // The trigger has ended before the runbook could begin.
-                if !context.stages.health.repaired.is_empty() {
+                if self.keeps_history && !context.stages.health.repaired.is_empty() {
                     let runbook = context.runbook;
                     let triggered = self.runbook_states[runbook].triggered;
                     self.decisions.push(Decision { runbook, triggered, made: context.at.now.min(due), work: None });
@@ -274,19 +274,28 @@ impl People {
         let progress = &mut self.runbook_states[runbook];
         let fires_once_per_outage = matches!(spec.when, When::Lost(_) | When::Back(_));
         progress.armed = !fires_once_per_outage;
-        progress.work = self.works.len();
 
         let mut commands = spec.steps.iter().flat_map(|step| &step.commands);
         let fails_back = commands.any(|command| matches!(command, Command::FailBack(_)));
-        self.works.push(Work {
+        let work = Work {
             runbook,
             noticed: progress.noticed,
             decided: context.at.now,
             done: Vec::new(),
             ended: f64::INFINITY,
             gives_back: fails_back,
-        });
-        self.decisions.push(Decision { runbook, triggered: progress.triggered, made: due, work: Some(progress.work) });
+        };
+        let has_run = self.works.get(progress.work).is_some_and(|latest| latest.runbook == runbook);
+        if has_run && !self.keeps_history {
+            self.works[progress.work] = work;
+        } else {
+            progress.work = self.works.len();
+            self.works.push(work);
+        }
+        if self.keeps_history {
+            let work = Some(progress.work);
+            self.decisions.push(Decision { runbook, triggered: progress.triggered, made: due, work });
+        }
         self.failbacks.begin(runbook, context.system);
 
         let person = context.system.person(spec.by);
