@@ -75,7 +75,7 @@ impl Rig {
         let mut detectors = Detectors::default();
         let mut cluster = Cluster::new(spec);
         detectors.reset(NodeId(0));
-        cluster.reset(&at);
+        cluster.reset();
         let mut rig = Self { cluster, detectors, at, running, separated: NodeSet::EMPTY };
         rig.rest();
         rig

@@ -67,7 +67,7 @@ impl Cluster {
     }
 
     /// Puts it into its initial state. It must observe the facts before it is queried.
-    pub fn reset(&mut self, at: &Moment) {
+    pub fn reset(&mut self) {
         let spec = &*self.spec;
         self.nodes = Nodes::new(spec);
         self.quorum = Quorum::new(spec);
@@ -77,10 +77,7 @@ impl Cluster {
         self.manager = None;
         self.rebuild_plan = None;
         for (partition, layout) in self.partitions.iter_mut().zip(spec.partitions.iter()) {
-            // The initial primary starts at a random phase of its heartbeat interval.
-            let every = spec.rules.detect.every;
-            let promoted_at = at.timer_phase(spec.key_of(layout.home()), every) * every - every;
-            partition.reset(spec, layout, promoted_at);
+            partition.reset(spec, layout);
         }
     }
 

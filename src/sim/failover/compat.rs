@@ -62,7 +62,7 @@ fn has(nodes: Nodes, node: Node) -> bool {
 }
 
 impl Led {
-    pub(crate) fn of(view: PartitionView) -> Self {
+    pub(crate) fn of(view: PartitionView, at: &Moment) -> Self {
         let ranks = |nodes: NodeSet| nodes.iter().map(|node| NodeId(view.layout.rank[node])).collect::<NodeSet>().0;
         let order = &view.layout.preference;
         let data_nodes = view.spec.data_nodes();
@@ -74,7 +74,7 @@ impl Led {
                 _ if member.role.claims() => Role::Leads,
                 _ => Role::Follows,
             };
-            Member { role, term: member.term, since: member.promoted_at }
+            Member { role, term: member.term, since: view.heartbeat_origin(node, at) }
         };
         let list = |&node: &NodeId| {
             let (members, (term, change)) = view.in_sync(node);

@@ -258,10 +258,10 @@ impl Detector {
                 }
             },
             How::Lease | How::Advertisement | How::Election { .. } => {
-                let promoted_at = view.member(self.primary).promoted_at;
+                let origin = view.heartbeat_origin(self.primary, at);
                 // The term 1e-6 excludes a heartbeat that was due at the very moment of the failure.
-                let heartbeats_sent = ((now - promoted_at) / detect.every - 1e-6).floor();
-                let heartbeat = promoted_at + heartbeats_sent * detect.every;
+                let heartbeats_sent = ((now - origin) / detect.every - 1e-6).floor();
+                let heartbeat = origin + heartbeats_sent * detect.every;
                 let heard = if detect.renewed_by_writes { now } else { heartbeat };
                 (heard, timeout(spec, node, at, heard, detect.timeout + self.sticky_jitter(node, view, at)))
             }
@@ -299,7 +299,7 @@ fn next_contact(node: NodeId, primary: NodeId, view: PartitionView, at: &Moment)
     if matches!(detect.how, How::After(_)) {
         at.now
     } else if detect.listens() {
-        next_heartbeat(view.spec, view.member(primary).promoted_at, at.now)
+        next_heartbeat(view.spec, view.heartbeat_origin(primary, at), at.now)
     } else {
         next_probe(view.spec, node, at)
     }

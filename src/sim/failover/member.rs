@@ -14,7 +14,7 @@ pub struct Member {
     pub(super) has_unordered_backlog: bool,
     /// Its own term as primary, or that of the last primary that it followed.
     pub term: u32,
-    /// When it was last promoted. Its heartbeats count from then.
+    /// When it was last promoted; minus infinity if not in this trial. See `PartitionView::heartbeat_origin`.
     pub promoted_at: f64,
 }
 

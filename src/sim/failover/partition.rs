@@ -136,8 +136,8 @@ clone_in_place!(WriteState {
 });
 
 impl Partition {
-    /// Puts it into its initial state, keeping its allocations. `promoted_at` sets the phase of the heartbeats.
-    pub fn reset(&mut self, spec: &ClusterSpec, layout: &Layout, promoted_at: f64) {
+    /// Puts it into its initial state, keeping its allocations.
+    pub fn reset(&mut self, spec: &ClusterSpec, layout: &Layout) {
         let home = layout.home();
         let Self { mut members, data: WriteState { mut log, .. }, .. } = std::mem::take(self);
         members.reset(Member {
@@ -146,7 +146,7 @@ impl Partition {
             backlog: Unsent::NONE,
             has_unordered_backlog: false,
             term: 1,
-            promoted_at,
+            promoted_at: f64::NEG_INFINITY,
         });
         for node in layout.holders | spec.copies {
             members[node].replica = Replica::Current(home);

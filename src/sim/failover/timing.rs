@@ -141,12 +141,12 @@ pub(super) fn timeout(spec: &ClusterSpec, node: NodeId, at: &Moment, since: f64,
     on_grid(since + wait)
 }
 
-/// The first heartbeat after `now` of a primary that was promoted at `promoted_at`.
-pub(super) fn next_heartbeat(spec: &ClusterSpec, promoted_at: f64, now: f64) -> f64 {
+/// The first heartbeat after `now` of a primary whose heartbeats count from `origin`.
+pub(super) fn next_heartbeat(spec: &ClusterSpec, origin: f64, now: f64) -> f64 {
     let every = spec.rules.detect.every;
     // The term 1e-6 counts a heartbeat at exactly `now` as sent, despite rounding error.
-    let sent = ((now - promoted_at) / every + 1e-6).floor();
-    on_grid(promoted_at + (sent + 1.0) * every)
+    let sent = ((now - origin) / every + 1e-6).floor();
+    on_grid(origin + (sent + 1.0) * every)
 }
 
 /// When a node next probes the primary.

@@ -7,6 +7,7 @@ use super::quorum::Quorum;
 use super::spec::{ClusterSpec, Layout};
 use super::writes::WriteLog;
 use crate::bandwidth::Unsent;
+use crate::order::Moment;
 use crate::system::{NodeId, NodeSet, Replication};
 use hadr_core::event::Subject;
 use hadr_scenario::model::Enough;
@@ -87,6 +88,16 @@ impl<'a> PartitionView<'a> {
     #[inline]
     pub fn member(self, node: NodeId) -> &'a Member {
         &self.state.members[node]
+    }
+
+    /// The time from which the heartbeats of a primary count: its promotion, or a random phase for the initial one.
+    pub(super) fn heartbeat_origin(self, node: NodeId, at: &Moment) -> f64 {
+        let promoted_at = self.member(node).promoted_at;
+        if promoted_at.is_finite() {
+            return promoted_at;
+        }
+        let every = self.spec.rules.detect.every;
+        at.timer_phase(self.spec.key_of(self.layout.home()), every) * every - every
     }
 
     /// Whether a node accepts writes, or would if it were up.

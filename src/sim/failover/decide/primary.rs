@@ -168,7 +168,7 @@ impl Decider<'_> {
 
     fn next_heartbeat_of(&self, node: NodeId) -> f64 {
         let view = self.view();
-        next_heartbeat(view.spec, view.member(node).promoted_at, self.now)
+        next_heartbeat(view.spec, view.heartbeat_origin(node, self.scheduler.at), self.now)
     }
 
     /// A primary learns of its successor at its next heartbeat.
