@@ -91,6 +91,11 @@ impl Cluster {
         }
     }
 
+    /// True only if nothing has concerned a partition since `backdate`, as every change first records its writes.
+    pub(crate) fn is_untouched(&self, id: PartitionId) -> bool {
+        self.partitions[id].data.recorded_until <= -WARM_UP
+    }
+
     #[inline]
     pub fn spec(&self) -> &ClusterSpec {
         &self.spec

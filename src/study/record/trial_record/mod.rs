@@ -240,8 +240,7 @@ impl TrialRecord {
         for group in &mut self.kinds {
             group.finish(self.end);
         }
-        let data = |service| trial.serve.data(service, &trial.at, system, &trial.health);
-        self.data = (0..system.services.len() as Service).map(data).collect();
+        self.data = trial.serve.final_data(&trial.at, system, &trial.health);
         if trial.at.chance == Chance::Expected || trial.at.story.is_some() {
             self.restores = trial.serve.restore_choices(&trial.at, system, &trial.health);
         }
