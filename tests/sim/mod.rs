@@ -28,6 +28,7 @@ mod routing;
 mod runbooks;
 mod sequences;
 mod sign_in;
+mod starts;
 mod stated_times;
 mod stored_on;
 mod traffic;

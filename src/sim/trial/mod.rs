@@ -36,7 +36,7 @@ pub use compat::{ScriptAction, TrialOptions};
 use crash_loop::CrashLoops;
 pub use setup::Injection;
 pub use setup::TrialSetup;
-use start::Settled;
+use start::{QuietStart, Settled};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 pub use usual::NormalOperation;
@@ -94,6 +94,7 @@ pub struct Trial<'s> {
     pub crash_loops: CrashLoops,
     /// The start of the last trial, if the next one may begin from it.
     settled: Option<Arc<Settled>>,
+    quiet_start: Option<Arc<QuietStart>>,
     has_started: bool,
     /// What backlogs begin with, once a trial has needed it.
     usual_week: Option<Arc<UsualWeek>>,
@@ -118,6 +119,7 @@ impl<'s> Trial<'s> {
             events: EventCount::default(),
             crash_loops: CrashLoops::default(),
             settled: None,
+            quiet_start: None,
             has_started: false,
             usual_week: None,
         }
@@ -142,6 +144,7 @@ impl<'s> Trial<'s> {
             events,
             crash_loops,
             settled: _,
+            quiet_start: _,
             has_started: _,
             usual_week: _,
         } = source;
@@ -357,7 +360,11 @@ impl<'s> Trial<'s> {
     #[inline]
     fn stabilize(&mut self) -> bool {
         // Each order of an operator ends a pass, and all runbooks can begin in one instant.
-        let max_passes = MAX_PASSES as usize + PASSES_PER_RUNBOOK * self.system.runbooks.len();
+        self.run_passes(MAX_PASSES as usize + PASSES_PER_RUNBOOK * self.system.runbooks.len())
+    }
+
+    #[inline]
+    fn run_passes(&mut self, max_passes: usize) -> bool {
         for _ in 0..max_passes {
             if !self.at.orders.is_empty() {
                 self.apply_orders();

@@ -6,9 +6,13 @@ use super::crash_loop::CrashLoops;
 use super::setup::TrialSetup;
 use super::usual::NormalOperation;
 use crate::journal::Journal;
+use crate::lead::Lead;
 use crate::limits::EventCount;
 use crate::order::{Event, Provisioning};
+use crate::people::People;
+use crate::serve::Serve;
 use crate::traffic::{Stages, Traffic, Window};
+use crate::watch::Watch;
 use std::sync::Arc;
 
 /// The routed traffic at the start of a trial.
@@ -16,6 +20,16 @@ pub(super) struct Settled {
     /// The opening of the demand window, and the start time; none if demand is constant.
     demand: Option<(Window, f64)>,
     traffic: Traffic,
+}
+
+/// The stages after a start at the time 0 that has issued no order, set no timer and made no attempt. Nothing in them
+/// depends on the random source or the script. A copy skips the clusters and the data that are unchanged.
+pub(super) struct QuietStart {
+    serve: Serve,
+    watch: Watch,
+    lead: Lead,
+    traffic: Traffic,
+    people: People,
 }
 
 impl Trial<'_> {
@@ -55,9 +69,17 @@ impl Trial<'_> {
     /// `reset` with a given demand window, and with the queues and pool sizes of `past`, if any.
     pub(super) fn reset_to(&mut self, options: &TrialSetup, window: Window, past: Option<&Past>) -> bool {
         self.reset_clock(options, past.map_or(options.start, |past| past.first_instant(options.start)));
-        let at = &mut self.at;
+        let may_be_quiet = self.may_start_quietly(options);
+        let should_save = may_be_quiet && self.has_started;
         let system = self.system;
-        self.health.start(at, system, options.failures);
+        self.health.start(&mut self.at, system, options.failures);
+        if may_be_quiet && let Some(saved) = self.quiet_start.clone() {
+            self.copy_start(&saved, window);
+            self.schedule_script(options);
+            return true;
+        }
+
+        let at = &mut self.at;
         self.serve.reset(system, &self.health, at);
         self.watch.start(system, &self.health, &self.serve);
         self.lead.reset();
@@ -68,13 +90,57 @@ impl Trial<'_> {
             self.watch.start(system, &self.health, &self.serve);
         }
         self.start_traffic(window, past);
-        let at = &mut self.at;
-        self.people.start(options.failures, at, system);
-        for (index, &(time, _)) in options.script.iter().enumerate() {
-            let (start, label) = options.wait_before(index);
-            at.set_timer_since(start, Event::Script(index as u32), &[(time, label)]);
+        self.people.start(options.failures, &mut self.at, system);
+        self.schedule_script(options);
+        if should_save && self.at.orders.is_empty() && self.run_passes(1) {
+            self.save_start_if_quiet();
+            return true;
         }
         self.stabilize()
+    }
+
+    fn schedule_script(&mut self, options: &TrialSetup) {
+        for (index, &(time, _)) in options.script.iter().enumerate() {
+            let (start, label) = options.wait_before(index);
+            self.at.set_timer_since(start, Event::Script(index as u32), &[(time, label)]);
+        }
+    }
+
+    /// Whether a `QuietStart` can stand for this one. Profiles and bandwidths make a start depend on the script.
+    fn may_start_quietly(&self, options: &TrialSetup) -> bool {
+        let system = self.system;
+        let is_constant = system.graph.profiled.is_empty() && !system.has_bandwidths;
+        is_constant && self.at.now == 0.0 && !options.failures && !options.story
+    }
+
+    /// For a start that has settled in one pass without orders.
+    fn save_start_if_quiet(&mut self) {
+        let has_timers = self.at.calendar.events().iter().any(|(_, event)| !matches!(event, Event::Script(_)));
+        if has_timers || self.at.attempts.risk() > 0.0 || !self.at.calls.is_empty() || !self.is_start_repeatable() {
+            return;
+        }
+        self.quiet_start = Some(Arc::new(QuietStart {
+            serve: self.serve.clone(),
+            watch: self.watch.clone(),
+            lead: self.lead.clone(),
+            traffic: self.traffic.clone(),
+            people: self.people.clone(),
+        }));
+    }
+
+    /// Replaces the start of all stages after `health`, and their first pass.
+    fn copy_start(&mut self, saved: &QuietStart, window: Window) {
+        let marks_notices = self.people.marks_notices;
+        self.serve.clone_from(&saved.serve);
+        self.watch.clone_from(&saved.watch);
+        self.lead.clone_from(&saved.lead);
+        self.traffic.clone_from(&saved.traffic);
+        self.people.clone_from(&saved.people);
+        self.people.marks_notices = marks_notices;
+        self.traffic.resize_window(window, self.at.now, &self.system.graph);
+        if !self.system.is_plain {
+            self.update_standby_aging();
+        }
     }
 
     /// Routes all users. That takes longer than most failures do, so a value that runs many trials keeps the result.
