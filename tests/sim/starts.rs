@@ -25,7 +25,7 @@ users:
 incidents:
   leaf: {crash: crm/1, for: 5 h}
   root: {at: Tue 09:00, crash: db/1, for: 2 h}
-  site: {at: Wed 09:00, crash: main, for: 3 h}
+  site: {at: Wed 09:00, outage: main, for: 3 h}
 ";
 
 #[test]

@@ -116,7 +116,7 @@ impl Trial<'_> {
     /// For a start that has settled in one pass without orders.
     fn save_start_if_quiet(&mut self) {
         let has_timers = self.at.calendar.events().iter().any(|(_, event)| !matches!(event, Event::Script(_)));
-        if has_timers || self.at.attempts.risk() > 0.0 || !self.at.calls.is_empty() || !self.is_start_repeatable() {
+        if has_timers || self.at.attempts.count() > 0 || !self.at.calls.is_empty() || !self.is_start_repeatable() {
             return;
         }
         self.quiet_start = Some(Arc::new(QuietStart {
