@@ -111,7 +111,7 @@ impl Account {
         }
 
         let is_outdated = self.is_cause_outdated(down);
-        // The time since the repair starts anew whenever the share changes.
+        // The time since the repair starts again whenever the share changes.
         if self.repaired_at.is_none() || share != self.share {
             self.repaired_at = down.is_empty().then_some(now);
         }
@@ -163,7 +163,7 @@ impl Account {
         }
     }
 
-    /// Whether the cause must be found anew, however the share of affected users has changed.
+    /// Whether the cause must be found again, however the share of affected users has changed.
     fn is_cause_outdated(&self, down: &[Component]) -> bool {
         let is_new = self.share == 0.0;
         let has_become_planned = self.planned.is_involved() && is_planned(down) && !is_planned(&self.cause.failed);

@@ -4,7 +4,7 @@
 //! due. Whatever is missing by then is one loss, which dates from the start of the incident.
 //!
 //! An incident opens when its data set is no longer safe. If the data turns out to be corrupt or damaged, it is dated
-//! anew, once. It ends when the data is safe again, or gone. Data that is gone has no incidents until it restarts empty.
+//! again, once. It ends when the data is safe again, or gone. Data that is gone has no incidents until it restarts empty.
 
 use super::measure::{DataLoss, DataLosses, DataSet, LossMeasures};
 use crate::record::annual::cut_set::{Components, generalize};
