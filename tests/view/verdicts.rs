@@ -334,4 +334,10 @@ people: {dba: {notice: 5 min}, boss: {notice: 1 h}}
             assert_eq!(text.lines().nth(line - 1).unwrap().trim(), cited, "{variant}:\n{text}");
         }
     }
+
+    // The anchor of an alias is no line of the variant.
+    let automatic = baseline.must_replace("decided_by: dba", "promotion: &long 9 s");
+    let slow = "what_if: {slow: {services: {db: {failover: {replication: {asynchronous: {lag: *long}}}}}}}";
+    let model = model(&format!("hadr: 1\n{automatic}{slow}"));
+    assert_eq!(model.designs()[1].locate("services.db.failover").line, Some(6));
 }
