@@ -72,6 +72,10 @@ impl Design {
         let mut inherited = Vec::new();
         let mut changes_value = false;
         for &(key, line) in below.iter().filter(|(key, _)| !key.contains('.')) {
+            // An object that only holds defaults has the position of its owner.
+            if self.offset(&format!("{path}.{key}")) == self.offset(path) {
+                continue;
+            }
             if variant_lines.contains(&line) {
                 let prefix = format!("{key}.");
                 changes_value |= !below.iter().any(|(other, _)| other.starts_with(&prefix));

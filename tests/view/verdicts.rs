@@ -335,9 +335,15 @@ people: {dba: {notice: 5 min}, boss: {notice: 1 h}}
         }
     }
 
-    // The anchor of an alias is no line of the variant.
+    // Without `decided_by`, the variant is cited only for a value directly below the key. An anchor is not its line.
     let automatic = baseline.must_replace("decided_by: dba", "promotion: &long 9 s");
-    let slow = "what_if: {slow: {services: {db: {failover: {replication: {asynchronous: {lag: *long}}}}}}}";
-    let model = model(&format!("hadr: 1\n{automatic}{slow}"));
-    assert_eq!(model.designs()[1].locate("services.db.failover").line, Some(6));
+    for (change, line) in [
+        ("replication: {asynchronous: {lag: 9 s}}", 6),
+        ("replication: {asynchronous: {lag: *long}}", 6),
+        ("promotion: 1 s", 10),
+    ] {
+        let variant = "what_if: {other: {services: {db: {failover: {CHANGE}}}}}".must_replace("CHANGE", change);
+        let model = model(&format!("hadr: 1\n{automatic}{variant}"));
+        assert_eq!(model.designs()[1].locate("services.db.failover").line, Some(line), "{change}");
+    }
 }
