@@ -1,7 +1,7 @@
 //! Each way in which a study skips work, against the study that skips none.
 
 use crate::support::{MustReplace, assert_says, model, read_text, sample_size, study_mean_times};
-use hadr::results::{Evaluation, Held, Metric, Summary};
+use hadr::results::{Evaluation, Held, Summary};
 use hadr::{Model, Parameter, Report, Study, view};
 
 const YEAR: f64 = 8766.0 * 3600.0;
@@ -196,44 +196,6 @@ maintenance: {patching: {of: till, every: 1 month, at: Sun 02:00, duration: 20 m
     assert_same_pairs(text, 5, 1.02);
     assert_same_pairs(&text.must_replace("20 min", "20 min, only_if: always"), 5, 1.02);
     assert_same_pairs(&text.must_replace("20 min", "20 min, only_if: always"), 14, 1.5);
-}
-
-/// A failure here is over within about seven turns. A crew keeps the sites with a later turn apart, though it repairs
-/// nothing in them. Two branches that use `spare` at once overload it, so these sites have effects too.
-#[test]
-fn sites_with_a_distant_turn_have_the_same_effects_in_fewer_trials() {
-    let text = "
-hadr: 1
-places: {hq: {failures: {}}, branch: {count: 24, mttr: 2 h}}
-links: {dsl: {between: [hq, branch], sla: 99.5%, mttr: 1 h}}
-services: {spare: {in: hq, capacity_each: 4 users, mttr: 1 h}, till: {in: branch, mttr: 1 h}}
-users: {shop: {in: branch, count: 3, enter: till, fallback: [spare]}}
-maintenance: {patching: {of: till, every: 1 month, at: Sun 02:00, duration: 20 min, only_if: always}}
-";
-    let with_crew = text.must_replace("4 users", "4 users, repair: crew") + "people: {crew: {count: 1}}";
-    let [merged, apart] =
-        [text, &with_crew].map(|text| Study::new(&model(text)).trials(0).stress().unwrap().stress.unwrap());
-    assert!(merged.trials < apart.trials, "{} and {}", merged.trials, apart.trials);
-
-    for metric in [Metric::TimeToRecover, Metric::Utilization] {
-        let [merged, apart] = [&merged, &apart].map(|stress| {
-            let mut per_year = 0.0;
-            let mut worst = 0.0_f64;
-            for pair in &stress.pairs {
-                if pair.first.is_maintenance && pair.second.name.contains("branch") {
-                    for effect in pair.effects.iter().filter(|effect| effect.metric == metric) {
-                        per_year += effect.per_year;
-                        worst = worst.max(effect.value);
-                    }
-                }
-            }
-            [per_year, worst]
-        });
-        // The part of a window in which an effect occurs is located to 0.5%.
-        for (merged, apart) in merged.into_iter().zip(apart) {
-            assert!((merged / apart - 1.0).abs() <= 0.005, "{metric:?}: {merged} and {apart}");
-        }
-    }
 }
 
 /// Sites that stand for others may overstate a frequency by up to this `factor`.

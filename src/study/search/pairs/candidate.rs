@@ -37,7 +37,7 @@ impl Candidate {
 
 /// Equal for the candidates that `Candidates::fold_sites` merges.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct FoldKey {
+struct FoldKey {
     /// None if the component is in no site that is folded.
     site_class: Option<usize>,
     /// In a folded site, the counterpart of the component in the first of the equal sites.
@@ -46,19 +46,6 @@ pub(super) struct FoldKey {
     /// The position of the failure mode among those of the component.
     mode_offset: Option<FailureMode>,
     is_primary: bool,
-}
-
-impl FoldKey {
-    pub fn new(candidate: Candidate, site_class: Option<usize>, repeats: &Repeats, system: &System) -> Self {
-        let Failure { component, effect, failure_mode, .. } = candidate.failure;
-        Self {
-            site_class,
-            component: if site_class.is_some() { repeats.first_component(component, system) } else { component },
-            effect,
-            mode_offset: failure_mode.map(|mode| mode - system.modes_of(component).start),
-            is_primary: candidate.is_primary,
-        }
-    }
 }
 
 /// What can fail in a system.
@@ -112,11 +99,18 @@ impl<'a> Candidates<'a> {
         let mut folded: Vec<Candidate> = Vec::new();
         let mut positions: BTreeMap<FoldKey, usize> = BTreeMap::new();
         for candidate in all {
-            let site_class = match site_of(candidate.failure.component) {
+            let Failure { component, effect, failure_mode, .. } = candidate.failure;
+            let site_class = match site_of(component) {
                 Some(site) if !distinct.contains(site) => Some(class_of(site)),
                 _ => None,
             };
-            let key = FoldKey::new(candidate, site_class, repeats, system);
+            let key = FoldKey {
+                site_class,
+                component: if site_class.is_some() { repeats.first_component(component, system) } else { component },
+                effect,
+                mode_offset: failure_mode.map(|mode| mode - system.modes_of(component).start),
+                is_primary: candidate.is_primary,
+            };
             if let Some(&position) = positions.get(&key) {
                 folded[position].rate += candidate.rate;
             } else {

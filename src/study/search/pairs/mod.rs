@@ -3,7 +3,6 @@
 mod block;
 mod candidate;
 mod chains;
-mod distant;
 mod effects;
 mod extent;
 mod first;

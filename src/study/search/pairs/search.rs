@@ -4,7 +4,7 @@ use super::block::Block;
 use super::candidate::{Candidate, Candidates, representative};
 use super::first::{First, Firsts};
 use super::pair::Pair;
-use super::{Request, distant, effects, trials};
+use super::{Request, effects, trials};
 use crate::execution::context::Context;
 use crate::execution::progress::{Phase, Progress};
 use crate::failures::modes::{Effect, Failure};
@@ -41,8 +41,7 @@ impl Search {
     /// Only the search of `stress` is saved in blocks: any other is saved with its report.
     pub fn run(study: &FailureStudy, candidates: &Candidates, request: &Request, is_sampled: bool) -> Self {
         let is_sampled = is_sampled && study.context.goals.iter().any(Goal::covers_pairs);
-        let mut firsts = Firsts::new(study, candidates, request.focus.as_ref(), is_sampled);
-        distant::merge_sites(&mut firsts.all, candidates, study.context);
+        let firsts = Firsts::new(study, candidates, request.focus.as_ref(), is_sampled);
         Self::run_pairs(firsts, study, candidates, request, is_sampled)
     }
 

@@ -85,8 +85,6 @@ pub(super) struct Windows {
     /// The first is the instant of the last failure.
     pub all: Vec<Window>,
     pub is_complete: bool,
-    /// In a long round through equal sites: when the turn of each instance begins, counted like `Window::span`.
-    pub turn_starts: BTreeMap<Instance, f64>,
 }
 
 impl Windows {
@@ -333,7 +331,7 @@ impl<'a> Tracer<'a> {
             seen: BTreeSet::new(),
             opened: 0,
             needed,
-            windows: Windows { is_complete: true, ..Windows::default() },
+            windows: Windows { all: Vec::new(), is_complete: true },
         }
     }
 
@@ -487,14 +485,6 @@ impl<'a> Tracer<'a> {
         )
     }
 
-    fn note_turn_starts(&mut self, trial: &Trial) {
-        for instance in trial.health.changed().iter().copied().chain(trial.health.draining()) {
-            if self.turns.part(instance).is_some() {
-                self.windows.turn_starts.entry(instance).or_insert(trial.at.now - self.start);
-            }
-        }
-    }
-
     /// Adds the first window: the instant of the failure. What could fail just before a round can fail in it too.
     fn add_simultaneous(&mut self, present: &[Candidate]) {
         debug_assert!(self.windows.all.is_empty());
@@ -590,7 +580,6 @@ impl Observer for Tracer<'_> {
             return;
         }
 
-        self.note_turn_starts(trial);
         let state = self.state(trial);
         let is_quiet = lines_before == self.lines && trial.health.changed().is_empty() && !trial.has_only_checked();
         let continues_window = is_quiet && self.open.as_ref().is_some_and(|open| open.state == state);
