@@ -40,7 +40,7 @@ pub struct SiteTotal {
     pub elapsed: Option<Box<SiteTotal>>,
 }
 
-/// The users of all sites are down at once.
+/// The users of all sites are down at once. Times and outages are weighted by the smallest share down in a site.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AllDown {
     pub unavailability: f64,

@@ -107,6 +107,9 @@ pub fn table(report: &Report) -> Option<Table> {
     for cells in report.repeated().totals.iter().flat_map(total_rows) {
         table.row(cells);
     }
+    if !report.repeated().totals.is_empty() {
+        table.note(&format!("in the totals of sites, {BY_USERS}"));
+    }
     add_notes(&mut table, report, &lines);
     if let Some(text) = omitted_causes(report) {
         table.note(&text);
@@ -168,6 +171,9 @@ fn omitted_causes(report: &Report) -> Option<String> {
     Some(terms::omitted_causes(report)? + hint)
 }
 
+/// The times and the count in a `SiteTotal` are weighted by the share of users, so no site need be wholly down.
+const BY_USERS: &str = "an outage for half of the users counts half";
+
 /// The totals of a repeated place, for a reader of the first page.
 pub(super) fn total_sentence(total: &SiteTotal) -> String {
     let total = total.elapsed.as_deref().unwrap_or(total);
@@ -178,7 +184,7 @@ pub(super) fn total_sentence(total: &SiteTotal) -> String {
     } else {
         format!("{}, for {} a year on average", how_often(all_down.per_year, 2), time(all_down.unavailability * YEAR))
     };
-    format!("The {sites} sites of {of} are down for {sum} h a year in total, and all together {together}")
+    format!("The {sites} sites of {of} are down for {sum} h a year in total, and all together {together}; {BY_USERS}")
 }
 
 /// The sum over the sites of a repeated place, and the time in which all of them are down.

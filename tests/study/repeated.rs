@@ -295,6 +295,22 @@ fn a_problem_is_reported_once_at_the_line_that_has_it() {
     assert_eq!(baseline(CHAIN).line("users.shop@branch-17"), Some(6));
 }
 
+/// Each failure takes down a quarter of the users in every site, and so no site wholly.
+#[test]
+fn an_outage_for_some_users_of_all_sites_counts_by_their_share() {
+    let text =
+        CHAIN.must_replace("mtbf: 4990 h, mttr: 10 h", "failures: {gray: {mtbf: 4990 h, mttr: 10 h, fails: 25%}}");
+    let report = study(&text.must_replace("mtbf: 990 h, mttr: 10 h", "failures: {}"), &[]);
+    let all_down = &saved(&report)["repeated"]["totals"][0]["all_down"];
+    assert_estimates(interval(all_down), 0.25 * 0.002, 0.4);
+    // The 420 expected failures have a standard deviation of 5%.
+    let per_year = all_down["per_year"].as_f64().expect("a number");
+    assert!((per_year / (0.25 * HOURS_PER_YEAR / 5000.0) - 1.0).abs() < max_standard_errors(2) * 0.05, "{per_year}");
+    let words =
+        ["on average; an outage for half of the users counts half", "in the totals of sites, an outage for half"];
+    assert_says(&hadr::view::full(&report, false), &words);
+}
+
 #[test]
 fn the_command_shows_one_row_and_the_timeline_of_any_site() {
     let directory = temp_dir();
