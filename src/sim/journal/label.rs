@@ -1,6 +1,8 @@
 //! What takes the time of a timer. Every timer states it, so that a recovery can be traced back to its failure.
 
-use crate::system::{Component, FailureMode, Group, Instance, Link, Person, Placement, Runbook, Service, UserGroup};
+use crate::system::{
+    Component, FailureMode, Group, Instance, Link, Person, Placement, Runbook, Service, Site, UserGroup,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Label {
@@ -81,6 +83,8 @@ pub enum ServiceWait {
     Transfer {
         link: Link,
         is_shared: bool,
+        /// Where the data arrives. None for a rebuild.
+        restores_to: Option<Site>,
     },
     /// A transfer leaves a link to that of a more urgent service, and with `has_others` to further ones after that.
     Paused {

@@ -119,7 +119,8 @@ impl Transfer {
     pub fn set_timer(&self, time: f64, purpose: Purpose, service: Service, at: &mut Moment) {
         let copying = match self.link {
             Some(link) if self.limit != Limit::Throughput => {
-                ServiceWait::Transfer { link, is_shared: self.limit == Limit::SharedLink }
+                let restores_to = (purpose != Purpose::Rebuild).then_some(self.to);
+                ServiceWait::Transfer { link, is_shared: self.limit == Limit::SharedLink, restores_to }
             }
             _ => ServiceWait::Copy { is_rebuild: purpose == Purpose::Rebuild },
         };

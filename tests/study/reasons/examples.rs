@@ -125,6 +125,29 @@ fn a_shared_copy_names_the_other_transfers_and_ends_before_its_restore() {
     assert_says(&summary(&report), &[copy]);
 }
 
+/// The team decides after 2 h. 900 GB take 2 h over the link, and 12 min within `dr`.
+#[test]
+fn a_restore_into_a_rebuilt_site_says_why_it_crosses_a_link() {
+    let text = "hadr: 1
+places: [prod, dr]
+links: {wan: {between: [prod, dr], bandwidth: 1 Gbit/s}}
+people: {team: {notice: 0 s, decide: 2 h}}
+services:
+  sql:
+    in: prod
+    data: {size: 900 GB, throughput: 10 Gbit/s}
+    backups: {nightly: {every: 1 day, in: dr}}
+    restore: {to: dr, decided_by: team}
+users: {staff: {count: 100, enter: sql}}
+incidents: {fire: [{at: 1 min, destroy: prod, for: 1 h}]}
+objectives: {goal: {rto: {at_most: 1 h, after: fire, of: sql}}}";
+    let copy = "to copy 900 GB of sql over wan at 1 Gbit/s \
+        (into prod rather than dr, since prod is up when the restore starts)";
+    assert_eq!(work(&simulate(&model(text), "fire")), [(120.0, copy)]);
+    let still_down = simulate(&model(&text.must_replace("for: 1 h", "for: 3 h")), "fire");
+    assert_eq!(work(&still_down), [(12.0, "to copy 900 GB of sql at 1,250 MB/s")]);
+}
+
 /// The disks take 360 GB/h. Beside `dns`, `sql` gets half of the link, which is 225 GB/h.
 fn slow_disks(size_of_dns: &str) -> String {
     let text = RESTORES.must_replace("10 Gbit/s", "100 MB/s").must_replace("45 GB", size_of_dns);

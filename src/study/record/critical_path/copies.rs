@@ -6,7 +6,7 @@ use hadr_core::numerals::number;
 use hadr_results::amount::{data_rate, time};
 use hadr_results::reason::WaitKind;
 use hadr_sim::journal::FullLink;
-use hadr_sim::system::{Link, LinkSpec, Service};
+use hadr_sim::system::{Link, LinkSpec, Service, Site};
 
 /// Amounts of data that differ by less than this fraction count as equal.
 const RELATIVE_TOLERANCE: f64 = 1e-3;
@@ -41,6 +41,18 @@ impl Setting<'_> {
         let data = self.data(service, share.unwrap_or(*bandwidth), step);
         let text = format!("{data} over {name} at {part}{}", data_rate(*bandwidth));
         (WaitKind::Restore, text, format!("links.{name}.bandwidth"))
+    }
+
+    /// Why a restore goes to a site other than that of `restore.to`, and so over other links. None if it does not.
+    pub(super) fn other_destination(&self, service: Service, site: Site) -> Option<String> {
+        let system = self.system;
+        let stated = self.stated(service).recovery_place()?;
+        let placements = system.service(service).data.as_ref()?.recovery_placements();
+        if placements.iter().any(|&placement| system.placement(placement).site == site) {
+            return None;
+        }
+        let actual = &system.place(system.place_of(site)).name;
+        Some(format!(" (into {actual} rather than {stated}, since {actual} is up when the restore starts)"))
     }
 
     /// A copy that has run at its own throughput whenever its link was not full, with the key of the limit that has held

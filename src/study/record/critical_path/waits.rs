@@ -192,7 +192,11 @@ impl Setting<'_> {
             }
             ServiceWait::Copy { is_rebuild: false } => self.copy(service, step),
             ServiceWait::Copy { is_rebuild: true } => self.rebuild(service),
-            ServiceWait::Transfer { link, is_shared } => self.transfer(service, link, is_shared, step),
+            ServiceWait::Transfer { link, is_shared, restores_to } => {
+                let (kind, text, key) = self.transfer(service, link, is_shared, step);
+                let destination = restores_to.and_then(|site| self.other_destination(service, site));
+                (kind, text + destination.as_deref().unwrap_or_default(), key)
+            }
             ServiceWait::Paused { link, behind, has_others } => {
                 let name = &self.system.link(link).name;
                 let others = if has_others { " and others" } else { "" };
