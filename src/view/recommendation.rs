@@ -10,7 +10,8 @@ use hadr_results::amount::{count, percent};
 use hadr_results::horizon::deciding_outage;
 use hadr_results::series::Series;
 use hadr_results::{
-    Compared, Comparison, Evaluation, Held, Inventory, Judged, Kind, Optimization, Report, Scope, Scorecard, Verdict,
+    Compared, Comparison, Cost, Evaluation, Held, Inventory, Judged, Kind, Optimization, Report, Scope, Scorecard,
+    Verdict,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -241,7 +242,11 @@ fn size_against(baseline: &Inventory, design: &Inventory, cost_differs: Option<b
         by if design.servers > baseline.servers => format!("{} more", plural(by, "server")),
         by => format!("{} fewer", plural(by, "server")),
     };
-    let Some((before, cost)) = baseline.cost.as_ref().zip(design.cost.as_ref()) else { return servers };
+    let Some(priced) = design.cost.as_ref().or(baseline.cost.as_ref()) else { return servers };
+    // A design without any price counts as free, as it does in the ranking.
+    let mut free = Cost::default();
+    free.currency.clone_from(&priced.currency);
+    let [before, cost] = [baseline, design].map(|inventory| inventory.cost.as_ref().unwrap_or(&free));
     let amount = cost.difference_text(before);
     match cost.total() - before.total() {
         rise if rise.abs() < 0.5 => format!("{servers}, the same cost"),

@@ -165,3 +165,19 @@ fn a_loss_just_before_a_batch_is_not_called_typical() {
     let text = view::designs(&against(design("4 h"), design("8 h")), false);
     assert_says(line(&text, "DESIGNS"), &["worst-start data loss"]);
 }
+
+#[test]
+fn a_recommendation_states_a_cost_that_only_one_design_has() {
+    let design = |web: &str| {
+        mean_times(&format!(
+            "{{hadr: 1, services: {{web: {{{web}}}}}, users: {{staff: {{count: 10, enter: web}}}},
+              objectives: {{back: {{rto: {{at_most: 1 min, after: instance}}}}}}}}"
+        ))
+    };
+    for (baseline, other, words) in [
+        ("instances: 1", "instances: 2, cost_each: $100/year", "1 server more, $200 per year more"),
+        ("instances: 1, cost_each: $100/year", "instances: 2", "1 server more, $100 per year less"),
+    ] {
+        assert_says(&view::designs(&against(design(baseline), design(other)), false), &[words]);
+    }
+}
