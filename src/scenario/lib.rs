@@ -50,6 +50,7 @@ mod placement;
 mod problem;
 mod profile;
 mod read;
+mod reopened;
 mod repeat;
 mod schema;
 #[doc(hidden)]

@@ -26,7 +26,8 @@ impl Design {
         };
         let is_default = !is_stated && (path.starts_with("assume.") || !defaults.is_empty());
         let Some((section, name, key)) = self.split(path) else {
-            return Location { path: path.into(), line: if is_default { None } else { self.line(path) }, is_assumed };
+            let line = if is_default { None } else { self.deciding_line(path) };
+            return Location { path: path.into(), line, is_assumed };
         };
 
         let first_key = key.split('.').next().unwrap_or(key);
@@ -47,9 +48,12 @@ impl Design {
         {
             base = parent;
         }
-        let is_local = self.is_overridden(name, written.split('.').next().unwrap_or(written));
+        let written_key = written.split('.').next().unwrap_or(written);
+        let is_local = self.is_overridden(name, written_key);
+        let is_site_key = self.origins.site_keys.contains(&format!("{section}.{name}.{written_key}"));
         let path = match place {
             Some(place) if section == "services" && is_local => format!("services.{base}.in_each.{place}.{written}"),
+            Some(_) if is_site_key => format!("{section}.{name}.{written}"),
             _ => format!("{section}.{base}.{written}"),
         };
         Location { path, line, is_assumed }
@@ -61,47 +65,47 @@ impl Design {
         self.origins.parents.contains_key(&format!("services.{service}"))
     }
 
-    /// Like `line`, but a variant that repeats the key of an object only to reach something below it does not state it.
+    /// Like `line`, but an object that a variant only passes through has the line of its definition.
     fn deciding_line(&self, path: &str) -> Option<usize> {
-        let key_line = self.line(path)?;
-        let variant_lines = &self.origins.variant_lines;
-        if !self.states(path) || !variant_lines.contains(&key_line) {
-            return Some(key_line);
+        let mut owner = path;
+        let mut unstated_key = None;
+        while !self.states(owner) {
+            let (outer, key) = owner.rsplit_once('.')?;
+            owner = outer;
+            unstated_key = Some(key);
         }
-        let below = self.lines_below(path);
-        let mut inherited = Vec::new();
-        let mut changes_value = false;
-        for &(key, line) in below.iter().filter(|(key, _)| !key.contains('.')) {
-            // An object that only holds defaults has the position of its owner.
-            if self.offset(&format!("{path}.{key}")) == self.offset(path) {
-                continue;
-            }
-            if variant_lines.contains(&line) {
-                let prefix = format!("{key}.");
-                changes_value |= !below.iter().any(|(other, _)| other.starts_with(&prefix));
-            } else {
-                inherited.push(line);
-            }
-        }
-        let Some(first) = inherited.into_iter().min() else { return Some(key_line) };
-        // This key makes a failover manual, whatever else the variant changes.
-        let decider = below.iter().find(|(key, _)| *key == "decided_by");
-        Some(decider.map_or(if changes_value { key_line } else { first }, |&(_, line)| line))
+        let Some(reopened) = self.offset(owner).and_then(|offset| self.origins.reopened.get(&offset)) else {
+            return self.line(owner);
+        };
+
+        let decider = format!("{path}.decided_by");
+        let is_changed = if let Some(key) = unstated_key {
+            reopened.changed_keys.iter().any(|changed| changed == key)
+        } else if self.states(&decider) {
+            // This key makes a failover manual, whatever else the variant changes.
+            return self.line(&decider);
+        } else {
+            let is_entry = path.split_once('.').is_some_and(|(section, name)| self.has_entry(section, name));
+            !is_entry && !reopened.changed_keys.is_empty()
+        };
+        if is_changed { self.line(owner) } else { Some(reopened.definition_line) }
     }
 
     /// (section, entry, key within that entry). The name of an entry may contain dots.
     fn split<'p>(&self, path: &'p str) -> Option<(&'p str, &'p str, &'p str)> {
-        let scenario = &self.scenario;
         let (section, rest) = path.split_once('.')?;
-        let is_entry = |name: &str| match section {
-            "services" => scenario.services.contains_key(name),
-            "users" => scenario.users.contains_key(name),
-            "places" => scenario.places.contains_key(name),
-            "links" => scenario.links.contains_key(name),
-            _ => false,
-        };
-        let (dot, _) = rest.rmatch_indices('.').find(|&(dot, _)| is_entry(&rest[..dot]))?;
+        let (dot, _) = rest.rmatch_indices('.').find(|&(dot, _)| self.has_entry(section, &rest[..dot]))?;
         Some((section, &rest[..dot], &rest[dot + 1..]))
+    }
+
+    fn has_entry(&self, section: &str, name: &str) -> bool {
+        match section {
+            "services" => self.scenario.services.contains_key(name),
+            "users" => self.scenario.users.contains_key(name),
+            "places" => self.scenario.places.contains_key(name),
+            "links" => self.scenario.links.contains_key(name),
+            _ => false,
+        }
     }
 
     /// Whether an entry states `mttr` itself, instead of `failures`.

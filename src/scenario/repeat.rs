@@ -10,7 +10,7 @@ use super::problem::{Place, Problems};
 use super::tree::{Entry, Kind, Node};
 use hadr_core::ordering::{CollectTree, SharedSort};
 use hadr_core::phrase::quote;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 /// The count of each repeated place.
 pub(super) struct Counts(pub Map<u32>);
@@ -51,6 +51,27 @@ pub(super) fn is_made(section: &str, name: &str, design: &Node<'_>) -> bool {
     let named = ends.chain(entry.get("in")).filter_map(Node::text);
     let listed = entry.get("in_each").into_iter().flat_map(Node::entries).map(|location| &*location.name);
     named.chain(listed).any(|place| Some(place) == counts.place_of(site)) || entry.descend(&["in_each", site]).is_some()
+}
+
+/// The paths of the keys that one site states for its link or user group, as they are named after expansion.
+pub(super) fn site_keys(design: &Node<'_>, counts: &Counts) -> HashSet<String> {
+    let mut paths = HashSet::new();
+    for section in ["links", "users"] {
+        let mut add = |name: &str, keys: &Node<'_>| {
+            paths.extend(keys.entries().iter().map(|key| format!("{section}.{name}.{}", key.name)));
+        };
+        for entry in design.get(section).into_iter().flat_map(Node::entries) {
+            if entry.name.contains('@') {
+                add(&entry.name, &entry.value);
+            }
+            for site in entry.value.get("in_each").into_iter().flat_map(Node::entries) {
+                if !counts.0.contains_key(&*site.name) {
+                    add(&format!("{}@{}", entry.name, site.name), &site.value);
+                }
+            }
+        }
+    }
+    paths
 }
 
 /// Reports `null` for such a name. It would remove nothing, because expansion comes later.

@@ -100,8 +100,12 @@ impl<'t> Node<'t> {
         self.entries().binary_search_by(|entry| (*entry.name).cmp(name))
     }
 
+    pub fn entry(&self, name: &str) -> Option<&Entry<'t>> {
+        self.find(name).ok().map(|at| &self.entries()[at])
+    }
+
     pub fn get(&self, name: &str) -> Option<&Node<'t>> {
-        self.find(name).ok().map(|at| &self.entries()[at].value)
+        self.entry(name).map(|entry| &entry.value)
     }
 
     /// The value at a dotted path. Names may contain dots, and list items are numbered from 1.

@@ -335,15 +335,45 @@ people: {dba: {notice: 5 min}, boss: {notice: 1 h}}
         }
     }
 
-    // Without `decided_by`, the variant is cited only for a value directly below the key. An anchor is not its line.
+    // Without `decided_by`, the variant is cited only if it changes the key, or a value directly below it.
     let automatic = baseline.must_replace("decided_by: dba", "promotion: &long 9 s");
-    for (change, line) in [
-        ("replication: {asynchronous: {lag: 9 s}}", 6),
-        ("replication: {asynchronous: {lag: *long}}", 6),
-        ("promotion: 1 s", 10),
+    for (change, path, line) in [
+        ("failover: {replication: {asynchronous: {lag: 9 s}}}", "services.db.failover", 5),
+        ("failover: {replication: {asynchronous: {lag: *long}}}", "services.db.failover", 5),
+        ("failover: {promotion: 1 s}", "services.db.failover", 10),
+        ("instances: 3", "services.db.instances", 10),
+        ("instances: 3", "services.db", 3),
+        ("instances: 3", "services.db.backups", 3),
+        ("failover: null", "services.db.failover", 10),
     ] {
-        let variant = "what_if: {other: {services: {db: {failover: {CHANGE}}}}}".must_replace("CHANGE", change);
+        let variant = "what_if: {other: {services: {db: {CHANGE}}}}".must_replace("CHANGE", change);
         let model = model(&format!("hadr: 1\n{automatic}{variant}"));
-        assert_eq!(model.designs()[1].locate("services.db.failover").line, Some(line), "{change}");
+        assert_eq!(model.designs()[1].locate(path).line, Some(line), "{path} after {change}");
+    }
+}
+
+#[test]
+fn a_key_that_one_site_states_is_named_with_that_site() {
+    let model = model(
+        "hadr: 1
+places: {hq: {}, branch: {count: 3}}
+links:
+  fibre: {between: [hq, branch], sla: 99.8%, mttr: 6 h}
+  fibre@branch-1: {mttr: 12 h}
+services: {web: {in: hq}}
+users:
+  staff: {in: branch, count: 20, enter: web}
+  staff@branch-2: {count: 50}
+",
+    );
+    for (asked, path, line) in [
+        ("links.fibre@branch-1.mttr", "links.fibre@branch-1.mttr", 5),
+        ("links.fibre@branch-1.sla", "links.fibre.sla", 4),
+        ("links.fibre@branch-2.mttr", "links.fibre.mttr", 4),
+        ("users.staff@branch-2.count", "users.staff@branch-2.count", 9),
+        ("users.staff@branch-3.count", "users.staff.count", 8),
+    ] {
+        let location = model.designs()[0].locate(asked);
+        assert_eq!((location.path.as_str(), location.line), (path, Some(line)));
     }
 }
