@@ -243,12 +243,14 @@ fn size_against(baseline: &Inventory, design: &Inventory, cost_differs: Option<b
         by => format!("{} fewer", plural(by, "server")),
     };
     let Some(priced) = design.cost.as_ref().or(baseline.cost.as_ref()) else { return servers };
-    // A design without any price counts as free, as it does in the ranking.
     let mut free = Cost::default();
     free.currency.clone_from(&priced.currency);
     let [before, cost] = [baseline, design].map(|inventory| inventory.cost.as_ref().unwrap_or(&free));
     let amount = cost.difference_text(before);
     match cost.total() - before.total() {
+        // A design without any price is not known to be cheaper.
+        _ if baseline.cost.is_none() => format!("{servers}, {amount} per year instead of no stated cost"),
+        _ if design.cost.is_none() => format!("{servers}, no stated cost instead of {amount} per year"),
         rise if rise.abs() < 0.5 => format!("{servers}, the same cost"),
         _ if cost_differs == Some(false) => format!("{servers}, the same cost within sampling error"),
         rise if rise > 0.0 => format!("{servers}, {amount} per year more"),

@@ -175,8 +175,16 @@ fn a_recommendation_states_a_cost_that_only_one_design_has() {
         ))
     };
     for (baseline, other, words) in [
-        ("instances: 1", "instances: 2, cost_each: $100/year", "1 server more, $200 per year more"),
-        ("instances: 1, cost_each: $100/year", "instances: 2", "1 server more, $100 per year less"),
+        (
+            "instances: 1",
+            "instances: 2, cost_each: $100/year",
+            "1 server more, $200 per year instead of no stated cost",
+        ),
+        (
+            "instances: 1, cost_each: $100/year",
+            "instances: 2",
+            "1 server more, no stated cost instead of $100 per year",
+        ),
     ] {
         assert_says(&view::designs(&against(design(baseline), design(other)), false), &[words]);
     }
