@@ -21,6 +21,7 @@ mod data_risk;
 mod deciding;
 mod designs;
 mod disaster;
+mod drilled;
 mod explanation;
 mod failure_summary;
 mod figures;
@@ -67,6 +68,7 @@ mod year;
 
 pub use capacity::capacity_summary;
 pub use csv::csv;
+pub use drilled::drilled_failure;
 pub use explanation::explanation_json;
 use hadr_results::Report;
 pub use markdown::markdown;

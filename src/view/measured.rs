@@ -13,6 +13,11 @@ pub type Measured = (String, Option<f64>);
 ///
 /// The header is the first row with the columns `what` and `measured`. It determines the separator.
 pub fn measured(text: &str) -> Result<Vec<Measured>, String> {
+    times(text, "measured")
+}
+
+/// The steps of a drill sheet, with the times in one of its columns.
+pub(super) fn times(text: &str, time_column: &str) -> Result<Vec<Measured>, String> {
     if is_binary_document(text) {
         return Err("the file is a workbook, an archive or a PDF: save the drill sheet as CSV".into());
     }
@@ -26,13 +31,13 @@ pub fn measured(text: &str) -> Result<Vec<Measured>, String> {
         let mut rows = format.from_reader(text.as_bytes()).into_records().flatten();
         while let Some(header) = rows.next() {
             let column = |name: &str| header.iter().position(|cell| cell.eq_ignore_ascii_case(name));
-            match (column("what"), column("measured")) {
-                (Some(what), Some(measured)) => {
-                    let columns = Columns { what, measured, count: header.len() };
+            match (column("what"), column(time_column)) {
+                (Some(what), Some(time)) => {
+                    let columns = Columns { what, time, count: header.len() };
                     let step = |row| columns.step(&row).map_err(|error| format!("line {}: {error}", line(&text, &row)));
                     return rows.filter(|row| *row != header).map(step).filter_map(Result::transpose).collect();
                 }
-                (Some(_), None) => missing = "measured",
+                (Some(_), None) => missing = time_column,
                 (None, _) => {}
             }
         }
@@ -42,14 +47,14 @@ pub fn measured(text: &str) -> Result<Vec<Measured>, String> {
 
 struct Columns {
     what: usize,
-    measured: usize,
+    time: usize,
     count: usize,
 }
 
 impl Columns {
     /// `None` for an empty row.
     fn step(&self, row: &StringRecord) -> Result<Option<Measured>, String> {
-        let [what, time] = [self.what, self.measured].map(|column| row.get(column).unwrap_or_default());
+        let [what, time] = [self.what, self.time].map(|column| row.get(column).unwrap_or_default());
         // Text that a spreadsheet would run as a formula is written with a leading apostrophe.
         let what = what.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(what);
         if ["", "-", "–", "n/a"].iter().any(|blank| time.eq_ignore_ascii_case(blank)) {

@@ -46,6 +46,28 @@ fn an_unsupported_output_suffix_is_rejected_before_the_input_is_read() {
     hadr("chart no-such-file.json timeline -o x.pdf").exits(2);
 }
 
+/// The fire begins off duty and has the most downtime, so 0.6 wrote its sheet. The objective covers only working hours.
+#[test]
+fn a_drill_sheet_is_compared_with_the_failure_that_it_was_written_for() {
+    let scenario = "hadr: 1
+places: [east, west]
+services: {db: {in: [east, west], failover: {decided_by: dba, promotion: 4 min}}}
+users: {staff: {count: 10, enter: db}}
+people: {dba: {notice: 5 min, hours: Mon-Fri 08:00-18:00, call_in: 1 h, decide: 10 min}}
+incidents: {fire: {at: 1 h, outage: east, for: 8 h}}
+objectives: {quick: {rto: 10 min, after: instance, hours: Mon-Fri 09:00-12:00}}
+";
+    let directory = temp_dir();
+    fs::write(directory.path().join("db.yaml"), scenario).unwrap();
+    for (hour, failure) in [(1, "fire"), (0, "primary db/1")] {
+        let sheet = format!("what,expected,measured\ndba decides,{hour}:15:00,{hour}:15:00\n");
+        fs::write(directory.path().join("drill.csv"), sheet).unwrap();
+        let plan = hadr_in(directory.path(), "plan db.yaml --trials 2 --measured drill.csv").exits(0).stdout;
+        assert!(plan.starts_with(&format!("# Recovery plan: {failure}")), "{plan}");
+        assert_says(&plan, &["as expected"]);
+    }
+}
+
 #[test]
 fn an_input_file_is_never_overwritten() {
     let directory = temp_dir();

@@ -61,9 +61,12 @@ impl Plan {
         }
         self.csv.check(outputs.iter().any(|(format, _)| !matches!(format, Format::Plan)))?;
         let mut drill = Vec::new();
+        let mut sheet = None;
         if let Some(file) = &self.measured {
             let wrong = |reason| Failure::input_output(format!("`{file}`, {reason}"));
-            drill = view::measured(&hadr::text::decode(&read(file)?)).map_err(wrong)?;
+            let text = hadr::text::decode(&read(file)?).into_owned();
+            drill = view::measured(&text).map_err(wrong)?;
+            sheet = Some(text);
         }
         let model = self.selection.load_one(&self.file, &read(&self.file)?)?;
         let study = || self.sampling.study(&model).without_annual_estimate();
@@ -74,8 +77,11 @@ impl Plan {
         if asked.is_none() && !report.objectives.is_empty() && End::without_verdict(&report) == End::Fine {
             report = analyze(for_verdicts(self.sampling.study(&model), &report), &Analysis::Run)?;
         }
-        let when =
-            view::which(&report, asked).map_err(|error| Failure::usage(error).or_limit(&report, asked))?.to_owned();
+        let when = match &sheet {
+            Some(sheet) if asked.is_none() => view::drilled_failure(&report, sheet),
+            _ => view::which(&report, asked),
+        };
+        let when = when.map_err(|error| Failure::usage(error).or_limit(&report, asked))?.to_owned();
         if !report.interrupted && report.exceeded_limits.is_empty() {
             report = analyze(study().only(&when), &Analysis::Run)?;
         }
