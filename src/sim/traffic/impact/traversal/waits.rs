@@ -1,4 +1,4 @@
-//! Records what the users wait for whom a traversal finds without service.
+//! Records the wait reasons of the users that a traversal finds without service.
 
 use super::Traversal;
 use crate::system::graph::{EdgeId, FlowId, Ids, RouteId};
