@@ -27,12 +27,24 @@ pub struct FailbackEffect {
     pub users: String,
     pub downtime: f64,
     pub with_failback: f64,
+    /// What `with_failback` stays below, if it is too imprecise to be given by itself.
+    #[serde(default)]
+    pub upper_limit: Option<f64>,
 }
 
 impl FailbackEffect {
     /// Negative if a failback adds downtime.
     pub fn saved(&self) -> f64 {
         self.downtime - self.with_failback
+    }
+
+    /// `13 min`. An imprecise figure is `under 17 s`, or `about 13 min` if its limit would not show a saving.
+    fn with_failback_text(&self) -> String {
+        match self.upper_limit {
+            Some(limit) if limit < self.downtime => format!("under {}", time(limit)),
+            Some(_) if self.with_failback > 0.0 => format!("about {}", time(self.with_failback)),
+            _ => time(self.with_failback),
+        }
     }
 }
 
@@ -46,10 +58,11 @@ impl MissingFailback {
         let count = |group: &FailbackEffect| equal_users.get(&group.users).copied().unwrap_or(1);
         let change = |group: &FailbackEffect| {
             let users = with_others(&group.users, count(group));
-            format!("{users} {} → {}", time(group.downtime), time(group.with_failback))
+            format!("{users} {} → {}", time(group.downtime), group.with_failback_text())
         };
+        let about = if first.upper_limit.is_some() { "about " } else { "" };
         format!(
-            "{services} never {verb} back, which costs {} {} of downtime a year (with a failback: {})",
+            "{services} never {verb} back, which costs {} {about}{} of downtime a year (with a failback: {})",
             with_others(&first.users, count(first)),
             time(first.saved()),
             some_of(self.groups.iter().map(change), NAMED_GROUPS)

@@ -33,6 +33,10 @@ const FEWEST_TRIALS: u32 = 12;
 const MIN_COMPARED_TRIALS: u32 = 8;
 /// The relative half-width at which the figures of a clear saving are good enough for advice.
 const ROUGH_PRECISION: f64 = 0.25;
+/// What a failback leaves of a group's downtime needs no precision below this share of it.
+const NEGLIGIBLE_SHARE: f64 = 0.05;
+/// The factor on an imprecise interval, which can be too narrow, before it may show that a figure is negligible.
+const WIDE_MARGIN: f64 = 3.0;
 
 impl Runner<'_> {
     /// Adds the finding to a report that has its annual estimate, and records it for a recommendation.
@@ -59,7 +63,8 @@ impl Runner<'_> {
         }
 
         let compute = |_: &Context| {
-            compare(report, &self.estimate_with_failback(scenario, &services, &thresholds, asked, annual)?, &services)
+            let with_failback = self.estimate_with_failback(scenario, &services, report, &thresholds, asked, annual)?;
+            compare(report, &with_failback, &services)
         };
         // Shards that divide the trials of a design have no estimate of it, so the merge does this work.
         let is_saved = context.checkpoint.is_some_and(|checkpoint| checkpoint.store.striped.is_none());
@@ -83,11 +88,12 @@ impl Runner<'_> {
     }
 
     /// A report with only the annual estimate; none if that was stopped. It has the sampling plan of `annual`, the
-    /// first estimate, and ends as soon as it is clear whether a user group gets below its threshold.
+    /// estimate in `first`, and ends as soon as it is clear whether a user group gets below its threshold.
     fn estimate_with_failback(
         &self,
         scenario: &Scenario,
         services: &[&str],
+        first: &Report,
         thresholds: &[Threshold],
         asked: &Asked,
         annual: &Baseline,
@@ -106,15 +112,17 @@ impl Runner<'_> {
         let runner = Runner { checkpoint: None, baseline, ..self.quiet() };
         let first_trials = annual.trials();
         let is_answered = |estimates: &Estimates, summary: &SamplingSummary, simulated: &System| {
-            let has_rough_figures = summary.precision.is_some_and(|precision| precision <= ROUGH_PRECISION);
-            // Further trials gain little, since the error of the first estimate remains.
-            if has_rough_figures && estimates.trials >= first_trials {
-                return true;
-            }
             let mut so_far = impact::empty(&changed, &system);
             add_rows(estimates, simulated, &mut so_far);
-            thresholds.iter().all(|threshold| threshold.is_out_of_reach(&so_far))
-                || (has_rough_figures && thresholds.iter().any(|threshold| threshold.is_clearly_passed(&so_far)))
+            if thresholds.iter().all(|threshold| threshold.is_out_of_reach(&so_far)) {
+                return true;
+            }
+            let Some(precision) = summary.precision else { return false };
+            let has_rough_figures = precision <= ROUGH_PRECISION || has_figures_for_advice(first, &so_far);
+            // Beyond the trials of the first estimate, further ones gain little, since its error remains.
+            has_rough_figures
+                && (estimates.trials >= first_trials
+                    || thresholds.iter().any(|threshold| threshold.is_clearly_passed(&so_far)))
         };
         let context = Context { is_answered: Some(&is_answered), ..runner.context(&changed, &system, &goals, asked) };
         let mut report = impact::empty(&changed, &system);
@@ -152,6 +160,40 @@ impl Threshold {
         let Some(row) = totals(with_failback).find(|row| row.of == self.users) else { return false };
         let Some((_, high)) = row.interval else { return false };
         high < self.unavailability && high - row.value <= ROUGH_PRECISION * (self.before - row.value)
+    }
+}
+
+/// Whether the figures of the advice are good enough, however imprecise the others are. They are the downtime of each
+/// user group, and its cost. False if data loss or service credits have a cost too, which these rows do not show.
+fn has_figures_for_advice(first: &Report, with_failback: &Report) -> bool {
+    let cost = first.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
+    if cost.is_some_and(|cost| cost.data_loss.is_some() || cost.credits.is_some()) {
+        return false;
+    }
+    totals(with_failback).all(|after| {
+        is_rough(after) || totals(first).any(|before| before.of == after.of && is_negligible(before, after))
+    })
+}
+
+fn is_rough(total: &Row) -> bool {
+    total.interval.is_some_and(|(low, high)| (high - low) / 2.0 <= ROUGH_PRECISION * total.value)
+}
+
+/// Whether a failback leaves a negligible part of a group's downtime, even with a much wider interval.
+fn is_negligible(before: &Row, after: &Row) -> bool {
+    let widened = |high: f64| after.value + WIDE_MARGIN * (high - after.value);
+    after.interval.is_some_and(|(_, high)| widened(high) <= NEGLIGIBLE_SHARE * before.value)
+}
+
+/// The unavailability that an imprecise figure with a failback stays below; none for one that is good enough.
+fn upper_limit(before: &Row, after: &Row) -> Option<f64> {
+    if is_rough(after) {
+        None
+    } else if is_negligible(before, after) {
+        // The trials may have missed most of so small a figure, so its own interval is no safe limit.
+        Some(NEGLIGIBLE_SHARE * before.value)
+    } else {
+        after.interval.map(|(_, high)| high)
     }
 }
 
@@ -251,8 +293,12 @@ fn compare(report: &Report, with_failback: &Report, services: &[&str]) -> Option
     let mut others = Vec::new();
     for row in totals(report) {
         let Some(changed) = totals(with_failback).find(|other| other.of == row.of) else { continue };
-        let effect =
-            FailbackEffect { users: row.of.clone(), downtime: row.value * YEAR, with_failback: changed.value * YEAR };
+        let effect = FailbackEffect {
+            users: row.of.clone(),
+            downtime: row.value * YEAR,
+            with_failback: changed.value * YEAR,
+            upper_limit: upper_limit(row, changed).map(|limit| limit * YEAR),
+        };
         let least = notable_saving(effect.downtime).max(sampling_error(row, changed) * YEAR);
         if effect.saved() > least { notable.push(effect) } else { others.push(effect) }
     }

@@ -1,11 +1,11 @@
 //! A missing failback is named, with what it costs.
 
-use crate::support::{MustReplace, assert_says, model};
+use crate::support::{MustReplace, assert_says, model, read_text};
 use hadr::results::Metric;
 use hadr::study::{Phase, Progress};
 use hadr::{Report, Study, read_report, view};
 use serde_json::Value;
-use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 
 const YEAR: f64 = 365.25 * 86_400.0;
 
@@ -199,6 +199,43 @@ fn a_clear_saving_is_found_if_the_estimates_choose_their_trials() {
     for seed in 0..3 {
         assert!(finding(&Study::new(&model).seed(seed).trials(0).run().unwrap()).is_some(), "seed {seed}");
     }
+}
+
+/// The most trials that the last annual estimate of a study reports.
+fn trials_of_last_estimate(text: &str) -> (u64, Report) {
+    let trials = AtomicU64::new(0);
+    let on_progress = |progress: Progress| {
+        if progress.phase == Phase::Annual {
+            trials.store(progress.done, Relaxed);
+        }
+    };
+    let report = Study::new(&model(text)).trials(0).threads(1).on_progress(on_progress).run().unwrap();
+    (trials.load(Relaxed), report)
+}
+
+/// A failback leaves `v` about 0.1 s a year of its 5.5 min, and ±25% of that would take over 1,000 trials.
+#[test]
+fn a_negligible_downtime_is_given_by_a_limit() {
+    let (trials, report) = trials_of_last_estimate(&read_text("tests/fixtures/annual/moved-primaries.yaml"));
+    assert!(trials < u64::from(report.sampling[0].trials), "{trials}");
+    let found = finding(&report).unwrap();
+    let group = &found["groups"][0];
+    assert_eq!(group["users"], "v");
+    let [downtime, limit] = ["downtime", "upper_limit"].map(|key| group[key].as_f64().unwrap());
+    assert!((limit / downtime - 0.05).abs() < 1e-9, "{group}");
+    assert_says(&view::answer(&report, false), &["which costs v about", "min → under"]);
+}
+
+/// The link never fails, so all downtime is that of `web`, with or without a failback.
+#[test]
+fn a_few_trials_can_rule_out_a_saving() {
+    let text = TWO_SITES
+        .must_replace("mtbf: 998 h, mttr: 2 h", "failures: {}")
+        .must_replace("enter: db", "enter: web")
+        .must_replace("services:", "services:\n  web: {in: east, needs: db, mtbf: 3 days, mttr: 1 h}");
+    let (trials, report) = trials_of_last_estimate(&text);
+    assert_eq!(finding(&report), None);
+    assert!(trials < 12, "{trials}");
 }
 
 #[test]

@@ -23,6 +23,9 @@ const AMPLE_PRECISION: f64 = 0.5;
 const MAX_WORK: f64 = 10_000_000.0;
 /// The factor on an interval of few trials, which can be too narrow, before it may end the estimate.
 const WIDE_MARGIN: f64 = 3.0;
+/// An estimate that answers a question is previewed after this part of its first round, but at least so many trials.
+const PREVIEW_DIVISOR: u32 = 3;
+const MIN_PREVIEW_TRIALS: u32 = 4;
 
 #[derive(Clone, Copy)]
 pub(super) struct Rounds<'a> {
@@ -67,13 +70,22 @@ impl Rounds<'_> {
                 return (goal, Some(result));
             }
         }
+        let preview = strategy.whole_blocks((goal / PREVIEW_DIVISOR).max(MIN_PREVIEW_TRIALS));
+        if context.is_answered.is_some() && preview < goal {
+            let Some(mut summary) = self.run_and_assess(&mut total, preview, goal) else { return (goal, None) };
+            // So few trials can show that a figure is large, but they may have missed what makes it so.
+            summary.precision = None;
+            if self.is_answered(&total.estimates, &summary) {
+                return (preview, Some((total.estimates, summary)));
+            }
+        }
         let may_end_early = settings.trials.is_none()
             && initial_trials.is_none()
             && limit.map_or(goal, |limit| goal.min(limit)) > MIN_LARGE_TRIALS
             && f64::from(MIN_LARGE_TRIALS) * strategy.trial_work >= LARGE_SAMPLE_WORK;
         if may_end_early {
             let Some(summary) = self.run_and_assess(&mut total, MIN_LARGE_TRIALS, goal) else { return (goal, None) };
-            if self.is_ample(&total.estimates, &summary) {
+            if self.is_ample(&total.estimates, &summary) || self.is_answered(&total.estimates, &summary) {
                 return (MIN_LARGE_TRIALS, Some((total.estimates, summary)));
             }
         }
@@ -146,11 +158,15 @@ impl Rounds<'_> {
 
     /// Whether the scenario states its trials, the study has stopped, or it has the answers that it needs.
     fn ends_regardless_of_precision(self, estimates: &Estimates, summary: &SamplingSummary) -> bool {
-        let context = self.sampler.context;
         self.settings.trials.is_some()
-            || context.is_stopped()
+            || self.sampler.context.is_stopped()
             || self.ends_at_verdicts(estimates)
-            || context.is_answered.is_some_and(|is_answered| is_answered(estimates, summary, context.system))
+            || self.is_answered(estimates, summary)
+    }
+
+    fn is_answered(self, estimates: &Estimates, summary: &SamplingSummary) -> bool {
+        let context = self.sampler.context;
+        context.is_answered.is_some_and(|is_answered| is_answered(estimates, summary, context.system))
     }
 
     /// What other designs are screened against. None if the scenario states its trials, if a small change could turn a
