@@ -178,10 +178,15 @@ impl Context<'_> {
         let Some((memo, key)) = self.memo.zip(key) else { return compute() };
         memo.get(key, || {
             let result = compute();
-            let is_settled = self.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty());
-            let has_no_loop = self.crash_loops.lock().is_ok_and(|services| services.is_empty());
-            (result, !self.is_stopped() && is_settled && has_no_loop)
+            (result, self.is_without_problems())
         })
+    }
+
+    /// Whether every trial so far has run to its end, and has left nothing to report.
+    pub(crate) fn is_without_problems(&self) -> bool {
+        let is_settled = self.unsettled.lock().is_ok_and(|unsettled| unsettled.is_empty());
+        let has_no_loop = self.crash_loops.lock().is_ok_and(|services| services.is_empty());
+        !self.is_stopped() && is_settled && has_no_loop
     }
 
     pub fn report(&self, progress: Progress) {

@@ -5,41 +5,73 @@ use super::signature::Signature;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::record::TrialRecord;
-use crate::trial::failure_study::{Detail, FailureStudy, Loads};
+use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::DAY;
 use hadr_sim::Trial;
 use hadr_sim::engine::Chance;
 use std::collections::BTreeMap;
 
-/// The figures to maximize in a trial that has just ended; none for one that does not apply to it.
-pub(super) type Measure<'a> = &'a dyn Fn(&Case, &TrialRecord, &Trial) -> Vec<Option<f64>>;
+/// The figures to maximize in a trial; none for one that does not apply to it.
+pub(super) type Values = Vec<Option<f64>>;
+/// Measures the trial of a case.
+pub(super) type Run<'a> = &'a dyn Fn(&Case, &mut Trial) -> Measured<Values>;
 /// Makes the case for a time, if there is one.
 pub(super) type CaseAt<'a> = &'a dyn Fn(f64, &mut Trial) -> Option<Case>;
 
 /// A time that was tried, in seconds, and its figures.
 pub(super) struct Point {
     pub at: f64,
-    pub values: Vec<Option<f64>>,
+    pub values: Values,
     /// Whether its trial is that of an earlier point.
     pub is_repeat: bool,
+}
+
+/// What a search keeps of a trial with mean times.
+pub(super) struct Measured<F> {
+    pub figures: F,
+    signature: Signature,
+    /// The seconds from its start to its last event.
+    duration: f64,
+}
+
+impl<F> Measured<F> {
+    /// Runs the trial of a case. `measure` reads the figures as soon as it has ended.
+    pub fn of(
+        case: &Case,
+        detail: Detail,
+        study: &FailureStudy,
+        trial: &mut Trial,
+        measure: impl FnOnce(&Case, &TrialRecord, &Trial) -> F,
+    ) -> Self {
+        let record = study.simulate(trial, case, Chance::Expected, detail);
+        let figures = measure(case, &record, trial);
+        Self { figures, signature: Signature::new(case, &record, trial, study), duration: record.end - case.at }
+    }
+
+    pub fn with_values(&self, values: Values) -> Measured<Values> {
+        Measured { figures: values, signature: self.signature.clone(), duration: self.duration }
+    }
+
+    /// The memory that it holds beside its figures.
+    pub fn bytes(&self) -> usize {
+        self.signature.bytes()
+    }
 }
 
 /// A search along one time axis: the start of a case, or the delay of its second failure.
 pub(super) struct Line<'a> {
     study: &'a FailureStudy<'a>,
     calendar: &'a Calendar,
-    pub measure: Measure<'a>,
+    run: Run<'a>,
     effort: Effort,
-    /// Set if `measure` reads no outages but those that objectives time, and only these loads.
-    only_objectives: Option<Loads>,
 }
 
 /// One simulated time.
 struct Tried {
     point: Point,
     signature: Signature,
-    /// The seconds from its start to its last event.
+    /// See `Measured::duration`.
     duration: f64,
 }
 
@@ -72,13 +104,8 @@ fn second_of_day(time: f64) -> u32 {
 }
 
 impl<'a> Line<'a> {
-    pub fn new(study: &'a FailureStudy<'a>, calendar: &'a Calendar, measure: Measure<'a>, effort: Effort) -> Self {
-        Self { study, calendar, measure, effort, only_objectives: None }
-    }
-
-    /// The same search with faster trials, for a measure that needs no more than `Detail::Objectives` records.
-    pub fn for_objectives(self, loads: Loads) -> Self {
-        Self { only_objectives: Some(loads), ..self }
+    pub fn new(study: &'a FailureStudy<'a>, calendar: &'a Calendar, run: Run<'a>, effort: Effort) -> Self {
+        Self { study, calendar, run, effort }
     }
 
     /// Searches the starts of a case whose failures all move by the same amount.
@@ -139,17 +166,14 @@ impl<'a> Line<'a> {
             return None;
         }
         let case = case_at(at, trial)?;
-        let detail = self.only_objectives.map_or(Detail::Search(None), Detail::Objectives);
-        let record = self.study.simulate(trial, &case, Chance::Expected, detail);
-        let values = (self.measure)(&case, &record, trial);
-        let mut signature = Signature::new(&case, &record, trial, self.study);
+        let Measured { figures: values, mut signature, duration } = (self.run)(&case, trial);
         let mut goals = self.study.context.goals.iter().filter(|goal| goal.may_cover(&case.disruption));
         let is_outside_hours =
             values.iter().all(Option::is_none) && !goals.any(|goal| goal.covers_start(signature.start()));
         if is_outside_hours {
             signature.keep_only_start();
         }
-        Some(Tried { point: Point { at, values, is_repeat: false }, signature, duration: record.end - case.at })
+        Some(Tried { point: Point { at, values, is_repeat: false }, signature, duration })
     }
 
     /// What a trial at the time `at` shows, provided that it takes the same course as the `tried` one.

@@ -20,6 +20,7 @@ const MAX_STOPS: usize = 12;
 
 /// The start of a case, the events of its trial with the stops of the RTO clocks, and the times that decide which
 /// backups exist.
+#[derive(Clone)]
 pub(super) struct Signature(Vec<CourseEvent>);
 
 impl Signature {
@@ -42,7 +43,13 @@ impl Signature {
             events.push(CourseEvent { kind: level.to_bits(), time, track: Track::Demand });
         }
         events.extend(backup_events(case, trial));
+        // Searches keep thousands of signatures.
+        events.shrink_to_fit();
         Self(events)
+    }
+
+    pub fn bytes(&self) -> usize {
+        size_of::<CourseEvent>() * self.0.capacity()
     }
 
     /// The time by which the `hours` of objectives select the case.

@@ -1,5 +1,6 @@
 //! Runs one case, and observes what the searches and the verdicts need of it.
 
+pub(super) mod cache;
 pub(super) mod checks;
 pub(super) mod control;
 pub(super) mod failure_study;

@@ -4,9 +4,9 @@ use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::peaks::Peaks;
 use crate::record::TrialRecord;
-use crate::search::line::{Line, Point, highest};
+use crate::search::line::{Line, Measured, Point, highest};
 use crate::search::refine::Effort;
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::failure_study::{Detail, FailureStudy};
 use crate::trial::maintenance;
 use hadr_results::overload::FULL;
 use hadr_sim::Trial;
@@ -24,7 +24,8 @@ pub(super) fn cases(study: &FailureStudy) -> Vec<Case> {
     for (number, _) in (0..).zip(&system.maintenance).filter(|(_, spec)| spec.every.is_finite()) {
         let Some(round) = maintenance::round(number, &peaks, system) else { continue };
         let measure = |_: &Case, record: &TrialRecord, _: &Trial| harms(record, &normal, study).map(Some).to_vec();
-        let line = Line::new(study, &calendar, &measure, Effort::REPEATED);
+        let run = |case: &Case, trial: &mut Trial| Measured::of(case, Detail::Search(None), study, trial, measure);
+        let line = Line::new(study, &calendar, &run, Effort::REPEATED);
         let points = line.whole_case_starts(&round, &mut Trial::new(system));
         if let Some(at) = worst_start(&points) {
             cases.push(maintenance::round_at(number, at, system));

@@ -5,7 +5,7 @@ use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::record::TrialRecord;
 use crate::search::ceiling::Ceiling;
-use crate::search::line::{Line, Point, highest};
+use crate::search::line::{Line, Measured, Point, Values, highest};
 use crate::search::refine::Effort;
 use crate::trial::failure_study::{Detail, FailureStudy, Loads};
 use hadr_sim::engine::Chance;
@@ -33,6 +33,9 @@ pub(super) fn worst_start(values: &[StartValue]) -> Option<StartValue> {
     let (&worst, _) = highest(values, |tried| Some(tried.value))?;
     Some(worst)
 }
+
+/// Reads the values of `Tried` from a trial that has just ended.
+type Measure<'a> = &'a dyn Fn(&Case, &TrialRecord, &Trial) -> Values;
 
 /// A start that a search has tried.
 struct Tried {
@@ -138,21 +141,22 @@ impl<'a, 's> Starts<'a, 's> {
         };
         let effort = if self.case.disruption.is_sequence() { Effort::REPEATED } else { Effort::SINGLE };
         let loads = if is_single_with_mean_times { Loads::OfPoolsWithCapacity } else { Loads::OfObjectives };
-        let line = Line::new(study, self.calendar, &measure, effort).for_objectives(loads);
+        let run = |case: &Case, trial: &mut Trial| Measured::of(case, Detail::Objectives(loads), study, trial, measure);
+        let line = Line::new(study, self.calendar, &run, effort);
 
         let mut tried;
         if self.needs_only_oldest_batch(deviation) {
-            let oldest = self.search_phase(SchedulePhase::Oldest, deviation, &line);
+            let oldest = self.search_phase(SchedulePhase::Oldest, deviation, &line, &measure);
             tried = match self.repeat_worst_at_own_phase(&oldest, deviation, &line) {
                 Some(repeated) => repeated,
-                None => self.search_phase(self.case.phase, deviation, &line),
+                None => self.search_phase(self.case.phase, deviation, &line, &measure),
             };
             tried.extend(oldest);
         } else {
             tried = Vec::new();
             let mut next = Some(self.case.phase);
             while let Some(phase) = next {
-                tried.extend(self.search_phase(phase, deviation, &line));
+                tried.extend(self.search_phase(phase, deviation, &line, &measure));
                 next = phases.borrow_mut().pop_first();
             }
         }
@@ -202,10 +206,16 @@ impl<'a, 's> Starts<'a, 's> {
         Some(repeated)
     }
 
-    fn search_phase(&mut self, phase: SchedulePhase, deviation: Deviation, line: &Line) -> Vec<Tried> {
+    fn search_phase(
+        &mut self,
+        phase: SchedulePhase,
+        deviation: Deviation,
+        line: &Line,
+        measure: Measure,
+    ) -> Vec<Tried> {
         let case = schedules::at_phase(self.case, phase, self.study.context.system).with_deviation(deviation);
         let mut tried = Vec::new();
-        for point in self.search_calendar(&case, line) {
+        for point in self.search_calendar(&case, line, measure) {
             // A repeat with mean times can still differ in random trials, which call other people.
             if self.is_single_with_mean_times(deviation) || !point.is_repeat {
                 tried.push(Tried { start: Start { at: point.at, phase }, values: point.values });
@@ -215,11 +225,11 @@ impl<'a, 's> Starts<'a, 's> {
     }
 
     /// Tries as few starts as suffice: only its own if the case is not moved, and only one if that reaches the ceiling.
-    fn search_calendar(&mut self, case: &Case, line: &Line) -> Vec<Point> {
+    fn search_calendar(&mut self, case: &Case, line: &Line, measure: Measure) -> Vec<Point> {
         if !self.is_moved {
             return line.between(&[case.at], &|_, _| Some(case.clone()), self.trial);
         }
-        match self.start_at_ceiling(case, line) {
+        match self.start_at_ceiling(case, line, measure) {
             Some(point) => vec![point],
             None => line.whole_case_starts(case, self.trial),
         }
@@ -227,12 +237,12 @@ impl<'a, 's> Starts<'a, 's> {
 
     /// A start that no other can exceed, if the case meets its objectives even at constant peak demand. If it does not,
     /// this gives up the ceiling for good.
-    fn start_at_ceiling(&mut self, case: &Case, line: &Line) -> Option<Point> {
+    fn start_at_ceiling(&mut self, case: &Case, line: &Line, measure: Measure) -> Option<Point> {
         let ceiling = self.ceiling?;
         let study = self.study;
         let at_peak = &ceiling.at_peak(case);
         let record = study.mean_times(self.trial, at_peak, None);
-        let highest = (line.measure)(at_peak, &record, self.trial);
+        let highest = measure(at_peak, &record, self.trial);
         let goals = study.context.goals;
         let mut covering = goals.iter().zip(&highest).filter_map(|(goal, value)| Some((goal, (*value)?)));
         if covering.clone().any(|(goal, value)| value > goal.limit()) {

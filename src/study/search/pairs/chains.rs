@@ -5,7 +5,7 @@
 
 use super::candidate::{Candidate, Candidates};
 use super::late;
-use super::timing::{Delays, Figure, Timed, TimingSearch};
+use super::timing::{Delays, Figure, SharedTrials, Timed, TimingSearch};
 use crate::failures::calendar::{Calendar, within_week};
 use crate::failures::case::Case;
 use crate::failures::schedules;
@@ -42,10 +42,11 @@ pub(super) fn worst(
     let system = study.context.system;
     let goal = &study.context.goals[objective];
     let calendar = &Calendar::new(system, study.context.goals, true);
+    let figure = Figure::Objective(objective);
+    let shared = &SharedTrials::default();
     let work = |study: &FailureStudy, trial: &mut Trial, link: &Link| {
         let first = &link.known.first;
-        let search =
-            TimingSearch { second: link.second, figure: Figure::Objective(objective), calendar, study, candidates };
+        let search = TimingSearch { second: link.second, figure, calendar, study, candidates, shared };
         // Only the leading pairs get the full search of starts, delays and phases. The others are tried only as a chain.
         let has_timings = |pair: Case| calendar.matters_to(&pair, system) || schedules::has_phases(&pair, system);
         let worst = if link.is_leading && has_timings(search.case(&link.known)) {

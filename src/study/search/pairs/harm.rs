@@ -194,6 +194,11 @@ impl Harm {
         harm
     }
 
+    /// Roughly the memory that it holds. The nodes of a map are about half full.
+    pub fn bytes(&self) -> usize {
+        2 * size_of::<(Subject, Amount)>() * self.0.len()
+    }
+
     fn add(&mut self, subject: Subject, amount: Amount) {
         if amount.total > 0.0 {
             self.0.insert(subject, amount);

@@ -3,7 +3,7 @@
 use super::candidate::Candidates;
 use super::harm::Harm;
 use super::search::Search;
-use super::timing::{Delays, Figure, Timed, TimingSearch};
+use super::timing::{Delays, Figure, SharedTrials, Timed, TimingSearch};
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
@@ -59,6 +59,7 @@ pub(super) fn raise_to_worst(
     let pair_of = |index: usize| &search.pairs[positions[index]];
     let first_of = |index: usize| &search.firsts.all[pair_of(index).first].case;
     let calendar = &Calendar::new(study.context.system, study.context.goals, true);
+    let shared = &SharedTrials::default();
     let groups = groups_of_equal_effects(listed);
     let work = |study: &FailureStudy, trial: &mut Trial, group: &Vec<EffectIndex>| {
         let is_leading = is_leading(group[0], &groups, listed);
@@ -67,7 +68,7 @@ pub(super) fn raise_to_worst(
         for &index in group {
             let effect = &listed[index.pair].effects[index.rank];
             let second = pair_of(index.pair).second;
-            let search = TimingSearch { second, figure: Figure::Effect(effect), calendar, study, candidates };
+            let search = TimingSearch { second, figure: Figure::Effect(effect), calendar, study, candidates, shared };
             let known = Timed { first: first_of(index.pair).clone(), delay: effect.delay, value: effect.value };
             // The timing that was worst for the previous effect of the group is tried first, since it saves a search.
             let reused = previous.and_then(|other| at_timing_of(&other, &known.first, &search, trial));

@@ -6,7 +6,7 @@ use super::first::other_times;
 use super::harm::Harm;
 use super::late;
 use super::parts::{self, Part, Timing};
-use super::timing::{Delays, Figure, Timed, TimingSearch};
+use super::timing::{Delays, Figure, SharedTrials, Timed, TimingSearch};
 use super::windows::Windows;
 use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
@@ -248,7 +248,8 @@ impl Replay<'_> {
         };
 
         let calendar = &Calendar::new(system, study.context.goals, true);
-        let search = TimingSearch { second: next.failure, figure, calendar, study, candidates };
+        let shared = &SharedTrials::default();
+        let search = TimingSearch { second: next.failure, figure, calendar, study, candidates, shared };
         let value = search.measure(&case, &record).unwrap_or(0.0);
         let known = Timed { first: next.earlier, delay: next.delay, value };
         search.worse_than(&known, delays, may_move, trial).map_or(case, |worst| search.case(&worst))

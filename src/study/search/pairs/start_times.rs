@@ -7,9 +7,9 @@ use crate::failures::calendar::Calendar;
 use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::record::TrialRecord;
-use crate::search::line::{Line, highest};
+use crate::search::line::{Line, Measured, highest};
 use crate::search::refine::Effort;
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::failure_study::{Detail, FailureStudy};
 use hadr_sim::{SchedulePhase, Trial};
 use std::collections::BTreeSet;
 
@@ -29,7 +29,8 @@ pub(super) fn with_longest_recovery(
         return Vec::new();
     }
     let recovery = |case: &Case, record: &TrialRecord, _: &Trial| vec![Some(recovery_seconds(case, record))];
-    let points = Line::new(study, calendar, &recovery, Effort::REPEATED).whole_case_starts(case, trial);
+    let run = |case: &Case, trial: &mut Trial| Measured::of(case, Detail::Search(None), study, trial, recovery);
+    let points = Line::new(study, calendar, &run, Effort::REPEATED).whole_case_starts(case, trial);
 
     let mut times = Vec::new();
     for at in one_for_each_shift(points.iter().map(|point| point.at), calendar) {

@@ -10,9 +10,10 @@ use crate::failures::case::Case;
 use crate::failures::schedules;
 use crate::record::{Goal, TrialRecord};
 use crate::search::ceiling::Ceiling;
-use crate::search::line::{Line, Point, highest};
+use crate::search::line::{Line, Measured, Point, Values, highest};
 use crate::search::refine::{Effort, exceeds};
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::cache::CaseCache;
+use crate::trial::failure_study::{Detail, FailureStudy, Loads};
 use hadr_core::ordering::SharedSort;
 use hadr_results::Metric;
 use hadr_results::stress::{Effect, Phase};
@@ -44,12 +45,23 @@ pub(super) struct Timed {
     pub value: f64,
 }
 
+/// What several searches with one calendar share. A search comes back to the same timings, and the effects of one pair
+/// have most of theirs in common. It can serve any effects, but only one objective.
+#[derive(Default)]
+pub(super) struct SharedTrials {
+    harms: CaseCache<Measured<Harm>>,
+    objective_values: CaseCache<Measured<Option<f64>>>,
+    /// See `start_times::with_longest_recovery`.
+    longest_recoveries: CaseCache<Vec<f64>>,
+}
+
 pub(super) struct TimingSearch<'a> {
     pub second: Candidate,
     pub figure: Figure<'a>,
     pub calendar: &'a Calendar,
     pub study: &'a FailureStudy<'a>,
     pub candidates: &'a Candidates<'a>,
+    pub shared: &'a SharedTrials,
 }
 
 impl TimingSearch<'_> {
@@ -127,8 +139,13 @@ impl TimingSearch<'_> {
 
     /// The first failure at the starts that allow further delays: where its recovery is longest, or it aborts a backup.
     fn starts_with_other_windows(&self, first: &Case, pair: &Case, trial: &mut Trial) -> Vec<Case> {
+        let times = self.shared.longest_recoveries.get(first, self.study.context, || {
+            let times = start_times::with_longest_recovery(first, self.calendar, self.study, trial);
+            let bytes = size_of_val(times.as_slice());
+            (times, bytes)
+        });
         let mut cases = Vec::new();
-        for at in start_times::with_longest_recovery(first, self.calendar, self.study, trial) {
+        for &at in times.as_slice() {
             if at != first.at {
                 cases.push(first.shifted(at));
             }
@@ -193,8 +210,39 @@ impl TimingSearch<'_> {
     /// None if the figure does not apply to that timing.
     pub fn timed(&self, first: Case, delay: f64, trial: &mut Trial) -> Option<Timed> {
         let case = self.candidates.extend(&first, self.second, delay);
-        let value = self.measure(&case, &self.study.mean_times(trial, &case, None))?;
+        let value = self.measured(&case, trial).figures[0]?;
         Some(Timed { first, delay, value })
+    }
+
+    /// The trial of a pair, with the figure as its only value.
+    fn measured(&self, pair: &Case, trial: &mut Trial) -> Measured<Values> {
+        match self.figure {
+            Figure::Objective(number) => self.measured_objective(number, pair, trial),
+            Figure::Effect(like) => self.measured_effect(like, pair, trial),
+        }
+    }
+
+    fn measured_objective(&self, number: usize, pair: &Case, trial: &mut Trial) -> Measured<Values> {
+        let study = self.study;
+        let value = |pair: &Case, record: &TrialRecord, _: &Trial| study.objective_value(number, pair, record);
+        let measured = self.shared.objective_values.get(pair, study.context, || {
+            let measured = Measured::of(pair, Detail::Objectives(Loads::OfObjectives), study, trial, value);
+            let bytes = measured.bytes();
+            (measured, bytes)
+        });
+        measured.with_values(vec![measured.figures])
+    }
+
+    fn measured_effect(&self, like: &Effect, pair: &Case, trial: &mut Trial) -> Measured<Values> {
+        let study = self.study;
+        let system = study.context.system;
+        let harm = |_: &Case, record: &TrialRecord, _: &Trial| Harm::of(record, system);
+        let measured = self.shared.harms.get(pair, study.context, || {
+            let measured = Measured::of(pair, Detail::Search(None), study, trial, harm);
+            let bytes = measured.bytes() + measured.figures.bytes();
+            (measured, bytes)
+        });
+        measured.with_values(vec![Some(measured.figures.largest_like(like, system))])
     }
 
     pub fn case(&self, timed: &Timed) -> Case {
@@ -239,7 +287,9 @@ impl TimingSearch<'_> {
         let measure = |first: &Case, record: &TrialRecord, _: &Trial| {
             vec![Some(self.delay_before_recovery(first, record).unwrap_or(0.0))]
         };
-        let line = Line::new(self.study, self.calendar, &measure, Effort::DELAY);
+        let run =
+            |first: &Case, trial: &mut Trial| Measured::of(first, Detail::Search(None), self.study, trial, measure);
+        let line = Line::new(self.study, self.calendar, &run, Effort::DELAY);
         let points = line.whole_case_starts(first, trial);
         if points.iter().all(|point| point.values == points[0].values) {
             return None;
@@ -276,7 +326,7 @@ impl TimingSearch<'_> {
         if let Some(worst) = self.start_at_ceiling(first, delay_of, trial) {
             return Some(worst);
         }
-        // `Line` calls `pair_at` and then `measure` for each start. This passes the delay from one to the other.
+        // `Line` calls `pair_at` and then `run` for each start. This passes the delay from one to the other.
         let delay = Cell::new(usual_delay);
         let pair_at = |at: f64, trial: &mut Trial| {
             let first = first.shifted(at);
@@ -285,17 +335,19 @@ impl TimingSearch<'_> {
         };
         // It takes a further trial to know whether a pair is possible, so only each new highest one is checked.
         let highest_possible = Cell::new(f64::NEG_INFINITY);
-        let measure = |case: &Case, record: &TrialRecord, _: &Trial| {
-            let Some(value) = self.measure(case, record) else { return vec![None] };
-            if exceeds(value, highest_possible.get()) {
-                if !self.candidates.can_follow(&first.shifted(case.at), self.second, delay.get()) {
-                    return vec![None];
+        let run = |pair: &Case, trial: &mut Trial| {
+            let measured = self.measured(pair, trial);
+            if let Some(value) = measured.figures[0]
+                && exceeds(value, highest_possible.get())
+            {
+                if !self.candidates.can_follow(&first.shifted(pair.at), self.second, delay.get()) {
+                    return measured.with_values(vec![None]);
                 }
                 highest_possible.set(value);
             }
-            vec![Some(value)]
+            measured
         };
-        let line = Line::new(self.study, self.calendar, &measure, Effort::REPEATED);
+        let line = Line::new(self.study, self.calendar, &run, Effort::REPEATED);
         let points = line.starts(&self.candidates.extend(first, self.second, usual_delay), &pair_at, trial);
         let (point, value) = highest(points, |point| point.values[0])?;
         let first = first.shifted(point.at);
@@ -346,8 +398,8 @@ impl TimingSearch<'_> {
             return None;
         }
 
-        let measure = |case: &Case, record: &TrialRecord, _: &Trial| vec![self.measure(case, record)];
-        let line = Line::new(study, self.calendar, &measure, Effort::DELAY);
+        let run = |pair: &Case, trial: &mut Trial| self.measured(pair, trial);
+        let line = Line::new(study, self.calendar, &run, Effort::DELAY);
         let pair_at = |delay: f64, _: &mut Trial| Some(self.candidates.extend(first, self.second, delay));
         let mut points = Vec::new();
         for delays in self.delays_by_window(&windows, first, delays) {

@@ -1,0 +1,115 @@
+//! Keeps what a search has computed for a case, so that other searches need not repeat its trials.
+
+use crate::execution::context::Context;
+use crate::failures::case::Case;
+use hadr_sim::{Deviation, Injection, SchedulePhase};
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Enough for a few thousand trials, which is about what the searches of one pair of failures take.
+const MAX_BYTES: usize = 16 << 20;
+/// Roughly the memory of an entry with a name and a script of usual lengths, without what its value holds.
+const ENTRY_BYTES: usize = 500;
+
+/// The latest results of one function of a case, for all threads. No result depends on what is kept.
+pub(crate) struct CaseCache<T>(Mutex<Entries<T>>);
+
+struct Entries<T> {
+    by_name: BTreeMap<String, Entry<T>>,
+    /// The keys of `by_name`, from the oldest on.
+    names: VecDeque<String>,
+    bytes: usize,
+}
+
+struct Entry<T> {
+    /// A name can round the times of the script.
+    script: Vec<(f64, Injection)>,
+    phase: SchedulePhase,
+    value: Arc<T>,
+    bytes: usize,
+}
+
+impl<T> Default for CaseCache<T> {
+    fn default() -> Self {
+        Self(Mutex::new(Entries { by_name: BTreeMap::new(), names: VecDeque::new(), bytes: 0 }))
+    }
+}
+
+impl<T> CaseCache<T> {
+    /// The result for a case. `compute` returns it, and roughly how many bytes it holds.
+    pub fn get(&self, case: &Case, context: &Context, compute: impl FnOnce() -> (T, usize)) -> Arc<T> {
+        // A name does not state a deviation.
+        let is_named = case.deviation == Deviation::default() && !case.is_late;
+        if is_named && let Some(known) = self.entries().find(case) {
+            return known;
+        }
+
+        let (value, bytes) = compute();
+        let value = Arc::new(value);
+        // A trial that has gone wrong is repeated, so that each task which needs it reports it.
+        if is_named && context.is_without_problems() {
+            self.entries().add(case, Arc::clone(&value), ENTRY_BYTES + bytes);
+        }
+        value
+    }
+
+    fn entries(&self) -> MutexGuard<'_, Entries<T>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<T> Entries<T> {
+    fn find(&self, case: &Case) -> Option<Arc<T>> {
+        let entry = self.by_name.get(&case.disruption.name)?;
+        (entry.script == case.script && entry.phase == case.phase).then(|| Arc::clone(&entry.value))
+    }
+
+    fn add(&mut self, case: &Case, value: Arc<T>, bytes: usize) {
+        let name = &case.disruption.name;
+        if self.by_name.contains_key(name) {
+            return;
+        }
+        self.by_name.insert(name.clone(), Entry { script: case.script.clone(), phase: case.phase, value, bytes });
+        self.names.push_back(name.clone());
+        self.bytes += bytes;
+
+        while self.bytes > MAX_BYTES {
+            let oldest = self.names.pop_front().and_then(|name| self.by_name.remove(&name));
+            self.bytes -= oldest.expect("the bytes are those of the entries").bytes;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::failures::script::Action;
+    use hadr_results::{Disruption, Origin};
+
+    fn case(name: &str, at: f64) -> Case {
+        let disruption = Disruption::new(name.to_owned(), Origin::Script, Vec::new(), name.to_owned(), 0.0);
+        Case::new(disruption, vec![Action::new(at, Injection::FollowDemand)])
+    }
+
+    #[test]
+    fn a_result_serves_only_the_same_script_and_phase() {
+        let cache = CaseCache::<u32>::default();
+        let mut entries = cache.entries();
+        entries.add(&case("a", 1.0), Arc::new(7), 1);
+        assert_eq!(entries.find(&case("a", 1.0)), Some(Arc::new(7)));
+        assert_eq!(entries.find(&case("b", 1.0)), None);
+        assert_eq!(entries.find(&case("a", 1.5)), None);
+        assert_eq!(entries.find(&case("a", 1.0).with_phase(SchedulePhase::Oldest, String::new())), None);
+    }
+
+    #[test]
+    fn the_oldest_results_make_room() {
+        let cache = CaseCache::<u32>::default();
+        let mut entries = cache.entries();
+        let cases = ["a", "b", "c"].map(|name| case(name, 1.0));
+        for case in &cases {
+            entries.add(case, Arc::new(7), MAX_BYTES / 2);
+        }
+        assert_eq!(cases.map(|case| entries.find(&case).is_some()), [false, true, true]);
+    }
+}
