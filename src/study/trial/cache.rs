@@ -14,15 +14,22 @@ const ENTRY_BYTES: usize = 500;
 /// The latest results of one function of a case, for all threads. No result depends on what is kept.
 pub(crate) struct CaseCache<T>(Mutex<Entries<T>>);
 
+/// The bits of the start of a case, and its name.
+type Key = (u64, String);
+
+fn key_of(case: &Case) -> Key {
+    (case.at.to_bits(), case.disruption.name.clone())
+}
+
 struct Entries<T> {
-    by_name: BTreeMap<String, Entry<T>>,
-    /// The keys of `by_name`, from the oldest on.
-    names: VecDeque<String>,
+    by_key: BTreeMap<Key, Entry<T>>,
+    /// From the oldest on.
+    keys: VecDeque<Key>,
     bytes: usize,
 }
 
 struct Entry<T> {
-    /// A name can round the times of the script.
+    /// Names are for readers, so these two confirm that a case is the same.
     script: Vec<(f64, Injection)>,
     phase: SchedulePhase,
     value: Arc<T>,
@@ -31,7 +38,7 @@ struct Entry<T> {
 
 impl<T> Default for CaseCache<T> {
     fn default() -> Self {
-        Self(Mutex::new(Entries { by_name: BTreeMap::new(), names: VecDeque::new(), bytes: 0 }))
+        Self(Mutex::new(Entries { by_key: BTreeMap::new(), keys: VecDeque::new(), bytes: 0 }))
     }
 }
 
@@ -60,21 +67,21 @@ impl<T> CaseCache<T> {
 
 impl<T> Entries<T> {
     fn find(&self, case: &Case) -> Option<Arc<T>> {
-        let entry = self.by_name.get(&case.disruption.name)?;
+        let entry = self.by_key.get(&key_of(case))?;
         (entry.script == case.script && entry.phase == case.phase).then(|| Arc::clone(&entry.value))
     }
 
     fn add(&mut self, case: &Case, value: Arc<T>, bytes: usize) {
-        let name = &case.disruption.name;
-        if self.by_name.contains_key(name) {
+        let key = key_of(case);
+        if self.by_key.contains_key(&key) {
             return;
         }
-        self.by_name.insert(name.clone(), Entry { script: case.script.clone(), phase: case.phase, value, bytes });
-        self.names.push_back(name.clone());
+        self.by_key.insert(key.clone(), Entry { script: case.script.clone(), phase: case.phase, value, bytes });
+        self.keys.push_back(key);
         self.bytes += bytes;
 
         while self.bytes > MAX_BYTES {
-            let oldest = self.names.pop_front().and_then(|name| self.by_name.remove(&name));
+            let oldest = self.keys.pop_front().and_then(|key| self.by_key.remove(&key));
             self.bytes -= oldest.expect("the bytes are those of the entries").bytes;
         }
     }
@@ -86,9 +93,12 @@ mod tests {
     use crate::failures::script::Action;
     use hadr_results::{Disruption, Origin};
 
-    fn case(name: &str, at: f64) -> Case {
+    fn case(name: &str, end: f64) -> Case {
         let disruption = Disruption::new(name.to_owned(), Origin::Script, Vec::new(), name.to_owned(), 0.0);
-        Case::new(disruption, vec![Action::new(at, Injection::FollowDemand)])
+        Case::new(
+            disruption,
+            vec![Action::new(0.0, Injection::FollowDemand), Action::new(end, Injection::FollowDemand)],
+        )
     }
 
     #[test]

@@ -13,6 +13,7 @@ pub(super) struct Pair {
     /// An index into `Search::firsts`.
     pub first: usize,
     pub second: Candidate,
+    /// Only `stress` looks for them.
     pub effects: Vec<TrialEffect>,
     /// The worst values, by the number of each objective that covers the pair and by course.
     values: BTreeMap<(usize, Course), Worst>,

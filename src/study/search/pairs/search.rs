@@ -11,6 +11,7 @@ use crate::failures::modes::{Effect, Failure};
 use crate::failures::schedules;
 use crate::record::{Failed, Goal};
 use crate::structure::independence::{Footprint, Influence};
+use crate::trial::cache::CaseCache;
 use crate::trial::failure_study::FailureStudy;
 use hadr_core::ordering::SharedSort;
 use hadr_results::stress::{DoubleFailure, DoubleFailureFields, Stress, StressFields, rank};
@@ -76,10 +77,11 @@ impl Search {
         let expected: u64 = chosen.iter().map(|&index| firsts.all[index].trials()).sum();
         let mut trials_done = vec![0; firsts.all.len()];
         let mut pairs = Vec::new();
+        let single_harms = CaseCache::default();
         let work = |study: &FailureStudy, trial: &mut Trial, (number, block): (u32, Block)| {
             let mut run = |context: &Context| {
                 let study = FailureStudy { context, ..*study };
-                trials::run(&block, &firsts, &study, candidates, request.is_stress, trial)
+                trials::run(&block, &firsts, &study, candidates, request.is_stress, &single_harms, trial)
             };
             let found = if request.is_stress {
                 block.run_or_read(number, is_sampled, study.context, run)

@@ -14,30 +14,33 @@ use crate::record::{Goal, TrialRecord};
 use crate::search::line::highest;
 use crate::search::refine::{self, Effort, refine};
 use crate::search::signature::Signature;
-use crate::trial::failure_study::FailureStudy;
+use crate::trial::cache::CaseCache;
+use crate::trial::failure_study::{Detail, FailureStudy, Loads};
 use hadr_core::seconds::{WEEK, YEAR};
 use hadr_results::stress::{Effect, EffectFields, Phase};
 use hadr_sim::Trial;
+use hadr_sim::engine::Chance;
 
 /// A smaller rise of an objective's value, in seconds or as a utilization, is rounding error.
 const ROUNDING_OF_VALUE: f64 = 1e-6;
 
-/// The pairs of a block, in its order; none if the study has stopped. Their effects have their frequencies only if it
-/// `needs_frequencies`.
+/// The pairs of a block, in its order; none if the study has stopped. Only if it `needs_effects` do they have any.
+/// `single_harms` has the harm of second failures on their own, which many pairs have at the same time.
 pub(super) fn run(
     block: &Block,
     firsts: &Firsts,
     study: &FailureStudy,
     candidates: &Candidates,
-    needs_frequencies: bool,
+    needs_effects: bool,
+    single_harms: &CaseCache<Harm>,
     trial: &mut Trial,
 ) -> Option<Vec<Pair>> {
     let first = &firsts.all[block.first];
-    let first_record = study.mean_times(trial, &first.case, None);
+    let first_record = &study.mean_times(trial, &first.case, None);
     let context = study.context;
     let is_in_window = first.case.window(context.system).is_some();
     let calendar = if is_in_window { Calendar::new(context.system, context.goals, true) } else { Calendar::default() };
-    let runner = PairRunner { study, candidates, first, first_record: &first_record, calendar };
+    let runner = PairRunner { study, candidates, first, first_record, calendar, needs_effects, single_harms };
 
     let mut pairs: Vec<Pair> = block.seconds.iter().map(|&second| Pair::new(block.first, second)).collect();
     for (number, window) in first.windows.all.iter().enumerate() {
@@ -50,7 +53,7 @@ pub(super) fn run(
             }
         }
     }
-    for pair in pairs.iter_mut().filter(|pair| needs_frequencies && !pair.effects.is_empty()) {
+    for pair in pairs.iter_mut().filter(|pair| !pair.effects.is_empty()) {
         let alone = second_alone(pair.second, firsts, candidates);
         let mut run = |probe| runner.probe(probe, pair.second, &alone, trial);
         pair.effects = extent::measure(&pair.effects, &first.windows.all, &mut run);
@@ -78,6 +81,8 @@ struct PairRunner<'a> {
     /// Empty unless the first failure is a round of maintenance with a window. Any other pair is later moved through
     /// the calendar as a whole.
     calendar: Calendar,
+    needs_effects: bool,
+    single_harms: &'a CaseCache<Harm>,
 }
 
 /// One trial of a pair.
@@ -88,6 +93,7 @@ struct PairTrial<'a> {
     delay: f64,
     case: Case,
     record: TrialRecord,
+    /// Empty unless `PairRunner::needs_harm`.
     harm: Harm,
 }
 
@@ -139,7 +145,7 @@ impl PairRunner<'_> {
                 judged.push(JudgedDelay { delay, by_objective });
             }
             // The delays that refinement adds serve only the objectives.
-            if window.delays.contains(&delay) {
+            if self.needs_effects && window.delays.contains(&delay) {
                 for effect in self.effects(&tried, trial) {
                     let effect = EffectFields { phases: vec![window.phase], per_year, ..effect.into() }.build();
                     pair.effects.push(TrialEffect { effect, window: number, window_length: window.length });
@@ -168,9 +174,18 @@ impl PairRunner<'_> {
 
     fn simulate<'a>(&self, second: Candidate, second_alone: &'a Alone, delay: f64, trial: &mut Trial) -> PairTrial<'a> {
         let case = self.candidates.extend(&self.first.case, second, delay);
+        if !self.needs_harm() {
+            let record = self.study.simulate(trial, &case, Chance::Expected, Detail::Objectives(Loads::OfObjectives));
+            return PairTrial { second, second_alone, delay, case, record, harm: Harm::default() };
+        }
         let record = self.study.mean_times(trial, &case, Some(self.first_record));
         let harm = Harm::of(&record, self.study.context.system);
         PairTrial { second, second_alone, delay, case, record, harm }
+    }
+
+    /// The harm gives the effects of a pair, and the utilizations that it raises.
+    fn needs_harm(&self) -> bool {
+        self.needs_effects || self.study.context.goals.iter().any(|goal| goal.covers_pairs() && goal.limits_load())
     }
 
     /// The effects of a further trial, with the frequency of its whole window.
@@ -239,8 +254,12 @@ impl PairRunner<'_> {
 
         // Duty hours, demand and backups can make the second failure worse at this time, even on its own.
         let second_case = self.candidates.alone(tried.second, &tried.case);
-        let second_record = self.study.mean_times(trial, &second_case, None);
-        let second_harm = Harm::of(&second_record, system).max(&tried.second_alone.harm);
+        let at_this_time = self.single_harms.get(&second_case, self.study.context, || {
+            let harm = Harm::of(&self.study.mean_times(trial, &second_case, None), system);
+            let bytes = harm.bytes();
+            (harm, bytes)
+        });
+        let second_harm = Harm::clone(&at_this_time).max(&tried.second_alone.harm);
         tried.harm.excess([first_harm, &second_harm], overlap, tried.delay, system)
     }
 
