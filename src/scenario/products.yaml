@@ -1,4 +1,5 @@
 # Product profiles: the settings that `like: NAME`, or the name alone, stands for. See docs/products.md.
+# Each product is parsed on its own: indent its name by two spaces, and share no anchors.
 #
 # version   the release that is modeled
 # source    where the values come from
