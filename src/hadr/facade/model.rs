@@ -227,11 +227,18 @@ impl Model {
     /// Like `derive`, without the settings that the variant overrides or has no use for. Returns the others too, so
     /// that `--variant` and `-P` with these give the same design.
     pub(super) fn candidate(&self, variant: &str, settings: &[Setting]) -> Result<(Design, Vec<Setting>), Problems> {
-        let design = self.derive(variant, settings)?;
-        let holds = |settings: &[Setting], checked: usize| {
+        let build_checked = |settings: &[Setting], checked: usize| {
             let after_variant = self.own_count(settings.len()).max(checked);
             self.build(settings, Selection { variant, after_variant, checked })
-                .is_ok_and(|other| is_same(&other, &design))
+        };
+        if self.applies_settings_last()
+            && let Ok(design) = build_checked(settings, settings.len())
+        {
+            return Ok((design, settings.into()));
+        }
+        let design = self.derive(variant, settings)?;
+        let holds = |settings: &[Setting], checked: usize| {
+            build_checked(settings, checked).is_ok_and(|other| is_same(&other, &design))
         };
         if settings.is_empty() || holds(settings, settings.len()) {
             return Ok((design, settings.into()));
@@ -240,6 +247,12 @@ impl Model {
         let kept = (0..settings.len()).filter(|&at| holds(&with_last(at), 1)).map(|at| settings[at].clone());
         let kept: Vec<Setting> = kept.collect();
         Ok((self.derive(variant, &kept)?, kept))
+    }
+
+    /// Whether `derive` treats further settings as `--variant` and `-P` do: they follow the selected variant, or the
+    /// file is all that there is to edit.
+    fn applies_settings_last(&self) -> bool {
+        self.source.variant.is_some() || (self.document.designs.len() == 1 && self.source.settings.is_empty())
     }
 
     /// The rates and times that the file or a setting states for the selected design.
