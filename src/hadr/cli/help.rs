@@ -1,6 +1,7 @@
 //! The commands in `hadr --help`, in groups. Clap has one heading for all of them.
 
 use clap::Command;
+use std::ffi::OsString;
 
 /// The subcommands by heading, in the order in which a user needs them.
 const GROUPS: [(&str, &[&str]); 4] = [
@@ -14,7 +15,11 @@ const WIDTH: usize = 100;
 /// The width of the subcommand names with the spaces around them, in columns.
 const NAMES: usize = 15;
 
-pub fn with_groups(command: Command) -> Command {
+/// Arguments that begin with a subcommand never print this help, so it is not composed for them.
+pub fn with_groups(command: Command, words: &[OsString]) -> Command {
+    if words.first().is_some_and(|word| command.find_subcommand(word).is_some()) {
+        return command;
+    }
     let is_listed = |subcommand: &Command| GROUPS.iter().any(|(_, names)| names.contains(&subcommand.get_name()));
     assert!(command.get_subcommands().all(is_listed), "each command is in a group");
     let heading = *command.get_styles().get_header();

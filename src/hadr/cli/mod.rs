@@ -94,7 +94,8 @@ fn run() -> Result<end::End, end::Failure> {
     for warning in &arguments.warnings {
         console::say(&format!("warning: {warning}"));
     }
-    let Args { verb, count_instants } = parse::arguments(help::with_groups(Args::command()), &arguments.words);
+    let command = help::with_groups(Args::command(), &arguments.words);
+    let Args { verb, count_instants } = parse::arguments(command, &arguments.words);
     let end = dispatch(verb);
     if count_instants {
         console::say_verbatim(&format!("instants: {}", hadr::study::simulated_instants()));
