@@ -21,7 +21,7 @@ use std::sync::{Arc, LazyLock};
 /// The forms that a value may take at one position of a file.
 #[derive(Debug)]
 pub enum Shape {
-    Text(Text),
+    Text(Arc<Text>),
     /// An integer, with its minimum.
     Integer(u64),
     Number,
@@ -108,7 +108,7 @@ pub fn objects() -> &'static BTreeMap<String, Arc<Object>> {
         generator.subschema_for::<ScenarioExtension>();
         generator.subschema_for::<Kind>();
         let root = generator.into_root_schema_for::<Scenario>().to_value();
-        let all = Types { schemas: &root["$defs"], converted: RefCell::default() };
+        let all = Types { schemas: &root["$defs"], objects: RefCell::default(), texts: RefCell::default() };
         let mut objects = BTreeMap::new();
         for (name, _) in all.schemas.as_object().into_iter().flatten() {
             if !name.ends_with(EXTENSION) {
@@ -130,17 +130,24 @@ pub fn objects() -> &'static BTreeMap<String, Arc<Object>> {
 struct Types<'a> {
     schemas: &'a Value,
     /// By type name.
-    converted: RefCell<BTreeMap<String, Arc<Object>>>,
+    objects: RefCell<BTreeMap<String, Arc<Object>>>,
+    texts: RefCell<BTreeMap<String, Arc<Text>>>,
 }
 
 impl Types<'_> {
     fn object(&self, name: &str) -> Arc<Object> {
-        if let Some(known) = self.converted.borrow().get(name) {
+        if let Some(known) = self.objects.borrow().get(name) {
             return Arc::clone(known);
         }
         let new = Arc::new(object(name, &self.schemas[name], self));
-        self.converted.borrow_mut().insert(name.to_owned(), Arc::clone(&new));
+        self.objects.borrow_mut().insert(name.to_owned(), Arc::clone(&new));
         new
+    }
+
+    fn text(&self, name: &str) -> Shape {
+        let mut texts = self.texts.borrow_mut();
+        let text = texts.entry(name.to_owned()).or_insert_with(|| text_type(name, &self.schemas[name]));
+        Shape::Text(Arc::clone(text))
     }
 }
 
@@ -209,7 +216,7 @@ fn shape(schema: &Value, all: &Types, owner: &str) -> Shape {
         let schema = &all.schemas[name];
         return match schema {
             _ if schema.get("properties").is_some() => Shape::Object(all.object(name)),
-            _ if schema["type"] == "string" && schema.get("enum").is_none() => text(name, schema),
+            _ if schema["type"] == "string" && schema.get("enum").is_none() => all.text(name),
             _ => Shape::Choice(all.object(name)),
         };
     }
@@ -228,6 +235,10 @@ fn shape(schema: &Value, all: &Types, owner: &str) -> Shape {
 }
 
 fn text(name: &str, schema: &Value) -> Shape {
+    Shape::Text(text_type(name, schema))
+}
+
+fn text_type(name: &str, schema: &Value) -> Arc<Text> {
     let what = schema["x-what"].as_str().unwrap_or(if name.is_empty() { "text" } else { "a name" });
     let examples = texts(&schema["examples"]);
     let help = match examples[..] {
@@ -237,7 +248,7 @@ fn text(name: &str, schema: &Value) -> Shape {
     };
     let schema =
         ["type", "pattern", "examples"].iter().filter_map(|key| Some((key.to_string(), schema.get(key)?.clone())));
-    Shape::Text(Text { name: name.to_owned(), what: what.to_owned(), help, schema: schema.collect() })
+    Arc::new(Text { name: name.to_owned(), what: what.to_owned(), help, schema: schema.collect() })
 }
 
 /// Converts the schema of a struct or an enum. The variants of an enum become the fields of a choice.
@@ -301,7 +312,7 @@ fn shorthands(name: &str, all: &Types) -> Vec<Field> {
     }
     if ["Place", "Link"].contains(&name) {
         let description = "Instead of `mtbf`: the availability, from which and `mttr` the failure rate follows.";
-        fields.push(Field::optional("sla", description, text("Share", &all.schemas["Share"])));
+        fields.push(Field::optional("sla", description, all.text("Share")));
     }
     if ["Place", "Link", "Service", "Rates"].contains(&name) {
         let description = "Instead of `mtbf`: the failures per year of operation, as a percentage.";

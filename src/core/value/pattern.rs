@@ -22,5 +22,5 @@ pub(super) fn any_of<'w>(words: impl IntoIterator<Item = &'w str>) -> String {
 }
 
 fn any_case(c: char) -> String {
-    if c.is_ascii_lowercase() { format!("[{c}{}]", c.to_ascii_uppercase()) } else { c.into() }
+    if c.is_ascii_lowercase() { String::from_iter(['[', c, c.to_ascii_uppercase(), ']']) } else { c.into() }
 }
