@@ -80,6 +80,9 @@ impl NameOrder {
     /// The entries of the map at a path, such as `["links"]` or `["services", "db", "copies"]`, in file order.
     pub(crate) fn sorted<'m, T>(&self, path: &[&str], map: &'m BTreeMap<String, T>) -> Vec<(&'m String, &'m T)> {
         let mut entries: Vec<_> = map.iter().collect();
+        if entries.len() < 2 {
+            return entries;
+        }
         if path == [SERVICES] {
             entries.shared_sort_by_key(|(name, _)| self.service(name));
         } else if let Some(parent) = self.at(path) {
