@@ -1,11 +1,12 @@
 //! The vocabulary that all parts of hadr share: values with units, timeline events, saved blocks of work, and helpers
-//! for text and ordering. It knows nothing of scenarios, trials or reports.
+//! for text, hashing and ordering. It knows nothing of scenarios, trials or reports.
 //!
 //! This crate is internal to `hadr`, and can change in any release.
 
 pub mod checkpoint;
 pub mod event;
 pub mod graph;
+pub mod hashing;
 pub mod numerals;
 pub mod ordering;
 pub mod phrase;

@@ -13,23 +13,30 @@ mod warnings;
 use super::model::Scenario;
 pub use defaults::Rate;
 pub(crate) use defaults::has_implied_links;
+use hadr_core::hashing::SharedHashMap;
 use hadr_core::phrase::quote;
-use std::collections::BTreeMap;
 pub(super) use warnings::Warnings;
 
 const REMOVE: &str = "remove it";
 
 /// The unused keys of a valid design, by path. A key stands for all keys below it, and need not have a value.
 #[derive(Default)]
-pub(super) struct Unused(BTreeMap<String, Cause>);
+pub(super) struct Unused(SharedHashMap<String, Cause>);
 
 #[derive(Clone)]
 struct Cause {
     key: String,
-    message: String,
+    /// Why nothing reads the key, or else the whole message.
+    text: String,
     help: &'static str,
     /// False for a key that is read, but does not do what it seems to.
     is_unread: bool,
+}
+
+impl Cause {
+    fn message(&self) -> String {
+        if self.is_unread { format!("{} has no effect: {}", quote(&self.key), self.text) } else { self.text.clone() }
+    }
 }
 
 impl Unused {
@@ -57,15 +64,15 @@ impl Unused {
     /// Adds keys of the object at `owner`. A key keeps the first reason that is given for it.
     fn add(&mut self, owner: &str, keys: &[&str], reason: &str, help: &'static str) {
         for &key in keys {
-            let message = || format!("{} has no effect: {reason}", quote(key));
-            let cause = || Cause { key: key.into(), message: message(), help, is_unread: true };
+            let cause = || Cause { key: key.into(), text: reason.into(), help, is_unread: true };
             self.0.entry(format!("{owner}.{key}")).or_insert_with(cause);
         }
     }
 
     /// Adds a key that lacks its main effect. It gets a warning, but as a default it is still listed.
     fn add_misleading(&mut self, owner: &str, key: &str, message: String, help: &'static str) {
-        self.0.entry(format!("{owner}.{key}")).or_insert(Cause { key: key.into(), message, help, is_unread: false });
+        let cause = Cause { key: key.into(), text: message, help, is_unread: false };
+        self.0.entry(format!("{owner}.{key}")).or_insert(cause);
     }
 
     /// Applies a table of rules to the object at `owner`.

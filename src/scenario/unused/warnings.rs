@@ -6,7 +6,8 @@ use super::{Cause, Unused};
 use crate::model::Scenario;
 use crate::path::without_places;
 use crate::problem::{Place, Problems};
-use std::collections::{BTreeMap, HashMap, HashSet};
+use hadr_core::hashing::{SharedHashMap, SharedHashSet};
+use std::collections::{BTreeMap, HashSet};
 
 /// Identifies a stated value in all of its copies. A setting takes the position of the object that it changes, so the
 /// position alone is not enough.
@@ -29,12 +30,18 @@ struct Candidate {
 #[derive(Default)]
 pub struct Warnings {
     candidates: Vec<Candidate>,
-    used: HashSet<Statement>,
+    used: SharedHashSet<Statement>,
 }
 
 impl Warnings {
     /// Adds a design. `positions` has the paths of its stated values.
-    pub fn add(&mut self, variant: &str, scenario: &Scenario, unused: &Unused, positions: &HashMap<String, Place>) {
+    pub fn add(
+        &mut self,
+        variant: &str,
+        scenario: &Scenario,
+        unused: &Unused,
+        positions: &SharedHashMap<String, Place>,
+    ) {
         let mut candidates = BTreeMap::new();
         for (path, &place) in positions.iter().filter(|(path, _)| !is_alias(path, scenario)) {
             let key = path.rsplit('.').next().unwrap_or_default();
@@ -70,7 +77,7 @@ impl Warnings {
             let counts = statements.iter().any(|statement| self.used.contains(statement));
             if !counts && reported.insert((place, cause.key.clone())) {
                 problems.variant = variant;
-                problems.warn(place, cause.message, cause.help);
+                problems.warn(place, cause.message(), cause.help);
             }
         }
         problems.variant.clear();
