@@ -219,16 +219,19 @@ impl FailureStudy<'_> {
     ) -> Run {
         let mut record = self.new_record(case, &detail);
         let skips_load_instants = record.skips_loads && matches!(detail, Detail::Verdicts(_));
+        let has_course = options.chance == Chance::Expected && !detail.is_only_harm();
         let (recorder, tracer, other): (_, _, Option<&mut dyn Observer>) = match detail {
             Detail::Timeline(recorder, tracer) => (Some(recorder), tracer, None),
             Detail::Observed(observer) => (None, None, Some(observer)),
-            Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_) | Detail::Figures(_) => (None, None, None),
+            Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_) | Detail::Harm(..) | Detail::Figures(_) => {
+                (None, None, None)
+            }
         };
 
         let mut until = case.end(options.script, self.scenario);
         trial.people.marks_notices = !skips_load_instants;
         trial.skips_loads = skips_load_instants;
-        let course = (options.chance == Chance::Expected).then(Course::default);
+        let course = has_course.then(Course::default);
         let mut observers =
             Observers { record: &mut record, recorder, tracer, other, effects, settling, course, is_full: false };
         let mut result = trial.run_from_start(options, until, &mut observers);
@@ -254,6 +257,7 @@ impl FailureStudy<'_> {
         let judging = self.judging_rtos(case, detail);
         let watched: Vec<Service> = match &judging {
             Some(goals) => goals.iter().flat_map(|goal| goal.watches()).copied().collect(),
+            None if detail.is_only_harm() && self.baseline.is_none() => Vec::new(),
             None => Goal::timed_services(context.goals),
         };
         let mut record = TrialRecord::new(context.system, &watched);
@@ -270,7 +274,7 @@ impl FailureStudy<'_> {
         }
         if self.baseline.is_some() {
             record.keep_history();
-        } else if matches!(detail, Detail::Objectives(_)) {
+        } else if matches!(detail, Detail::Objectives(_) | Detail::Harm(..)) {
             record.transients.skip_pools_without_capacity();
         }
         record.start = Some(if case.has_maintenance() { case.last_failure() } else { case.at });
@@ -282,12 +286,19 @@ impl FailureStudy<'_> {
         let has_capacity = || context.system.services.iter().any(|spec| spec.capacity.is_finite());
         let may_skip_loads = match detail {
             Detail::Verdicts(_) | Detail::Objectives(Loads::OfObjectives) => true,
-            Detail::Search(Some(_)) | Detail::Objectives(Loads::OfPoolsWithCapacity) => !has_capacity(),
+            Detail::Search(Some(_)) | Detail::Harm(..) | Detail::Objectives(Loads::OfPoolsWithCapacity) => {
+                !has_capacity()
+            }
             _ => false,
         };
         record.skips_loads = may_skip_loads && !context.goals.iter().any(needs_loads);
-        record.skips_reasons = matches!(detail, Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_));
-        if let Detail::Verdicts(earlier) | Detail::Search(Some(earlier)) | Detail::Figures(Some(earlier)) = *detail {
+        record.skips_reasons =
+            matches!(detail, Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_) | Detail::Harm(..));
+        if let Detail::Verdicts(earlier)
+        | Detail::Search(Some(earlier))
+        | Detail::Harm(_, Some(earlier))
+        | Detail::Figures(Some(earlier)) = *detail
+        {
             record.start_like(earlier);
         }
         record
@@ -411,6 +422,8 @@ pub(crate) enum Detail<'a> {
     Objectives(Loads),
     /// Skips the reasons of waits.
     Search(Option<&'a TrialRecord>),
+    /// Like `Search`, but skips the loads of pools without a capacity too.
+    Harm(BesideHarm, Option<&'a TrialRecord>),
     /// Records all figures, but no timeline.
     Figures(Option<&'a TrialRecord>),
     /// Records all figures and the timeline.
@@ -427,13 +440,26 @@ pub(crate) enum Loads {
     OfPoolsWithCapacity,
 }
 
+/// What `Detail::Harm` must record beside users, features, loads and data.
+#[derive(Clone, Copy)]
+pub(crate) enum BesideHarm {
+    Nothing,
+    /// The sequence of events and the services that RTOs time. Signatures and objectives need them.
+    Course,
+}
+
 impl<'a> Detail<'a> {
+    fn is_only_harm(&self) -> bool {
+        matches!(self, Self::Harm(BesideHarm::Nothing, _))
+    }
+
     fn without_timeline(&self) -> Self {
         match *self {
             Self::Verdicts(earlier) => Self::Verdicts(earlier),
             Self::Objectives(loads) => Self::Objectives(loads),
             Self::Figures(earlier) => Self::Figures(earlier),
             Self::Search(earlier) => Self::Search(earlier),
+            Self::Harm(beside, earlier) => Self::Harm(beside, earlier),
             Self::Timeline(..) | Self::Observed(_) => Self::Search(None),
         }
     }

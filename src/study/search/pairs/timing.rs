@@ -13,7 +13,7 @@ use crate::search::ceiling::Ceiling;
 use crate::search::line::{Line, Measured, Point, Values, highest};
 use crate::search::refine::{Effort, exceeds};
 use crate::trial::cache::CaseCache;
-use crate::trial::failure_study::{Detail, FailureStudy, Loads};
+use crate::trial::failure_study::{BesideHarm, Detail, FailureStudy, Loads};
 use hadr_core::ordering::SharedSort;
 use hadr_results::Metric;
 use hadr_results::stress::{Effect, Phase};
@@ -238,7 +238,7 @@ impl TimingSearch<'_> {
         let system = study.context.system;
         let harm = |_: &Case, record: &TrialRecord, _: &Trial| Harm::of(record, system);
         let measured = self.shared.harms.get(pair, study.context, || {
-            let measured = Measured::of(pair, Detail::Search(None), study, trial, harm);
+            let measured = Measured::of(pair, Detail::Harm(BesideHarm::Course, None), study, trial, harm);
             let bytes = measured.bytes() + measured.figures.bytes();
             (measured, bytes)
         });

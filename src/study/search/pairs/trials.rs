@@ -15,7 +15,7 @@ use crate::search::line::highest;
 use crate::search::refine::{self, Effort, refine};
 use crate::search::signature::Signature;
 use crate::trial::cache::CaseCache;
-use crate::trial::failure_study::{Detail, FailureStudy, Loads};
+use crate::trial::failure_study::{BesideHarm, Detail, FailureStudy, Loads};
 use hadr_core::seconds::{WEEK, YEAR};
 use hadr_results::stress::{Effect, EffectFields, Phase};
 use hadr_sim::Trial;
@@ -128,7 +128,7 @@ impl PairRunner<'_> {
         let window = &self.first.windows.all[number];
         let per_year = self.frequency(window, second);
         let goals = self.study.context.goals;
-        let has_objectives = goals.iter().any(Goal::covers_pairs);
+        let has_objectives = self.has_objectives();
 
         // Each delay that is tried has two results. The values of objectives go to `judged` and steer the refinement,
         // and the effects go straight to the pair.
@@ -178,9 +178,14 @@ impl PairRunner<'_> {
             let record = self.study.simulate(trial, &case, Chance::Expected, Detail::Objectives(Loads::OfObjectives));
             return PairTrial { second, second_alone, delay, case, record, harm: Harm::default() };
         }
-        let record = self.study.mean_times(trial, &case, Some(self.first_record));
+        let beside = if self.has_objectives() { BesideHarm::Course } else { BesideHarm::Nothing };
+        let record = self.study.simulate(trial, &case, Chance::Expected, Detail::Harm(beside, Some(self.first_record)));
         let harm = Harm::of(&record, self.study.context.system);
         PairTrial { second, second_alone, delay, case, record, harm }
+    }
+
+    fn has_objectives(&self) -> bool {
+        self.study.context.goals.iter().any(Goal::covers_pairs)
     }
 
     /// The harm gives the effects of a pair, and the utilizations that it raises.
@@ -202,7 +207,8 @@ impl PairRunner<'_> {
             let case = self.candidates.extend(first, second, probe.delay);
             // The record of the first failure alone is valid only at its usual start.
             let earlier = (first.at == self.first.case.at).then_some(self.first_record);
-            let record = self.study.mean_times(trial, &case, earlier);
+            let record =
+                self.study.simulate(trial, &case, Chance::Expected, Detail::Harm(BesideHarm::Nothing, earlier));
             let harm = Harm::of(&record, system);
             let tried = PairTrial { second, second_alone, delay: probe.delay, case, record, harm };
             effects.extend(self.effects(&tried, trial));
@@ -255,7 +261,8 @@ impl PairRunner<'_> {
         // Duty hours, demand and backups can make the second failure worse at this time, even on its own.
         let second_case = self.candidates.alone(tried.second, &tried.case);
         let at_this_time = self.single_harms.get(&second_case, self.study.context, || {
-            let harm = Harm::of(&self.study.mean_times(trial, &second_case, None), system);
+            let detail = Detail::Harm(BesideHarm::Nothing, None);
+            let harm = Harm::of(&self.study.simulate(trial, &second_case, Chance::Expected, detail), system);
             let bytes = harm.bytes();
             (harm, bytes)
         });
