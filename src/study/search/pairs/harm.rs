@@ -3,6 +3,7 @@
 use crate::record::{TrialRecord, UserGroupRecord};
 use crate::search::line::highest;
 use crate::search::refine;
+use hadr_core::ordering::SharedSort;
 use hadr_core::seconds::YEAR;
 use hadr_results::Metric;
 use hadr_results::overload::FULL;
@@ -159,13 +160,14 @@ impl Demand<'_> {
     }
 }
 
-/// Subjects without harm are left out.
+/// Sorted by subject. Those without harm are left out.
 #[derive(Clone, Default)]
-pub(super) struct Harm(BTreeMap<Subject, Amount>);
+pub(super) struct Harm(Vec<(Subject, Amount)>);
 
 impl Harm {
     pub fn of(record: &TrialRecord, system: &System) -> Self {
-        let mut harm = Self::default();
+        // Each kind of subject has its own list, so that they need not be sorted together.
+        let [mut down, mut features, mut degraded, mut data, mut loads]: [Self; 5] = Default::default();
         for (users, group) in (0..).zip(&record.kinds) {
             if group.is_unaffected() {
                 continue;
@@ -173,54 +175,68 @@ impl Harm {
             let spec = system.user_group(users);
             let profile = system.graph.groups[UserGroupId(users)].profile.as_ref();
             let demand = Demand { profile, until: record.demand_until };
-            harm.add(Subject::Down(users), Amount::of_users(group, false, spec.count, &demand));
-            harm.add(Subject::Degraded(users), Amount::of_users(group, true, spec.count, &demand));
+            down.add(Subject::Down(users), Amount::of_users(group, false, spec.count, &demand));
+            degraded.add(Subject::Degraded(users), Amount::of_users(group, true, spec.count, &demand));
             for (outages, &feature) in group.features.iter().zip(&spec.features) {
-                harm.add(Subject::Feature(users, feature), Amount::of_intervals(&outages.times));
+                features.add(Subject::Feature(users, feature), Amount::of_intervals(&outages.times));
             }
         }
+        features.0.shared_sort_by_key(|(subject, _)| *subject);
+        features.0.dedup_by_key(|(subject, _)| *subject);
 
         for (index, spec) in system.services.iter().enumerate() {
             let service = index as Service;
             if let Some(&(_, seconds_lost, _)) = record.data.get(index) {
-                harm.add(Subject::Data(service), Amount::flat(seconds_lost));
+                data.add(Subject::Data(service), Amount::flat(seconds_lost));
             }
             let peak = record.peaks[index];
             let is_raised = peak > record.normal[index].min(spec.capacity) * FULL;
             if is_raised {
-                harm.add(Subject::Load(service), Amount::flat(peak / spec.capacity));
+                loads.add(Subject::Load(service), Amount::flat(peak / spec.capacity));
             }
         }
-        harm
+
+        let all = [down.0, features.0, degraded.0, data.0, loads.0].concat();
+        debug_assert!(all.is_sorted_by_key(|(subject, _)| *subject));
+        Self(all)
     }
 
-    /// Roughly the memory that it holds. The nodes of a map are about half full.
     pub fn bytes(&self) -> usize {
-        2 * size_of::<(Subject, Amount)>() * self.0.len()
+        size_of_val(self.0.as_slice())
     }
 
     fn add(&mut self, subject: Subject, amount: Amount) {
         if amount.total > 0.0 {
-            self.0.insert(subject, amount);
+            self.0.push((subject, amount));
         }
     }
 
     /// For normal operation, whose outages the record of a failure leaves out.
     pub fn without_outages(mut self) -> Self {
-        self.0.retain(|subject, _| subject.users().is_none());
+        self.0.retain(|(subject, _)| subject.users().is_none());
         self
     }
 
     /// The higher of each figure.
     pub fn max(mut self, other: &Self) -> Self {
-        for (subject, amount) in &other.0 {
-            self.0.entry(*subject).and_modify(|largest| *largest = largest.max(*amount)).or_insert(*amount);
+        for &(subject, amount) in &other.0 {
+            match self.position(subject) {
+                Ok(position) => {
+                    let (_, largest) = &mut self.0[position];
+                    *largest = largest.max(amount);
+                }
+                Err(position) => self.0.insert(position, (subject, amount)),
+            }
         }
         self
     }
 
+    fn position(&self, subject: Subject) -> Result<usize, usize> {
+        self.0.binary_search_by_key(&subject, |(other, _)| *other)
+    }
+
     fn on(&self, subject: Subject) -> Amount {
-        self.0.get(&subject).copied().unwrap_or_default()
+        self.position(subject).map_or_else(|_| Amount::default(), |position| self.0[position].1)
     }
 
     /// The highest figure of the same kind as an effect.
@@ -233,9 +249,9 @@ impl Harm {
     /// their sum, as when two outages join into one.
     pub fn joined_like(&self, like: &Effect, parts: [&Self; 2], delay: f64, system: &System) -> Option<Effect> {
         let alike = self.0.iter().filter(|(subject, _)| subject.effect(system).is_same_kind(like));
-        let ((&subject, amount), value) = highest(alike, |(_, amount)| Some(amount.longest))?;
+        let (&(subject, amount), value) = highest(alike, |(_, amount)| Some(amount.longest))?;
         let alone = parts[0].on(subject).longest.max(parts[1].on(subject).longest);
-        let Amount { share, .. } = *amount;
+        let Amount { share, .. } = amount;
         let other_groups = like.other_groups;
         let effect = EffectFields { value, alone, share, delay, other_groups, ..subject.effect(system).into() };
         refine::exceeds(value, alone).then(|| effect.build())
@@ -243,12 +259,12 @@ impl Harm {
 
     /// An effect of the gravest kind that it has, without figures.
     pub fn gravest(&self, system: &System) -> Option<Effect> {
-        self.0.keys().next().map(|subject| subject.effect(system))
+        self.0.first().map(|(subject, _)| subject.effect(system))
     }
 
     /// The pools whose utilization is higher than in either part.
     pub fn raised_pools(&self, parts: [&Self; 2]) -> impl Iterator<Item = (Service, f64)> {
-        self.0.iter().filter_map(move |(&subject, amount)| match subject {
+        self.0.iter().filter_map(move |&(subject, amount)| match subject {
             Subject::Load(pool) if parts.iter().all(|part| amount.total > part.on(subject).total * FULL) => {
                 Some((pool, amount.total))
             }
@@ -260,12 +276,13 @@ impl Harm {
     pub fn excess(&self, parts: [&Self; 2], overlap: f64, delay: f64, system: &System) -> Vec<Effect> {
         let all_users: f64 = system.user_groups().iter().map(|users| users.count).sum();
         let mut effects = Vec::new();
-        // By user group: the length of its longest listed outage. The map yields subjects from the gravest to the
-        // mildest, so a milder outage can be left out if a graver one that is listed accounts for it.
+        // By user group: the length of its longest listed outage. The subjects go from the gravest to the mildest, so a
+        // milder outage can be left out if a graver one that is listed accounts for it.
         let mut listed: BTreeMap<UserGroup, f64> = BTreeMap::new();
-        for (&subject, amount) in &self.0 {
-            let first = parts[0].on(subject);
-            let second = parts[1].on(subject);
+        let [mut rest_of_first, mut rest_of_second] = parts.map(|part| part.0.as_slice());
+        for &(subject, amount) in &self.0 {
+            let first = skip_to(subject, &mut rest_of_first);
+            let second = skip_to(subject, &mut rest_of_second);
             let alone = first.longest.max(second.longest);
             let added = match subject {
                 Subject::Load(_) => excess_load(amount.total, alone, overlap),
@@ -308,6 +325,16 @@ impl Harm {
             Subject::Degraded(users) => down(users).max(listed * FULL),
             Subject::Down(_) | Subject::Data(_) | Subject::Load(_) => 0.0,
         }
+    }
+}
+
+/// `Harm::on` for subjects that are asked for in order. Drops the earlier ones from the `rest` of a harm.
+fn skip_to(subject: Subject, rest: &mut &[(Subject, Amount)]) -> Amount {
+    let earlier = rest.iter().take_while(|(other, _)| *other < subject).count();
+    *rest = &rest[earlier..];
+    match rest.first() {
+        Some(&(next, amount)) if next == subject => amount,
+        _ => Amount::default(),
     }
 }
 
