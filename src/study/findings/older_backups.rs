@@ -22,7 +22,7 @@ pub(crate) fn add(study: &FailureStudy, outcomes: &[Outcome], report: &mut Repor
         let mut trial = Trial::new(system);
         let mut restores: Vec<OlderRestore> = Vec::new();
         for variation in schedules::with_each_backup_new(case, system) {
-            let record = study.mean_times(&mut trial, &variation, None);
+            let record = study.mean_times(&mut trial, &variation);
             if record.restores.older.is_empty() {
                 continue;
             }
@@ -52,7 +52,7 @@ fn add_notes(study: &FailureStudy, case: &Case, record: &TrialRecord, outcome: &
         let with_newest = with_newest.get_or_insert_with(|| {
             let mut trial = Trial::new(system);
             trial.at.restores_newest = true;
-            study.mean_times(&mut trial, case, None)
+            study.mean_times(&mut trial, case)
         });
         let recovery = goal.measure(with_newest, system);
         // The verdict judges a quantile, which exceeds the figure with mean times by this much.

@@ -67,7 +67,7 @@ fn first_event_at(study: &FailureStudy, case: &Case) -> Option<f64> {
 /// The seconds until users are affected if a tolerated failure has an unusually long repair.
 fn harmless_for(study: &FailureStudy, trial: &mut Trial, case: &Case) -> Option<f64> {
     let long_repair = case.clone().with_deviation(Deviation::at_tail(NEGLIGIBLE_SHARE, None));
-    let first_impact = study.mean_times(trial, &long_repair, None).first_impact()?;
+    let first_impact = study.mean_times(trial, &long_repair).first_impact()?;
     let delay = first_impact - case.at;
     (delay > 0.0).then_some(delay)
 }

@@ -58,7 +58,7 @@ pub(crate) fn combinations(
     let mut effects: Vec<Effect> = Vec::new();
     for (failed, probability) in sample(case, &usual, test, study, trial) {
         let failed = Some(failed);
-        let record = study.mean_times(trial, &case.clone().with_deviation(Deviation { failed, ..deviation }), None);
+        let record = study.mean_times(trial, &case.clone().with_deviation(Deviation { failed, ..deviation }));
         match effects.iter_mut().find(|known| is_alike(&known.record, &record)) {
             Some(known) => known.probability += probability,
             None => effects.push(Effect { failed, probability, record }),
@@ -75,8 +75,8 @@ fn riskier_durations(
     study: &FailureStudy,
     trial: &mut Trial,
 ) -> (Deviation, TrialRecord) {
-    let with_mean = study.mean_times(trial, &case.clone().with_deviation(Deviation::default()), None);
-    let with_long = study.mean_times(trial, &case.clone().with_deviation(long), None);
+    let with_mean = study.mean_times(trial, &case.clone().with_deviation(Deviation::default()));
+    let with_long = study.mean_times(trial, &case.clone().with_deviation(long));
     if with_mean.attempt_risk > with_long.attempt_risk { (Deviation::default(), with_mean) } else { (long, with_long) }
 }
 

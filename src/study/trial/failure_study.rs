@@ -61,10 +61,9 @@ impl FailureStudy<'_> {
         self.simulate(&mut Trial::new(self.context.system), case, chance, Detail::Figures(None))
     }
 
-    /// The trial with mean times, without a timeline or wait reasons. `earlier` is of a case that starts at the same
-    /// time.
-    pub fn mean_times(&self, trial: &mut Trial, case: &Case, earlier: Option<&TrialRecord>) -> TrialRecord {
-        self.simulate(trial, case, Chance::Expected, Detail::Search(earlier))
+    /// The trial with mean times, without a timeline or wait reasons.
+    pub fn mean_times(&self, trial: &mut Trial, case: &Case) -> TrialRecord {
+        self.simulate(trial, case, Chance::Expected, Detail::Search)
     }
 
     /// Runs one trial of a case, and records as much as `detail` asks for. `trial` is reused between cases, so its
@@ -223,7 +222,7 @@ impl FailureStudy<'_> {
         let (recorder, tracer, other): (_, _, Option<&mut dyn Observer>) = match detail {
             Detail::Timeline(recorder, tracer) => (Some(recorder), tracer, None),
             Detail::Observed(observer) => (None, None, Some(observer)),
-            Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_) | Detail::Harm(..) | Detail::Figures(_) => {
+            Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search | Detail::Harm(..) | Detail::Figures(_) => {
                 (None, None, None)
             }
         };
@@ -286,19 +285,13 @@ impl FailureStudy<'_> {
         let has_capacity = || context.system.services.iter().any(|spec| spec.capacity.is_finite());
         let may_skip_loads = match detail {
             Detail::Verdicts(_) | Detail::Objectives(Loads::OfObjectives) => true,
-            Detail::Search(Some(_)) | Detail::Harm(..) | Detail::Objectives(Loads::OfPoolsWithCapacity) => {
-                !has_capacity()
-            }
+            Detail::Harm(..) | Detail::Objectives(Loads::OfPoolsWithCapacity) => !has_capacity(),
             _ => false,
         };
         record.skips_loads = may_skip_loads && !context.goals.iter().any(needs_loads);
         record.skips_reasons =
-            matches!(detail, Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search(_) | Detail::Harm(..));
-        if let Detail::Verdicts(earlier)
-        | Detail::Search(Some(earlier))
-        | Detail::Harm(_, Some(earlier))
-        | Detail::Figures(Some(earlier)) = *detail
-        {
+            matches!(detail, Detail::Verdicts(_) | Detail::Objectives(_) | Detail::Search | Detail::Harm(..));
+        if let Detail::Verdicts(earlier) | Detail::Harm(_, Some(earlier)) | Detail::Figures(Some(earlier)) = *detail {
             record.start_like(earlier);
         }
         record
@@ -414,14 +407,14 @@ fn needs_all_steps(trial: &Trial, chance: Chance, reports_phases: bool) -> bool 
     is_compared || reports_phases && trial.system.graph.pools.iter().any(|pool| pool.sign_in_rate.is_finite())
 }
 
-/// What a trial is run for. A record is that of an earlier trial of the same case.
+/// What a trial is run for. A record is that of an earlier trial that starts at the same time.
 pub(crate) enum Detail<'a> {
     /// Skips the reasons of waits, and the loads, users, features and services that no objective of the case needs.
     Verdicts(&'a TrialRecord),
     /// Takes the same instants as `Search`, but skips the users and features that no RTO times, and further loads.
     Objectives(Loads),
     /// Skips the reasons of waits.
-    Search(Option<&'a TrialRecord>),
+    Search,
     /// Like `Search`, but skips the loads of pools without a capacity too.
     Harm(BesideHarm, Option<&'a TrialRecord>),
     /// Records all figures, but no timeline.
@@ -458,9 +451,8 @@ impl<'a> Detail<'a> {
             Self::Verdicts(earlier) => Self::Verdicts(earlier),
             Self::Objectives(loads) => Self::Objectives(loads),
             Self::Figures(earlier) => Self::Figures(earlier),
-            Self::Search(earlier) => Self::Search(earlier),
             Self::Harm(beside, earlier) => Self::Harm(beside, earlier),
-            Self::Timeline(..) | Self::Observed(_) => Self::Search(None),
+            Self::Search | Self::Timeline(..) | Self::Observed(_) => Self::Search,
         }
     }
 }

@@ -202,7 +202,7 @@ impl Deviations<'_, '_, '_> {
         let mut test = self.test.clone();
         let study = self.starts.study;
         let case = &self.starts.case_at(start);
-        let mean_times = study.mean_times(self.starts.trial, case, None);
+        let mean_times = study.mean_times(self.starts.trial, case);
         for number in 1..=trials.or(test.next_look()).unwrap_or(0) {
             let chance = Chance::trial(study.context.seed, number);
             let record = study.simulate(self.starts.trial, case, chance, Detail::Verdicts(&mean_times));

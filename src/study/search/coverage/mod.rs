@@ -94,7 +94,7 @@ pub(crate) fn variations(study: &FailureStudy, unlisted: &[Unlisted], is_sampled
     let work = |study: &FailureStudy, trial: &mut Trial, Source { origin, case, is_listed }: Source| {
         let mut variations = Vec::new();
         if !is_listed && is_covered(case, study) {
-            variations.push(Variation::new(origin, case.clone(), &study.mean_times(trial, case, None), study));
+            variations.push(Variation::new(origin, case.clone(), &study.mean_times(trial, case), study));
         }
         variations.extend(sweep.run(origin, case, study, trial));
         variations

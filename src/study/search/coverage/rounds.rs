@@ -24,7 +24,7 @@ pub(super) fn cases(study: &FailureStudy) -> Vec<Case> {
     for (number, _) in (0..).zip(&system.maintenance).filter(|(_, spec)| spec.every.is_finite()) {
         let Some(round) = maintenance::round(number, &peaks, system) else { continue };
         let measure = |_: &Case, record: &TrialRecord, _: &Trial| harms(record, &normal, study).map(Some).to_vec();
-        let run = |case: &Case, trial: &mut Trial| Measured::of(case, Detail::Search(None), study, trial, measure);
+        let run = |case: &Case, trial: &mut Trial| Measured::of(case, Detail::Search, study, trial, measure);
         let line = Line::new(study, &calendar, &run, Effort::REPEATED);
         let points = line.whole_case_starts(&round, &mut Trial::new(system));
         if let Some(at) = worst_start(&points) {

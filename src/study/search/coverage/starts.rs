@@ -241,7 +241,7 @@ impl<'a, 's> Starts<'a, 's> {
         let ceiling = self.ceiling?;
         let study = self.study;
         let at_peak = &ceiling.at_peak(case);
-        let record = study.mean_times(self.trial, at_peak, None);
+        let record = study.mean_times(self.trial, at_peak);
         let highest = measure(at_peak, &record, self.trial);
         let goals = study.context.goals;
         let mut covering = goals.iter().zip(&highest).filter_map(|(goal, value)| Some((goal, (*value)?)));

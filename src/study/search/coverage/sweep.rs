@@ -140,7 +140,7 @@ impl Choice {
             let mut varied = starts.case_at(start);
             if varied.disruption.name != case.disruption.name {
                 varied.is_timed_for_attempts = timed_for_attempts.contains(&start);
-                let record = study.mean_times(starts.trial, &varied, None);
+                let record = study.mean_times(starts.trial, &varied);
                 variations.push(Variation {
                     is_leading: position < leading,
                     ..Variation::new(origin, varied, &record, study)

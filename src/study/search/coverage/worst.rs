@@ -195,7 +195,7 @@ impl Choice<'_> {
                 &self.outcomes[index].history
             } else {
                 // A variation keeps no record of its services, so its trial is repeated.
-                &study.mean_times(&mut Trial::new(system), &study.cases[index], None)
+                &study.mean_times(&mut Trial::new(system), &study.cases[index])
             };
             if study.context.is_stopped() {
                 return;

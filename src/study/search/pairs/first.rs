@@ -162,7 +162,7 @@ fn risks(case: &Case, study: &FailureStudy, trial: &mut Trial) -> Vec<f64> {
     let context = study.context;
     let tests = context.goals.iter().filter(|goal| goal.covers_pairs()).filter_map(Goal::test);
     let trials = tests.filter_map(|test| test.next_look()).max().unwrap_or(0);
-    let mean_times = study.mean_times(trial, case, None);
+    let mean_times = study.mean_times(trial, case);
 
     let mut risks = vec![0.0; context.goals.len()];
     for number in (1..=trials).take_while(|_| !context.is_stopped()) {
@@ -295,7 +295,7 @@ impl First {
         let system = study.context.system;
         let goals = study.context.goals;
         let mut windows = Windows::after(&self.case, candidates, study.scenario, study.context, trial);
-        let record = study.mean_times(trial, &self.case, None);
+        let record = study.mean_times(trial, &self.case);
         let mut values = vec![0.0; goals.len()];
         let mut recoveries = Vec::new();
         for (goal, value) in goals.iter().zip(&mut values) {

@@ -212,7 +212,7 @@ impl LongPair<'_> {
 
     fn violates(&self, delay: f64, trial: &mut Trial) -> bool {
         let case = self.candidates.extend(&self.first.case, self.pair.second, delay);
-        let record = self.study.mean_times(trial, &case, None);
+        let record = self.study.mean_times(trial, &case);
         let is_above =
             self.study.objective_value(self.objective, &case, &record).is_some_and(|value| value > self.limit);
         is_above && self.candidates.can_follow(&self.first.case, self.pair.second, delay)

@@ -163,7 +163,7 @@ fn worse_effect(effect: &Effect, worst: &Timed, search: &TimingSearch, trial: &m
     let system = search.study.context.system;
     let pair = search.case(worst);
     let second = search.candidates.alone(search.second, &pair);
-    let mut harm_of = |case: &Case| Harm::of(&search.study.mean_times(trial, case, None), system);
+    let mut harm_of = |case: &Case| Harm::of(&search.study.mean_times(trial, case), system);
     let together = harm_of(&pair);
     let first_alone = harm_of(&worst.first);
     let second_alone = harm_of(&second);

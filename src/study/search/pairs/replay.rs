@@ -240,7 +240,7 @@ impl Replay<'_> {
             Timing::After(_) => return case,
         };
         let trial = &mut Trial::new(system);
-        let record = study.mean_times(trial, &case, None);
+        let record = study.mean_times(trial, &case);
         let figure = match (self.nearest_objective(&case, &record), &next.main_effect) {
             (Some(number), _) => Figure::Objective(number),
             (None, Some(effect)) => Figure::Effect(effect),
@@ -280,7 +280,7 @@ impl Replay<'_> {
                 quote(&earlier.disruption.name)
             ));
         }
-        let before = Harm::of(&study.mean_times(trial, earlier, None), system);
+        let before = Harm::of(&study.mean_times(trial, earlier), system);
         let mut worst: Option<(Rank, Next)> = None;
         for Moment { delay, window_length } in moments {
             if study.context.is_stopped() {
@@ -365,8 +365,8 @@ impl Replay<'_> {
         let Self { study, candidates, system } = *self;
         let sequence = candidates.extend(earlier, second, delay);
         let second_alone = candidates.begin(second, sequence.last_failure());
-        let together = Harm::of(&study.mean_times(trial, &sequence, None), system);
-        let alone = Harm::of(&study.mean_times(trial, &second_alone, None), system);
+        let together = Harm::of(&study.mean_times(trial, &sequence), system);
+        let alone = Harm::of(&study.mean_times(trial, &second_alone), system);
         let overlap = earlier.disruption.lasts.min(candidates.duration(second.failure).unwrap_or(YEAR));
         let effects = together.excess([before, &alone], overlap, delay, system);
         match highest(effects, |effect| Some(effect.harm)) {

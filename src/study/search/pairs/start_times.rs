@@ -24,12 +24,12 @@ pub(super) fn with_longest_recovery(
     if !calendar.has_duty() || case.window(study.context.system).is_some() {
         return Vec::new();
     }
-    let calls_operators = study.mean_times(trial, case, None).has_called;
+    let calls_operators = study.mean_times(trial, case).has_called;
     if !calls_operators {
         return Vec::new();
     }
     let recovery = |case: &Case, record: &TrialRecord, _: &Trial| vec![Some(recovery_seconds(case, record))];
-    let run = |case: &Case, trial: &mut Trial| Measured::of(case, Detail::Search(None), study, trial, recovery);
+    let run = |case: &Case, trial: &mut Trial| Measured::of(case, Detail::Search, study, trial, recovery);
     let points = Line::new(study, calendar, &run, Effort::REPEATED).whole_case_starts(case, trial);
 
     let mut times = Vec::new();

@@ -261,15 +261,14 @@ impl TimingSearch<'_> {
         if !self.has_chains() {
             return None;
         }
-        let delay_of = |first: &Case, trial: &mut Trial| {
-            self.delay_before_recovery(first, &self.study.mean_times(trial, first, None))
-        };
+        let delay_of =
+            |first: &Case, trial: &mut Trial| self.delay_before_recovery(first, &self.study.mean_times(trial, first));
 
         // If peak demand gives the longest recovery, one trial at the peak and one at the trough show whether the delay
         // varies. Otherwise, it has to be measured at every start.
         if let Some(ceiling) = Ceiling::of(first, self.calendar, self.study) {
             let at_peak = &ceiling.at_peak(first);
-            let record = self.study.mean_times(trial, at_peak, None);
+            let record = self.study.mean_times(trial, at_peak);
             if Ceiling::holds(at_peak, &record, false) {
                 let longest = self.delay_before_recovery(at_peak, &record)?;
                 let varies = delay_of(&ceiling.at_trough(first), trial) != Some(longest);
@@ -287,8 +286,7 @@ impl TimingSearch<'_> {
         let measure = |first: &Case, record: &TrialRecord, _: &Trial| {
             vec![Some(self.delay_before_recovery(first, record).unwrap_or(0.0))]
         };
-        let run =
-            |first: &Case, trial: &mut Trial| Measured::of(first, Detail::Search(None), self.study, trial, measure);
+        let run = |first: &Case, trial: &mut Trial| Measured::of(first, Detail::Search, self.study, trial, measure);
         let line = Line::new(self.study, self.calendar, &run, Effort::DELAY);
         let points = line.whole_case_starts(first, trial);
         if points.iter().all(|point| point.values == points[0].values) {
@@ -365,7 +363,7 @@ impl TimingSearch<'_> {
         let ceiling = Ceiling::of(&self.candidates.extend(first, self.second, 0.0), self.calendar, self.study)?;
         let at_peak = &ceiling.at_peak(first);
         let pair = &self.possible(at_peak, delay_of(at_peak, trial)?)?;
-        let record = self.study.mean_times(trial, pair, None);
+        let record = self.study.mean_times(trial, pair);
         if !Ceiling::holds(pair, &record, has_loads) {
             return None;
         }
@@ -392,7 +390,7 @@ impl TimingSearch<'_> {
         }
         let study = self.study;
         let mut windows = Windows::after(first, self.candidates, study.scenario, study.context, trial);
-        let recovery = self.recovery(&study.mean_times(trial, first, None));
+        let recovery = self.recovery(&study.mean_times(trial, first));
         windows.add_ends(recovery.into_iter().map(|end| end - first.last_failure()));
         if !windows.is_complete {
             return None;

@@ -36,7 +36,7 @@ pub(super) fn run(
     trial: &mut Trial,
 ) -> Option<Vec<Pair>> {
     let first = &firsts.all[block.first];
-    let first_record = &study.mean_times(trial, &first.case, None);
+    let first_record = &study.mean_times(trial, &first.case);
     let context = study.context;
     let is_in_window = first.case.window(context.system).is_some();
     let calendar = if is_in_window { Calendar::new(context.system, context.goals, true) } else { Calendar::default() };
