@@ -29,10 +29,7 @@ impl Serve {
         system.partitions_of(service).take_while(may_be_limited).any(limited)
     }
 
-    /// `level` for the dependency of a placement that is being evaluated.
-    ///
-    /// If only sites are down, those that are up all see the cached level. That is current for a service which comes
-    /// earlier in the order of evaluation, and is queued for each change of its instances.
+    /// `level` for the dependency of a placement that is being evaluated. Services of lower depth have had their turn.
     #[inline]
     pub(super) fn level_for_caller(
         &self,
@@ -43,11 +40,31 @@ impl Serve {
     ) -> Level {
         let placement = system.placement(caller);
         let from = placement.site;
-        if health.has_network_split() && !health.may_separate_running_sites() && health.can_reach(from, from) {
+        if health.has_network_split() && system.service(service).depth < system.service(placement.service).depth {
+            return self.level_of_evaluated(service, from, system, health);
+        }
+        self.level(service, from, system, health)
+    }
+
+    /// `level` for a client that reaches every site. `update` must have run since the last change of `health`.
+    #[inline]
+    pub(crate) fn level_after_update(&self, service: Service, system: &System, health: &Health) -> Level {
+        if health.has_network_split() && self.touched.first().is_none() {
+            return self.level_of_evaluated(service, system.anywhere(), system, health);
+        }
+        self.level(service, system.anywhere(), system, health)
+    }
+
+    /// `level` of a service that does not await an evaluation.
+    ///
+    /// If only sites are down, those that are up all see the cached level. That is current for a service which is
+    /// queued for each change of its instances.
+    #[inline]
+    fn level_of_evaluated(&self, service: Service, from: Site, system: &System, health: &Health) -> Level {
+        if !health.may_separate_running_sites() && health.can_reach(from, from) {
             let spec = system.service(service);
-            let is_current = spec.each_counts && spec.depth < system.service(placement.service).depth;
             let is_limited = self.has_limited_standbys && self.has_degraded_standby(service, system);
-            if is_current && spec.members.is_empty() && !is_limited {
+            if spec.each_counts && spec.members.is_empty() && !is_limited {
                 debug_assert!(self.level[service] == self.level_from(service, from, system, health), "a stale level");
                 return self.level[service];
             }

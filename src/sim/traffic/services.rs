@@ -26,7 +26,7 @@ impl Traffic {
         }
         let mut mean = Served::NONE;
         let mut total = 0.0;
-        for id in cx.graph.pools[PoolId(service)].flows.iter() {
+        for id in flows_from_running_sites(service, &cx) {
             let load = self.requests(id, works, &cx);
             if load > 0.0 {
                 total += load;
@@ -59,12 +59,12 @@ impl Traffic {
     #[doc(hidden)]
     pub fn served_by_unaffected(&self, service: Service, system: &System, stages: &Stages) -> Served {
         let cx = Context::new(system, stages);
-        let flows = cx.graph.pools[PoolId(service)].flows;
+        let flows = || flows_from_running_sites(service, &cx);
         let may_be_new = |id: FlowId| self.groups[cx.graph.flows[id].group].changed || self.is_down(id, &cx);
         let works = works_anywhere(service, &cx);
         let has_requests = |id: FlowId| self.requests(id, works, &cx) > 0.0;
         let fails = |id: FlowId| may_be_new(id) && has_requests(id) && self.served_in(id, cx) != Served::ALL;
-        if flows.iter().any(fails) || !flows.iter().any(has_requests) {
+        if flows().any(fails) || !flows().any(has_requests) {
             return self.served_by(service, system, stages);
         }
         debug_assert!(self.served_by(service, system, stages).full > 1.0 - 1e-9, "only new requests can fail");
@@ -95,7 +95,7 @@ impl Traffic {
     pub(crate) fn calling_sites(&self, service: Service, system: &System, stages: &Stages) -> Vec<Site> {
         let cx = Context::new(system, stages);
         let works = works_anywhere(service, &cx);
-        let loaded = cx.graph.pools[PoolId(service)].flows.iter().filter(|&id| self.requests(id, works, &cx) > 0.0);
+        let loaded = flows_from_running_sites(service, &cx).filter(|&id| self.requests(id, works, &cx) > 0.0);
         loaded.map(|id| cx.graph.views[cx.graph.flows[id].view].from).collect()
     }
 
@@ -127,14 +127,13 @@ impl Traffic {
         all
     }
 
-    /// The load that a flow has for its pool at the peak of its user group. Callers whose own place is down have none,
-    /// nor do users who wait for a sign-in dependency. `pool_works` is `works_anywhere` of that pool.
+    /// The load that a flow from a running site has for its pool at the peak of its user group. Users have none if
+    /// their own place is down, or if they wait for a sign-in dependency. `pool_works` is `works_anywhere` of that pool.
     #[inline]
     fn requests(&self, id: FlowId, pool_works: bool, cx: &Context) -> f64 {
         let spec = &cx.graph.flows[id];
         let flow = &self.pools.flows[id];
-        let from = cx.graph.views[spec.view].from;
-        if self.demand.place_is_down(spec.group) || !cx.health.can_reach(from, from) {
+        if self.demand.place_is_down(spec.group) {
             return 0.0;
         }
         let is_cut_off = pool_works && self.is_down(id, cx);
@@ -175,9 +174,16 @@ impl Traffic {
     }
 }
 
+/// The flows into a service that can have requests, in order. A site that is down sends none.
+fn flows_from_running_sites(service: Service, cx: &Context) -> impl Iterator<Item = FlowId> {
+    let Context { graph, health, .. } = *cx;
+    let views = graph.views[graph.pools[PoolId(service)].views].iter();
+    views.filter(move |view| health.can_reach(view.from, view.from)).flat_map(|view| view.flows.iter())
+}
+
 /// Whether a service works for a caller that reaches every site.
 fn works_anywhere(service: Service, cx: &Context) -> bool {
-    cx.level(service, cx.system.anywhere()) > Level::Nothing
+    cx.serve.level_after_update(service, cx.system, cx.health) > Level::Nothing
 }
 
 /// The share of the running instances of its service that a placement has.
