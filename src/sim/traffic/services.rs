@@ -128,7 +128,9 @@ impl Traffic {
     }
 
     /// The load that a flow from a running site has for its pool at the peak of its user group. Users have none if
-    /// their own place is down, or if they wait for a sign-in dependency. `pool_works` is `works_anywhere` of that pool.
+    /// their own place is down, or while they wait for a sign-in dependency.
+    ///
+    /// `pool_works` is `works_anywhere` of that pool.
     #[inline]
     fn requests(&self, id: FlowId, pool_works: bool, cx: &Context) -> f64 {
         let spec = &cx.graph.flows[id];
