@@ -3,6 +3,7 @@
 use hadr::scenario::{self, Design, Document, Problems, Setting};
 use hadr::study::{self, Asked};
 use hadr::{Model, Report, Study};
+use hadr_results::ReportBuilder;
 use std::sync::atomic::AtomicBool;
 
 /// A cancellation flag that is never set.
@@ -44,6 +45,13 @@ pub fn run_failures(mut design: Design, options: &Asked) -> Report {
 pub fn run_mean_times(mut design: Design) -> Report {
     design.guesses.clear();
     run_failures(design, &Asked { trials: Some(0), threads: 1, ..Asked::default() })
+}
+
+/// For a test that reads other parts of the JSON, of which the replay is about half.
+pub fn without_replay(report: Report) -> Report {
+    let mut report = ReportBuilder::resume(report).expect("the report of a run");
+    *report.replay_mut() = None;
+    report.finish()
 }
 
 pub fn model(text: &str) -> Model {

@@ -1,7 +1,7 @@
 //! The kind and the subject of every event and finding agree with its text.
 
 use super::json;
-use crate::support::{SHIPPED_MODELS, designs, files, read_text, run_mean_times};
+use crate::support::{SHIPPED_MODELS, designs, files, read_text, run_mean_times, without_replay};
 use hadr::Report;
 use hadr::results::amount::time;
 use hadr::scenario::find::zones;
@@ -48,8 +48,8 @@ fn check_all(designs: impl Iterator<Item = Design>) -> BTreeSet<String> {
     let mut kinds = BTreeSet::new();
     for design in designs {
         let scenario = design.scenario.clone();
-        // The figures are not read here, and take long to write.
-        let report = run_mean_times(design);
+        // The figures and the replay are not read here, and take long to write.
+        let report = without_replay(run_mean_times(design));
         let result = json(&Report {
             rows: Vec::new(),
             courses: Vec::new(),

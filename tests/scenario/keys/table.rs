@@ -1,7 +1,7 @@
 //! Reads and runs the tables of keys. `counts.txt` describes their format.
 
 use super::document::set;
-use crate::support::{read_text, run, try_read};
+use crate::support::{read_text, run, try_read, without_replay};
 use hadr::scenario::Design;
 use hadr::study::Asked;
 use serde_json::{Value, json};
@@ -125,6 +125,15 @@ impl Study {
         let mut report = run(&design, &Asked { trials, threads: 1, ..Asked::default() });
         if self != Self::Output {
             // `figures` reads none of these, and they take long to write.
+            report = without_replay(report);
+            for failure in &mut report.redistribution {
+                failure.moves.clear();
+                failure.phases.clear();
+                for pool in &mut failure.pools {
+                    pool.instances.clear();
+                    pool.series.clear();
+                }
+            }
             report.courses.clear();
             report.assumed.clear();
             report.topology = None;
