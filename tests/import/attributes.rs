@@ -3,9 +3,9 @@
 //! The fixtures in `tests/fixtures/import/attributes` have each type of resource, and set what no generic value
 //! would change.
 
-use super::support::{SECRET, assert_warns, from_objects, from_resources, model, text};
-use crate::support::read_text;
-use hadr::import::Imported;
+use super::support::{SECRET, assert_warns, from_resources, list, model, state, text};
+use crate::support::{MustReplace, read_text};
+use hadr::import::{Imported, import};
 use serde_json::{Value, json};
 
 struct Attribute {
@@ -50,22 +50,31 @@ fn set(object: &mut Value, path: &str, value: Value) {
 
 struct Fixture {
     items: Vec<Value>,
+    /// The JSON of each item, so that an attempt writes only the item that it changes.
+    texts: Vec<String>,
     type_key: &'static str,
-    import: fn(&[Value]) -> Imported,
+    /// The JSON of the file, with an empty list of items.
+    empty_file: String,
 }
 
 impl Fixture {
     /// The fixture of an attribute, with its resources renamed to one of the equivalent types.
     fn of(attribute: &Attribute, name: &str) -> Self {
-        let (file, type_key, import): (_, _, fn(&[Value]) -> Imported) = match name.starts_with("aws_") {
-            true => ("attributes/resources.json", "type", from_resources),
-            false => ("attributes/objects.json", "kind", from_objects),
+        let (file, type_key, empty_file) = match name.starts_with("aws_") {
+            true => ("attributes/resources.json", "type", state(&[])),
+            false => ("attributes/objects.json", "kind", list(&[])),
         };
         let mut items: Vec<Value> = serde_json::from_str(&text(file)).unwrap();
         for item in items.iter_mut().filter(|item| item[type_key] == *attribute.types[0]) {
             item[type_key] = name.into();
         }
-        Self { items, type_key, import }
+        let texts = items.iter().map(Value::to_string).collect();
+        Self { items, texts, type_key, empty_file: empty_file.to_string() }
+    }
+
+    fn import(&self, items: &[String]) -> Imported {
+        let file = self.empty_file.must_replace("[]", &format!("[{}]", items.join(",")));
+        import(&[("input", file.as_bytes())]).unwrap()
     }
 
     /// The positions of the resources of a type.
@@ -76,16 +85,18 @@ impl Fixture {
 
     /// The import in which these attributes of one resource have a value.
     fn changed(&self, at: usize, attributes: &[Attribute], value: &Value) -> Imported {
-        let mut items = self.items.clone();
+        let mut item = self.items[at].clone();
         for Attribute { types, path, .. } in attributes {
             let prefix = match &*types[0] {
                 "Pod" => "spec.template.",
                 _ if self.type_key == "type" => "values.",
                 _ => "",
             };
-            set(&mut items[at], &format!("{prefix}{path}"), value.clone());
+            set(&mut item, &format!("{prefix}{path}"), value.clone());
         }
-        (self.import)(&items)
+        let mut texts = self.texts.clone();
+        texts[at] = item.to_string();
+        self.import(&texts)
     }
 }
 
@@ -113,12 +124,21 @@ fn each_modeled_attribute_changes_the_scenario_or_the_warnings() {
     let values = [json!(7), json!(true), json!("changed"), Value::Null, json!(false), json!([{"changed": 7}])];
     let mut ignored = Vec::new();
     for_each_type(true, |name, fixture, attributes| {
-        let before = (fixture.import)(&fixture.items);
+        let before = fixture.import(&fixture.texts);
+        let before = effect(&before);
         let positions = fixture.positions(name);
+        let mut changes: Vec<(usize, &Value)> =
+            values.iter().flat_map(|value| positions.iter().map(move |at| (*at, value))).collect();
         for attribute in attributes.chunks(1) {
-            let mut changes = values.iter().flat_map(|value| positions.iter().map(move |at| (*at, value)));
-            if !changes.any(|(at, value)| effect(&fixture.changed(at, attribute, value)) != effect(&before)) {
-                ignored.push(format!("{name} {}", attribute[0].path));
+            // Likelier still are the removal of a stated value, and then what had an effect on the attribute before.
+            let key = format!("\"{}\"", attribute[0].path.rsplit('.').next().unwrap());
+            let is_removal = |(at, value): (usize, &Value)| value.is_null() && fixture.texts[at].contains(&key);
+            let mut attempts = changes.clone();
+            attempts.sort_by_key(|change| !is_removal(*change));
+            match attempts.into_iter().find(|&(at, value)| effect(&fixture.changed(at, attribute, value)) != before) {
+                None => ignored.push(format!("{name} {}", attribute[0].path)),
+                Some(found) if is_removal(found) => {}
+                Some(found) => changes.sort_by_key(|change| *change != found),
             }
         }
     });
@@ -142,7 +162,7 @@ fn the_fixtures_are_valid_and_set_no_attribute_that_is_only_warned_about() {
     assert!(all.len() > 300, "the table was misread");
     for attribute in [&all[0], &all[all.len() - 1]] {
         let fixture = Fixture::of(attribute, &attribute.types[0]);
-        let imported = (fixture.import)(&fixture.items);
+        let imported = fixture.import(&fixture.texts);
         model(&imported);
         assert!(!imported.warnings.concat().contains("not modeled"), "{:#?}", imported.warnings);
     }
