@@ -90,14 +90,14 @@ mod suggestions {
             let project = Project::new(&pool(name));
             let text = project.hadr(&format!("stress FILE --variant={}", quoted(name))).stdout;
             let command = crate::support::command_after(&text, "to replay one: ");
-            project.shell(&format!("{command} --trials 1 -o replay.json"));
+            let timeline = project.shell(&format!("{command} --trials 1 -o replay.json -o -"));
             let result = project.result("replay.json");
             assert_eq!(result["variant"], name, "{command}");
             let sequences =
                 result["losses"].as_array().unwrap().iter().filter_map(|failure| failure["sequence"].as_array());
             let steps: Vec<&Value> = sequences.flatten().map(|step| &step["class"]).collect();
             assert_eq!(steps, [name, name], "{command}");
-            assert_says(&project.shell(&format!("{command} --trials 1")), &["customers"]);
+            assert_says(&timeline, &["customers"]);
             let options = command.strip_prefix("hadr run FILE").unwrap().must_replace(" --timeline", " --when");
             project.shell(&format!("hadr show FILE {options}; hadr plan FILE --trials 1 {options}"));
         }
@@ -209,8 +209,9 @@ fn names_on_the_command_line_match_in_either_unicode_form() {
         ];
         for command in commands {
             let output = |name| project.hadr(&command.must_replace("NAME", name)).stdout;
-            assert!(output(written).contains(written), "{command}");
-            assert_eq!(output(typed), output(written), "{command}");
+            let expected = output(written);
+            assert!(expected.contains(written), "{command}");
+            assert_eq!(output(typed), expected, "{command}");
         }
         let echoing = [
             "plan FILE --trials 1 --when 'NAME/1, then another NAME'",
