@@ -2,6 +2,7 @@
 
 use crate::support::{assert_says, hadr_in, read_text, temp_dir};
 use std::fs;
+use std::io::{Seek, Write};
 
 const SHOP: &str = "hadr: 1\nservices: {web: {instances: 2}}\nusers: {all: {count: 10, enter: web}}\n\
                     study: {incidents: {trials: 2}, year: {trials: 2, horizon: 1 month, sampling: plain}}\n";
@@ -96,12 +97,21 @@ fn a_saved_result_opens_at_a_size_that_other_input_may_not_have() {
     let path = |name: &str| directory.path().join(name);
     fs::write(path("shop.yaml"), SHOP).expect("writable");
     hadr_in(directory.path(), "run shop.yaml -o small.json").exits(0);
-    let padded = |text: &str| [text.as_bytes(), &vec![b' '; 250_000_000]].concat();
+    let result = read_text(path("small.json"));
 
-    fs::write(path("large.json"), padded(&read_text(path("small.json")))).expect("writable");
+    let mut large = fs::File::create(path("large.json")).expect("writable");
+    large.write_all(result.as_bytes()).expect("writable");
+    let megabyte = vec![b' '; 1_000_000];
+    for _ in 0..250 {
+        large.write_all(&megabyte).expect("writable");
+    }
     let shown = |file: &str| hadr_in(directory.path(), &format!("show {file}")).exits(0).stdout;
     assert_eq!(shown("large.json"), shown("small.json"));
 
-    fs::write(path("large.json"), padded(SHOP)).expect("writable");
+    // The scenario takes the place of the result, so that the padding is written only once.
+    large.rewind().expect("a file");
+    large.write_all(SHOP.as_bytes()).expect("writable");
+    large.write_all(&vec![b' '; result.len() - SHOP.len()]).expect("writable");
+    large.set_len(SHOP.len() as u64 + 250_000_000).expect("writable");
     assert_says(&hadr_in(directory.path(), "show large.json").exits(1).stderr, &["larger than 250 MB"]);
 }
