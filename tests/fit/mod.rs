@@ -12,7 +12,8 @@ mod writing;
 
 use crate::support::model;
 use hadr::results::calibration::Calibration;
-use hadr::{FitOptions, Fitted, Study};
+use hadr::{FitOptions, Fitted, Model, Study};
+use std::sync::LazyLock;
 
 const SHOP: &str =
     "hadr: 1\nservices: {web: {instances: 2, needs: db}, db: {}}\nusers: {all: {count: 10, enter: web}}\n";
@@ -48,8 +49,10 @@ fn options(text: &str) -> FitOptions {
 
 /// Fits a scenario to a log, without an annual estimate.
 fn try_fit(scenario: &str, log: impl AsRef<[u8]>, flags: &str) -> Result<Fitted, String> {
-    let model = model(scenario);
-    let study = Study::new(&model).trials(0).without_annual_estimate().threads(1);
+    static SHOP_MODEL: LazyLock<Model> = LazyLock::new(|| model(SHOP));
+    let other = (scenario != SHOP).then(|| model(scenario));
+    let model = other.as_ref().unwrap_or_else(|| LazyLock::force(&SHOP_MODEL));
+    let study = Study::new(model).trials(0).without_annual_estimate().threads(1);
     study.fit(&[("log.csv", log.as_ref())], &options(flags)).map_err(|error| error.to_string())
 }
 
