@@ -3,7 +3,7 @@
 use super::cut_sets;
 use super::solved::{model, run, totals};
 use hadr::results::{Held, Metric, PLANNED, Report};
-use hadr::view;
+use hadr::{Study, view};
 
 const WEEK: f64 = 168.0;
 
@@ -46,7 +46,9 @@ fn maintenance_neither_takes_over_nor_prolongs_a_restore() {
 
 #[test]
 fn the_loss_of_all_data_is_named_as_the_cause_and_in_the_warning() {
-    let report = run(&model("total-loss"), 1, &[]);
+    // `run` would never mention a failback.
+    let total_loss = crate::support::model(&model("total-loss")).without_variants();
+    let report = Study::new(&total_loss).seed(1).trials(1).threads(1).run().expect("a report");
     assert_near(report.objectives[0].value, 4.983e-3, 0.1);
     assert_eq!(causes(&report), ["loss of all data of db", "planned work on db"]);
     let screen = view::answer(&report, false);
