@@ -4,8 +4,8 @@ use crate::support::{MustReplace, assert_says, files, model, read_text, sample_s
 use hadr::results::Held;
 use hadr::results::explanation::{ExplainedObjective, Fix};
 use hadr::{Event, Inquiry, Model, Study, view};
-use std::collections::BTreeSet;
-use std::sync::Mutex;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, OnceLock};
 
 /// Two of three servers carry 1,000 users at 125 %, and three of four at 83 %.
 const POOL: &str = "\
@@ -282,11 +282,19 @@ fn explain(model: &Model, objective: &str) -> ExplainedObjective {
     explanation.objectives.remove(0)
 }
 
+/// Each search runs once, since some fixtures are also the subject of a test of their own.
+fn first_fix(text: &str, variant: &str, objective: &str) -> Option<Fix> {
+    type Search = Arc<OnceLock<Option<Fix>>>;
+    static SEARCHES: Mutex<BTreeMap<[String; 3], Search>> = Mutex::new(BTreeMap::new());
+    let key = [text, variant, objective].map(String::from);
+    let search = Arc::clone(SEARCHES.lock().unwrap().entry(key).or_default());
+    search.get_or_init(|| explain(&model(text).variant(variant).unwrap(), objective).fixes.into_iter().next()).clone()
+}
+
 /// Checks the settings of the first fix, and that the text with its diff meets the objective.
 #[track_caller]
 fn assert_fix(text: &str, variant: &str, objective: &str, expected: &str) -> Fix {
-    let fixes = explain(&model(text).variant(variant).unwrap(), objective).fixes;
-    let fix = fixes.into_iter().next().unwrap_or_else(|| panic!("no fix of {objective} in:\n{text}"));
+    let fix = first_fix(text, variant, objective).unwrap_or_else(|| panic!("no fix of {objective} in:\n{text}"));
     let settings: BTreeSet<String> = fix.settings.iter().map(ToString::to_string).collect();
     assert_eq!(settings, expected.split("; ").map(String::from).collect(), "{text}");
 
