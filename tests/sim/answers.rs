@@ -115,6 +115,11 @@ fn read(table: &Path) -> (Vec<Design>, String) {
 /// random trials, or else the others.
 fn mismatches(path: &Path, sampled: bool) -> Vec<String> {
     let name = path.file_stem().expect("a file name").to_string_lossy();
+    let is_sampled = |line: &str| ["year", "month", "objective"].iter().any(|word| line.starts_with(word));
+    // Most tables have no such line, and the test with mean times reads every scenario.
+    if sampled && !read_text(path).lines().any(is_sampled) {
+        return Vec::new();
+    }
     let (mut designs, table) = read(path);
     // Verdicts use the scenario's number of random trials. The figures of a failure come from its mean-time trial.
     let has_case = |word| table.lines().any(|line| line.starts_with(word));
@@ -124,7 +129,6 @@ fn mismatches(path: &Path, sampled: bool) -> Vec<String> {
     if !sampled || !(has_case("year") || has_case("month") || has_annual_verdict) {
         skip_annual_estimate(&mut designs);
     }
-    let is_sampled = |line: &str| ["year", "month", "objective"].iter().any(|word| line.starts_with(word));
     // A verdict or an expected range needs the narrow interval of the full sample.
     let expects_range = |line| columns(line).is_some_and(|[_, _, _, expected, _]| expected.contains(" to "));
     let needs_precision = has_case("objective") || table.lines().any(|line| is_sampled(line) && expects_range(line));
@@ -233,12 +237,16 @@ fn samples(table: &Path) -> Vec<Sample> {
     };
     let mut all: Vec<Sample> = table.lines().skip(1).map(parse).collect();
     for trial in 1..=sample_size(200, 1000) {
-        let options = Asked { trial: Some(trial), threads: 1, ..Asked::default() };
-        let mut reports: BTreeMap<&str, (Report, System)> = BTreeMap::new();
+        let mut reports: BTreeMap<(&str, &str), (Report, System)> = BTreeMap::new();
         for (line, sample) in table.lines().skip(1).zip(&mut all) {
             let [case, subject, metric, _] = columns(line).expect("four columns");
             let (case, variant) = case.split_once(" / ").unwrap_or((case, ""));
-            let (report, system) = reports.entry(variant).or_insert_with(|| simulate(&designs, variant, &options));
+            let (report, system) = reports.entry((case, variant)).or_insert_with(|| {
+                // The figures need neither the other failures, nor a replay or the topology.
+                let only = Some(case.into());
+                let options = Asked { trial: Some(trial), threads: 1, only, verdicts_only: true, ..Asked::default() };
+                simulate(&designs, variant, &options)
+            });
             let value = match find(report, system, case, subject, metric) {
                 Found::Number(value) => value,
                 // Reports omit zeros, so a trial may lack a figure that was also measured as zero.

@@ -1,6 +1,7 @@
 //! An operator's work on a service begins once the services that it needs are back, however each is recovered.
 
-use crate::support::{MustReplace, baseline, run_mean_times};
+use crate::support::{MustReplace, NEVER, baseline, run_mean_times};
+use hadr::study::{Asked, Runner};
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3600.0;
@@ -94,7 +95,11 @@ fn remaining(db: Recovery, relation: &str, base: Recovery) -> f64 {
 
 /// The recovery times of `db` and of `base`, in seconds.
 fn recovery_times(text: &str) -> (f64, f64) {
-    let report = run_mean_times(baseline(text));
+    let mut runner = Runner::new(&NEVER);
+    runner.skips_year = true;
+    // Only the verdicts are read, and they cover few of the failures.
+    runner.request.is_covered_only = true;
+    let report = runner.run(&baseline(text), &Asked { trials: Some(0), threads: 1, ..Asked::default() });
     let value = |name: &str| report.objectives.iter().find(|verdict| verdict.name == name).expect("a verdict").value;
     (value("back"), value("base back"))
 }
