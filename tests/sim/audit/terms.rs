@@ -11,14 +11,16 @@ fn the_terms_of_an_incident_give_its_figures_sampled() {
         let random = &mut Random::new(seed);
         let design = generator::design(random);
         let mut text = yaml::scenario(&design, &[generator::script(&design, random)]) + "objectives:\n";
+        let mut valid = None;
         for objective in ["kept: {rpo: 0 s}", "load: {utilization: 1%}", "prompt: {delay: 1 s}"] {
             // Not every design has data, capacities and a backlog.
             let longer = format!("{text}  {objective}\n");
-            if try_read(&longer, &[]).is_ok() {
+            if let Ok(document) = try_read(&longer, &[]) {
+                valid = Some(document);
                 text = longer;
             }
         }
-        let Ok(mut document) = try_read(&text, &[]) else { return Ok(0) };
+        let Some(mut document) = valid.or_else(|| try_read(&text, &[]).ok()) else { return Ok(0) };
         let asked = Asked { trials: Some(0), threads: 1, only: Some("s000".into()), ..Asked::default() };
         check_terms(&run_failures(document.designs.remove(0), &asked)).map_err(|fault| format!("{fault}\n{text}"))
     });

@@ -1,7 +1,7 @@
 //! Renaming changes no figure of a mean-time trial.
 
 use crate::support::{baseline, files, read_text, run_mean_times, sample_size, try_read};
-use hadr::scenario::Scenario;
+use hadr::scenario::{Design, Scenario};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[test]
@@ -26,10 +26,11 @@ fn renaming_changes_no_figure_of_a_shipped_scenario() {
 
 fn compare(label: &str, text: &str) {
     let text = text.split("\nwhat_if:").next().unwrap_or(text);
-    let renamed = reverse_alphabet(text);
+    let design = baseline(text);
+    let (renamed, renamed_design) = reverse_alphabet(text, &design.scenario);
     assert_ne!(text, renamed, "{label}: nothing was renamed");
-    let before = figures(text);
-    let after = figures(&renamed);
+    let before = figures(design);
+    let after = figures(renamed_design.expect("a new text has a design"));
     for key in before.keys().chain(after.keys()) {
         let [a, b] = [&before, &after].map(|figures| figures.get(key).copied().unwrap_or(0.0));
         assert!(a == b || (a - b).abs() <= 1e-6 * (1.0 + a.min(b)), "{label}: {key} is {a}, and {b} after renaming");
@@ -37,18 +38,25 @@ fn compare(label: &str, text: &str) {
 }
 
 /// Prefixes the names so that they sort the other way round. A name that is also a key or a product stays.
-fn reverse_alphabet(text: &str) -> String {
-    let names = names(&baseline(text).scenario);
+fn reverse_alphabet(text: &str, scenario: &Scenario) -> (String, Option<Design>) {
+    let names = names(scenario);
     let renames: Vec<(String, &String)> = (100..).map(|rank| format!("q{rank}_")).zip(names.iter().rev()).collect();
     rename(text, &renames)
 }
 
-fn rename(text: &str, renames: &[(String, &String)]) -> String {
+/// The new text, and its design unless the text is unchanged.
+fn rename(text: &str, renames: &[(String, &String)]) -> (String, Option<Design>) {
     let renamed = renames.iter().fold(text.to_owned(), |text, (prefix, name)| with_prefix(&text, name, prefix));
+    if let Ok(mut document) = try_read(&renamed, &[]) {
+        return (renamed, Some(document.designs.swap_remove(0)));
+    }
     match renames.split_at(renames.len() / 2) {
-        _ if try_read(&renamed, &[]).is_ok() => renamed,
-        ([], _) => text.to_owned(),
-        (first, second) => rename(&rename(text, first), second),
+        ([], _) => (text.to_owned(), None),
+        (first, second) => {
+            let (half, half_design) = rename(text, first);
+            let (whole, design) = rename(&half, second);
+            (whole, design.or(half_design))
+        }
     }
 }
 
@@ -85,8 +93,8 @@ fn names(scenario: &Scenario) -> BTreeSet<String> {
 
 /// The figures of a scenario, keyed by names without their prefixes.
 /// The words of a failure are sorted, since an implied link names its ends in order.
-fn figures(text: &str) -> BTreeMap<String, f64> {
-    let report = run_mean_times(baseline(text));
+fn figures(design: Design) -> BTreeMap<String, f64> {
+    let report = run_mean_times(design);
     let mut figures = BTreeMap::new();
     for row in &report.rows {
         let when: BTreeSet<String> = row.when.split(' ').map(without_prefixes).collect();
