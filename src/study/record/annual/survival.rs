@@ -27,24 +27,11 @@ impl Bin {
 
 /// The crossings of one trial, as the steps of a step function.
 #[derive(Clone, Default)]
-pub(super) struct Crossings {
-    earlier: Vec<(Bin, f64)>,
-    /// Every rise reads it. At the end of one of a large system's many lists, it would rarely be in the CPU cache.
-    last: Option<(Bin, f64)>,
-}
+pub(super) struct Crossings(Vec<(Bin, f64)>);
 
 impl Crossings {
     pub fn add_scaled(&mut self, other: &Self, factor: f64) {
-        for &(bin, step) in other.earlier.iter().chain(&other.last) {
-            self.push(bin, factor * step);
-        }
-    }
-
-    #[inline]
-    fn push(&mut self, bin: Bin, step: f64) {
-        if let Some(previous) = self.last.replace((bin, step)) {
-            self.earlier.push(previous);
-        }
+        self.0.extend(other.0.iter().map(|&(bin, step)| (bin, factor * step)));
     }
 
     /// Records that a year's downtime rose between two values.
@@ -54,13 +41,10 @@ impl Crossings {
         if from == to {
             return;
         }
-        match &mut self.last {
+        match self.0.last_mut() {
             // The rise continues the last one, whose downward step moves up.
             Some(last) if *last == (from, -weight) => last.0 = to,
-            _ => {
-                self.push(from, weight);
-                self.push(to, -weight);
-            }
+            _ => self.0.extend([(from, weight), (to, -weight)]),
         }
     }
 }
@@ -74,8 +58,7 @@ pub(super) struct Survival {
 }
 
 impl Survival {
-    pub fn add(&mut self, Crossings { earlier: mut steps, last }: Crossings, years: f64) {
-        steps.extend(last);
+    pub fn add(&mut self, Crossings(mut steps): Crossings, years: f64) {
         steps.sort_by_key(|(bin, _)| *bin);
         let mut level = 0.0;
         for same in steps.chunk_by(|a, b| a.0 == b.0) {
