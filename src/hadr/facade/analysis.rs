@@ -113,19 +113,15 @@ impl Designs {
             Analysis::Sensitivity => designs.add_sensitivity(model),
             Analysis::Optimize(parameters) => {
                 designs.add_candidates(model, parameters)?;
-                // The scenario as it is written, sampled like the candidates.
-                let fixed = parameters
-                    .iter()
-                    .filter(|parameter| parameter.path.starts_with("study.") && parameter.values.len() == 1);
-                let baseline =
-                    model.derive(&model.design().name, &fixed.flat_map(Parameter::settings).collect::<Vec<_>>());
-                designs.entries.push(Entry::new(BASELINE, baseline.as_ref().unwrap_or(model.design())));
+                designs.entries.push(Entry::new(BASELINE, &baseline_of_grid(model, parameters)));
             }
         }
         designs.baseline = match analysis {
             Analysis::Run | Analysis::Compare(_) if designs.entries.len() > 1 => Some(Baseline::new(model.design())),
             Analysis::Against(old) => Some(Baseline::new(old.design())),
-            Analysis::Sweep(parameters) | Analysis::Optimize(parameters) => Some(baseline_of_grid(model, parameters)),
+            Analysis::Sweep(parameters) | Analysis::Optimize(parameters) => {
+                Some(Baseline::new(&baseline_of_grid(model, parameters)))
+            }
             _ => None,
         };
         if let Some(baseline) = &mut designs.baseline {
@@ -287,11 +283,10 @@ impl Designs {
 }
 
 /// The scenario with the parameters that have only one value.
-fn baseline_of_grid(model: &Model, parameters: &[Parameter]) -> Baseline {
+fn baseline_of_grid(model: &Model, parameters: &[Parameter]) -> Design {
     let fixed = parameters.iter().filter(|parameter| parameter.values.len() == 1);
     let settings: Vec<Setting> = fixed.flat_map(Parameter::settings).collect();
-    let changed = model.derive(&model.design().name, &settings);
-    Baseline::new(changed.as_ref().unwrap_or(model.design()))
+    model.derive(&model.design().name, &settings).unwrap_or_else(|_| model.design().clone())
 }
 
 fn without_effect(parameter: &Parameter) -> Error {

@@ -11,7 +11,7 @@ use hadr_view::design_title;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 use std::sync::Arc;
-use std::{fmt, fs};
+use std::{fmt, fs, slice};
 
 /// A valid scenario with its variants.
 ///
@@ -146,7 +146,7 @@ impl Model {
 
     /// The selected variant, or else the baseline and all variants.
     pub fn designs(&self) -> &[Design] {
-        if self.source.variant.is_some() { std::slice::from_ref(self.design()) } else { &self.document.designs }
+        if self.source.variant.is_some() { slice::from_ref(self.design()) } else { &self.document.designs }
     }
 
     /// What is valid, but probably not intended.
@@ -243,9 +243,28 @@ impl Model {
         if settings.is_empty() || holds(settings, settings.len()) {
             return Ok((design, settings.into()));
         }
-        let with_last = |at: usize| [&settings[..at], &settings[at + 1..], &settings[at..=at]].concat();
-        let kept = (0..settings.len()).filter(|&at| holds(&with_last(at), 1)).map(|at| settings[at].clone());
-        let kept: Vec<Setting> = kept.collect();
+        let mut kept = Vec::new();
+        for (position, setting) in settings.iter().enumerate() {
+            let (before, after) = (&settings[..position], &settings[position + 1..]);
+            let with_last = |last: &Setting| [before, after, slice::from_ref(last)].concat();
+            if holds(&with_last(setting), 1) {
+                kept.push(setting.clone());
+                continue;
+            }
+            let suffices = |replacement: &[Setting]| {
+                self.derive(variant, &[before, replacement, after].concat()).is_ok_and(|other| is_same(&other, &design))
+            };
+            let is_overridden = suffices(&[]);
+            if is_overridden {
+                continue;
+            }
+            // A variant that overrides some keys of an object inherits the others.
+            let inherited = setting.reduced(&|smaller| suffices(slice::from_ref(smaller)));
+            let has_use = build_checked(&with_last(&inherited), 1).is_ok();
+            if has_use {
+                kept.push(inherited);
+            }
+        }
         Ok((self.derive(variant, &kept)?, kept))
     }
 
@@ -274,7 +293,7 @@ impl Model {
         }
         // A variant may also remove a value, or replace what holds it.
         let holds = |setting: &Setting| {
-            self.derive(variant, std::slice::from_ref(setting)).is_ok_and(|design| is_same(&design, self.design()))
+            self.derive(variant, slice::from_ref(setting)).is_ok_and(|design| is_same(&design, self.design()))
         };
         stated.retain(|setting| variant.is_empty() || holds(setting));
         stated
