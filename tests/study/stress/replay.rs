@@ -41,6 +41,17 @@ fn a_role_is_resolved_when_its_failure_occurs() {
     assert!(failures(&text, "primary db, then db/2 during catch-up")[1].1 > 4.0 * HOUR);
 }
 
+/// The rows of `stress` are named like this.
+#[test]
+fn alternative_phases_give_a_time_in_one_of_them() {
+    let text = mirror("");
+    let time = |phases: &str| failures(&text, &format!("primary db, then db/2 during {phases}"))[1].1;
+    for phases in ["detection or failover", "failover OR detection"] {
+        assert!([time("detection"), time("failover")].contains(&time(phases)), "{phases}");
+    }
+    assert_eq!(time("maintenance or catch-up"), time("catch-up"));
+}
+
 #[test]
 fn every_listed_pair_replays_with_its_figures() {
     let patched =
@@ -82,6 +93,7 @@ fn a_wrong_name_says_how_to_correct_it() {
         ("primary web@west, then site east", "no primary at the start"),
         ("site east, then web@west after -5 min", "`after 20 min`"),
         ("site east, then web@west during lunch", "`during failover`"),
+        ("site east, then web@west during detection or lunch", "`during failover`"),
         ("web@east, then web@west during maintenance", "has no such phase"),
         (&["web@east"; 9].join(", then "), "at most 8"),
     ] {

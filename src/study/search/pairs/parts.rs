@@ -21,10 +21,10 @@ const PHASES: [(&str, Phase); 7] = [
 ];
 
 /// When a failure follows the one before it.
-#[derive(Clone, Copy)]
 pub(super) enum Timing {
     Worst,
-    In(Phase),
+    /// The worst time in any of these phases.
+    In(Vec<Phase>),
     /// Seconds after the previous failure.
     After(f64),
 }
@@ -111,7 +111,7 @@ impl Part {
         if let [name @ .., keyword, noun] = words
             && let Some(phase) = phase_named(&format!("{keyword} {noun}"))
         {
-            return Ok((name.join(" "), Timing::In(phase)));
+            return Ok((name.join(" "), Timing::In(vec![phase])));
         }
 
         // Any other time follows the last `after` or `during` that has words on both sides.
@@ -120,6 +120,13 @@ impl Part {
         let Some(at) = inner_positions.rfind(|&at| is(at, "after") || is(at, "during")) else {
             return Ok((self.text(), Timing::Worst));
         };
+        // As in `during detection or failover`.
+        let alternatives = words[at + 1..].split(|word| word.eq_ignore_ascii_case("or"));
+        let phases = alternatives.map(|noun| phase_named(&format!("{} {}", words[at], noun.join(" "))));
+        if let Some(phases) = phases.collect() {
+            return Ok((words[..at].join(" "), Timing::In(phases)));
+        }
+
         let time = words[at + 1..].join(" ");
         match time.parse::<Span>() {
             Ok(Span(delay)) if (0.0..=YEAR).contains(&delay) && is(at, "after") => {

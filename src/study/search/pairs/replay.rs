@@ -225,17 +225,17 @@ impl Replay<'_> {
         let (_, timing) = part.timed()?;
         let Some(result) = worst else { return Ok(None) };
         let (_, next) = result?;
-        Ok(Some(self.at_worst(next, timing, may_move)))
+        Ok(Some(self.at_worst(next, &timing, may_move)))
     }
 
     /// Adds a failure at the worst time that its name allows: for the covering objective that is nearest to being missed,
     /// or else for its main effect.
-    fn at_worst(&self, next: Next, timing: Timing, may_move: bool) -> Case {
+    fn at_worst(&self, next: Next, timing: &Timing, may_move: bool) -> Case {
         let Self { study, candidates, system } = *self;
         let case = candidates.extend(&next.earlier, next.failure, next.delay);
-        let delays = match &timing {
+        let delays = match timing {
             Timing::Worst => Delays::Any,
-            Timing::In(phase) => Delays::In(std::slice::from_ref(phase)),
+            Timing::In(phases) => Delays::In(phases),
             Timing::After(_) if may_move => Delays::Fixed,
             Timing::After(_) => return case,
         };
@@ -273,7 +273,7 @@ impl Replay<'_> {
         self.reject_maintenance(name)?;
         let target = self.target(name, Vec::new())?;
         let trial = &mut Trial::new(system);
-        let moments = self.moments(earlier, timing, trial);
+        let moments = self.moments(earlier, &timing, trial);
         if moments.is_empty() {
             return Err(format!(
                 "{} has no such phase: leave it out, or write a time such as `after 20 min`",
@@ -286,7 +286,7 @@ impl Replay<'_> {
             if study.context.is_stopped() {
                 break;
             }
-            let state = self.state_after(earlier, delay, timing, &target, trial);
+            let state = self.state_after(earlier, delay, &timing, &target, trial);
             for second in self.matches(&target, &state) {
                 let (added_harm, main_effect) = self.added_harm(earlier, &before, second, delay, trial);
                 let is_up = is_up(second.failure.component, &state);
@@ -312,7 +312,14 @@ impl Replay<'_> {
 
     /// The state `delay` seconds after the `earlier` failures, including the events of that time. It has mean times,
     /// unless the delay is stated and the target exists then only with a deviation.
-    fn state_after(&self, earlier: &Case, delay: f64, timing: Timing, target: &Target, trial: &mut Trial) -> Trial<'_> {
+    fn state_after(
+        &self,
+        earlier: &Case,
+        delay: f64,
+        timing: &Timing,
+        target: &Target,
+        trial: &mut Trial,
+    ) -> Trial<'_> {
         let time = (earlier.last_failure() + delay).next_up();
         let state = earlier.state_before(time, self.system);
         if matches!(timing, Timing::After(_)) && self.matches(target, &state).is_empty() {
@@ -322,13 +329,13 @@ impl Replay<'_> {
     }
 
     /// The times after the `earlier` failures that a timing allows.
-    fn moments(&self, earlier: &Case, timing: Timing, trial: &mut Trial) -> Vec<Moment> {
-        if let Timing::After(delay) = timing {
+    fn moments(&self, earlier: &Case, timing: &Timing, trial: &mut Trial) -> Vec<Moment> {
+        if let Timing::After(delay) = *timing {
             return vec![Moment { delay, window_length: 0.0 }];
         }
         let mut moments = Vec::new();
         for window in Windows::after(earlier, self.candidates, self.study.scenario, self.study.context, trial).all {
-            if matches!(timing, Timing::In(phase) if phase != window.phase) {
+            if matches!(timing, Timing::In(phases) if !phases.contains(&window.phase)) {
                 continue;
             }
             for delay in window.delays {
