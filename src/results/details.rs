@@ -7,6 +7,7 @@ use super::bottleneck::Bottleneck;
 use super::cut_set::CutSet;
 use super::exceeded::Exceeded;
 use super::extension::{Extension, ObjectiveData};
+use super::failback::MissingFailback;
 use super::lost_data::LostData;
 use super::note::{self, Note};
 use super::reason::Reason;
@@ -186,6 +187,15 @@ impl Report {
     pub fn has_outages_without_failure(&self) -> bool {
         let mut weaknesses = self.findings_with_data().filter_map(|(_, weakness)| weakness);
         weaknesses.any(|weakness| matches!(weakness.kind, WeaknessKind::OutageWithoutFailure { .. }))
+    }
+
+    /// The finding that a failback would save downtime.
+    #[doc(hidden)]
+    pub fn missing_failback(&self) -> Option<&MissingFailback> {
+        self.findings_with_data().find_map(|(_, weakness)| match &weakness?.kind {
+            WeaknessKind::MissingFailback(missing) => Some(missing),
+            _ => None,
+        })
     }
 
     pub(super) fn findings_with_data(&self) -> impl Iterator<Item = (&Finding, Option<&Weakness>)> {

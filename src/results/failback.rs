@@ -38,12 +38,12 @@ impl FailbackEffect {
         self.downtime - self.with_failback
     }
 
-    /// `13 min`. An imprecise figure is `under 17 s`, or `about 13 min` if its limit would not show a saving.
+    /// `13 min`. An imprecise figure is `under 17 s`, or `about 13 min` if it is above 0 and its limit shows no saving.
     fn with_failback_text(&self) -> String {
         match self.upper_limit {
-            Some(limit) if limit < self.downtime => format!("under {}", time(limit)),
-            Some(_) if self.with_failback > 0.0 => format!("about {}", time(self.with_failback)),
-            _ => time(self.with_failback),
+            None => time(self.with_failback),
+            Some(limit) if limit < self.downtime || self.with_failback == 0.0 => format!("under {}", time(limit)),
+            Some(_) => format!("about {}", time(self.with_failback)),
         }
     }
 }

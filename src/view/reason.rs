@@ -60,7 +60,7 @@ impl TextStyle {
 
 /// The causes of annual downtime cannot show a primary that stays away, since its users then wait for a link or a site.
 fn missing_failback(report: &Report, verdict: &Verdict) -> Option<String> {
-    let missing = report.standing().missing_failback.as_ref()?;
+    let missing = report.missing_failback()?;
     let Arithmetic::Annual(causes) = &report.reason(&verdict.name)?.arithmetic else { return None };
     let gains = missing.groups.iter().any(|group| group.users == causes.subject && group.saved() > 0.0);
     let equal_users = &report.repeated().users;

@@ -10,8 +10,8 @@ use hadr_results::amount::{count, percent};
 use hadr_results::horizon::deciding_outage;
 use hadr_results::series::Series;
 use hadr_results::{
-    Compared, Comparison, Cost, Evaluation, Held, Inventory, Judged, Kind, Optimization, Report, Scope, Scorecard,
-    Verdict,
+    Compared, Comparison, Cost, Evaluation, Held, Inventory, Judged, Kind, Metric, Optimization, Report, Scope,
+    Scorecard, Verdict,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -101,16 +101,24 @@ fn missing_failback_among(search: &Optimization) -> Option<String> {
 
 /// The figures are those of the first design that lacks one.
 fn failback_warning<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard)>) -> Option<String> {
-    let mut lacking =
-        designs.filter_map(|(title, design)| Some((title, design, design.standing.missing_failback.as_ref()?)));
-    let (title, design, missing) = lacking.next()?;
-    let effect = missing.text(&design.standing.equal_users);
-    let mut text = format!("A failback may change this result. In {}, {effect}.", terms::design(title));
+    let lacking: Vec<_> = designs
+        .filter_map(|(title, design)| Some((title, design, design.standing.missing_failback.as_ref()?)))
+        .collect();
+    let (&(title, design, missing), others) = lacking.split_first()?;
+    // A failback changes only the annual figures.
+    let is_ruled_out = |design: &Scorecard| {
+        design.unmet().any(|objective| !objective.is_annual() && objective.verdict == Held::Missed)
+    };
+    let mut text = String::new();
+    if !lacking.iter().all(|(_, design, _)| is_ruled_out(design)) {
+        text += "A failback may change this result. ";
+    }
+    text += &format!("In {}, {}.", terms::design(title), missing.text(&design.standing.equal_users));
     let cost = design.inventory.as_ref().and_then(|inventory| inventory.cost.as_ref());
     if let Some((cost, saving)) = cost.zip(missing.saving.filter(|saving| *saving >= 1.0)) {
         text += &format!(" It would save about {} a year.", cost.rough_text(saving));
     }
-    let others: Vec<&str> = lacking.map(|(title, ..)| terms::design(title)).collect();
+    let others: Vec<&str> = others.iter().map(|(title, ..)| terms::design(title)).collect();
     if !others.is_empty() {
         text += &format!(" Also without one: {}.", some_of(others, NAMED));
     }
@@ -268,12 +276,28 @@ fn given_up(baseline: &Scorecard, design: &Scorecard, matters: f64) -> Vec<Strin
         }
     }
     for series in worse_series(baseline, design, matters) {
-        let values: Vec<String> = series.known().map(|point| terms::amount(&point.figure)).collect();
-        debug_assert_eq!(values.len(), 2, "only a figure that both designs have can be worse");
-        let period = if series.measure.is_annual() && !series.is_weighted() { " of downtime a year" } else { "" };
-        all.push(format!("{} {}{period}", terms::series(&series), values.join(" → ")));
+        all.push(worsening(&series));
     }
     all
+}
+
+/// `presence 7 min → 27 min of downtime a year`.
+fn worsening(series: &Series) -> String {
+    let [Some(before), Some(after)] = &series.points[..] else {
+        unreachable!("only a figure that both designs have can be worse")
+    };
+    let change = terms::change(&before.figure, &after.figure);
+    let measure = &series.measure;
+    let is_of_any_service = measure.metric == Metric::Unavailability
+        && measure.conditions.is_empty()
+        && measure.only.is_none()
+        && measure.row_feature().is_none();
+    match (is_of_any_service, measure.is_annual() && !series.is_weighted()) {
+        (true, true) => format!("downtime {change} a year"),
+        (true, false) => format!("availability {change}"),
+        (false, true) => format!("{} {change} of downtime a year", terms::series(series)),
+        (false, false) => format!("{} {change}", terms::series(series)),
+    }
 }
 
 /// Annual figures come first, and then the largest ratio.

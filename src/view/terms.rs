@@ -124,19 +124,32 @@ pub(crate) fn amount(figure: &Figure) -> String {
 
 /// `amount`, with the digits that tell it from a limit that it exceeds.
 pub(crate) fn amount_beside(figure: &Figure, limit: f64) -> String {
+    if figure.value <= limit { amount(figure) } else { amount_apart_from(figure, limit) }
+}
+
+/// `14.1 h → 14.4 h`, with the digits that show the change.
+pub(crate) fn change(before: &Figure, after: &Figure) -> String {
+    if amount(before) != amount(after) {
+        return format!("{} → {}", amount(before), amount(after));
+    }
+    format!("{} → {}", amount_apart_from(before, after.value), amount_apart_from(after, before.value))
+}
+
+/// `amount`, with the digits that tell it from another value.
+fn amount_apart_from(figure: &Figure, other: f64) -> String {
     let measure = &figure.id.measure;
-    if measure.is_frequency() || figure.value.is_infinite() || figure.value <= limit {
+    if measure.is_frequency() || figure.value.is_infinite() {
         return amount(figure);
     }
     match measure.metric {
         Metric::Unavailability if !figure.id.is_weighted => {
-            times_beside(measure.seconds(figure.value), measure.seconds(limit))
+            times_beside(measure.seconds(figure.value), measure.seconds(other))
         }
         Metric::Unavailability | Metric::Utilization | Metric::Breach => {
-            beside(measure.metric, "1", figure.value, limit)
+            beside(measure.metric, "1", figure.value, other)
         }
         Metric::TimeToRecover | Metric::DataLost | Metric::DoneAfter => {
-            beside(measure.metric, "s", figure.value, limit)
+            beside(measure.metric, "s", figure.value, other)
         }
         _ => amount(figure),
     }

@@ -84,6 +84,33 @@ fn a_recommendation_names_the_design_that_lacks_a_failback() {
 }
 
 #[test]
+fn a_failback_cannot_change_a_result_that_a_single_failure_decides() {
+    for (rto, may_change) in [("1 day", true), ("0.1 s", false)] {
+        let objectives = format!("objectives: {{back: {{rto: {{at_most: {rto}, after: primary}}}}, ");
+        let model = model(&TWO_SITES.must_replace("objectives: {", &objectives));
+        let said = view::recommendation(&Study::new(&model).trials(0).optimize(&[]).unwrap()).join(" ");
+        assert_says(&said, &["db never fails back"]);
+        assert_eq!(said.contains("may change this result"), may_change, "{said}");
+    }
+}
+
+/// Most of the downtime of `remote` comes from the rare, long outages of an assumed link, which no failback ends.
+#[test]
+fn an_imprecise_group_that_gains_little_keeps_its_finding_on_assumed_links() {
+    let text = TWO_SITES
+        .must_replace("west: {failures: {}}", "west: {failures: {}}, far: {failures: {}}")
+        .must_replace("services:", "services:\n  web: {in: east, needs: db, failures: {}}")
+        .must_replace("users:", "users:\n  remote: {count: 1, in: far, enter: web}")
+        .must_replace("20 years", "1 year");
+    let report = run(&text);
+    let groups = finding(&report).unwrap()["groups"].take();
+    let remote = groups.as_array().unwrap().iter().find(|group| group["users"] == "remote").unwrap();
+    let [before, after, limit] = ["downtime", "with_failback", "upper_limit"].map(|key| remote[key].as_f64().unwrap());
+    assert!(after < before && before / 2.0 < limit, "{remote}");
+    assert_says(&view::json(&report), &["implied_links", "of the downtime of remote"]);
+}
+
+#[test]
 fn nothing_is_said_if_a_failback_exists_or_changes_little() {
     let short = TWO_SITES.must_replace("20 years", "5 years");
     let by_runbook = short.clone() + "runbooks: {return: {when: {back: db}, by: admin, steps: [{fail_back: db}]}}";

@@ -1,7 +1,8 @@
 //! The search for the cheapest design that meets all objectives, and the cost of a design.
 
-use crate::support::{MustReplace, model, sample_size};
+use crate::support::{MustReplace, assert_says, model, sample_size};
 use hadr::results::{Evaluation, Held, Optimization, Scorecard};
+use hadr::scenario::Setting;
 use hadr::{Analysis, Error, Model, Parameter, Study, view};
 
 const SHOP: &str = "
@@ -81,12 +82,62 @@ fn the_search_agrees_with_an_exhaustive_sweep_sampled() {
 #[test]
 fn the_answer_names_the_variant_and_what_blocks_the_next_cheaper_design() {
     let (_, text) = search(&model(SHOP), &["services.web.instances=2..7"]);
-    crate::support::assert_says(&text, &["objectives: large servers, web=3 (6 servers, $3,184 per year)"]);
+    assert_says(&text, &["objectives: large servers, web=3 (6 servers, $3,184 per year)"]);
     assert!(text.contains("--variant 'large servers' -P services.web.instances=3"), "{text}");
     assert!(
         text.contains("Next cheaper design: web=5 (8 servers, $3,100 per year)\n  FAIL headroom: web at 100%"),
         "{text}"
     );
+}
+
+#[test]
+fn a_variant_inherits_the_keys_of_a_setting_that_it_does_not_override() {
+    let text = SHOP.to_owned()
+        + "  slow detection: {services: {db: {failover: {detect: {noticed_after: 20 s}}}}}\n"
+        + "  more: {services: {web: {instances: 9}}}\n";
+    let model = model(&text);
+    let web = "services.web={instances: 6, cost_each: $1/month}";
+    let db = "services.db={cost_each: '$1,000/year', failover: {promotion: 7 s, detect: {noticed_after: 2 s}}}";
+    let whole = r#"services={"web": {"instances": 6, "cost_each": "$1/month"}, "db": {"cost_each": "$1,000/year"}}"#;
+    for parameters in [&[web, db][..], &[whole]] {
+        let (found, _) = search(&model, parameters);
+        let settings: Vec<Setting> = parameters.iter().map(|text| text.parse().unwrap()).collect();
+        let changed = model.set_all(&settings).unwrap();
+        for (variant, web_cost) in [("large servers", 6 * 228), ("slow detection", 6 * 12), ("more", 9 * 12)] {
+            let candidate = found.candidates.iter().find(|other| other.variant.as_deref() == Some(variant)).unwrap();
+            assert_eq!(cost(&candidate.scorecard), f64::from(1000 + 3 * 1000 + web_cost), "{variant}");
+
+            // Its options give the design that `run` simulates with the same parameters.
+            let options = candidate.settings.iter().map(|(path, value)| format!("{path}={value}").parse().unwrap());
+            let options: Vec<Setting> = options.collect();
+            let selected = Model::parse_variant("test.yaml", text.as_bytes(), variant, &options).unwrap();
+            let scenario = |model: &Model| serde_json::to_value(&model.design().scenario).unwrap();
+            assert_eq!(scenario(&selected), scenario(&changed.variant(variant).unwrap()), "{variant}");
+        }
+    }
+}
+
+/// Three more servers cost 3 × 120 dollars, whatever the price of `db`.
+#[test]
+fn the_winner_is_compared_with_a_baseline_that_has_the_single_values() {
+    let model = model(SHOP).without_variants();
+    let (_, text) = search(&model, &["services.web.instances=5,6", "services.db.cost_each=$1/year"]);
+    assert_says(&text, &["3 servers more, $360 per year more"]);
+}
+
+#[test]
+fn what_the_winner_gives_up_is_named_with_figures_that_differ() {
+    let (_, text) = search(&model(PARALLEL).set("services.web.instances", 3).unwrap(), &["services.web.instances=2,3"]);
+    assert_says(&text, &["It gives up: downtime"]);
+
+    let text = "hadr: 1
+places: {hall: {failures: {}}}
+services: {web: {mttr: {uniform: [14.1 h, 14.1 h]}, cost_each: $2/year}}
+users: {staff: {count: 1, enter: web}}
+objectives: {back: {rto: 1 day}}
+study: {incidents: {trials: 1}, year: {trials: 1}}
+what_if: {cheap: {services: {web: {mttr: {uniform: [14.4 h, 14.4 h]}, cost_each: $1/year}}}}";
+    assert_says(&search(&model(text), &[]).1, &["14.1 h → 14.4 h"]);
 }
 
 /// Of four voters in three zones, one zone holds two.

@@ -40,8 +40,8 @@ pub(crate) fn add_finding(report: &mut ReportBuilder, design: &Design) {
     }
     // What a failback would save has a finding of its own.
     for group in report.standing().missing_failback.iter().flat_map(|missing| &missing.groups) {
-        if group.upper_limit.is_some() && group.saved() > 0.0 {
-            // What it would leave is too imprecise to be reported.
+        if group.upper_limit.is_some_and(|limit| limit < DOMINANT_SHARE * group.downtime) {
+            // A failback would save most of the downtime, and the rest is too imprecise to be reported.
             by_users.remove(&*group.users);
         } else if let Some((downtime, total)) = by_users.get_mut(&*group.users).zip(totals.get_mut(&*group.users)) {
             let saved = *total * (group.saved() / group.downtime).max(0.0);

@@ -81,10 +81,11 @@ services:
 users: {staff: {count: 500, in: hq, enter: app}}
 objectives: {goal: {availability: 99.95%}}";
     let report = Study::new(&model(text)).trials(0).threads(1).run().expect("a report");
-    assert_says(
-        &hadr_view::reason::explained(&report, &report.objectives[0]),
-        &["Behind these causes, db never fails back"],
-    );
+    let saved = hadr::read_report("result.json", hadr::view::json(&report).as_bytes()).expect("a saved report");
+    for report in [report, saved] {
+        let explained = hadr_view::reason::explained(&report, &report.objectives[0]);
+        assert_says(&explained, &["Behind these causes, db never fails back"]);
+    }
 }
 
 #[test]
