@@ -51,9 +51,10 @@ fn cells(report: &Report, row: &Row, count: u32) -> Vec<Cell> {
     let subject = and_like_it(&terms::subject(row), count);
     let name = format!("  {subject}: {}{}", terms::metric(row.metric), because.unwrap_or_default());
     let Some(drawn) = row.drawn else { return [name, figure(row, row.value), between].map(Cell::from).into() };
-    let [value, quantiles @ ..] =
-        [row.value, drawn.p5, drawn.median, drawn.p95, drawn.worst].map(|value| figure(row, value));
-    [name, value, between].into_iter().chain(quantiles).map(Cell::from).collect()
+    // One trial has no percentiles.
+    let percentile = |value| if drawn.trials > 1 { figure(row, value) } else { String::new() };
+    let [p5, median, p95] = [drawn.p5, drawn.median, drawn.p95].map(percentile);
+    [name, figure(row, row.value), between, p5, median, p95, figure(row, drawn.worst)].map(Cell::from).into()
 }
 
 /// The ends of an interval, in the same unit.

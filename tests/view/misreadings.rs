@@ -114,3 +114,14 @@ study: {year: {trials: 2}}";
         &["queue is down, as its SLA allows", "work that waits in a backlog is not downtime"],
     );
 }
+
+#[test]
+fn one_trial_has_no_percentiles() {
+    let model = crate::support::model("hadr: 1\nservices: {web: {}}\nusers: {staff: {count: 1, enter: web}}");
+    for (trials, has_percentiles) in [(1, false), (20, true)] {
+        let report = hadr::Study::new(&model).trials(trials).without_annual_estimate().run().unwrap();
+        let text = view::full(&report, false);
+        let heading = text.lines().find(|line| line.contains(&format!("worst of {trials}"))).expect("a table");
+        assert_eq!(heading.contains("p95"), has_percentiles, "{text}");
+    }
+}
