@@ -69,3 +69,21 @@ impl MissingFailback {
         )
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_imprecise_figure_never_reads_as_exact() {
+        for (with_failback, upper_limit, expected) in [
+            (20.0, None, "20 s"),
+            (20.0, Some(30.0), "under 30 s"),
+            (20.0, Some(50.0), "about 20 s"),
+            (0.0, Some(50.0), "under 50 s"),
+        ] {
+            let effect = FailbackEffect { users: "staff".into(), downtime: 45.0, with_failback, upper_limit };
+            assert_eq!(effect.with_failback_text(), expected);
+        }
+    }
+}

@@ -105,7 +105,7 @@ fn failback_warning<'a>(designs: impl Iterator<Item = (&'a String, &'a Scorecard
         .filter_map(|(title, design)| Some((title, design, design.standing.missing_failback.as_ref()?)))
         .collect();
     let (&(title, design, missing), others) = lacking.split_first()?;
-    // A failback changes only the annual figures.
+    // The finding concerns annual downtime, so it is no reason to expect another verdict on a failure.
     let is_ruled_out = |design: &Scorecard| {
         design.unmet().any(|objective| !objective.is_annual() && objective.verdict == Held::Missed)
     };
